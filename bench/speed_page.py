@@ -97,6 +97,8 @@ with money in millions. Figures in brackets are those of release `{release}`.
 
 The first three options are those of `lunch-hour`; the others are in `bench/hours_and_branches.yaml`.
 The goal for `lunch-hour` is a standard deviation of at most {most}. {verdict}
+Most of the remaining noise is which VIPs happen to wait, in the few parameter samples with high churn. The
+standard deviations are therefore rough estimates themselves, and differ between sets of seeds.
 
 After 4 replications of `lunch-hour`, the VIP window loses money with {losing} of the seeds 1 to {seeds}.
 Its mean NPV lies between {lowest} and {highest}.

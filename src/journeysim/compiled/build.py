@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 FLAGS = (
-    "-std=c11", "-O2", "-ffp-contract=off", "-fno-math-errno", "-fno-trapping-math", "-fvisibility=hidden",
+    "-std=c11", "-O3", "-ffp-contract=off", "-fno-math-errno", "-fno-trapping-math", "-fvisibility=hidden",
     "-shared",
 )  # fmt: skip
 """Without contraction, and never with -ffast-math: equal numbers on every machine."""

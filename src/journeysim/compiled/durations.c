@@ -114,11 +114,34 @@ double draw_minutes(const Durations *all, int64_t number, const Key *keys, Addre
     return quantile(d, all->values + d->values, uniform(keys[d->stream], who));
 }
 
+EXPORT void fill_normal_deviates(double *restrict out, const double *restrict p, int64_t size);
+
+/* Returns whether the distributions of some people are all lognormal and draw from one stream. */
+static int are_lognormal(const Distribution *distributions, const int64_t *number, int64_t size) {
+    for (int64_t i = 0; i < size; i++) {
+        if (number[i] == NONE || distributions[number[i]].family != LOGNORMAL) return 0;
+        if (distributions[number[i]].stream != distributions[number[0]].stream) return 0;
+    }
+    return size > 0;
+}
+
 /* Durations in minutes of many people; `number` is the distribution of each, NONE where there is none (NaN). */
 EXPORT void fill_minutes(
     double *out, const Distribution *distributions, const double *values, const Key *keys,
     const int64_t *number, const uint32_t *low, const uint32_t *high, const uint32_t *day,
     int64_t replication, int64_t size) {
+    if (are_lognormal(distributions, number, size)) { /* as acceptable waits usually are: the same, in bulk */
+        Key key = keys[distributions[number[0]].stream];
+        double u[MOST_DRAWS];
+        for (int64_t i = 0; i < size; i += MOST_DRAWS) {
+            int64_t count = size - i < MOST_DRAWS ? size - i : MOST_DRAWS;
+            fill_uniforms(u, low + i, high + i, day + i, replication, key.first, key.second, count);
+            fill_normal_deviates(out + i, u, count);
+        }
+        for (int64_t i = 0; i < size; i++)
+            out[i] = distributions[number[i]].a * exp(distributions[number[i]].b * out[i]);
+        return;
+    }
     Durations all = {distributions, values};
     for (int64_t i = 0; i < size; i++) {
         Address who = {low[i], high[i], day[i], (uint32_t)replication};

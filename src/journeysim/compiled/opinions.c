@@ -46,6 +46,13 @@ static void draw_tempers(int64_t *restrict temper, const Lived *in, int64_t repl
     }
 }
 
+/* Reads `size` numbers of 8 bytes into the cache, unless the coming `accesses` need only a few of them. Reading
+   in order is several times as fast as fetching them in the random order of the accesses. */
+static void warm_cache(const void *numbers, int64_t size, int64_t accesses) {
+    if (8 * accesses < size) return;
+    for (int64_t byte = 0; byte < 8 * size; byte += 64) (void)((const volatile char *)numbers)[byte];
+}
+
 /* Moves satisfaction towards the score of each visit, and what is remembered towards its harm, by cause; both
    by the part that a complaint leaves. Returns -1 where memory is short.
 
@@ -60,8 +67,11 @@ EXPORT int64_t live_through(
     double *left = step + in.size;
     draw_tempers(temper, lived, replication, (Key){(uint32_t)first, (uint32_t)second});
     for (int64_t i = 0; i < in.size; i++) left[i] = temper[i] == COMPLAINS ? in.recovered[in.bank[i]] : 1.0;
+    warm_cache(in.visits, in.people, in.size);
     for (int64_t i = 0; i < in.size; i++) step[i] = steps[in.visits[in.person[i]]++ > 0];
+    warm_cache(in.idle, in.people, in.size);
     for (int64_t i = 0; i < in.size; i++) in.idle[in.person[i]] = 0;
+    warm_cache(in.satisfaction, in.people, in.size);
     for (int64_t i = 0; i < in.size; i++) {
         double down = step[i] * in.downwards, gap = in.score[i] - in.satisfaction[in.person[i]];
         const double by_sign[] = {left[i] * (down < 1.0 ? down : 1.0), step[i]};
@@ -70,6 +80,7 @@ EXPORT int64_t live_through(
     for (int64_t cause = 0; cause < in.causes; cause++) {
         double *remembered = in.memory + cause * in.people;
         const double *harm = in.harm + cause * in.size;
+        warm_cache(remembered, in.people, in.size);
         for (int64_t i = 0; i < in.size; i++)
             remembered[in.person[i]] += step[i] * (left[i] * harm[i] - remembered[in.person[i]]);
     }
