@@ -32,7 +32,7 @@ from bench.release import LAST_RELEASE
 from bench.scaling import MOST, measure_scaling, print_scaling
 from bench.targets import measure_runs, measure_targets, print_runs, print_targets
 from bench.trainers_page import FRAME_TARGET_MS, has_browser, measure_frames
-from journeysim.branch.queue_day import Period, queue_day
+from journeysim.branch.theory.transient import Period, queue_day
 
 Engine = Callable[[Bank, int, int], pl.DataFrame]
 ENGINES: dict[str, Engine] = {

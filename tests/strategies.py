@@ -15,7 +15,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from journeysim.branch.compiled_engine import DISCIPLINES
+from journeysim.branch.engines.native import DISCIPLINES
 
 Data = dict[str, Any]
 

@@ -27,7 +27,7 @@ sys.path.insert(0, str(ROOT))
 
 from tests.theory.network_day import network_day  # noqa: E402
 
-from journeysim.branch.queue_day import ArrivalWaits, Period, queue_day, single_server_day  # noqa: E402
+from journeysim.branch.theory.transient import ArrivalWaits, Period, queue_day, single_server_day  # noqa: E402
 
 PAGES = ROOT / "docs/explanation"
 REPLICATIONS = 25

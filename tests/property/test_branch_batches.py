@@ -8,7 +8,8 @@ import numpy as np
 import pytest
 from tests.branch_days import BUSY, EVERYTHING, MONDAY, changed, journey_of
 
-from journeysim.branch import ReplicationResult, compiled_engine, open_days, simulate, simulate_replication
+from journeysim.branch import ReplicationResult, open_days, simulate, simulate_replication
+from journeysim.branch.engines import native
 
 # Kinds of days that take turns, closed days between them, and many returns to the counter.
 RETURNS = changed(
@@ -60,8 +61,8 @@ def test_the_keys_and_the_room_at_first_do_not_matter(monkeypatch: pytest.Monkey
     # More than there are keys at first, so the usual run asked for more as well.
     assert most is not None
     assert most > 4  # type: ignore[operator]
-    monkeypatch.setattr(compiled_engine, "_TIMES", times)
-    monkeypatch.setattr(compiled_engine, "_ROOM", 1 / times)
+    monkeypatch.setattr(native, "_TIMES", times)
+    monkeypatch.setattr(native, "_ROOM", 1 / times)
     assert_equal(usual, run(RETURNS))
 
 

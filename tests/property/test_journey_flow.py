@@ -64,7 +64,7 @@ def test_expected_visits_equal_the_mass_followed_step_by_step(data: Data) -> Non
 @given(journey_maps(), st.integers(0, 4))
 def test_expected_visits_of_a_case_follow_its_later_contacts(data: Data, place: int) -> None:
     for rule in (rule for point in data["touchpoints"].values() for rule in point.get("next", [])):
-        rule.pop("patience", None)  # tests/unit/branch/test_outcomes.py covers withdrawals
+        rule.pop("patience", None)  # tests/unit/branch/cases/test_outcomes.py covers withdrawals
     journey = parse_journey(to_text(data), "x")
     names = list(data["touchpoints"])
     kinds = [(segment, need) for segment in data["segments"] for need in data["needs"]]

@@ -15,8 +15,8 @@ import numpy as np
 from numpy.typing import ArrayLike
 from scipy import sparse
 
-from journeysim.branch.formulas import MINUTES_PER_HOUR
-from journeysim.branch.queue_day import Moves, evolve, generator
+from journeysim.branch.theory.formulas import MINUTES_PER_HOUR
+from journeysim.branch.theory.transient import Moves, evolve, generator
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 

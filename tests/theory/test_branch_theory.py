@@ -1,6 +1,6 @@
 """Simulated branch days against queueing theory.
 
-Days open empty, so the truth is the transient value of `journeysim.branch.formulas`, not the steady state.
+Days open empty, so the truth is the transient value of `journeysim.branch.theory.formulas`, not the steady state.
 Each simulated mean must lie within 3.5 standard errors of the truth, which are at most 1% of it.
 """
 
@@ -16,7 +16,7 @@ from tests.conftest import ROOT
 from tests.theory.network_day import PriorityClass, network_day, priority_day
 
 from journeysim.branch import open_days, simulate_replication
-from journeysim.branch.queue_day import Period, QueueDay, queue_day, single_server_day
+from journeysim.branch.theory.transient import Period, QueueDay, queue_day, single_server_day
 from journeysim.journey import load_journey
 
 REPLICATIONS = 25

@@ -13,7 +13,7 @@ import pytest
 from tests.branch_days import MONDAY, journey_of, one_queue
 
 from journeysim.branch import Luck, Outcome, SimulatedDays, metrics_of, open_days, simulated_days
-from journeysim.branch.queue_day import Period, queue_day
+from journeysim.branch.theory.transient import Period, queue_day
 from journeysim.statistics import estimate
 from journeysim.units import TICKS_PER_MINUTE
 

@@ -14,7 +14,7 @@ from scipy.special import iv
 from tests.theory.network_day import PriorityClass, network_day, priority_day, traffic_equations
 
 from journeysim import formulas
-from journeysim.branch.queue_day import Moves, Period, evolve, generator, queue_day, single_server_day
+from journeysim.branch.theory.transient import Moves, Period, evolve, generator, queue_day, single_server_day
 
 
 @pytest.mark.parametrize(

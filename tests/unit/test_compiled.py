@@ -21,12 +21,13 @@ from scipy.special import stdtr
 from tests.conftest import ROOT
 
 from journeysim import compiled
-from journeysim.branch import LEAVE, Outcome, StepArrays, engine
-from journeysim.branch.compiled_engine import DISCIPLINES
-from journeysim.branch.draws import STREAMS
+from journeysim.branch import LEAVE, Outcome, StepArrays
+from journeysim.branch.engines import reference
+from journeysim.branch.engines.custom_rules import RULES
+from journeysim.branch.engines.native import DISCIPLINES
 from journeysim.branch.metrics import HALF_HOURS, Sum
-from journeysim.branch.own_rules import RULES
-from journeysim.branch.routing import KEEPS_SERVER
+from journeysim.branch.model.routing import KEEPS_SERVER
+from journeysim.branch.sampling.draws import STREAMS
 from journeysim.compiled import build, market_loops
 from journeysim.compiled.binding import _start_of, fields_of
 from journeysim.examples import KINDS, shipped_names
@@ -106,7 +107,7 @@ def test_both_engines_have_the_same_constants():
     assert enumeration("Rule") == [f"OWN_{name.upper()}" for name in RULES]
     assert enumeration("Column") == [*(field.name.upper() for field in fields(StepArrays)), "COLUMNS"]
     assert len(fields(StepArrays)) == compiled.COLUMNS
-    assert f"LEAVE = {LEAVE}, KEEPS_SERVER = 1 << 20, MOST_STEPS = {engine.MOST_STEPS}," in HEADERS
+    assert f"LEAVE = {LEAVE}, KEEPS_SERVER = 1 << 20, MOST_STEPS = {reference.MOST_STEPS}," in HEADERS
     assert f"STEPS_NAMED = {compiled.STEPS_NAMED} " in HEADERS
     assert KEEPS_SERVER == 1 << 20
     assert "#define NEVER ((int64_t)1 << 62)" in HEADERS

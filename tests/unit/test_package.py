@@ -26,7 +26,7 @@ def test_tab_completion_finds_public_names_and_nothing_else():
 
 def test_the_names_are_the_ones_of_the_parts():
     from journeysim.answer.finished_run import run
-    from journeysim.branch import formulas
+    from journeysim.branch.theory import formulas
 
     assert journeysim.run is run
     assert journeysim.formulas is formulas

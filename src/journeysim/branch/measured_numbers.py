@@ -15,7 +15,7 @@ from functools import cache, lru_cache
 
 import numpy as np
 
-from journeysim.branch.day_plan import OpenDay, expected_arrivals, open_days
+from journeysim.branch.model.day_plan import OpenDay, expected_arrivals, open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import Distribution, Journey, scaled_distribution

@@ -24,8 +24,8 @@ from journeysim.search.branches import (
     rank_branches,
 )
 from journeysim.search.budget import Change, Spending, Step, budget_answer, budget_document, spend
+from journeysim.search.compatibility import kind_text, setting_text, write_shifts
 from journeysim.search.first_ideas import kept_with_ideas as kept_with_ideas, with_ideas as with_ideas
-from journeysim.search.former_names import kind_text, setting_text, write_shifts
 from journeysim.search.golden_point import (
     DEFAULT_FRESH,
     DEFAULT_SCREENING,

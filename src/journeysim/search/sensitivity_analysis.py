@@ -46,7 +46,7 @@ from journeysim.market import SPREAD
 from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import DEFAULT_EXECUTION, Execution, RunFolder
 from journeysim.scenario import Option, Scenario
-from journeysim.search.former_names import takes_found
+from journeysim.search.compatibility import takes_found
 from journeysim.search.moves import (
     Range,
     behaviour_parameters,

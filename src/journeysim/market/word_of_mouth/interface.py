@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from journeysim.branch import Address, Luck
-from journeysim.branch.luck import Columns
+from journeysim.branch.sampling.streams import Columns
 from journeysim.compiled import PersonArray
 from journeysim.market.behaviour import Behaviour
 from journeysim.market.network import Network

@@ -1,0 +1,131 @@
+"""How cases end: at a named outcome, by withdrawal during a delay, unserved, or at an unnamed exit."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+import numpy as np
+
+from journeysim.branch.cases.delays import draw_delays
+from journeysim.branch.cases.follow_ups import CasePath, PendingContacts
+from journeysim.branch.engines.steps import NONE, StepArrays, deciding_steps
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.plan import Outcome, Plan
+from journeysim.branch.sampling.arrivals import Arrivals
+from journeysim.branch.sampling.draws import Draws
+from journeysim.journey import BUILT_IN_OUTCOMES, Journey
+from journeysim.units import BoolArray, IntArray
+
+WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
+"""Numbers of the built-in outcomes; those of the map follow."""
+
+
+@dataclass(frozen=True)
+class CaseEnds:
+    """What became of the cases of a batch of days."""
+
+    outcome: IntArray  # shape (visits,), number of the outcome; `NONE` where the case continues
+    step: IntArray  # shape (visits,), row of the step at which the case ends, if it does
+    withdrawal_days: IntArray  # shape (visits,), calendar days from the visit to a withdrawal, or 0
+    reached: BoolArray  # shape (visits, touchpoints), where the case has been, in all its contacts
+    lapsed: tuple[CasePath, ...]  # cases that were due, but whose customer has left the bank
+    cohort: range | None  # see `counted_cohort`
+
+
+@dataclass(frozen=True)
+class CaseTracker:
+    """Follows the cases of a map from one contact to the next."""
+
+    journey: Journey
+    contacts: PendingContacts
+    cohort: range | None = None  # see `counted_cohort`
+
+    def cases_due(self, days: Sequence[OpenDay]) -> list[int]:
+        """Return the cases of the funnel that have a contact on some days; call it before drawing them."""
+        paths = self.contacts.paths
+        return [case for case in self.contacts.cases_due(days) if case in paths] if paths else []
+
+    def end_cases(
+        self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
+    ) -> tuple[StepArrays, CaseEnds | None]:
+        """Schedule the next contacts of a batch of days, and decide how the other cases end.
+
+        Engines record both follow-ups and named outcomes in ``steps.follow_up``; this separates them.
+
+        Parameters
+        ----------
+        today : the date of the batch, which is a single day in a map with delays.
+        due : the result of `cases_due`.
+
+        Returns
+        -------
+        The steps, in which ``follow_up`` holds only the contacts that customers wait for, and the ends of the
+        cases; None in a map without outcomes.
+        """
+        plan, arrivals = draws.plan, draws.arrivals
+        if not plan.follow_ups and not plan.outcomes:
+            return steps, None
+        follow_up = np.where(steps.follow_up < len(plan.follow_ups), steps.follow_up, NONE)
+        withdrawal_days = np.zeros_like(arrivals.tick)
+        rows = np.flatnonzero(follow_up != NONE)
+        if rows.size:
+            origin, rule = arrivals[steps.visit[rows]], follow_up[rows]
+            delays = draw_delays(self.journey, plan, today, origin, rule, self.contacts, draws.luck)
+            waits = delays.withdrawal_days == 0
+            if not waits.all():
+                withdrawal_days[steps.visit[rows]] = delays.withdrawal_days
+                follow_up[rows[~waits]] = NONE
+                origin, rule, delays = origin[waits], rule[waits], delays[waits]
+            self.contacts.add(plan, origin, rule, delays.days, delays.share, draws.luck)
+        if not plan.outcomes:
+            return steps, None
+
+        last = np.append(np.flatnonzero(steps.step == 1), steps.step.size)[1:] - 1
+        outcome, step = self._find_outcomes(plan, steps, last)
+        outcome[withdrawal_days > 0] = WITHDRAWN
+        outcome[follow_up[last] != NONE] = NONE
+        reached = self._extend_paths(plan, arrivals, steps, last, outcome == NONE)
+        came = set(arrivals.case.tolist()) if due else set()
+        lapsed = tuple(self.contacts.paths.pop(case) for case in due if case not in came)
+        step = np.where(outcome == UNSERVED, step, last)
+        ends = CaseEnds(outcome, step, withdrawal_days, reached, lapsed, self.cohort)
+        return replace(steps, follow_up=follow_up), ends
+
+    def _find_outcomes(self, plan: Plan, steps: StepArrays, last: IntArray) -> tuple[IntArray, IntArray]:
+        """Return the outcome of each visit's case if it ends now, and the row of the deciding step."""
+        is_served = steps.outcome == Outcome.SERVED
+        deciding = deciding_steps(steps.step, steps.queue != NONE, is_served)
+        outcome = np.where(is_served[deciding], OTHER, UNSERVED)
+        number = steps.follow_up[last] - len(plan.follow_ups)
+        is_success = np.array([each.kind == "success" for each in plan.outcomes])[np.maximum(number, 0)]
+        # Passing the door after abandoning a queue is no success, but finishing in the app is.
+        channels = np.array([self.journey.touchpoints[name].channel for name in plan.touchpoints])
+        final, abandoned = channels[steps.touchpoint[last]], channels[steps.touchpoint[deciding]]
+        is_completed = is_served[deciding] | ((final != "") & (final != abandoned))
+        is_named = (number >= 0) & (is_completed | ~is_success)
+        return np.where(is_named, len(BUILT_IN_OUTCOMES) + number, outcome), deciding
+
+    def _extend_paths(
+        self, plan: Plan, arrivals: Arrivals, steps: StepArrays, last: IntArray, continues: BoolArray
+    ) -> BoolArray:
+        """Return the touchpoints that each visit's case has reached, and remember those of open cases."""
+        paths = self.contacts.paths
+        reached = np.zeros((arrivals.tick.size, len(plan.touchpoints)), dtype=np.bool_)
+        reached[steps.visit, steps.touchpoint] = True
+        for visit in np.flatnonzero(arrivals.contact > 1).tolist():
+            path = paths.pop(arrivals.case.item(visit), None)
+            if path is not None:
+                reached[visit] |= reached_in(path, plan)
+        for visit in np.flatnonzero(continues & plan.is_tracked[arrivals.need]).tolist():
+            waits_after = plan.touchpoints[steps.touchpoint[last[visit]]]
+            paths[arrivals.case.item(visit)] = CasePath(plan.touchpoints, reached[visit], waits_after)
+        return reached
+
+
+def reached_in(path: CasePath, plan: Plan) -> BoolArray:
+    """Return which of a plan's touchpoints a case has reached; it may have begun under another map."""
+    if path.touchpoints == plan.touchpoints:
+        return path.reached
+    return np.isin(plan.touchpoints, np.array(path.touchpoints)[path.reached])

@@ -1,0 +1,185 @@
+"""Sums and metrics of cases: outcomes, the funnel, values and step costs."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field, fields
+from math import nan
+from typing import Any
+
+import numpy as np
+
+from journeysim.branch.cases.endings import UNSERVED, WITHDRAWN, CaseEnds, reached_in
+from journeysim.branch.engines.steps import NONE, OUTCOMES, StepArrays
+from journeysim.branch.model.funnel import exit_name, unserved_cause
+from journeysim.branch.model.plan import Plan
+from journeysim.branch.sampling.arrivals import Arrivals
+from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.units import BoolArray, IntArray
+
+_MICRO = 1_000_000
+"""Money is summed in whole millionths, so that the order of addition does not matter."""
+
+
+@dataclass(frozen=True)
+class CaseTotals:
+    """Whole-number sums over days; ``a + b`` are the sums over the days of both, also of different maps.
+
+    A case counts on the day of its last contact, with all the touchpoints that it has reached.
+    """
+
+    # What the maps can report, even if it does not occur:
+    exits: tuple[tuple[str, str], ...] = ()  # see `possible_exits`
+    outcomes: tuple[str, ...] = ()  # built in and named
+    has_kinds: bool = False  # whether any outcome is a success or a loss
+    has_costs: bool = False  # whether there are outcomes or step costs
+    # Cases of tracked needs that have ended:
+    ended: Counter[str] = field(default_factory=Counter)  # by outcome
+    ended_at: Counter[tuple[str, str]] = field(default_factory=Counter)  # by touchpoint and cause
+    reached: Counter[str] = field(default_factory=Counter)  # by touchpoint, each case once
+    successes: int = 0
+    success_days: int = 0  # from the first contact to the success
+    # Money in millionths; the sums called ``days`` weight each amount by the age of its case:
+    value_micros: int = 0
+    value_micro_days: int = 0
+    cost_micros: int = 0
+    cost_micro_days: int = 0
+    # Only where a cohort stands for all cases of a log; see `counted_cohort`:
+    begun: int = 0  # all cases of tracked needs
+    cohort_cost_micros: int = 0  # of the cohort's steps; ``cost_micros`` then has only the other needs
+
+    def __add__(self, other: CaseTotals) -> CaseTotals:
+        if not (self.has_costs and other.has_costs):
+            return self if self.has_costs else other
+        names = (each.name for each in fields(self))
+        return CaseTotals(*(_add(getattr(self, name), getattr(other, name)) for name in names))
+
+    @property
+    def value(self) -> float:
+        """Value of all outcomes."""
+        return self.value_micros / _MICRO
+
+    @property
+    def value_days(self) -> float:
+        """Value times days open; per calendar day, the value of the open cases (Little's law)."""
+        return self.value_micro_days / _MICRO
+
+    @property
+    def step_cost(self) -> float:
+        """Cost of all steps."""
+        return self.cost_micros / _MICRO
+
+    @property
+    def step_cost_days(self) -> float:
+        """Step cost times the age of its case; per calendar day, what the open cases will still cost."""
+        return self.cost_micro_days / _MICRO
+
+    def metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
+        """Yield scope, name, metric and value; nothing for a map without outcomes and step costs."""
+        cases = self.ended.total()
+        scale = self.begun / cases if self.begun and cases else 1.0
+        cost = self.step_cost + scale * self.cohort_cost_micros / _MICRO
+        if self.has_costs:
+            yield "all", "", "step_cost_per_day", cost / days
+        if self.outcomes:
+            yield "all", "", "cases_per_day", scale * cases / days
+        if self.has_kinds:
+            yield "all", "", "successes_per_day", scale * self.successes / days
+            yield "all", "", "success_fraction", self.successes / cases if cases else nan
+            mean_days = self.success_days / self.successes if self.successes else nan
+            yield "all", "", "days_to_success_mean", mean_days
+            yield "all", "", "value_per_day", scale * self.value / days
+            yield "all", "", "net_value_per_day", (scale * self.value - cost) / days - staff_cost_per_day
+        for name in self.outcomes:
+            yield "outcome", name, "cases_per_day", scale * self.ended[name] / days
+        exits = dict.fromkeys((*self.exits, *sorted(self.ended_at)))
+        for touchpoint in dict.fromkeys(touchpoint for touchpoint, _ in exits):
+            yield "funnel", touchpoint, "cases_per_day", scale * self.reached[touchpoint] / days
+        for place in exits:
+            yield "exit", exit_name(*place), "cases_per_day", scale * self.ended_at[place] / days
+
+
+def _add(one: Any, other: Any) -> Any:
+    """Add one field of two totals: flags by ``or``, names by union."""
+    if isinstance(one, bool):
+        return one or other
+    if isinstance(one, tuple):
+        return one if one == other else tuple(dict.fromkeys((*one, *other)))
+    return one + other
+
+
+_NO_CASES = CaseTotals()
+
+
+def sum_cases(plan: Plan, arrivals: Arrivals, steps: StepArrays, ends: CaseEnds | None) -> CaseTotals:
+    """Sum the outcomes and step costs of a batch of days."""
+    costs = [round(point.cost * _MICRO) for point in plan.touchpoint_plans]
+    if ends is None and not any(costs):
+        return _NO_CASES
+    age = arrivals.luck_address.day_number - arrivals.case_day
+
+    def sum_costs(of_visits: BoolArray, weight: IntArray | None = None) -> int:
+        paid = (steps.started != NONE) & of_visits[steps.visit]
+        return _sum_money(
+            costs, steps.touchpoint[paid], None if weight is None else weight[steps.visit[paid]]
+        )
+
+    everybody = np.ones(age.size, dtype=np.bool_)
+    if ends is None:
+        cost, cost_days = sum_costs(everybody), sum_costs(everybody, age)
+        return CaseTotals(has_costs=True, cost_micros=cost, cost_micro_days=cost_days)
+
+    is_tracked, cohort = plan.is_tracked[arrivals.need], ends.cohort
+    counts = is_tracked
+    if cohort is not None:
+        counts = is_tracked & (arrivals.case_day >= cohort.start) & (arrivals.case_day < cohort.stop)
+    visits = np.flatnonzero(counts & (ends.outcome != NONE))
+    outcome, built_in = ends.outcome[visits], len(BUILT_IN_OUTCOMES)
+    names = (*BUILT_IN_OUTCOMES, *(each.name for each in plan.outcomes))
+    values = [0] * built_in + [round(each.value * _MICRO) for each in plan.outcomes]
+    is_success = np.array([False] * built_in + [each.kind == "success" for each in plan.outcomes])[outcome]
+
+    ended = Counter(dict(zip(names, np.bincount(outcome, minlength=len(names)).tolist(), strict=True)))
+    ended[names[WITHDRAWN]] += len(ends.lapsed)
+    ended_at = _count_exits(plan, names, outcome, steps[ends.step[visits]])
+    ended_at.update((path.last, names[WITHDRAWN]) for path in ends.lapsed)
+    reached = ends.reached[visits].sum(axis=0) + sum(reached_in(path, plan) for path in ends.lapsed)
+    return CaseTotals(
+        exits=plan.exits,
+        outcomes=(*names[built_in:], *names[:built_in]),
+        has_kinds=any(each.kind for each in plan.outcomes),
+        has_costs=True,
+        ended=ended,
+        ended_at=ended_at,
+        reached=Counter(dict(zip(plan.touchpoints, reached.tolist(), strict=True))),
+        successes=int(is_success.sum()),
+        success_days=int(age[visits[is_success]].sum()),
+        value_micros=_sum_money(values, outcome),
+        value_micro_days=_sum_money(values, outcome, age[visits]),
+        cost_micros=sum_costs(everybody if cohort is None else ~is_tracked),
+        cost_micro_days=sum_costs(everybody, age),
+        begun=0 if cohort is None else int((is_tracked & (arrivals.contact == 1)).sum()),
+        cohort_cost_micros=0 if cohort is None else sum_costs(counts),
+    )
+
+
+def _sum_money(amounts: list[int], which: IntArray, weight: IntArray | None = None) -> int:
+    """Sum ``amounts[which] * weight`` in Python's integers, which cannot overflow."""
+    counts = np.bincount(which, weight, minlength=len(amounts)).tolist()
+    return sum(amount * round(count) for amount, count in zip(amounts, counts, strict=True))
+
+
+def _count_exits(
+    plan: Plan, names: tuple[str, ...], outcome: IntArray, last_steps: StepArrays
+) -> Counter[tuple[str, str]]:
+    """Count cases by the touchpoint at which they end and by cause."""
+    causes = (*names, *map(unserved_cause, OUTCOMES))
+    cause = np.where(outcome == UNSERVED, len(names) + last_steps.outcome, outcome)
+    counts = np.bincount(last_steps.touchpoint * len(causes) + cause)
+    return Counter(
+        {
+            (plan.touchpoints[cell // len(causes)], causes[cell % len(causes)]): counts.item(cell)
+            for cell in np.flatnonzero(counts).tolist()
+        }
+    )

@@ -1,0 +1,1 @@
+"""Demand under an option: shifted visits, appointments, unstaffed touchpoints and finite populations."""

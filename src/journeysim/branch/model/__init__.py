@@ -1,0 +1,1 @@
+"""The journey map compiled for simulation: flat arrays, routing tables, and daily hours and rosters."""

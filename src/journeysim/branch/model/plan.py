@@ -1,0 +1,402 @@
+"""The plan: a journey map compiled to flat arrays, which is all that draws and engines know of it.
+
+Segments, needs, touchpoints, queues and staff groups are numbered in map order; a *class* is one segment with
+one need, ``segment * needs + need``. Here too are the outcomes of a step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
+from enum import IntEnum
+from functools import cached_property, lru_cache
+from typing import NamedTuple
+
+import numpy as np
+
+from journeysim.branch.model.day_plan import NO_DAY, DayPlan
+from journeysim.branch.model.funnel import possible_exits
+from journeysim.branch.model.routing import LEAVE, FollowUp, Route, compile_route, find_follow_ups
+from journeysim.journey import (
+    Appointments,
+    BookedArrivals,
+    Distribution,
+    Journey,
+    Population,
+    Queue,
+    RecordedArrivals,
+    Touchpoint,
+    arrival_mix,
+    courtesies,
+    expected_case_visits,
+    tracked_needs,
+)
+from journeysim.same import Same
+from journeysim.units import LONGEST, BoolArray, FloatArray, IntArray, to_ticks
+
+
+class Outcome(IntEnum):
+    """Outcome of a step."""
+
+    SERVED = 0
+    FAILED = 1
+    BALKED = 2
+    RENEGED = 3
+    REJECTED = 4
+    CLOSED = 5
+    IN_PROGRESS = 6
+
+
+NO_LIMIT = 1 << 30
+"""Stands for an absent capacity or balking length; more people than any branch holds."""
+
+
+_MOST_STEPS = 1000.0
+"""Expected of a visit that may go round in circles."""
+
+
+class Rank(NamedTuple):
+    """What goes before the time of joining in a queue."""
+
+    level: int  # lower is served first, whatever the times of joining
+    # ticks by which they count as having joined earlier than they did, beside others of the level
+    head_start: int
+
+
+@dataclass(frozen=True)
+class QueuePlan:
+    """Rules of one queue."""
+
+    # capacity, balk_length: people waiting at which an arrival is rejected, or may balk
+    capacity: int
+    balk_length: int
+    balks_at_expected_wait: bool  # whether an arrival compares the expected with its acceptable wait
+    balk_probability: float  # share of those who consider balking that does
+    discipline: str  # by what customers are ranked, in the map's word
+    ranks: tuple[tuple[Rank, ...], ...]  # by touchpoint, then class
+    # ticks, over the touchpoints that share the queue, weighted by expected visits. With the services
+    # of the day so far, who balks would depend on the luck of others.
+    mean_service: int
+    groups: tuple[int, ...]  # staff groups that serve the queue, in the order in which a newcomer tries them
+    from_length: int  # people waiting from which on any of them serves it; 0 where one always does
+    line_group: int  # number of the line group that the queue belongs to; -1 for none
+
+
+@dataclass(frozen=True)
+class GroupPlan:
+    """One staff group."""
+
+    serves: tuple[int, ...]  # queues in order of preference
+    # by queue, people waiting from which on it serves there, until nobody waits; 0: always
+    from_length: tuple[int, ...]
+    # lines of the same line groups that it does not serve; people come over from them
+    beside: tuple[int, ...]
+    takes_longest_wait: bool  # whether it takes whoever has waited longest, and not by preference
+    is_machine: bool  # machines are left out of the utilisation of people
+    time_factor: float  # on the touchpoints' services and wrap-up
+    cost_per_hour: float  # of one server
+    # opening time until a machine breaks down, and until it is up again; None: never
+    breakdown: tuple[Distribution, Distribution] | None
+
+
+@dataclass(frozen=True)
+class TouchpointPlan:
+    """Rules of one touchpoint."""
+
+    # its queue, or the lines of which the shortest is joined; empty where nobody waits
+    queues: tuple[int, ...]
+    service: tuple[Distribution, ...]  # by class
+    # by class, the server's work after the customer has gone; None where there is none
+    wrap_up: tuple[Distribution | None, ...]
+    patience: tuple[Distribution | None, ...]  # by class; None where nobody gives up
+    is_back: bool  # whether it is on the back lane, where servers who are kept may help
+    is_courtesy: bool  # whether people go on where nobody serves it: it delights and is not missed
+    fails: float  # probability that a service fails
+    # if_failed, if_balked, if_rejected: touchpoint gone to, or `LEAVE`
+    if_failed: int
+    if_balked: int
+    if_rejected: int
+    route: Route  # where a served customer goes, and one who gave up waiting
+    cost: float = 0.0  # of each service that starts
+
+
+class NamedOutcome(NamedTuple):
+    """A way in which a case can end."""
+
+    name: str
+    kind: str | None  # ``success`` or ``loss``; None counts as unnamed
+    value: float  # 0 without a kind
+
+
+@dataclass(frozen=True)
+class StartingLine:
+    """Customers who wait in a queue when the doors open."""
+
+    # queue, touchpoint: where they stand and what for
+    queue: int
+    touchpoint: int
+    count: int  # how many
+
+
+@dataclass(frozen=True)
+class Plan:
+    """One kind of branch day."""
+
+    # segments, needs, touchpoints, queues, groups: names in map order
+    segments: tuple[str, ...]
+    needs: tuple[str, ...]
+    touchpoints: tuple[str, ...]
+    queues: tuple[str, ...]
+    groups: tuple[str, ...]
+    day: DayPlan  # hours, rates and rosters
+    goes_on: bool  # whether the next day opens as this one closes
+    follow_ups: tuple[FollowUp, ...]  # contacts on later days, by the number that stands for them in routes
+    outcomes: tuple[NamedOutcome, ...]  # in map order
+    is_tracked: BoolArray  # shape (needs,), whether its cases count in success rate and funnel
+    exits: tuple[tuple[str, str], ...]  # the touchpoints of the funnel, with each way to end there
+    starting_lines: tuple[StartingLine, ...]  # who waits when the doors open
+    # appointments, booked: how punctual customers with appointments are, and who they are; None without
+    # any
+    appointments: Appointments | None
+    booked: BookedArrivals | None
+    recorded: RecordedArrivals | None  # who came on record; None where arrivals are generated
+    population: Population | None  # a fixed number who come again and again; None without any
+    scale: float  # how many for each of those on record, and how often for once that the population comes
+    day_cv: float  # coefficient of variation of the days' rates
+    steadiness: int  # gaps between arrivals are the sum of so many gaps by chance
+    segment_share: FloatArray  # shape (segments,)
+    need_shares: FloatArray  # shape (segments, needs), cumulative
+    acceptable_wait: tuple[Distribution | None, ...]  # by class; None where the map gives none
+    start: IntArray  # shape (needs,), the first touchpoint
+    touchpoint_plans: tuple[TouchpointPlan, ...]
+    queue_plans: tuple[QueuePlan, ...]
+    group_plans: tuple[GroupPlan, ...]
+    steps_a_visit: float  # expected mean, at least 1; later contacts count in the first visit
+
+    def on(self, day: DayPlan, booked: BookedArrivals | None, *, goes_on: bool = False) -> Plan:
+        """The same map on a day."""
+        return replace(self, day=day, booked=booked, goes_on=goes_on)
+
+    @cached_property
+    def points_key(self) -> Hashable:
+        """All that the points of arrivals depend on: plans with equal keys have equal points."""
+        day, shares = self.day, tuple(self.segment_share.tolist())
+        recorded = None if self.recorded is None else (Same(self.recorded), self.scale)
+        times = day.opens, day.closes, day.rate_ticks, day.rates
+        return self.segments, shares, self.day_cv, recorded, times
+
+    @cached_property
+    def arrivals_key(self) -> Hashable:
+        """Likewise for all first contacts: points, appointments and those who wait at opening."""
+        booked = None if self.booked is None else self.booked.content
+        at_opening = [(self.queues[line.queue], line) for line in self.starting_lines]
+        needs = self.need_shares.tobytes(), self.start.tobytes()
+        return self.points_key, needs, self.appointments, booked, tuple(at_opening)
+
+
+def compile_map(journey: Journey) -> Plan:
+    """Compile the parts of a map that are the same on all days, once; ``day`` is `NO_DAY`."""
+    return _compile_map(Same(journey))
+
+
+@lru_cache(maxsize=64)
+def _compile_map(key: Same) -> Plan:
+    (journey,) = key.objects
+    follow_ups = find_follow_ups(journey)
+    expected = arrival_mix(journey).ravel() * expected_case_visits(journey)
+    return Plan(
+        segments=tuple(journey.segments),
+        needs=tuple(journey.needs),
+        touchpoints=tuple(journey.touchpoints),
+        queues=tuple(journey.queues),
+        groups=tuple(journey.staff),
+        day=NO_DAY,
+        goes_on=False,
+        follow_ups=follow_ups,
+        outcomes=tuple(
+            NamedOutcome(name, outcome.kind, outcome.value if outcome.kind else 0.0)
+            for name, outcome in journey.outcomes.items()
+        ),
+        is_tracked=np.array(tracked_needs(journey)),
+        exits=possible_exits(journey),
+        starting_lines=_starting_lines(journey),
+        appointments=journey.arrivals.appointments,
+        booked=None,
+        recorded=journey.arrivals.recorded,
+        population=journey.arrivals.population,
+        scale=journey.arrivals.total_scale,
+        day_cv=journey.arrivals.day_cv,
+        steadiness=journey.arrivals.steadiness,
+        segment_share=np.array([segment.share or 0.0 for segment in journey.segments.values()]),
+        need_shares=_cumulative_need_shares(journey),
+        acceptable_wait=tuple(
+            None if segment.acceptable_wait is None else segment.acceptable_wait.resolve(name, need)
+            for name, segment in journey.segments.items()
+            for need in journey.needs
+        ),
+        start=np.array([_number_of(journey, need.start) for need in journey.needs.values()], dtype=np.int64),
+        touchpoint_plans=_touchpoint_plans(journey, follow_ups),
+        queue_plans=_queue_plans(journey, expected),
+        group_plans=_group_plans(journey),
+        steps_a_visit=min(max(1.0, float(expected.sum())), _MOST_STEPS),
+    )
+
+
+def _touchpoint_plans(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tuple[TouchpointPlan, ...]:
+    classes, passed_by = _classes(journey), courtesies(journey.touchpoints)
+    plans = []
+    for name, point in journey.touchpoints.items():
+        queues = _queues_of(journey, point)
+        queue = list(journey.queues.values())[queues[0]] if queues else None
+        wrap_up = point.wrap_up
+        plans.append(
+            TouchpointPlan(
+                queues=queues,
+                service=tuple(point.service.resolve(*klass) for klass in classes),
+                wrap_up=tuple(None if wrap_up is None else wrap_up.resolve(*klass) for klass in classes),
+                patience=tuple(_patience(journey, queue, *klass) for klass in classes),
+                is_back=point.lane == "back",
+                is_courtesy=name in passed_by,
+                fails=point.fails,
+                if_failed=_number_of(journey, point.if_failed),
+                if_balked=_number_of(journey, point.if_balked),
+                if_rejected=_number_of(journey, point.if_rejected),
+                route=compile_route(name, point, journey, follow_ups),
+                cost=point.cost,
+            )
+        )
+    return tuple(plans)
+
+
+def _patience(journey: Journey, queue: Queue | None, segment: str, need: str) -> Distribution | None:
+    """A queue's own patience goes before the segment's."""
+    if queue is None or queue.never_reneges:
+        return None
+    patience = queue.patience or journey.segments[segment].patience
+    return None if patience is None else patience.resolve(segment, need)
+
+
+def _queue_plans(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
+    """Rules of all queues, given the ``expected`` visits by touchpoint and class."""
+    plans: list[QueuePlan] = []
+    groups = list(journey.staff.values())
+    line_groups = list(dict.fromkeys(queue.line_group for queue in journey.queues.values()))
+    lines = [_queues_of(journey, point) for point in journey.touchpoints.values()]
+    for name, queue in journey.queues.items():
+        balk = queue.balk
+        serving = [g for g, group in enumerate(groups) if name in group.serves]
+        plans.append(
+            QueuePlan(
+                capacity=NO_LIMIT if queue.capacity is None else queue.capacity,
+                balk_length=NO_LIMIT if balk is None or balk.at_length is None else balk.at_length,
+                balks_at_expected_wait=balk is not None and balk.expected_wait,
+                balk_probability=0.0 if balk is None else balk.probability,
+                discipline=queue.discipline,
+                ranks=_ranks(journey, queue),
+                mean_service=_mean_service(journey, [len(plans) in numbers for numbers in lines], expected),
+                groups=tuple(sorted(serving, key=lambda g: groups[g].serves.index(name))),
+                from_length=min((groups[g].from_length(name) for g in serving), default=0),
+                line_group=-1 if queue.line_group is None else line_groups.index(queue.line_group),
+            )
+        )
+    return tuple(plans)
+
+
+def _ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
+    """The rank of each kind of customer at each touchpoint."""
+
+    def at(point: Touchpoint) -> tuple[Rank, ...]:
+        return tuple(_rank(journey, queue, point, *klass) for klass in _classes(journey))
+
+    points = list(journey.touchpoints.values())
+    if queue.discipline == "shortest_service":
+        return tuple(map(at, points))
+    return (at(points[0]),) * len(points)
+
+
+def _rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
+    """The rank of a kind of customer, by the queue's discipline."""
+    match queue.discipline:
+        case "fifo":
+            level = 0
+        case "priority":
+            level = journey.priority_of(segment, need)
+        case "shortest_service":
+            level = min(to_ticks(point.service.mean_min(segment, need)), LONGEST)
+    return Rank(level, to_ticks(journey.segments[segment].head_start or 0.0))
+
+
+def _queues_of(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
+    """The queue that a touchpoint names, or all lines of the line group that it names."""
+    return tuple(
+        number
+        for number, (name, queue) in enumerate(journey.queues.items())
+        if point.queue is not None and point.queue in (name, queue.line_group)
+    )
+
+
+def _mean_service(journey: Journey, is_there: Sequence[bool], expected: FloatArray) -> int:
+    """Mean service in ticks of a queue's customers, given the ``expected`` visits by touchpoint and class.
+
+    ``is_there`` says of each touchpoint whether it has the queue. Where none are expected
+    (only people turned away elsewhere come), all services count alike.
+    """
+    points = list(journey.touchpoints.values())
+    sharing = np.flatnonzero(is_there).tolist()
+    if not sharing:
+        return 0
+    classes = _classes(journey)
+    means = np.array([[points[number].service.mean_min(*klass) for klass in classes] for number in sharing])
+    weights = expected[sharing]
+    if not weights.any():
+        weights = np.ones_like(means)
+    return min(to_ticks(float((weights * means).sum() / weights.sum())), LONGEST)
+
+
+def _lines_beside(journey: Journey, group: str) -> tuple[int, ...]:
+    staff = journey.staff[group]
+    always = [line for line in staff.serves if not staff.from_length(line)]
+    line_groups = {journey.queues[line].line_group for line in always} - {None}
+    return tuple(
+        number
+        for number, (line, queue) in enumerate(journey.queues.items())
+        if queue.line_group in line_groups and line not in staff.serves
+    )
+
+
+def _group_plans(journey: Journey) -> tuple[GroupPlan, ...]:
+    queue_number = {name: i for i, name in enumerate(journey.queues)}
+    return tuple(
+        GroupPlan(
+            serves=tuple(queue_number[queue] for queue in group.serves),
+            from_length=tuple(group.from_length(queue) for queue in journey.queues),
+            beside=_lines_beside(journey, name),
+            takes_longest_wait=group.takes == "longest_wait",
+            is_machine=group.kind == "machine",
+            time_factor=group.time_factor,
+            cost_per_hour=group.cost_per_hour,
+            breakdown=None if group.breakdown is None else (group.breakdown.uptime, group.breakdown.repair),
+        )
+        for name, group in journey.staff.items()
+    )
+
+
+def _starting_lines(journey: Journey) -> tuple[StartingLine, ...]:
+    return tuple(
+        StartingLine(number, _number_of(journey, queue.start_with.touchpoint), queue.start_with.count)
+        for number, queue in enumerate(journey.queues.values())
+        if queue.start_with is not None
+    )
+
+
+def _cumulative_need_shares(journey: Journey) -> FloatArray:
+    shares = [[need.share_for(segment) for need in journey.needs.values()] for segment in journey.segments]
+    return np.cumsum(np.array(shares, dtype=np.float64), axis=1)
+
+
+def _classes(journey: Journey) -> list[tuple[str, str]]:
+    return [(segment, need) for segment in journey.segments for need in journey.needs]
+
+
+def _number_of(journey: Journey, touchpoint: str) -> int:
+    return LEAVE if touchpoint == "leave" else list(journey.touchpoints).index(touchpoint)

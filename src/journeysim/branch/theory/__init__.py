@@ -1,0 +1,1 @@
+"""Closed-form and numerical queueing theory, against which the engines are verified."""

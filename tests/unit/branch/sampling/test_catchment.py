@@ -1,0 +1,114 @@
+"""Who of a market's people comes: customers, in one draw for all options; bookings go to whom they name."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pytest
+from tests.branch_days import MONDAY, changed, journey_of
+from tests.market_by_hand import SMALL
+
+from journeysim.branch import Arrivals, Attendance, Crowd, Luck, open_days
+from journeysim.branch.sampling.catchment import Memo, Prospects
+from journeysim.branch.simulate import day_batches
+from journeysim.units import to_minutes
+
+LUCK = Luck(3, 1)
+PEOPLE = 600
+CROWD = Crowd("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
+"""Twice as many as the branch has customers; the first 200 numbers are VIPs."""
+EVERYBODY = np.ones(PEOPLE, dtype=bool)
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    (tmp_path / "booked.csv").write_text("slot\n" + "\n".join(f"09:{minute:02}" for minute in range(60)))
+    return tmp_path
+
+
+def prospects(folder: Path, memo: Memo, **changes: Any) -> Prospects:
+    """All who may come on the Mondays of ten weeks, sixty of them with an appointment."""
+    booked = {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
+    journey = journey_of(changed(SMALL, booked | changes), folder)
+    days = [day for day in open_days(journey, MONDAY, 20) if day.date.weekday() == 0]
+    ((plan, batch),) = day_batches(journey, days)
+    return CROWD.prospects(plan, batch, LUCK, memo)
+
+
+def arrivals(possible: Prospects, is_customer: np.ndarray[Any, Any]) -> Arrivals:
+    return Attendance(CROWD, is_customer).arrivals(possible, LUCK)
+
+
+def test_customers_come_and_nobody_else(folder: Path) -> None:
+    possible = prospects(folder, Memo())
+    customers = np.arange(PEOPLE) % 2 == 0
+    everybody, some = arrivals(possible, EVERYBODY), arrivals(possible, customers)
+    assert customers[some.person].all()
+    assert np.array_equal(some.segment == 1, some.person < 200)
+    # Without an appointment exactly those come who are customers, and at the same times.
+    walk_in = everybody.order >> 32 < 510
+    kept = walk_in & customers[everybody.person]
+    assert np.array_equal(everybody.visit_id[kept], some.visit_id[some.order >> 32 < 510])
+    assert 0.4 < kept.sum() / walk_in.sum() < 0.6
+
+
+def test_visits_are_in_order(folder: Path) -> None:
+    visits = arrivals(prospects(folder, Memo()), EVERYBODY)
+    assert np.array_equal(np.lexsort((visits.order, visits.tick, visits.day)), np.arange(visits.tick.size))
+
+
+def test_fewer_customers_take_fewer_bookings_and_more_no_more(folder: Path) -> None:
+    possible = prospects(folder, Memo())
+    taken = [
+        np.count_nonzero(arrivals(possible, np.arange(PEOPLE) % 20 < twentieths).order >> 32 == 510)
+        for twentieths in (0, 5, 10, 20)
+    ]
+    assert taken[0] == 0
+    assert taken[1] == pytest.approx(300, abs=50)
+    assert taken[2:] == [600, 600]
+
+
+def test_who_leaves_moves_no_booking_but_their_own(folder: Path) -> None:
+    possible = prospects(folder, Memo())
+    before = arrivals(possible, EVERYBODY)
+    gone = before.person[before.order >> 32 == 510][0]
+    after = arrivals(possible, np.arange(PEOPLE) != gone)
+    still = before.person != gone
+    same = np.isin(after.visit_id, before.visit_id[still])
+    assert np.array_equal(after.person[same], before.person[still])
+
+
+def test_options_share_draws_unless_others_come(folder: Path) -> None:
+    memo = Memo()
+    usual = prospects(folder, memo)
+    assert prospects(folder, memo, **{"staff.tellers.count": 3}) is usual
+    for change in (
+        {"arrivals.per_hour": 21},
+        {
+            "needs.loan.priority": 1,
+            "needs.cash.share": {"regular": 0.7, "vip": 0.5},
+            "needs.loan.share": {"regular": 0.3, "vip": 0.5},
+        },
+        {"arrivals.appointments": {"file": "booked.csv", "time": "slot", "no_show": 0.1}},
+        {"queues.line.start_with": {"count": 2, "touchpoint": "counter"}},
+        {"hours.close": "10:30"},
+    ):
+        assert prospects(folder, memo, **change) is not usual
+
+
+def test_a_market_begins_with_the_recorded_customers(tmp_path: Path) -> None:
+    """Half the crowd are customers; one of each two who may come for a row is, at its very minute."""
+    minutes = list(range(0, 60, 3))
+    rows = "".join(f"{MONDAY} 09:{minute:02},regular,cash\n" for minute in minutes)
+    (tmp_path / "log.csv").write_text(f"arrived,segment,need\n{rows}")
+    log = {"file": "log.csv", "time": "arrived", "segment": "segment", "need": "need"}
+    journey = journey_of(SMALL | {"arrivals": {"from_log": log}}, tmp_path)
+    ((plan, batch),) = day_batches(journey, open_days(journey, MONDAY))
+    customers = np.arange(PEOPLE) % 2 == 0
+    crowd = CROWD.on_recorded_days(customers)
+    possible = crowd.prospects(plan, batch, LUCK, Memo())
+    came = Attendance(crowd, customers).arrivals(possible, LUCK)
+    assert possible.arrivals.tick.size == 2 * len(minutes)
+    assert to_minutes(came.tick).tolist() == [540 + minute for minute in minutes]
