@@ -17,9 +17,11 @@ import numpy as np
 
 from bench.machine import peak_mb
 from journeysim.journey import load_journey
-from journeysim.market import Alternative, Bank, Branch, Market, banks, default_behaviour, month as projection
-from journeysim.market.option_state import World
-from journeysim.market.replication import project
+from journeysim.market import Alternative, Bank, Branch, Market, default_behaviour
+from journeysim.market.dynamics import banks
+from journeysim.market.dynamics.option_state import World
+from journeysim.market.projection import month as projection
+from journeysim.market.projection.replication import project
 from journeysim.market.settings import DEFAULT_NETWORK
 
 MAP = Path(__file__).parents[1] / "journeys" / "measured-branch.yaml"

@@ -16,7 +16,7 @@ from bench.market import market_of
 from bench.models import FOLDER
 from bench.records import tickets
 from journeysim.calibration import maps_from_log
-from journeysim.market.replication import project
+from journeysim.market.projection.replication import project
 
 TIMES = 8
 MOST = 16.0

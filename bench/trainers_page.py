@@ -19,7 +19,7 @@ from journeysim.branch import open_days
 from journeysim.demo.lesson_page import PageDocument, drawn_map
 from journeysim.demo.watched_day import pack, shown_day
 from journeysim.journey import load_journey
-from journeysim.market.presets import default_behaviour
+from journeysim.market.parameters.presets import default_behaviour
 
 FRAME_TARGET_MS = 8
 CITY = Path(__file__).parents[1] / "journeys" / "city-branch.yaml"

@@ -15,8 +15,8 @@ import numpy as np
 from scipy.special import stdtrit
 
 from journeysim.market import Alternative, Drawing, in_world
-from journeysim.market.market_metrics import projection_metrics
-from journeysim.market.replication import Projected, project
+from journeysim.market.projection.metrics import projection_metrics
+from journeysim.market.projection.replication import Projected, project
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from tests.conftest import ROOT

@@ -8,7 +8,7 @@ from datetime import date
 import polars as pl
 
 from journeysim.branch import open_days, simulate_replication
-from journeysim.market.records import flow_name
+from journeysim.market.projection.records import flow_name
 from tests.branch_days import journey_of, one_queue
 
 TWO = ("Today", "More")

@@ -13,11 +13,11 @@ from journeysim.branch import Address, Luck, Memo
 from journeysim.compiled.market_loops import Attraction
 from journeysim.files import to_yaml
 from journeysim.market import Behaviour, Market, ScoreShape, State, load_behaviour
-from journeysim.market.behaviour import ChoosingRules, LeavingRules
-from journeysim.market.choosing import Banks, attraction, choice_inputs
-from journeysim.market.leaving import Usual, leanings
-from journeysim.market.moves import MoveModel, interventions
-from journeysim.market.opinions import Visits
+from journeysim.market.customers.satisfaction import Visits
+from journeysim.market.dynamics.bank_choice import Banks, attraction, choice_inputs
+from journeysim.market.dynamics.churn import Usual, leanings
+from journeysim.market.dynamics.moves import MoveModel, interventions
+from journeysim.market.parameters.behaviour import ChoosingRules, LeavingRules
 from journeysim.market.word_of_mouth import told_at_most
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario

@@ -10,7 +10,7 @@ from scipy import sparse
 
 from journeysim import compiled
 from journeysim.branch import Address, Luck
-from journeysim.market.network import Network, network_of
+from journeysim.market.network.graph import Network, network_of
 from journeysim.market.word_of_mouth import Hearings, relayed
 
 _TRIES = 100

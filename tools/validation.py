@@ -260,7 +260,7 @@ def training() -> Rows:
 def presets() -> Rows:
     """A year of the city branch with the constants of either preset."""
     from journeysim import load_journey, run, what_if
-    from journeysim.market.leaving import REASONS
+    from journeysim.market.dynamics.churn import REASONS
 
     journey = load_journey(ROOT / "journeys/city-branch.yaml")
     options: dict[str, dict[str, Any]] = {

@@ -22,8 +22,8 @@ from journeysim.answer.headline import headline_table
 from journeysim.answer.recommendation import recommendation
 from journeysim.errors import InputError
 from journeysim.journey import Writer, look_up
-from journeysim.market.behaviour import Behaviour
-from journeysim.market.presets import load_behaviour, load_preset
+from journeysim.market.parameters.behaviour import Behaviour
+from journeysim.market.parameters.presets import load_behaviour, load_preset
 from journeysim.report.page_sections import assumed_in
 from journeysim.running.older_runs import RENAMED
 from journeysim.running.store import FORMAT

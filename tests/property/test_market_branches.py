@@ -16,8 +16,8 @@ from tests.watching import Month, watched
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import Luck, OwnRules, VisitSoFar
 from journeysim.market import OURS, Alternative
-from journeysim.market.people import settle_in
-from journeysim.market.replication import Projected, project
+from journeysim.market.dynamics.people import settle_in
+from journeysim.market.projection.replication import Projected, project
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario
 

@@ -23,10 +23,10 @@ from tests.networks import of_pairs
 
 from journeysim.branch import Luck
 from journeysim.market import Alternative, ScoreShape, State
-from journeysim.market.choosing import Banks, attraction, balanced, images, preferred
-from journeysim.market.leaving import Losses, Usual, contagion, hazards, usual_now
-from journeysim.market.opinions import live_through
-from journeysim.market.replication import project
+from journeysim.market.customers.satisfaction import live_through
+from journeysim.market.dynamics.bank_choice import Banks, attraction, balanced, images, preferred
+from journeysim.market.dynamics.churn import Losses, Usual, contagion, hazards, usual_now
+from journeysim.market.projection.replication import project
 from journeysim.market.word_of_mouth import Heard, take_in
 
 PEOPLE, BANKS = 60, 3

@@ -11,7 +11,7 @@ import pytest
 from tests.market_by_hand import behaviour_with, scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.opinions import RUNGS
+from journeysim.market.customers.satisfaction import RUNGS
 
 COST = 12_000.0
 SET = {"behaviour.leaving.per_year": 0.5, "behaviour.money.served_share": 0}

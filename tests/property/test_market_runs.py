@@ -11,7 +11,7 @@ from polars.testing import assert_frame_equal
 from tests.market_by_hand import MARKET, scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.records import flow_name
+from journeysim.market.projection.records import flow_name
 
 SILENT = {
     "behaviour.telling.probability": 0,

@@ -10,7 +10,7 @@ from hypothesis import given, settings, strategies as st
 from tests.market_by_hand import behaviour_with, scored_market
 
 from journeysim.market import OURS, Alternative, Market, ScoreShape
-from journeysim.market.replication import project
+from journeysim.market.projection.replication import project
 
 MEANS = st.floats(-0.8, 0.8)
 SDS = st.sampled_from([0.0, 0.1, 0.5, 1.0])

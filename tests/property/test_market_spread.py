@@ -7,7 +7,7 @@ from hypothesis import given, strategies as st
 from tests.networks import assert_proper, cascade, of_pairs, random_ties, stories
 
 from journeysim.branch import Luck
-from journeysim.market.network import Network, blocks, scale_free, small_world
+from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 from journeysim.market.word_of_mouth import Hearings, listeners
 
 seeds = st.integers(0, 2**63 - 1)

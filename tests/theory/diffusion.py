@@ -7,7 +7,7 @@ from tests.networks import cascade
 
 from journeysim.branch import Address, Luck
 from journeysim.compiled.binding import PersonArray
-from journeysim.market.network import Network
+from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth import Hearings
 from journeysim.units import IntArray
 

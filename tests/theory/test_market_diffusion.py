@@ -13,7 +13,7 @@ from tests.theory.diffusion import (
 )
 
 from journeysim.branch import Luck
-from journeysim.market.network import small_world
+from journeysim.market.network.graph import small_world
 
 
 @pytest.mark.parametrize(("probability", "expected"), [(0.05, 1.909), (0.1, 11.0)])

@@ -8,7 +8,7 @@ from scipy import sparse, stats
 from tests.networks import matrix, random_regular, random_ties
 
 from journeysim.branch import Luck
-from journeysim.market.network import Network, blocks, scale_free, small_world
+from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 
 PEOPLE = 100_000
 

@@ -7,7 +7,7 @@ import pytest
 from scipy import stats
 from tests.claims import town_of
 
-from journeysim.market.opinions import RUNGS
+from journeysim.market.customers.satisfaction import RUNGS
 
 YEARS, REPLICATIONS = 3, 8
 DRIFTING = [

@@ -14,7 +14,7 @@ import numpy as np
 import pytest
 from tests.claims import SURE, Town, assert_share
 
-from journeysim.market.opinions import RUNGS
+from journeysim.market.customers.satisfaction import RUNGS
 
 KINDS = {"grumble": 0.87, "complain": 0.10, "media": 0.03}
 TOLD = {"bad": 9.0, "good": 4.5}

@@ -12,10 +12,10 @@ from tests.market_by_hand import others, sample_choices, state_of, visits_of as 
 from journeysim.branch import Luck
 from journeysim.experience import SATISFIED
 from journeysim.market import State, default_behaviour
-from journeysim.market.choosing import Banks
-from journeysim.market.leaving import FIRST_VOLUNTARY, Usual, hazards
-from journeysim.market.network import small_world
-from journeysim.market.opinions import RUNGS, Visits, live_through, rungs
+from journeysim.market.customers.satisfaction import RUNGS, Visits, live_through, rungs
+from journeysim.market.dynamics.bank_choice import Banks
+from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, Usual, hazards
+from journeysim.market.network.graph import small_world
 from journeysim.market.word_of_mouth import spread, stories_of, take_in
 
 RULES = default_behaviour()

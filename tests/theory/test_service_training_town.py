@@ -15,7 +15,7 @@ from tests.claims import SURE, Town, assert_larger
 from tests.watching import Choices, Month
 
 from journeysim.market import OURS, default_behaviour
-from journeysim.market.opinions import RUNGS, rungs
+from journeysim.market.customers.satisfaction import RUNGS, rungs
 
 RULES = default_behaviour()
 STABLE = RUNGS.index("stable")

@@ -20,8 +20,8 @@ from journeysim.answer.scorecard import Spread
 from journeysim.answer.weighing import WORTH, OptionComparer
 from journeysim.answer.worlds import InWorlds
 from journeysim.language import _, marked
-from journeysim.market.programme_controls import NPV_WITHOUT_EFFECT, find_own_programmes
-from journeysim.market.propagation_forms import NO_EFFECT, Programme
+from journeysim.market.parameters.word_of_mouth_schema import NO_EFFECT, Programme
+from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_own_programmes
 from journeysim.statistics import paired_difference
 from journeysim.units import FloatArray
 

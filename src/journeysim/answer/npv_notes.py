@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from journeysim.language import _, in_a_row, translated
 from journeysim.market import MONTHS_AHEAD
-from journeysim.market.long_horizon import needs_long_horizon
+from journeysim.market.projection.long_horizon import needs_long_horizon
 from journeysim.scenario import Scenario
 
 

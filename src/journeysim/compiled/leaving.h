@@ -27,7 +27,7 @@ typedef struct {
     int64_t segments, newcomer_months; /* tenure below which somebody is a newcomer */
     double newcomer;                   /* factor on a newcomer's hazards */
     double praise; /* taken off the logarithm by it */
-    /* as in LeavingRules of market/behaviour.py */
+    /* as in LeavingRules of market/parameters/behaviour.py */
     double usual_heard, satisfied, usual_satisfied, pull, pull_if_satisfied;
     double most; /* bound of the logarithm of a factor */
 } Leanings;

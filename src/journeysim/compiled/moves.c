@@ -152,7 +152,7 @@ static void find_probabilities(
     if (changes->stays) apply_programmes(p, changes, banks->banks);
 }
 
-/* What evaluate_moves() fills. The cells are cohorts by segments, as in market/flows.py. */
+/* What evaluate_moves() fills. The cells are cohorts by segments, as in market/dynamics/flows.py. */
 typedef struct {
     const uint8_t *is_retained; /* by person: has been our customer since the horizon began */
     const double *u;            /* by person, or NULL: somebody moves if it is below their probability */

@@ -134,7 +134,7 @@ EXPORT int64_t take_in(
 enum Rung { ENTHUSIAST, ACTIVE, STABLE, INDIFFERENT, FREEZING, AT_RISK };
 
 /* The rung of each of some people: as many of the four `lines`, from the lowest on, as their satisfaction
-   reaches; what else counts is told in market/opinions.py. */
+   reaches; what else counts is told in market/customers/satisfaction.py. */
 EXPORT void find_rungs(
     int64_t *rung, const int64_t *people, const double *satisfaction, const int64_t *tenure,
     const int64_t *idle, const double *usual_gap, const double *lines, int64_t newcomer_months,

@@ -32,7 +32,7 @@ from journeysim.journey import (
     read_leniently,
 )
 from journeysim.language import LANGUAGES, Language, filled, marked
-from journeysim.market.leaving import REASONS
+from journeysim.market.dynamics.churn import REASONS
 from journeysim.scenario import Option, Scenario, extended, scenario_of
 from journeysim.units import MINUTES_PER_DAY, show_time
 

@@ -36,7 +36,7 @@ from journeysim.branch import (
 from journeysim.experience import CAUSES, SATISFIED, VisitScores, compile_experience, score_visits
 from journeysim.journey import Journey, Span
 from journeysim.market import OURS, Behaviour, State
-from journeysim.market.opinions import Temper, Visits, live_through
+from journeysim.market.customers.satisfaction import Temper, Visits, live_through
 from journeysim.market.word_of_mouth import stories_of
 from journeysim.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, to_minutes, to_ticks
 

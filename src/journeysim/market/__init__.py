@@ -6,17 +6,17 @@ Take its functions from their modules: a map alone needs none, so that this pack
 
 from __future__ import annotations
 
-from journeysim.market.behaviour import MAX_SPREAD, UNKNOWN, Behaviour
-from journeysim.market.former_presets import unknown_constants, without
-from journeysim.market.leaving import ALL_REASONS, yearly_hazard
-from journeysim.market.market_metrics import projection_metrics, reproduction
-from journeysim.market.money import MONTHS_AHEAD, discounts
-from journeysim.market.network import Network
-from journeysim.market.network_files import EdgeList, read_edge_list, read_ties
-from journeysim.market.network_forms import NetworkForm, expected_ties, made_network
-from journeysim.market.network_graphs import attach_networks
-from journeysim.market.network_nodes import list_person_ids
-from journeysim.market.presets import (
+from journeysim.market.customers.state import OURS, State
+from journeysim.market.dynamics.churn import ALL_REASONS, yearly_hazard
+from journeysim.market.dynamics.node_attributes import list_person_ids
+from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
+from journeysim.market.network.conversion import attach_networks
+from journeysim.market.network.files import EdgeList, read_edge_list, read_ties
+from journeysim.market.network.graph import Network
+from journeysim.market.network.schema import NetworkForm, expected_ties, made_network
+from journeysim.market.parameters.behaviour import MAX_SPREAD, UNKNOWN, Behaviour
+from journeysim.market.parameters.former_presets import unknown_constants, without
+from journeysim.market.parameters.presets import (
     DEFAULT_PRESET,
     NO_SOURCE,
     PRESETS,
@@ -39,8 +39,11 @@ from journeysim.market.presets import (
     sources,
     with_todays_constants,
 )
-from journeysim.market.records import FLOW_ARROW, OUR_NAME, flow_name
-from journeysim.market.replication import Projected, build_network, project
+from journeysim.market.parameters.uncertainty import SPREAD, Drawing, in_world
+from journeysim.market.projection.metrics import projection_metrics, reproduction
+from journeysim.market.projection.money import MONTHS_AHEAD, discounts
+from journeysim.market.projection.records import FLOW_ARROW, OUR_NAME, flow_name
+from journeysim.market.projection.replication import Projected, build_network, project
 from journeysim.market.settings import (
     MONTHS_PER_YEAR,
     Alternative,
@@ -57,9 +60,6 @@ from journeysim.market.settings import (
     branch_names,
     months_later,
 )
-from journeysim.market.state import OURS, State
-from journeysim.market.tenure import LIFETIME_MONTHS, TenureCurve
-from journeysim.market.worlds import SPREAD, Drawing, in_world
 
 __all__ = [
     "ALL_REASONS",

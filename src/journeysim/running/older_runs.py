@@ -1,7 +1,7 @@
 """Runs of earlier versions: metrics get their present names, and words that are gone are set aside.
 
 Nothing is computed here. Whoever changes what a metric means gives the old meaning its present name in
-`RENAMED`; whoever removes a constant of behaviour tells `journeysim.market.former_presets`.
+`RENAMED`; whoever removes a constant of behaviour tells `journeysim.market.parameters.former_presets`.
 """
 
 from __future__ import annotations

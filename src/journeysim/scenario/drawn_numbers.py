@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from journeysim.journey import dotted
 from journeysim.market import NO_SOURCE, Alternative, LoadedBehaviour, load_preset, sources
-from journeysim.market.worlds import is_in_use, unknowns
+from journeysim.market.parameters.uncertainty import is_in_use, unknowns
 from journeysim.scenario.scenario import Scenario
 
 

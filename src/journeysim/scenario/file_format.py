@@ -205,7 +205,7 @@ class BehaviourChoice(Strictly):
 
 
 BehaviourForm = PresetName | Annotated[Text, Field(pattern=r"\.ya?ml$")] | BehaviourChoice | Behaviour
-"""Forms of a behaviour, for editors; `journeysim.market.presets` reads it and says what is wrong with it."""
+"""Forms of a behaviour, for editors; `journeysim.market.parameters.presets` reads it and says what is wrong with it."""
 
 Replications = Annotated[
     Annotated[PositiveCount, tag("number")] | Annotated[Until, tag("mapping")],

@@ -15,8 +15,8 @@ from journeysim.experience import SELF_SERVICE
 from journeysim.journey import Journey, Loc
 from journeysim.language import filled, marked, one_text
 from journeysim.market import MONTHS_AHEAD, OURS, Market, Network, yearly_hazard
-from journeysim.market.opinions import resolves
-from journeysim.market.programmes import is_active
+from journeysim.market.customers.satisfaction import resolves
+from journeysim.market.dynamics.programmes import is_active
 from journeysim.market.settings import months_between
 from journeysim.scenario.scenario import Option
 

@@ -14,7 +14,7 @@ from journeysim.answer.break_even import BreakEven
 from journeysim.cli.printed_answer import printed_answer
 from journeysim.files import to_yaml
 from journeysim.language import speaking
-from journeysim.market.propagation_forms import Programme
+from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.report.first_page import first_page
 from journeysim.scenario.scenario_loader import parse_scenario
 

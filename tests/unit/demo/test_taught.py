@@ -11,7 +11,7 @@ from tests.trainers_page import Open, go_to
 from journeysim.demo import Lesson, LessonPage, lesson_numbers, lesson_page
 from journeysim.demo.year_later import YearLater, years_later
 from journeysim.errors import InputError
-from journeysim.market.leaving import REASONS
+from journeysim.market.dynamics.churn import REASONS
 
 TAUGHT = """right: 2
 market: {customers: 1000, months: 12}

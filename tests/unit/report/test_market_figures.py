@@ -19,7 +19,7 @@ from tests.figure_tables import (
     summary_of,
 )
 
-from journeysim.market.records import flow_name
+from journeysim.market.projection.records import flow_name
 from journeysim.report import (
     bank_flows,
     churn_by_reason,

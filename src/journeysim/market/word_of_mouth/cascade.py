@@ -25,12 +25,12 @@ import numpy as np
 from journeysim import compiled
 from journeysim.branch import Address, Luck
 from journeysim.compiled import Key, PersonArray, market_loops
-from journeysim.market.behaviour import Behaviour
-from journeysim.market.network import Network
-from journeysim.market.opinions import Visits
-from journeysim.market.word_of_mouth.hearing import Heard, broadcast_complaints
+from journeysim.market.customers.satisfaction import Visits
+from journeysim.market.network.graph import Network
+from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, StoryBatch
-from journeysim.market.word_of_mouth.telling import Hearings, Stories, listeners, telling_struct
+from journeysim.market.word_of_mouth.reputation import Heard, broadcast_complaints
+from journeysim.market.word_of_mouth.stories import Hearings, Stories, listeners, telling_struct
 from journeysim.units import BoolArray, IntArray
 
 _RELAY_BITS = 40

@@ -17,9 +17,9 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from journeysim.branch import Address
-from journeysim.market.word_of_mouth.hearing import Broadcast
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, MarketMonth, StoryBatch
-from journeysim.market.word_of_mouth.telling import told_at_most
+from journeysim.market.word_of_mouth.reputation import Broadcast
+from journeysim.market.word_of_mouth.stories import told_at_most
 from journeysim.units import FloatArray, IntArray
 
 

@@ -15,11 +15,11 @@ from numpy.typing import NDArray
 from journeysim.branch import Address, Luck
 from journeysim.branch.sampling.streams import Columns
 from journeysim.compiled import PersonArray
-from journeysim.market.behaviour import Behaviour
-from journeysim.market.network import Network
-from journeysim.market.opinions import Visits
-from journeysim.market.state import State
-from journeysim.market.word_of_mouth.telling import Stories, listeners
+from journeysim.market.customers.satisfaction import Visits
+from journeysim.market.customers.state import State
+from journeysim.market.network.graph import Network
+from journeysim.market.parameters.behaviour import Behaviour
+from journeysim.market.word_of_mouth.stories import Stories, listeners
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 Integers = NDArray[np.signedinteger[Any]]

@@ -26,8 +26,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.market.propagation_forms import ReviewsForm
-from journeysim.market.state import OURS
+from journeysim.market.customers.state import OURS
+from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 from journeysim.units import FloatArray, IntArray
 

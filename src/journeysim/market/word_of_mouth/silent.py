@@ -7,7 +7,7 @@ asks for them.
 
 from __future__ import annotations
 
-from journeysim.market.behaviour import Behaviour
+from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
 

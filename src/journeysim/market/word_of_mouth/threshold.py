@@ -20,7 +20,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.market.propagation_forms import ThresholdForm
+from journeysim.market.parameters.word_of_mouth_schema import ThresholdForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
 _ROUNDING = 1e-9

@@ -8,8 +8,8 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.market.word_of_mouth.hearing import Broadcast, Heard
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, story_ids
+from journeysim.market.word_of_mouth.reputation import Broadcast, Heard
 
 
 @dataclass

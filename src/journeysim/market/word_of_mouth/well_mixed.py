@@ -19,9 +19,9 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.market.network import Network
+from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.market.word_of_mouth.telling import listeners
+from journeysim.market.word_of_mouth.stories import listeners
 
 _MAX_RELAY = 0.9
 """At a relay of 1 the volume would be infinite."""

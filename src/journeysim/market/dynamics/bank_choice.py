@@ -1,0 +1,328 @@
+"""Which bank people choose who leave theirs or are new in town.
+
+Three kinds of chooser: by reputation (what was heard, and what was lived through before), by strength (the
+bank's size) and by convenience (all banks lie equally near). Each takes the bank of the largest utility with
+Gumbel noise, a multinomial logit (McFadden 1974). A constant for each bank and segment stands for what the
+model does not know of a bank: with it every bank keeps its customers on the baseline, and their mix.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cache
+
+import numpy as np
+
+from journeysim.branch import name_tag
+from journeysim.compiled import market_loops
+from journeysim.market.customers.state import OURS, State
+from journeysim.market.dynamics.churn import Losses
+from journeysim.market.parameters.behaviour import ChoosingRules
+from journeysim.units import BoolArray, FloatArray, IntArray
+
+LEAST_STRENGTH = 0.01
+"""A bank that has just opened looks as strong as one with this share of the market. Assumption."""
+_LEAST = 1e-12
+_MADE_UP_FOR = 0.25
+"""Of a month's leavers, by how many more or fewer at most come to bring a bank back to its start."""
+_LARGEST_UTILITY = 100.0
+"""In the draw of other banks: beyond it exp runs over."""
+_NEARER, _FURTHER = 1, 2
+"""How an option changes the distance to our bank; as `enum Reach` in moves.c."""
+_LARGEST_CONSTANT = 10.0
+_ROUNDS_OF_IMAGES = 20
+_SMALLEST_STEP = 1e-12
+"""In the search for images; what is left to go is a small part of it."""
+_MOST_ROUNDS = 200
+_TOLERANCE = 1e-6
+_REMEMBERED = 5
+"""Rounds of the search that the next one takes in."""
+
+
+@dataclass(frozen=True)
+class Banks:
+    """The banks as choosers know them, beside reputation; all of shape (banks,)."""
+
+    # numbers that stand for the names in addresses of luck, so that the banks' order cannot matter
+    tags: tuple[int, ...]
+    strength: FloatArray  # logarithm of the share of the market that each is known for
+    open: BoolArray  # whether it takes customers
+    image: FloatArray  # what it is thought of beside what has been heard of its visits and lived through
+
+    @classmethod
+    def of(cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray) -> Banks:
+        """Banks with the given shares of the market at the start."""
+        strength = np.log(np.maximum(shares, LEAST_STRENGTH))
+        return cls(tuple(map(name_tag, names)), strength, is_open, image)
+
+
+def reputation(state: State) -> FloatArray:
+    """Opinion of everybody on each bank: what they heard, or the mean of that and what they lived through.
+
+    Returns
+    -------
+    Shape (banks, people).
+    """
+    return market_loops.find_thoughts(state.heard, state.known)
+
+
+def preferred(state: State, image: FloatArray, is_open: BoolArray, rules: ChoosingRules) -> FloatArray:
+    """Share of all people who think that each bank serves best; the rest are undecided.
+
+    A logit of reputation alone among the banks and nothing, whose utility is 0.
+
+    Parameters
+    ----------
+    image : shape (banks,), what each bank is thought of beside what has been heard and lived through.
+    is_open : shape (banks,), banks that are there.
+
+    Returns
+    -------
+    Shape (banks,); sums to less than 1.
+    """
+    return market_loops.find_preferred(reputation(state), image, is_open, rules.reputation)
+
+
+def images(
+    state: State, named: FloatArray, image: FloatArray, is_open: BoolArray, rules: ChoosingRules
+) -> FloatArray:
+    """Images with which people prefer the banks as their named reputations say.
+
+    As a mere starting value of what is heard, a named reputation would fade within two years.
+
+    Parameters
+    ----------
+    named : shape (banks,), reputations that were named, -1..1; NaN for a bank without one.
+    image : shape (banks,), where the search begins.
+    is_open : shape (banks,), banks that are open already.
+
+    Returns
+    -------
+    Shape (banks,). Where all open banks are named, each is preferred as if everybody thought of it
+    what is named; where some are not, the mean of what people think of each named bank is what is named, and
+    the others have no image.
+    """
+    is_named = ~np.isnan(named) & is_open
+    image = np.where(is_named, image, 0.0)
+    if not is_named.any() or rules.reputation == 0:
+        return image
+    thoughts = reputation(state)
+    if (is_open & ~is_named).any():
+        return np.where(is_named, named - thoughts.mean(axis=1), 0.0)
+    as_named = np.where(is_named, named, 0.0)[:, None]
+    wanted = market_loops.find_preferred(as_named, np.zeros(is_named.size), is_named, rules.reputation)
+    for _ in range(_ROUNDS_OF_IMAGES):
+        # Odds against nobody: where all people think alike, one round is enough.
+        ratio = _odds(wanted) / _odds(
+            market_loops.find_preferred(thoughts, image, is_named, rules.reputation)
+        )
+        step = np.where(is_named, np.log(ratio) / rules.reputation, 0.0)
+        image = image + step
+        if np.abs(step).max() < _SMALLEST_STEP:
+            break
+    return image
+
+
+def _odds(share: FloatArray) -> FloatArray:
+    """How many times as likely as being undecided each bank is preferred, bounded away from 0."""
+    return np.asarray(np.maximum(share, _LEAST) / max(1 - share.sum(), _LEAST))
+
+
+def attraction(state: State, banks: Banks, rules: ChoosingRules) -> market_loops.Attraction:
+    """What draws people to each bank: the utility of those who choose by reputation."""
+    return market_loops.Attraction(
+        heard=state.heard,
+        image=banks.image,
+        is_open=banks.open,
+        people=state.people,
+        banks=state.banks,
+        reputation=rules.reputation,
+        most=_LARGEST_UTILITY,
+    )
+
+
+def choice_inputs(
+    state: State,
+    banks: Banks,
+    constants: FloatArray,
+    rules: ChoosingRules,
+    distance: FloatArray | None = None,
+    *,
+    has_closed: bool = False,
+) -> market_loops.Choosing:
+    """Collect what decides the choice of bank, beside `attraction`, for the compiled code.
+
+    A leaver who has no other bank to go to stays.
+
+    Parameters
+    ----------
+    constants : shape (banks, segments), added to the utilities.
+    distance : shape (people,), positive where an option makes our bank less convenient, and negative where it
+        makes it the most convenient. Those who choose by convenience then avoid it or take it.
+    has_closed : whether all our branches are closed, so that everybody at a positive distance avoids us.
+    """
+    available = _alternatives(tuple(banks.open.tolist()), has_closed=has_closed)
+    factor = np.exp(constants.T.clip(-_LARGEST_UTILITY, _LARGEST_UTILITY))  # a price can be extreme
+    by_reputation, by_strength, by_convenience = available[:, :, :, None] * factor
+    by_strength = by_strength * np.exp(banks.strength)
+    otherwise = rules.by_strength * by_strength / by_strength.sum(axis=-1, keepdims=True)
+    convenient = max(1 - rules.by_reputation - rules.by_strength, 0.0)
+    otherwise += convenient * by_convenience / by_convenience.sum(axis=-1, keepdims=True)
+    return market_loops.Choosing(
+        known=state.known,
+        distance=distance,
+        factor=np.ascontiguousarray(by_reputation),
+        otherwise=np.ascontiguousarray(otherwise),
+        by_reputation=rules.by_reputation,
+    )
+
+
+@cache
+def _alternatives(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
+    """Return the banks that people consider, shape (kinds of chooser, distances, 1 + banks, banks).
+
+    The third axis is the bank that the chooser leaves, with newcomers first.
+    """
+    banks = len(is_open)
+    own, ours = np.eye(1 + banks, banks, -1, dtype=bool), np.arange(banks) == OURS
+    available = np.tile(np.array(is_open) & ~own, (3, 3, 1, 1))
+    by_convenience = available[-1]
+    by_convenience[_NEARER, ~own[:, OURS]] = ours
+    if (np.array(is_open) & ~ours).any():
+        (available if has_closed else by_convenience)[..., _FURTHER, :, OURS] = False
+    return np.asarray(np.where(available.any(axis=-1, keepdims=True), available, own))
+
+
+@dataclass(frozen=True)
+class Choosers:
+    """Who may choose a bank at a month's end, by segment; of shape (choosers,) unless said otherwise.
+
+    Each person stands for the part of them that chooses by reputation. By strength and by convenience all
+    customers of a bank and segment choose alike, so they count as one.
+    """
+
+    weight: FloatArray  # shape (banks, choosers), exp(utility) of each bank, without constants
+    begin: IntArray  # shape (segments + 1,), first chooser of each segment, and the number of all
+    bank: IntArray  # their bank
+    # leaves, goes: how many of them are expected to leave for another bank, and to be replaced by
+    # newcomers
+    leaves: FloatArray
+    goes: FloatArray
+
+    @classmethod
+    def of(cls, state: State, losses: Losses, banks: Banks, segments: int, rules: ChoosingRules) -> Choosers:
+        """Everybody, as the month's end finds them."""
+        cells = state.banks * segments
+        cell = state.bank * segments + state.segment
+        others = rules.by_strength, rules.by_convenience
+        liked = rules.reputation * (reputation(state) + banks.image[:, None])
+        liked -= liked.max(axis=0)
+        strength = np.tile((banks.strength - banks.strength.max())[:, None], cells)
+        bank, segment = np.divmod(np.arange(cells), segments)
+        segment = np.concatenate([state.segment, segment, segment])
+        order = np.argsort(segment.astype(np.int16), kind="stable")
+        leaves, goes = (
+            np.concatenate([rules.by_reputation * each, *(share * alike for share in others)])[order]
+            for each in (losses.leaves, losses.goes)
+            for alike in [np.bincount(cell, each, cells)]
+        )
+        utility = np.concatenate([liked, strength, np.zeros_like(strength)], axis=1)
+        return cls(
+            weight=np.exp(np.take(utility, order, axis=1)) * banks.open[:, None],
+            begin=np.searchsorted(segment[order], np.arange(segments + 1)),
+            bank=np.concatenate([state.bank, bank, bank])[order],
+            leaves=leaves,
+            goes=goes,
+        )
+
+    def come(self, constants: FloatArray) -> FloatArray:
+        """How many are expected to come to each bank, by its constants; both of shape (banks, segments)."""
+        people = self.bank, self.leaves, self.goes
+        return market_loops.expect_choices(self.weight, np.exp(constants), self.begin, people)
+
+
+def balanced(
+    state: State,
+    losses: Losses,
+    at_start: IntArray,
+    banks: Banks,
+    constants: FloatArray,
+    rules: ChoosingRules,
+    recruited: FloatArray | None = None,
+) -> tuple[FloatArray, FloatArray]:
+    """Constants with which banks keep their customers: for this month, and for good.
+
+    Parameters
+    ----------
+    at_start : shape (people,), bank of each place at the start.
+    constants : shape (banks, segments), where the search begins.
+    recruited : shape (people,), probability that a programme brings each to us, in addition to ``losses``.
+
+    Returns
+    -------
+    Two arrays of shape (banks, segments). With the first each bank is expected to come back towards its
+    customers at the start; with the second it would keep those that it has.
+    """
+    segments = constants.shape[1]
+
+    def by_cell(bank: IntArray, weights: FloatArray | None = None) -> FloatArray:
+        cell = bank * segments + state.segment
+        return (
+            np.bincount(cell, weights, minlength=constants.size).reshape(constants.shape).astype(np.float64)
+        )
+
+    out = by_cell(state.bank, losses.leaves + losses.goes)
+    most = _MADE_UP_FOR * out
+    missing = np.clip(by_cell(at_start) - by_cell(state.bank), -most, most)
+    if recruited is not None:
+        # Rivals must replace these customers too, and we need that many fewer by choice.
+        taken = by_cell(state.bank, recruited)
+        out += taken
+        out[OURS] -= taken.sum(axis=0)
+    choosers = Choosers.of(state, losses, banks, segments, rules)
+    lasting = balancing_constants(choosers, out, banks.open, constants)
+    return balancing_constants(choosers, out + missing, banks.open, lasting), lasting
+
+
+def balancing_constants(
+    choosers: Choosers, wanted: FloatArray, is_open: BoolArray, constants: FloatArray
+) -> FloatArray:
+    """Constants with which as many people are expected to come to each bank as are wanted there.
+
+    Parameters
+    ----------
+    wanted : shape (banks, segments), people who should come.
+    is_open : shape (banks,), banks that take customers.
+    constants : shape (banks, segments), where the search begins.
+
+    Returns
+    -------
+    Shape (banks, segments). Their mean is 0 over those who are wanted, so that a new bank, whose constant is
+    0, is like the one that the mean customer comes to. Where the others lose too few, as beside a bank with
+    most of the people, the constants end at bounds.
+
+    References
+    ----------
+    Anderson (1965), Iterative procedures for nonlinear integral equations: each step also takes in how the
+    last ones changed, which needs a third of the rounds.
+    """
+    wanted = np.where(is_open[:, None], np.maximum(wanted, 1e-6), 0.0)
+    constants = np.where(is_open[:, None], constants, 0.0)
+    targets: list[FloatArray] = []
+    steps: list[FloatArray] = []
+    for _ in range(_MOST_ROUNDS):
+        expected = choosers.come(constants)
+        target = constants + np.log(np.where(wanted > 0, wanted / np.maximum(expected, _LEAST), 1.0))
+        target = np.clip(target, -_LARGEST_CONSTANT, _LARGEST_CONSTANT)
+        target -= (target * wanted).sum(axis=0) / wanted.sum(axis=0)
+        target[~is_open] = 0.0
+        targets, steps = [*targets[-_REMEMBERED:], target], [*steps[-_REMEMBERED:], target - constants]
+        constants = target
+        if np.abs(steps[-1]).max() < _TOLERANCE:
+            break
+        if len(steps) > 1:
+            changes = np.diff(np.reshape(steps, (len(steps), -1)), axis=0).T
+            parts = np.linalg.lstsq(changes, steps[-1].ravel(), rcond=None)[0]
+            further = target - np.tensordot(parts, np.diff(targets, axis=0), axes=1)
+            constants = np.clip(further, target - 1, target + 1)
+    return constants

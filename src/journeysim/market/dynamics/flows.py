@@ -1,0 +1,107 @@
+"""Customer counts by cohort and segment, and the monthly flows between them.
+
+The counts that a run reports follow a Markov chain. Its transition probabilities in a month are the mean
+probabilities of the simulated people in each cohort and segment. The people themselves move at random, with
+those same probabilities. Counting them would give the same mean, but the chain leaves out the noise of who
+happens to move, which is otherwise the largest part of the Monte Carlo error in an NPV.
+
+There is one cohort for each bank, and a last one for the customers who have been ours since the horizon
+began. Our bank's own cohort holds those who joined later.
+
+References
+----------
+Henderson & Glynn (2002), Approximating martingales for variance reduction in Markov process simulation.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from journeysim.market.customers.state import OURS, State
+from journeysim.units import BoolArray, FloatArray, IntArray
+
+RETAINED = -1
+"""Index of the cohort that has been with our bank since the horizon began."""
+
+
+def count_cells(
+    state: State, is_retained: BoolArray, segments: int, people: IntArray | slice = slice(None)
+) -> FloatArray:
+    """Count people, by default everybody, by cohort and segment."""
+    counts = np.zeros((state.banks + 1, segments))
+    np.add.at(counts, cells_of(state, is_retained, people), 1.0)
+    return counts
+
+
+def cells_of(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
+    """Return the cohort and the segment of some people."""
+    return np.where(is_retained[people], RETAINED, state.bank[people]), state.segment[people]
+
+
+def by_bank(by_cohort: FloatArray) -> FloatArray:
+    """Merge our two cohorts, so that the first axis is the bank."""
+    merged = by_cohort[:RETAINED].copy()
+    merged[OURS] += by_cohort[RETAINED]
+    return merged
+
+
+@dataclass(frozen=True)
+class Flows:
+    """The moves at the end of a month, sampled or expected, by the cohort and segment that people leave."""
+
+    before: FloatArray  # shape (cohorts, segments), customers before the moves
+    by_reason: FloatArray  # shape (cohorts, segments, reasons), by `ALL_REASONS`; our leavers only
+    to_bank: FloatArray  # shape (cohorts, segments, banks), all leavers, or those who replace them
+
+    @property
+    def after(self) -> FloatArray:
+        """Customers after the moves, shape (cohorts, segments)."""
+        after = np.maximum(self.before - self.to_bank.sum(axis=2), 0.0)
+        after[:RETAINED] += self.to_bank.sum(axis=0).T
+        return np.asarray(after)
+
+    @property
+    def customers(self) -> FloatArray:
+        """Our customers after the moves, shape (segments,)."""
+        return np.asarray(by_bank(self.after)[OURS])
+
+    @property
+    def lost(self) -> FloatArray:
+        """Customers whom we lose, shape (segments,)."""
+        return np.asarray(by_bank(self.to_bank)[OURS].sum(axis=1))
+
+    @property
+    def acquired(self) -> FloatArray:
+        """Customers whom we gain, shape (segments,)."""
+        return np.asarray(self.to_bank[:, :, OURS].sum(axis=0))
+
+    @property
+    def between_banks(self) -> FloatArray:
+        """Moves from one bank (row) to another (column), shape (banks, banks)."""
+        return np.asarray(by_bank(self.to_bank).sum(axis=1))
+
+    def scaled_to(self, customers: FloatArray) -> Flows:
+        """Apply the same transition probabilities to other counts, shape (cohorts, segments).
+
+        A cell without simulated people takes the probabilities of all customers of its bank.
+        """
+        size = self.before[:, :, None]
+
+        def scale(moves: FloatArray) -> FloatArray:
+            probability = moves / np.maximum(size, 1.0)
+            if not size.all():
+                of_bank = by_bank(moves).sum(axis=1) / np.maximum(by_bank(size).sum(axis=1), 1.0)
+                probability = np.where(size > 0, probability, np.vstack([of_bank, of_bank[OURS]])[:, None])
+            return np.asarray(probability * customers[:, :, None])
+
+        return Flows(customers, scale(self.by_reason), scale(self.to_bank))
+
+
+def transfer_to_us(customers: FloatArray, joining: FloatArray) -> FloatArray:
+    """Return the counts after customers of rivals have joined our bank; all of shape (cohorts, segments)."""
+    joining = np.minimum(joining, customers)
+    after = customers - joining
+    after[OURS] += joining.sum(axis=0)
+    return np.asarray(after)

@@ -1,0 +1,143 @@
+"""Churn by tenure: a gamma frailty model with a higher hazard for newcomers.
+
+Each customer draws a propensity to leave on joining a bank, from a gamma distribution with mean 1, and keeps
+it for as long as they stay. It multiplies their voluntary hazard. Customers with a high propensity leave
+first, so the retention rate of a cohort rises with tenure although no individual changes.
+
+References
+----------
+Vaupel, Manton & Stallard (1979), The impact of heterogeneity in individual frailty on the dynamics of
+mortality. Fader & Hardie (2007), How to project customer retention, for the same idea in discrete time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+import numpy as np
+
+from journeysim.branch import Address, Luck
+from journeysim.market.customers.state import State
+from journeysim.market.parameters.behaviour import UNKNOWN, LeavingRules
+from journeysim.market.settings import MONTHS_PER_YEAR, Market
+from journeysim.units import FloatArray, IntArray
+
+LIFETIME_MONTHS = 60 * MONTHS_PER_YEAR
+"""Assumption: the bank has won equally many customers in each of this many past months."""
+
+SPREAD_WARM_UP_MONTHS = 48
+"""Shortest warm-up with a spread. Customers with bad experiences also leave first, and that selection must
+have run its course before churn by tenure is calibrated. Where customers visit once a year, 12 months leave
+churn at tenures of 1 to 8 years about a quarter too low."""
+
+_LOG_LEVELS = (-20.0, 20.0)
+_BISECTIONS = 40
+_SMALLEST_VARIANCE = 1e-9
+_SMALLEST_PROPENSITY = 1e-200
+
+
+@dataclass(frozen=True)
+class TenureCurve:
+    """The survival of a cohort by tenure, and the churn of a customer base that consists of such cohorts."""
+
+    level: float  # annual voluntary hazard of a customer with propensity 1 who is no longer a newcomer
+    variance: float  # of the propensity among those who join; the square of `LeavingRules.spread`
+    newcomer: float  # factor on the voluntary hazard in the first ``newcomer_months``
+    newcomer_months: int
+    involuntary: float  # annual hazard of death and moving away
+
+    @classmethod
+    def from_rules(cls, rules: LeavingRules) -> TenureCurve:
+        """Return the curve with the shape that the rules describe, at a level of 1."""
+        variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
+        return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
+
+    def cumulative_hazard(self, months: FloatArray | IntArray) -> FloatArray:
+        """Return the cumulative voluntary hazard of a customer with propensity 1 up to each tenure."""
+        weighted = months + (self.newcomer - 1) * np.minimum(months, self.newcomer_months)
+        return np.asarray(self.level * weighted / MONTHS_PER_YEAR)
+
+    def log_survival(self, months: FloatArray | IntArray) -> FloatArray:
+        """Return the logarithm of the share of a cohort that reaches each tenure."""
+        hazard = self.cumulative_hazard(months)
+        if self.variance > _SMALLEST_VARIANCE:
+            hazard = np.log1p(self.variance * hazard) / self.variance
+        return np.asarray(-hazard - self.involuntary * months / MONTHS_PER_YEAR)
+
+    @cached_property
+    def _cumulative_survival(self) -> FloatArray:
+        survival = np.exp(self.log_survival(np.arange(2 * LIFETIME_MONTHS)))
+        return np.concatenate([[0.0], np.cumsum(survival)])
+
+    def retained(self, months: int | IntArray) -> FloatArray:
+        """Return the share of today's customers, of all tenures, who are left after some months."""
+        total = self._cumulative_survival
+        return np.asarray((total[LIFETIME_MONTHS + months] - total[months]) / total[LIFETIME_MONTHS])
+
+    @property
+    def annual_churn(self) -> float:
+        """The monthly churn of all customers, compounded over a year, as in `LeavingRules.per_year`."""
+        return float(1 - self.retained(1) ** MONTHS_PER_YEAR)
+
+    def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
+        """Return the curve of this shape for which a measure of churn has the target value."""
+        low, high = _LOG_LEVELS
+        for _ in range(_BISECTIONS):
+            middle = (low + high) / 2
+            curve = replace(self, level=float(np.exp(middle)))
+            low, high = (middle, high) if churn(curve) < target else (low, middle)
+        return curve
+
+    def sample_tenure(self, u: FloatArray) -> IntArray:
+        """Convert uniform random numbers to the tenures of today's customers, in whole months."""
+        total = self._cumulative_survival[1 : LIFETIME_MONTHS + 1]
+        return np.asarray(np.searchsorted(total, u * total[-1]), dtype=np.int64)
+
+    def sample_propensity(self, u: FloatArray, tenure: IntArray) -> FloatArray:
+        """Convert uniform random numbers to the propensities of customers who have stayed for ``tenure``."""
+        if self.variance <= _SMALLEST_VARIANCE:
+            return np.ones_like(u)
+        from scipy.special import gammaincinv
+
+        rate = 1 / self.variance + self.cumulative_hazard(tenure)
+        return np.asarray(np.maximum(gammaincinv(1 / self.variance, u) / rate, _SMALLEST_PROPENSITY))
+
+
+def solve_curves(market: Market, rules: LeavingRules) -> dict[int, TenureCurve]:
+    """Return the baseline's curves by segment number, for the segments that have a churn rate or a spread."""
+    shape, curves = TenureCurve.from_rules(rules), {}
+    if UNKNOWN not in (rules.spread, rules.per_year):
+        overall = shape.solve_level(lambda curve: curve.annual_churn, float(rules.per_year))
+        curves = dict.fromkeys(range(len(market.segments)), overall)
+    for name, churn in market.churn_per_year.items():
+        curves[market.segments.index(name)] = shape.solve_level(
+            lambda curve: 1 - float(curve.retained(MONTHS_PER_YEAR)), churn
+        )
+    return curves
+
+
+def draw_initial_tenures(
+    state: State, curves: dict[int, TenureCurve], rules: LeavingRules, luck: Luck
+) -> None:
+    """Give the segments that have a curve their steady-state tenures and propensities; changes ``state``."""
+    if rules.spread != UNKNOWN:
+        state.propensity = np.ones(state.people)
+    for segment, curve in curves.items():
+        members = np.flatnonzero(state.segment == segment)
+        who = Address.of(members, 0, np.zeros_like(members))
+        state.tenure[members] = curve.sample_tenure(1 - luck.uniforms("tenure", who))
+        if state.propensity is not None:
+            u = luck.uniforms("propensity/initial", who)
+            state.propensity[members] = curve.sample_propensity(u, state.tenure[members])
+
+
+def draw_propensities(state: State, curves: dict[int, TenureCurve], month: int, luck: Luck) -> None:
+    """Draw the propensities of everybody who has just joined a bank; changes ``state``."""
+    if state.propensity is None:
+        return
+    joiners = np.flatnonzero(state.tenure == 0)
+    u = luck.uniforms("propensity", Address.of(joiners, 0, np.full_like(joiners, month)))
+    # All segments have the same spread, and the level does not matter at a tenure of 0.
+    state.propensity[joiners] = curves[0].sample_propensity(u, state.tenure[joiners])

@@ -1,0 +1,241 @@
+"""Read a user's network from data files: a table of ties and, optionally, a table of nodes."""
+
+from __future__ import annotations
+
+import contextlib
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+import numpy as np
+import polars as pl
+
+from journeysim.errors import Problem
+from journeysim.journey import Document, Loc, fault_problem, find_file
+from journeysim.language import filled
+from journeysim.market.network.graph import Network, Nodes, network_of
+from journeysim.market.network.schema import NetworkForm, NodesForm
+from journeysim.tables import NOBODY, DataFault, DataFile, Rows, numbers
+from journeysim.units import BoolArray, FloatArray, IntArray
+
+MOST_ROWS = 20_000_000
+STRENGTHS = ["strong", "weak"]
+
+
+@dataclass(frozen=True, eq=False)
+class EdgeList:
+    """A user's network before it is placed in a market. Nodes are numbered in order of their ids."""
+
+    ids: pl.Series  # the user's id of each node: integers or text
+    numbers: IntArray | None  # the ids as integers, if all of them are
+    source: IntArray  # shape (ties,), the lower node of each tie; sorted by source, then target
+    target: IntArray  # shape (ties,), the higher node
+    strong: BoolArray  # shape (ties,)
+    weight: FloatArray | None  # shape (ties,), if the strength is numeric
+    banks: dict[str, IntArray] = field(default_factory=dict)  # nodes by the name of their bank
+    segments: dict[str, IntArray] = field(default_factory=dict)  # nodes by the name of their segment
+
+    @property
+    def size(self) -> int:
+        """Number of nodes."""
+        return self.ids.len()
+
+    def to_network(self, people: int) -> Network:
+        """Place the nodes in a market of at least `size` people; everybody else has no ties.
+
+        Integer ids from 0 to ``people - 1`` are used as person numbers. Otherwise the nodes are the first
+        people of the market.
+        """
+        person = np.arange(self.size)
+        if self.numbers is not None and self.numbers[0] >= 0 and self.numbers[-1] < people:
+            person = self.numbers
+        ids = self.ids.to_numpy() if self.ids.dtype.is_integer() else tuple(self.ids)
+        banks, segments = (
+            {name: person[nodes] for name, nodes in groups.items()} for groups in (self.banks, self.segments)
+        )
+        ends = person[self.source].astype(np.int32), person[self.target].astype(np.int32)
+        network = network_of(people, *ends, self.strong)
+        return replace(network, nodes=Nodes(person, ids, banks, segments), weight=self.weight)
+
+
+def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[EdgeList | None, list[Problem]]:
+    """Read the network files that a scenario names.
+
+    Parameters
+    ----------
+    form : a network with a ``file``.
+    document, loc : the scenario, and the location of the network in it.
+
+    Returns
+    -------
+    The network and no problems, or None and all problems.
+    """
+    nodes = None
+    problems: list[Problem] = []
+    if form.nodes is not None:
+        try:
+            nodes, problems = _read_nodes(form.nodes, document)
+        except DataFault as fault:
+            problems = [fault_problem(document, (*loc, "nodes"), fault)]
+    try:
+        edges, of_ties = _read_ties(form, document, nodes)
+    except DataFault as fault:
+        edges, of_ties = None, [fault_problem(document, loc, fault)]
+    return (None, [*of_ties, *problems]) if problems else (edges, of_ties)
+
+
+def read_ties(
+    form: NetworkForm, document: Document, loc: Loc, people: int
+) -> tuple[Network | None, list[Problem]]:
+    """Read a network as `read_edge_list` does, and place it in a market of ``people`` people."""
+    edges, problems = read_edge_list(form, document, loc)
+    if edges is None:
+        return None, problems
+    if edges.size > people:
+        problem = filled("a network of at most {} people is required", people)
+        fault = DataFault("file", problem, filled("{} people", edges.size))
+        return None, [fault_problem(document, loc, fault)]
+    return edges.to_network(people), problems
+
+
+@contextlib.contextmanager
+def _open_file(document: Document, name: str) -> Iterator[DataFile]:
+    """Yield a data file from the scenario's folder, or one that is attached to the scenario in memory."""
+    if name not in document.attached:
+        yield find_file(document, name)
+        return
+    with tempfile.TemporaryDirectory(prefix="journeysim-") as folder:
+        path = Path(folder, Path(name).name)
+        path.write_bytes(document.attached[name])
+        yield DataFile(path, name, is_text=False)
+
+
+def _read_nodes(form: NodesForm, document: Document) -> tuple[pl.DataFrame | None, list[Problem]]:
+    """Read the column ``id``, and ``bank`` and ``segment`` if named; an empty attribute is null."""
+    with _open_file(document, form.file) as file:
+        rows = Rows(file, {"id": form.id, "bank": form.bank, "segment": form.segment}, most=MOST_ROWS)
+    ids = _read_ids(rows, "id")
+    if not rows.problems:
+        rows.refuse("id", ~ids.is_first_distinct(), "each person can be listed only once")
+    attributes = {
+        key: rows.raw(key).cast(pl.String).str.strip_chars().replace("", None)
+        for key in ("bank", "segment")
+        if rows.has(key)
+    }
+    return (None if rows.problems else pl.DataFrame({"id": ids, **attributes})), rows.problems
+
+
+def _read_ties(
+    form: NetworkForm, document: Document, nodes: pl.DataFrame | None
+) -> tuple[EdgeList | None, list[Problem]]:
+    """Read the table of ties and join it with the table of nodes."""
+    with _open_file(document, form.file or "") as file:
+        rows = Rows(file, form.columns, most=MOST_ROWS)
+    ends = [_read_ids(rows, key) for key in ("from", "to")]
+    weight = _read_weights(rows)
+    weak = rows.indices("strength", STRENGTHS) if weight is None else None
+    if rows.problems:
+        return None, rows.problems
+    if weight is None and form.strong_from is not None:
+        raise DataFault("strong_from", "strong_from needs numeric weights", hint="name them under strength")
+    # Only Parquet can tell the text "7" from the number 7.
+    is_text = file.path.suffix.lower() == ".parquet" and ends[0].dtype == pl.String
+    listed = [] if nodes is None else [nodes["id"]]
+    ids, as_numbers, (person, other, *of_listed) = _number_nodes([*ends, *listed])
+    strong = np.ones(person.size, dtype=np.bool_) if weak is None else weak == 0
+    kept, tie = _find_distinct_ties(rows, person, other, strong, ids.len())
+    if rows.problems:
+        return None, rows.problems
+    strong = strong[kept]
+    if weight is not None:
+        # A tie that is listed from both ends takes the larger weight.
+        by_row, weight = weight, np.zeros(kept.size)
+        np.maximum.at(weight, tie, by_row)
+        # The mean of equal weights can exceed them by a rounding error.
+        mean = min(weight.mean(), weight.max())
+        strong = weight >= (mean if form.strong_from is None else form.strong_from)
+    groups = {
+        f"{key}s": _group_nodes(nodes[key], of_listed[0])
+        for key in ("bank", "segment")
+        if nodes is not None and key in nodes.columns
+    }
+    low, high = np.minimum(person, other)[kept], np.maximum(person, other)[kept]
+    return EdgeList(
+        ids.cast(pl.String) if is_text else ids, as_numbers, low, high, strong, weight, **groups
+    ), []
+
+
+def _read_ids(rows: Rows, key: str) -> pl.Series:
+    """Read a column of person ids, as integers or text."""
+    column = rows.raw(key)
+    if column.dtype.is_integer():
+        missing = column.is_null()
+    elif column.dtype.is_float():
+        raise DataFault(key, "a column of whole numbers or text is required", str(column.dtype))
+    else:
+        # Other programs write 7 as 7.0. Of a number such as 1.2E+11 most digits are lost.
+        column = rows.text(key).str.replace(r"^(\d+)\.0+$", "$1")
+        lost = column.str.contains(r"^\d(?:[.,]\d+)?[eE]\+\d+$")
+        missing = (column.str.to_lowercase().is_in(NOBODY) | lost).fill_null(value=True)
+    rows.refuse(key, missing, "a person is required")
+    return column
+
+
+def _read_weights(rows: Rows) -> FloatArray | None:
+    """Read the strength column as numbers; return None if there is none, or if it holds mostly words."""
+    if not rows.has("strength"):
+        return None
+    column = rows.raw("strength")
+    weight = numbers(column if column.dtype.is_numeric() else rows.text("strength"))
+    if not column.dtype.is_numeric() and 2 * weight.count() <= column.count():
+        return None
+    rows.refuse("strength", (weight < 0).fill_null(value=True), "a weight of 0 or more is required")
+    return weight.to_numpy()
+
+
+def _number_nodes(columns: list[pl.Series]) -> tuple[pl.Series, IntArray | None, list[IntArray]]:
+    """Return the distinct ids in ascending order, the same as integers, and each column as node numbers."""
+    names = pl.concat([column.cast(pl.String).alias("id") for column in columns])
+    integers = names.cast(pl.Int64, strict=False)
+    # Text such as 007 is no number: it would be the same person as 7.
+    if integers.null_count() == 0 and (integers.cast(pl.String) == names).all():
+        distinct, ranks = np.unique(integers.to_numpy(), return_inverse=True)
+        ids, as_numbers = pl.Series(distinct), distinct
+    else:
+        ids, as_numbers = names.unique().sort(), None
+        ranks = names.replace_strict(ids, np.arange(ids.len()), return_dtype=pl.Int64).to_numpy()
+    return ids, as_numbers, np.split(ranks, np.cumsum([column.len() for column in columns[:-1]]))
+
+
+def _group_nodes(names: pl.Series, node: IntArray) -> dict[str, IntArray]:
+    """Group node numbers by the value of an attribute; nodes without it are left out."""
+    groups = pl.DataFrame({"name": names, "node": node}).drop_nulls().partition_by("name", as_dict=True)
+    return {str(name): group["node"].to_numpy() for (name,), group in groups.items()}
+
+
+def _find_distinct_ties(
+    rows: Rows, person: IntArray, other: IntArray, strong: BoolArray, nodes: int
+) -> tuple[IntArray, IntArray]:
+    """Return the first row of each tie and the tie of each row; refuse self-loops and repeated rows."""
+    pair = np.minimum(person, other) * nodes + np.maximum(person, other)
+    _refuse(rows, "to", person == other, "a tie to somebody else is required")
+    directed = 2 * pair + (person > other)
+    _refuse(rows, "to", ~_is_first(directed), "a tie that no earlier row holds is required")
+    _, kept, tie = np.unique(pair, return_index=True, return_inverse=True)
+    if not strong.all():
+        differs = strong != strong[kept[tie]]
+        _refuse(rows, "strength", differs, "the strength that an earlier row gives this tie is required")
+    return kept, tie
+
+
+def _refuse(rows: Rows, key: str, bad: BoolArray, problem: str) -> None:
+    if bad.any():
+        rows.refuse(key, pl.Series(bad), problem)
+
+
+def _is_first(values: IntArray) -> BoolArray:
+    """Whether no earlier place holds the same value."""
+    first = np.zeros(values.size, dtype=np.bool_)
+    first[np.unique(values, return_index=True)[1]] = True
+    return first

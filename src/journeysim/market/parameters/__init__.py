@@ -1,0 +1,1 @@
+"""Parameters of customer behaviour: their schema, the presets and the sampling of uncertain values."""

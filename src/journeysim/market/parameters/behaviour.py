@@ -1,0 +1,458 @@
+"""The constants of the whole model of behaviour, as frozen models, and what they must fulfil together.
+
+Values and sources stand in presets/. Scores, satisfaction and what was heard run from -1 to 1. A preset has
+every constant, and what another behaviour lacks is taken from one; defaults here do nothing.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+from typing import Annotated, Any, Final, Literal
+
+from pydantic import BeforeValidator, Field, TypeAdapter, ValidationError, WithJsonSchema
+from pydantic.fields import FieldInfo
+
+from journeysim.errors import Problem, show
+from journeysim.experience import ExperienceRules, Score
+from journeysim.journey import (
+    SHARES_TOLERANCE,
+    Count,
+    Document,
+    Id,
+    Loc,
+    NotNegative,
+    Positive,
+    Share,
+    Strictly,
+    Text,
+    by_shape,
+    dotted,
+    fault,
+    look_up,
+    problem_at,
+    required,
+    tag,
+    touches,
+)
+from journeysim.language import filled
+from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
+
+Recovery = Literal["none", "unresolved", "slow", "fast"]
+
+UNKNOWN: Final = "unknown"
+ShareIfKnown = Annotated[
+    Annotated[Share, tag("number")] | Annotated[Literal["unknown"], tag("text")],
+    by_shape("a share or unknown is required", "for example 0.12", words=frozenset({UNKNOWN})),
+]
+
+
+def _refuse_nps_scale(value: object) -> object:
+    """Refuse an NPS on its usual scale of -100 to 100, with the value to write instead."""
+    if isinstance(value, int | float) and 1 < abs(value) <= 100:
+        hint = filled("for an NPS of {:g}, write {:g}", value, value / 100)
+        raise fault("a number from -1 to 1 or unknown is required", hint)
+    return value
+
+
+MAX_SPREAD: Final = 3.0
+SpreadIfKnown = Annotated[
+    Annotated[NotNegative, Field(le=MAX_SPREAD), tag("number")] | Annotated[Literal["unknown"], tag("text")],
+    by_shape("a number from 0 to 3 or unknown is required", "for example 1", words=frozenset({UNKNOWN})),
+]
+
+ScoreIfKnown = Annotated[
+    Annotated[Score, BeforeValidator(_refuse_nps_scale), tag("number")]
+    | Annotated[Literal["unknown"], tag("text")],
+    by_shape("a number from -1 to 1 or unknown is required", "for example 0.33", words=frozenset({UNKNOWN})),
+]
+
+
+_RANGE = re.compile(r"\s*(-?[0-9]*\.?[0-9]+)\s*(?:to|–|-)\s*(-?[0-9]*\.?[0-9]+)\s*")
+
+
+def _parse_range(value: object) -> tuple[float, float]:
+    """Both ends of ``0.03 to 0.2``."""
+    match = _RANGE.fullmatch(value) if isinstance(value, str) else None
+    if match is None:
+        raise fault("a range is required", "for example 0.03 to 0.2")
+    return float(match[1]), float(match[2])
+
+
+Range = Annotated[
+    tuple[float, float],
+    BeforeValidator(_parse_range),
+    WithJsonSchema({"type": "string", "pattern": "^.+ to .+$"}),
+]
+"""Two numbers between which something plausibly lies; written ``0.03 to 0.2``."""
+OF_MAP = ("map.arrivals", "map.service", "map.margin_per_year")
+"""Numbers of the map that worlds multiply by a factor."""
+OF_MODEL = "market.word_of_mouth."
+"""Prefix of the ranges for parameters of the word-of-mouth models."""
+_SAMPLED_OF_MODEL = (
+    "threshold.share",
+    "threshold.retold",
+    "reviews.posted",
+    "reviews.half_life_months",
+    "reviews.per_star",
+)
+MOST_UNKNOWN = 16
+"""Numbers of which worlds can be spread evenly."""
+
+
+class SatisfactionRules(Strictly):
+    """How a visit's score moves the visitor's satisfaction."""
+
+    first_visit: Share = Field(
+        description="Part of the way that satisfaction moves to the score of the first visit to a bank."
+    )
+    later_visit: Share = Field(
+        description="Part of the way that satisfaction moves to the score of any later visit."
+    )
+    downwards: Positive = Field(
+        description="A step down is this many times a step up; at most the whole way."
+    )
+
+
+class LadderRules(Strictly):
+    """The rungs of loyalty: satisfaction from which on each is reached."""
+
+    enthusiast: Score = Field(description="Lowest satisfaction of enthusiasts.")
+    active: Score = Field(description="Lowest satisfaction of active customers.")
+    stable: Score = Field(description="Lowest satisfaction of stable customers.")
+    indifferent: Score = Field(
+        description="Lowest satisfaction of indifferent customers; below it they are at risk."
+    )
+    freezing_gaps: Positive = Field(
+        description="After this many usual gaps without a visit, a customer is freezing."
+    )
+
+
+class TellingRules(Strictly):
+    """Who tells how many people."""
+
+    good_above: Score = Field(description="A visit that scores more than this is good.")
+    bad_below: Score = Field(description="A visit that scores less than this is bad.")
+    probability: Share = Field(description="Chance that a customer tells anybody of a good or a bad visit.")
+    intensity: Annotated[NotNegative, Field(le=10)] = Field(
+        0.0,
+        description="How much more often stronger experiences are told: `probability` is multiplied by "
+        "(size of the score ÷ 0.5) to this power. 0 switches it off.",
+    )
+    told_bad: NotNegative = Field(
+        description="Number of people whom a customer tells of a bad visit, on average over those who tell."
+    )
+    told_good: NotNegative = Field(description="Number of people whom a customer tells of a good visit.")
+    dispersion: Positive = Field(
+        description="k of the negative binomial distribution; the smaller it is, the more is told by a few."
+    )
+    relay: NotNegative = Field(
+        description="Number of people to whom a listener passes a story on, on average."
+    )
+
+
+class HearingRules(Strictly):
+    """Effect of a story on those who hear it."""
+
+    strong: Share = Field(description="Weight of one story from a strong tie.")
+    weak: Share = Field(description="Weight of one story from an acquaintance or the media.")
+    fading: Share = Field(description="Share of what was heard that is forgotten each month.")
+
+
+class HarmLeft(Strictly):
+    """Share of a bad visit's harm that is left after the bank's answer to the complaint."""
+
+    none: Share = Field(description="No answer.")
+    unresolved: Share = Field(description="An answer that resolves nothing.")
+    slow: Share = Field(description="Resolved, slowly.")
+    fast: Share = Field(description="Resolved at once.")
+
+
+class ComplaintRules(Strictly):
+    """Consequences of a bad visit."""
+
+    grumble: Share = Field(description="Share who only grumble to friends and family.")
+    complain: Share = Field(description="Share who complain to the bank.")
+    media: Share = Field(description="Share who go to the media or the regulator.")
+    media_reach: Count = Field(
+        description="Number of people whom one public complaint reaches, however large the market."
+    )
+    recovery: Recovery = Field(description="What a complaint leads to: none, unresolved, slow or fast.")
+    harm_left: HarmLeft = Field(description="Share of the visit's harm that is left, by recovery.")
+    lessons: Share = Field(
+        description="What the bank learns from complaints: added to every later score for each one "
+        "resolved per 100 customers."
+    )
+    lessons_most: Share = Field(description="Most that the bank learns from complaints in all.")
+
+
+class LeavingRules(Strictly):
+    """Who leaves when: yearly hazards by reason."""
+
+    per_year: ShareIfKnown = Field(
+        description="Share of the customers who leave in a year on the baseline. If given, all hazards "
+        "but death and moving are scaled to it."
+    )
+    for_service: ShareIfKnown = Field(
+        UNKNOWN,
+        description="Share of those who leave because of the service: waiting or indifferent staff. If "
+        "given, the reasons are scaled to it, and just as many leave.",
+    )
+    died: NotNegative = Field(description="Yearly hazard of death.")
+    moved: NotNegative = Field(description="Yearly hazard of moving away.")
+    other_relationships: NotNegative = Field(
+        description="Yearly hazard of leaving because of family, an employer or another contract."
+    )
+    rival: NotNegative = Field(
+        description="Yearly hazard of being won over by a rival, while other banks are as attractive as "
+        "usual."
+    )
+    product: NotNegative = Field(description="Yearly hazard for each unit of remembered harm by the product.")
+    indifferent_staff: NotNegative = Field(
+        description="Yearly hazard for each unit of remembered harm by indifferent staff."
+    )
+    waiting: NotNegative = Field(description="Yearly hazard for each unit of remembered harm by waiting.")
+    heard: NotNegative = Field(description="Fall of the log hazard per unit of what was heard of the bank.")
+    usual_heard: Score = Field(
+        description="What people usually hear of the bank; it leaves the hazards as they are."
+    )
+    satisfied: NotNegative = Field(0.0, description="Fall of the log hazard per unit of satisfaction.")
+    usual_satisfied: Score = Field(0.0, description="Usual satisfaction; it leaves the hazards as they are.")
+    price: NotNegative = Field(
+        0.0, description="Rise of the log hazard per unit by which the logarithm of the price rises."
+    )
+    branch: NotNegative = Field(
+        0.0, description="Rise of the log hazard for customers whom the branch or its hours no longer suit."
+    )
+    contagion: NotNegative = Field(
+        description="Rise of the hazard for each friend or relative who left the bank lately."
+    )
+    contagion_strong: Positive = Field(
+        1.0,
+        description="How many times as much a strong tie who left counts as a weak one; `contagion` is that "
+        "of the average tie. 1 switches it off.",
+    )
+    contagion_months: Positive = Field(description="Time constant with which that rise wears off, in months.")
+    newcomer_months: Count = Field(
+        description="Months for which a customer is a newcomer, who stands no higher than stable."
+    )
+    newcomer: Positive = Field(description="Factor on a newcomer's hazard.")
+    spread: SpreadIfKnown = Field(
+        UNKNOWN,
+        description="How much customers differ in their lasting propensity to leave: its standard deviation "
+        "among new customers, divided by its mean. If given, the baseline's churn by tenure follows "
+        "`per_year`, `newcomer` and this spread. `fit --customers` estimates all three.",
+    )
+    pull: NotNegative = Field(
+        description=(
+            "Rise of the log hazard of being won over per unit by which other banks become more attractive."
+        )
+    )
+    pull_if_satisfied: NotNegative = Field(
+        description="How much more that is for each unit of satisfaction, as a share."
+    )
+
+
+class ChoosingRules(Strictly):
+    """How people choose who look for a bank."""
+
+    by_reputation: Share = Field(description="Share who choose the bank of which they have heard the best.")
+    by_strength: Share = Field(description="Share who choose a bank for its size.")
+    by_convenience: Share = Field(description="Share who choose the nearest bank.")
+    reputation: NotNegative = Field(description="Rise of utility per unit of what was heard of the bank.")
+    price: NotNegative = Field(
+        0.0, description="Fall of utility per unit by which the logarithm of the price rises."
+    )
+    another_time: Share = Field(
+        0.8,
+        description="Share who come at another time if an option closes the branch or a counter at their "
+        "usual time; the others stay away. It also counts without a market.",
+    )
+
+
+class SurveyRules(Strictly):
+    """Results of the bank's own survey on the baseline, to which the scale of satisfaction is then read."""
+
+    satisfied: ShareIfKnown = Field(
+        UNKNOWN, description="Share of the customers who are satisfied, on the baseline."
+    )
+    promoter_score: ScoreIfKnown = Field(
+        UNKNOWN, description="Share who would recommend the bank minus the share who would not, -1 to 1."
+    )
+
+
+class MoneyRules(Strictly):
+    """Cost and worth of customers."""
+
+    acquisition: NotNegative = Field(description="Cost of winning a customer ÷ yearly cost of keeping one.")
+    retention_share: Share = Field(description="Yearly cost of keeping a customer ÷ their margin.")
+    served_share: Share = Field(
+        description="Share of the margin that served cases earn; being a customer earns the rest."
+    )
+    discount: NotNegative = Field(description="Yearly interest on money to come.")
+
+
+class Behaviour(ExperienceRules):
+    """How people judge, tell, hear, complain, leave and choose."""
+
+    behaviour: Text = Field(description="Name of the set of constants.")
+    description: Text = Field("", description="What it rests on.")
+    preset: Text = Field("", description="The preset that has whatever is not written here.")
+    satisfaction: SatisfactionRules = Field(description="How scores move satisfaction.")
+    ladder: LadderRules = Field(description="The rungs of loyalty.")
+    telling: TellingRules = Field(description="Who tells how many.")
+    hearing: HearingRules = Field(description="What a story does.")
+    complaints: ComplaintRules = Field(description="Consequences of a bad visit.")
+    leaving: LeavingRules = Field(description="Who leaves when.")
+    choosing: ChoosingRules = Field(description="Who chooses which bank.")
+    money: MoneyRules = Field(description="Cost and worth of customers.")
+    survey: SurveyRules = Field(SurveyRules.model_construct(), description="What the bank's own survey says.")
+    worlds: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
+        {},
+        max_length=MOST_UNKNOWN,
+        description="What nobody knows, and its plausible range: each replication of a market draws its "
+        "own values. Constants under one name go together.",
+        examples=[{"leaving": {"leaving.per_year": "0.03 to 0.2"}}],
+    )
+    known: tuple[Text, ...] = Field(
+        (),
+        description="Constants that the bank has entered or measured and that are not drawn; by default "
+        "those that differ from every preset's.",
+        examples=[["leaving.per_year"]],
+    )
+
+
+_SUMS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
+    (("visits",), ("peak", "end", "mean")),
+    (("complaints",), ("grumble", "complain", "media")),
+    (("choosing",), ("by_reputation", "by_strength", "by_convenience")),
+)
+"""Shares that sum to 1: where they stand and what they are called."""
+
+_ORDERS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
+    (("encounters", "attentive"), ("low", "high")),
+    (("encounters", "indifferent"), ("low", "high")),
+    (("encounters", "linear"), ("worst", "best")),
+    (("encounters", "attractive"), ("worst", "best")),
+    (("encounters", "must_be"), ("worst", "best")),
+    (("ladder",), ("indifferent", "stable", "active", "enthusiast")),
+    (("telling",), ("bad_below", "good_above")),
+)
+"""Numbers of which each is at most the next."""
+
+_BELOW_ONE: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("leaving", "per_year"))
+"""Shares whose logarithm of the rest is taken."""
+
+
+def check_behaviour(document: Document, doubtful: frozenset[Loc]) -> list[Problem]:
+    """Find what is wrong among the constants of a behaviour, each of which may be right alone.
+
+    Parameters
+    ----------
+    document : the behaviour as plain data with places.
+    doubtful : locations that are wrong already; whatever depends on them is not spoken of.
+
+    Returns
+    -------
+    All problems. One about several constants points at the first of them that was changed, if any was.
+    """
+    checks = _sums, _orders, _shares, _ranges
+    return [problem for check in checks for problem in check(document, doubtful)]
+
+
+def _sums(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
+    for loc, names in _SUMS:
+        values = _numbers(document, loc, names, doubtful)
+        if values is not None and abs(sum(values) - 1) > SHARES_TOLERANCE:
+            problem = filled("{} must sum to 1", ", ".join(names))
+            yield problem_at(document, _blamed(document, loc, names), problem, f"{sum(values):.6g}", key=True)
+
+
+def _orders(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
+    for loc, names in _ORDERS:
+        for lower, upper in pairwise(names):
+            values = _numbers(document, loc, (lower, upper), doubtful)
+            if values is not None and values[0] > values[1]:
+                place = _blamed(document, loc, (lower, upper), otherwise=lower)
+                blamed = place[-1] if len(place) > len(loc) else lower
+                limit = upper if blamed == lower else lower
+                bound = look_up(document.data, (*loc, limit))
+                problem = filled("at least {} ({}) is required", dotted((*loc, limit)), show(bound))
+                if limit == upper:
+                    problem = filled("at most {} ({}) is required", dotted((*loc, limit)), show(bound))
+                yield problem_at(document, place, problem, show(look_up(document.data, place)))
+
+
+def _shares(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
+    for loc in _BELOW_ONE:
+        values = _numbers(document, loc[:-1], (str(loc[-1]),), doubtful)
+        if values is not None and values[0] >= 1:
+            yield problem_at(document, loc, "a number below 1 is required", show(values[0]))
+
+
+def _ranges(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
+    """Refuse ranges of what is no constant, and ends that a constant cannot have."""
+    worlds = document.data.get("worlds", {})
+    for name, ranges in worlds.items() if isinstance(worlds, dict) else ():
+        for path, text in ranges.items() if isinstance(ranges, dict) else ():
+            loc: Loc = ("worlds", name, path)
+            if touches(loc, doubtful):
+                continue
+            constant = _constant(path)
+            if constant is None:
+                hint = filled("for example leaving.per_year, or of the map {}", ", ".join(OF_MAP))
+                yield problem_at(document, loc, "the path of a constant is required", path, hint, key=True)
+                continue
+            for end in _parse_range(text):
+                try:
+                    constant.validate_python(end)
+                except ValidationError as error:
+                    problem = filled("{} cannot be {:g}: {}", path, end, required(error.errors()[0]))
+                    yield problem_at(document, loc, problem, text)
+                    break
+
+
+def _constant(path: str) -> TypeAdapter[Any] | None:
+    """What a number of the behaviour or the map may be; None where nothing has that path."""
+    if path in OF_MAP:
+        return TypeAdapter(Positive)
+    model: Any = Behaviour
+    *sections, name = path.split(".")
+    if path.startswith(OF_MODEL) and path.removeprefix(OF_MODEL) in _SAMPLED_OF_MODEL:
+        model = ThresholdForm if sections[-1] == "threshold" else ReviewsForm
+        return _adapter(model.model_fields[name])
+    for section in sections:
+        field = getattr(model, "model_fields", {}).get(section)
+        model = None if field is None else field.annotation
+    field = getattr(model, "model_fields", {}).get(name) if sections else None
+    return None if field is None else _adapter(field)
+
+
+def _adapter(field: FieldInfo) -> TypeAdapter[Any]:
+    """Return a validator for the values of a field."""
+    allowed: Any = Annotated[(field.annotation, *field.metadata)] if field.metadata else field.annotation
+    return TypeAdapter(allowed)
+
+
+def _numbers(
+    document: Document, loc: Loc, names: tuple[str, ...], doubtful: frozenset[Loc]
+) -> list[float] | None:
+    """Values of several keys, None if one of them is missing or wrong in itself."""
+    values = []
+    for name in names:
+        value = look_up(document.data, (*loc, name))
+        if isinstance(value, bool) or not isinstance(value, int | float):
+            return None
+        if touches((*loc, name), doubtful):
+            return None
+        values.append(float(value))
+    return values
+
+
+def _blamed(document: Document, loc: Loc, names: tuple[str, ...], otherwise: str = "") -> Loc:
+    """Return where to point: at the first of the values that was changed from outside the file, if any."""
+    for name in names:
+        if document.where_key((*loc, name)).file != document.file:
+            return (*loc, name)
+    return (*loc, otherwise) if otherwise else loc

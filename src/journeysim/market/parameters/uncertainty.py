@@ -1,0 +1,242 @@
+"""Plausible worlds: in a market each replication draws its own values of what nobody knows.
+
+Which numbers those are, and between what they lie, stands in the preset under ``worlds``. What somebody has
+entered or measured is known and stays. All options of a replication live in the same world, so that their
+differences hold luck and ignorance.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, Literal, TypeVar
+
+import numpy as np
+from pydantic import BaseModel
+
+from journeysim.branch import Address, Luck
+from journeysim.journey import Distribution, Journey, scaled_distribution
+from journeysim.market.parameters.behaviour import OF_MODEL
+from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
+
+if TYPE_CHECKING:
+    from journeysim.market.settings import Alternative
+
+Drawing = Literal["spread", "random", "none"]
+"""How worlds are drawn: spread evenly over what is plausible, each for itself, or not at all."""
+
+SPREAD = 16
+"""Worlds that together are spread evenly."""
+_STEEP = 3.0
+"""Ranges whose ends differ by more than this factor are drawn evenly in their logarithm."""
+_OF_MAP = "map."
+_ARRIVALS, _SERVICE, _MARGIN = "arrivals", "service", "margin_per_year"
+
+_RANKS = (
+    "cacbfdaafbc99f8f", "0d4c7c1d384f7936", "f53a8468e03dc16a", "31ed56ef64ba53b2",
+    "bbd6252bcc811218", "7972d19e5e06a7ed", "82174eb9a5130e99", "6381a83c41d2eb2e",
+    "a8b8ebf107276404", "5e596f758690d0fb", "d70eb34619f528a1", "449f32829d54fc43",
+    "ecf50754236c8ddc", "1f6490c3d2a83a75", "962019d77feeb650", "20a3ca00ba7b45c7",
+)  # fmt: skip
+"""The place of each of 16 numbers in its range, in sixteenths: a world in each row.
+
+A Latin hypercube on a Hadamard matrix: every place is taken once, and no two numbers go together
+(correlations below .04; the last one, which only somebody's own unknown needs, .29 at most with the others).
+Sixteen Sobol points in so many dimensions have correlations up to .95.
+"""
+
+Model = TypeVar("Model", bound=BaseModel)
+
+
+@dataclass(frozen=True)
+class Unknown:
+    """A number that nobody knows, or several that go together.
+
+    Attributes
+    ----------
+    name : as the preset calls it.
+    number : its place among those of the preset, so that entering one leaves the others as they were.
+    ranges : both ends, by path of a constant, or of a factor on the map's numbers below ``map``.
+    """
+
+    name: str
+    number: int
+    ranges: Mapping[str, tuple[float, float]]
+
+    def values(self, place: float) -> dict[str, float]:
+        """Values by path at a place between the ends, 0 to 1."""
+        return {
+            path: (_factor if path.startswith(_OF_MAP) else _between)(*ends, place)
+            for path, ends in self.ranges.items()
+        }
+
+
+def unknowns(alternative: Alternative) -> tuple[Unknown, ...]:
+    """What nobody knows of an option, its own settings left out."""
+    behaviour, form = alternative.behaviour, alternative.market.word_of_mouth
+    known = {*behaviour.known, *(f"{_OF_MAP}{name}" for name in _known_of_map(alternative))}
+    known |= {
+        f"{OF_MODEL}{key}.{name}" for key, part in form.sections.items() for name in part.model_fields_set
+    }
+    if alternative.market.churn_per_year.keys() >= set(alternative.market.segments):
+        known.add("leaving.per_year")
+    listed = (
+        Unknown(
+            name,
+            number,
+            {path: ends for path, ends in ranges.items() if path not in known and is_in_use(path, form)},
+        )
+        for number, (name, ranges) in enumerate(behaviour.worlds.items())
+    )
+    return tuple(unknown for unknown in listed if unknown.ranges)
+
+
+def is_in_use(path: str, form: WordOfMouthForm) -> bool:
+    """Return False for a parameter of a word-of-mouth model that the scenario does not use."""
+    return not path.startswith(OF_MODEL) or path.removeprefix(OF_MODEL).partition(".")[0] in form.sections
+
+
+def in_world(
+    alternatives: Sequence[Alternative], baseline: int, seed: int, replication: int, drawing: Drawing
+) -> tuple[tuple[Alternative, ...], dict[str, float]]:
+    """All options as they are in the world of a replication, and what was drawn for the baseline, by name."""
+    if drawing == "none":
+        return tuple(alternatives), {}
+    places = _places(seed, replication, drawing)
+    of_baseline = unknowns(alternatives[baseline])
+    drawn = {
+        unknown.name: next(iter(unknown.values(places[unknown.number]).values())) for unknown in of_baseline
+    }
+    factors = {
+        path.removeprefix(_OF_MAP): value
+        for unknown in of_baseline
+        for path, value in unknown.values(places[unknown.number]).items()
+        if path.startswith(_OF_MAP)
+    }
+    maps: dict[int, Journey] = {}
+
+    def moved(alternative: Alternative) -> Alternative:
+        changes = {
+            path: value
+            for unknown in unknowns(alternative)
+            for path, value in unknown.values(places[unknown.number]).items()
+            if not path.startswith(_OF_MAP)
+        }
+        ours, *rivals = alternative.market.banks
+        branches = tuple(
+            replace(
+                branch,
+                journey=_with_factors(branch.journey, factors, maps),
+                usual=None if branch.usual is None else _with_factors(branch.usual, factors, maps),
+            )
+            for branch in ours.branches
+        )
+        of_model = {
+            path.removeprefix(OF_MODEL): changes.pop(path)
+            for path in list(changes)
+            if path.startswith(OF_MODEL)
+        }
+        form = alternative.market.word_of_mouth
+        market = replace(
+            alternative.market,
+            banks=(replace(ours, branches=branches), *rivals),
+            word_of_mouth=_with(form.model_copy(update=form.sections), of_model),
+        )
+        vars(market)["timeline"] = alternative.market.timeline  # the days are the same
+        return replace(alternative, market=market, behaviour=_with(alternative.behaviour, changes))
+
+    return tuple(map(moved, alternatives)), drawn
+
+
+def _between(low: float, high: float, place: float) -> float:
+    if low > 0 and high > 0 and max(low, high) > _STEEP * min(low, high):
+        return float(low * (high / low) ** place)
+    return low + (high - low) * place
+
+
+def _factor(low: float, high: float, place: float) -> float:
+    """A factor on a number of the map, which is what it is in the mean of all worlds.
+
+    The mean of ``place ** n`` is 1 / (n + 1); with ends as far below 1 as above it, n is 1, an even range. A
+    range without 1 says that the map's number is too low or too high.
+    """
+    if (low - 1) * (high - 1) >= 0:
+        return _between(low, high, place)
+    return float(low + (high - low) * place ** ((high - 1) / (1 - low)))
+
+
+def _places(seed: int, replication: int, drawing: Drawing) -> list[float]:
+    """Where each number lies in its range in a replication, 0 to 1.
+
+    Another seed has other worlds, spread as evenly: its own order of the rows, and of the columns. The next
+    sixteen mirror the first, so that 32 have none of the mean's odd errors.
+    """
+    numbers = Address.of(np.arange(len(_RANKS)), 0, np.zeros(len(_RANKS), dtype=np.int64))
+    if drawing == "random":
+        return list(Luck(seed, replication).uniforms("world", numbers))
+    block, row = divmod(replication, SPREAD)
+    luck = Luck(seed, block // 2)
+    rows = np.argsort(luck.uniforms("world/rows", numbers), kind="stable")
+    columns = np.argsort(luck.uniforms("world/columns", numbers)[:-1], kind="stable")
+    ranks = _RANKS[int(rows[row])]
+    places = [(int(ranks[column], 16) + 0.5) / SPREAD for column in (*columns.tolist(), -1)]
+    return [1 - place for place in places] if block % 2 else places
+
+
+def _known_of_map(alternative: Alternative) -> Iterator[str]:
+    """Numbers of the map that were entered or measured."""
+    branches = alternative.market.banks[0].branches
+    journeys = [branch.journey for branch in branches]
+    for name in (_ARRIVALS, _SERVICE, _MARGIN):
+        if not any(journey.assumes(name) for journey in journeys):
+            yield name
+
+
+def _with_factors(journey: Journey, factors: Mapping[str, float], maps: dict[int, Journey]) -> Journey:
+    """A map with its numbers multiplied; the same map comes back for the same one, as options share luck."""
+    if not factors:
+        return journey
+    if id(journey) not in maps:
+        arrivals, service, margin = (factors.get(name, 1.0) for name in (_ARRIVALS, _SERVICE, _MARGIN))
+        data = journey.document.data["touchpoints"]
+        changes: dict[str, Any] = {
+            "arrivals": journey.arrivals.model_copy(update={"scale": journey.arrivals.scale * arrivals}),
+            "segments": {
+                name: segment.model_copy(update={"margin_per_year": (segment.margin_per_year or 0) * margin})
+                for name, segment in journey.segments.items()
+            },
+            "touchpoints": {
+                name: point.model_copy(
+                    update={
+                        key: _slower(getattr(point, key), data[name][key], service)
+                        for key in ("service", "wrap_up")
+                        if getattr(point, key) is not None
+                    }
+                )
+                for name, point in journey.touchpoints.items()
+            },
+        }
+        maps[id(journey)] = journey.model_copy(update=changes)
+    return maps[id(journey)]
+
+
+def _slower(distribution: Distribution, data: dict[str, Any], factor: float) -> Distribution:
+    """A distribution with its durations multiplied; observed ones are as they were."""
+    if factor == 1 or any(part.empirical is not None for _, part in distribution.walk()):
+        return distribution
+    return Distribution.model_validate(scaled_distribution(distribution, data, factor))
+
+
+def _with(model: Model, changes: Mapping[str, float]) -> Model:
+    """A model with other values at some paths."""
+    own: dict[str, Any] = {}
+    deeper: dict[str, dict[str, float]] = {}
+    for path, value in changes.items():
+        head, _, rest = path.partition(".")
+        if rest:
+            deeper.setdefault(head, {})[rest] = value
+        else:
+            own[head] = value
+    for head, inner in deeper.items():
+        own[head] = _with(getattr(model, head), inner)
+    return model.model_copy(update=own)

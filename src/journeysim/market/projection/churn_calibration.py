@@ -1,0 +1,71 @@
+"""Calibration of the baseline to `market.churn_per_year`, by pilot runs of its first year.
+
+The key is the share of today's customers who are gone after 12 months. The warm-up can only match a monthly
+rate, and the two differ: newcomers settle in, and the customers who are most likely to leave go first. So the
+baseline's first year is simulated in advance, and each segment's voluntary hazards are scaled by the result.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from journeysim.branch import Luck, Memo
+from journeysim.market.customers.state import OURS
+from journeysim.market.dynamics.churn import solve_factor
+from journeysim.market.dynamics.flows import RETAINED
+from journeysim.market.dynamics.option_state import World
+from journeysim.market.dynamics.programmes import is_active
+from journeysim.market.projection.month import simulate_month
+from journeysim.market.settings import MONTHS_PER_YEAR, Market
+
+_MAX_PILOT_RUNS = 3
+_LAST_CORRECTION = 0.015
+"""Error in the retained share below which the correction needs no further pilot run to confirm it."""
+_MAX_FACTOR = 3.0
+"""Limit of one correction, for segments whose churn hardly responds, as under a custom hazard."""
+
+
+def calibrate_segment_churn(world: World, luck: Luck) -> None:
+    """Scale the frozen constants so that the baseline loses what `churn_per_year` says; changes ``world``."""
+    market, state = world.market, world.state
+    numbers = [market.segments.index(name) for name in market.churn_per_year]
+    segments = [number for number in numbers if world.at_start[number]]
+    months = min(market.months, MONTHS_PER_YEAR)
+    for _ in range(_MAX_PILOT_RUNS if segments else 0):
+        retained = _run_pilot(world, months, luck).customers[RETAINED] / np.maximum(world.at_start, 1)
+        scale, error = world.constants.usual.scale.copy(), 0.0
+        for segment in segments:
+            curve, members = world.curves[segment], (state.bank == OURS) & (state.segment == segment)
+            propensity = np.ones(1) if state.propensity is None else state.propensity[members]
+            shares = float(curve.retained(months)), float(retained[segment])
+            involuntary = curve.involuntary * months / MONTHS_PER_YEAR
+            wanted, found = (
+                solve_factor(propensity, max(-np.log(max(share, 1e-9)) - involuntary, 1e-12))
+                for share in shares
+            )
+            scale[:, segment] *= np.clip(wanted / found, 1 / _MAX_FACTOR, _MAX_FACTOR)
+            error = max(error, abs(shares[0] - shares[1]))
+        world.constants = replace(world.constants, usual=replace(world.constants.usual, scale=scale))
+        if error < _LAST_CORRECTION:
+            break
+
+
+def _run_pilot(world: World, months: int, luck: Luck) -> World:
+    """Return a copy of the baseline after some months of the horizon."""
+    pilot = world.branch_out(replace(world.alternative, market=_without_plans(world.market)))
+    timeline = world.market.timeline
+    for month in range(timeline.horizon, timeline.horizon + months):
+        simulate_month(pilot, timeline, month, luck, Memo())
+    return pilot
+
+
+def _without_plans(market: Market) -> Market:
+    """Return the market without events, new rivals and later programmes, which today's churn excludes."""
+    return replace(
+        market,
+        events={},
+        banks=tuple(replace(bank, opens=None) if bank.share == 0 else bank for bank in market.banks),
+        programmes={name: each for name, each in market.programmes.items() if is_active(each, market, -1)},
+    )

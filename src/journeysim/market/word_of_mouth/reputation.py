@@ -1,0 +1,99 @@
+"""Hearing: how exposures to stories change what people think of each bank.
+
+Each exposure of weight w (``hearing.strong`` or ``hearing.weak``) moves a person's reputation R of the bank
+towards the story's sign, R <- (1 - w) R + w sign, and R fades by ``hearing.fading`` a month. The rule is an
+assumption.
+
+References
+----------
+East, Hammond & Lomax (2008): good word of mouth weighs at least as much as bad.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from journeysim.branch import Address, Luck
+from journeysim.compiled import PersonArray, SignArray, market_loops
+from journeysim.market.customers.satisfaction import Temper, Visits
+from journeysim.market.customers.state import State
+from journeysim.market.parameters.behaviour import HearingRules
+from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, StoryBatch
+from journeysim.units import BoolArray, IntArray
+
+
+@dataclass(frozen=True)
+class Broadcast:
+    """Stories that reach people through the media, without a sender."""
+
+    key: Address  # shape (stories,), draw id of each story
+    bank: IntArray  # shape (stories,)
+    sign: int  # +1 or -1
+    readers: PersonArray  # shape (stories, reach)
+    event: int = NO_EVENT  # number of the scenario's event
+
+
+def broadcast_complaints(visits: Visits, temper: IntArray, people: int, reach: int, luck: Luck) -> Broadcast:
+    """Draw the readers of this month's public complaints; everybody is equally likely to read one."""
+    public = np.flatnonzero(temper == Temper.GOES_PUBLIC)
+    key = visits.luck_address[public]
+    low, high = luck.words("media", key)
+    nth = np.arange(min(reach, people), dtype=np.uint32)
+    each = Address((low[:, None] + nth).ravel(), np.repeat(high, nth.size), np.repeat(key.day, nth.size))
+    readers = (luck.uniforms("media/reader", each) * people).astype(np.int32)
+    return Broadcast(key, visits.bank[public], -1, readers.reshape(low.size, nth.size))
+
+
+@dataclass(frozen=True)
+class Heard:
+    """All exposures of a month, those in person first and the media last; arrays of shape (exposures,)."""
+
+    # listener, bank, sign: who heard what of which bank
+    listener: PersonArray
+    bank: PersonArray
+    sign: SignArray
+    strong: BoolArray  # whether from a strong tie
+    # told, relayed: number of exposures in person that came from the story's sender, and from somebody else
+    told: int
+    relayed: int
+
+    @classmethod
+    def of(cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]) -> Heard:
+        """Combine a model's exposures with those through the media."""
+        story = exposures.story
+        listener = np.concatenate(
+            [exposures.recipient, *(each.readers.ravel() for each in broadcasts)], dtype=np.int32
+        )
+        bank, sign = np.empty(listener.size, dtype=np.int32), np.empty(listener.size, dtype=np.int8)
+        strong, end = np.zeros(listener.size, dtype=np.bool_), story.size
+        bank[:end], sign[:end] = stories.bank.take(story), stories.sign.take(story)
+        if exposures.strong is not None:
+            strong[:end] = exposures.strong
+        for each in broadcasts:
+            rows = slice(end, end := end + each.readers.size)
+            bank[rows], sign[rows] = each.bank.repeat(each.readers.shape[1]), each.sign
+        relayed = 0 if exposures.hops is None else int(np.count_nonzero(exposures.hops > 1))
+        return cls(listener, bank, sign, strong, told=story.size - relayed, relayed=relayed)
+
+
+def take_in(state: State, heard: Heard, rules: HearingRules) -> None:
+    """Let what was heard in a month move what people think of each bank, and fade; changes ``state``.
+
+    With L the sum of -ln(1 - weight) over a person's stories of a bank and S the same sum signed, what was
+    heard goes to (1 - w) · before + w · S/L with w = 1 - exp(-L), whatever the order of the stories.
+    A good story pulls to 1, not to the visit's score: else a mildly good one would lower a good name.
+    """
+    market_loops.take_in(
+        state.heard,
+        (
+            np.asarray(heard.listener, dtype=np.int32),
+            np.asarray(heard.bank, dtype=np.int32),
+            np.asarray(heard.sign, dtype=np.int8),
+            heard.strong,
+        ),
+        (-np.log1p(-rules.weak), -np.log1p(-rules.strong)),
+        rules.fading,
+    )

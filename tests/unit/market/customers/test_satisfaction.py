@@ -1,0 +1,165 @@
+"""Satisfaction, harm remembered, tempers, rungs, telling and hearing, against numbers worked out by hand."""
+
+from __future__ import annotations
+
+import numpy as np
+import pytest
+from numpy.testing import assert_allclose, assert_array_equal
+from tests.market_by_hand import behaviour_with, state_of, told_quantile, visits_of
+
+from journeysim.branch import Luck
+from journeysim.market import State
+from journeysim.market.customers.satisfaction import RUNGS, Temper, Visits, join, live_through, rungs
+from journeysim.market.word_of_mouth import Heard, stories_of, take_in
+
+# A third of the way at first, a fifth later, down twice as fast; nobody complains.
+PLAIN = behaviour_with(
+    satisfaction__first_visit=0.6,
+    satisfaction__later_visit=0.2,
+    satisfaction__downwards=2.0,
+    complaints__grumble=1.0,
+    complaints__complain=0.0,
+    complaints__media=0.0,
+    telling__bad_below=-0.2,
+)
+LUCK = Luck(3, 0)
+
+
+def lived(state: State, visits: Visits, behaviour=PLAIN, left: float = 1.0) -> np.ndarray:
+    return live_through(state, visits, behaviour, np.full(2, left), LUCK)
+
+
+def test_a_first_visit_takes_the_large_step_and_later_ones_the_small():
+    state = state_of([0, 0], visits=[0, 5])
+    state.memory[:] = 0.5
+    lived(state, visits_of([0, 1], [0.5, 0.5], harm=[[0, 0], [1, 1], [0.5, 0.5]]))
+    assert_allclose(state.satisfaction, [0.3, 0.1])
+    assert_allclose(state.memory, [[0.2, 0.4], [0.8, 0.6], [0.5, 0.5]])
+    assert_array_equal(state.visits, [1, 6])
+
+
+def test_a_step_down_is_larger_and_never_goes_beyond_the_score():
+    state = state_of([0, 0], satisfaction=0.5, visits=[3, 0])
+    lived(state, visits_of([0, 1], [-0.5, -0.5]))
+    # 0.5 - 0.4 of the way down; a first visit would go 1.2 of the way, so it goes all of it.
+    assert_allclose(state.satisfaction, [0.1, -0.5])
+
+
+def test_visits_of_one_person_count_one_after_the_other():
+    state = state_of([0], visits=[0], idle=[4])
+    lived(state, visits_of([0, 0], [0.5, -0.3], harm=[[1, 0], [0, 0], [0, 0]]))
+    assert_allclose(state.satisfaction, [0.3 - 0.4 * 0.6])
+    assert_allclose(state.memory[0], [0.6 * 0.8])
+    assert state.idle[0] == 0
+
+
+def test_recovery_undoes_part_of_the_fall_of_who_complains():
+    angry = behaviour_with(
+        complaints__grumble=0.0, complaints__complain=1.0, complaints__media=0.0, complaints__recovery="slow"
+    )
+    state = state_of([0, 0], satisfaction=0.5)
+    visits = visits_of([0, 1], [-0.5, 0.0], harm=[[0.5, 0.5], [0, 0], [0, 0]])
+    temper = lived(state, visits, angry, left=0.31)
+    assert_array_equal(temper, [Temper.COMPLAINS, Temper.CONTENT])
+    # Later visits: 0.3, down 0.45 of the way; a visit that is not bad enough brings no complaint.
+    assert_allclose(state.satisfaction, [0.5 - 0.45 * 0.31, 0.5 - 0.45 * 0.5])
+    assert_allclose(state.memory[0], [0.3 * 0.31 * 0.5, 0.3 * 0.5])
+
+
+def test_tempers_come_in_their_shares():
+    people = 40_000
+    mixed = behaviour_with(complaints__grumble=0.6, complaints__complain=0.3, complaints__media=0.1)
+    state = state_of([0] * people)
+    temper = lived(state, visits_of(list(range(people)), [-0.5] * people), mixed)
+    shares = np.bincount(temper, minlength=4) / people
+    assert_allclose(shares, [0, 0.6, 0.3, 0.1], atol=4 * np.sqrt(0.24 / people))
+
+
+def test_rungs_follow_satisfaction_tenure_and_the_time_since_the_last_visit():
+    examples = {
+        "enthusiast": {"satisfaction": 0.6},
+        "active": {"satisfaction": 0.59},
+        "stable": {"satisfaction": 0.9, "tenure": 11},
+        "indifferent": {"satisfaction": -0.01},
+        "freezing": {"satisfaction": 0.6, "idle": 6},
+        "at_risk": {"satisfaction": -0.31, "idle": 6},
+    }
+    for rung, values in examples.items():
+        state = state_of([0], **values)
+        (number,) = rungs(state, np.array([0]), np.array([3.0]), PLAIN)
+        assert RUNGS[number] == rung
+
+
+def test_who_joins_brings_what_was_heard_and_what_was_lived_through():
+    state = state_of([0, 0, 1], satisfaction=[-0.5, -0.4, 0.2], disposition=0.1, tenure=30, memory=0.4)
+    state.heard[1] = [0.8, 0.8, 0.0]
+    state.known[1] = [np.nan, 0.2, np.nan]
+    join(state, np.array([0, 1]), np.array([1, 1]))
+    assert_allclose(state.satisfaction, [0.8, 0.5, 0.2])
+    assert_allclose(state.known[0, :2], [-0.5, -0.4])
+    assert_array_equal(state.tenure, [0, 0, 30])
+    # What the other bank did is no reason to leave this one.
+    assert (state.memory[:, :2] == 0).all()
+    assert (state.memory[:, 2] == 0.4).all()
+    join(state, np.array([2]), np.array([0]), np.array([-0.3]))
+    assert np.isnan(state.known[:, 2]).all()
+    assert state.disposition[2] == -0.3
+    assert state.satisfaction[2] == 0.0
+
+
+def test_thirteen_in_a_hundred_tell_more_than_twenty():
+    u = (np.arange(100_000) + 0.5) / 100_000
+    people_told = told_quantile(u, 9.0, 0.6)
+    assert (people_told > 20).mean() == pytest.approx(0.130, abs=0.001)
+    assert people_told.mean() == pytest.approx(9.0, abs=0.02)
+    fewer = told_quantile(u, 4.5, 0.6)
+    assert (fewer <= people_told).all()
+    assert fewer.mean() == pytest.approx(4.5, abs=0.02)
+
+
+@pytest.mark.parametrize("dispersion", [0.1, 0.6, 50.0, 1e9, 1e17])
+@pytest.mark.parametrize("mean", [0.01, 3.0])
+def test_the_number_told_keeps_its_mean_for_any_dispersion(mean, dispersion):
+    u = (np.arange(100_000) + 0.5) / 100_000
+    assert told_quantile(u, mean, dispersion).mean() == pytest.approx(mean, rel=0.02)
+
+
+def test_where_hardly_anybody_tells_nobody_the_quantile_is_still_right():
+    # P(N = 0) is e**-800 here, less than any number.
+    assert told_quantile(np.array([0.5]), 800.0, 1e9)[0] == pytest.approx(800, abs=1)
+    assert_array_equal(told_quantile(np.array([0.001, 0.999]), 0.0, 0.6), [0, 0])
+
+
+def test_only_good_and_bad_visits_are_told_and_bad_ones_to_twice_as_many():
+    people = 20_000
+    visits = visits_of(list(range(people)), [(-0.5, 0.0, 0.5)[k % 3] for k in range(people)])
+    stories = stories_of(visits, PLAIN.telling, LUCK)
+    assert set(np.unique(stories.visit % 3)) == {0, 2}
+    assert_array_equal(stories.sign, np.where(stories.visit % 3 == 0, -1, 1))
+    assert_array_equal(stories.teller, stories.visit)
+    assert stories.visit.size / people == pytest.approx(2 / 3 * 0.25, rel=0.05)
+    bad = stories.told[stories.sign < 0].mean()
+    assert bad == pytest.approx(9.0, abs=4 * 12 / np.sqrt((stories.sign < 0).sum()))
+    assert stories.told[stories.sign > 0].mean() == pytest.approx(bad / 2, rel=0.2)
+
+
+def heard_of(listener, bank, sign, strong) -> Heard:
+    return Heard(np.array(listener), np.array(bank), np.array(sign), np.array(strong), len(listener), 0)
+
+
+def test_hearing_moves_by_the_weights_of_the_stories_and_fades():
+    state = state_of([0, 0, 0], heard=0.5)
+    rules = behaviour_with(hearing__strong=0.12, hearing__weak=0.04, hearing__fading=0.05).hearing
+    take_in(state, heard_of([0, 1, 1, 1], [0, 0, 0, 1], [1, -1, -1, 1], [True, True, False, False]), rules)
+    # One story of weight w: (1 - w) before + w. Two alike: 1 - (1 - w)(1 - v) of the way.
+    assert state.heard[0, 0] == pytest.approx(0.95 * (0.88 * 0.5 + 0.12))
+    assert state.heard[0, 1] == pytest.approx(0.95 * (-1 + 0.88 * 0.96 * 1.5))
+    assert state.heard[1, 1] == pytest.approx(0.95 * (0.96 * 0.5 + 0.04))
+    assert state.heard[0, 2] == pytest.approx(0.95 * 0.5)
+
+
+def test_a_good_and_a_bad_story_of_one_weight_meet_in_the_middle():
+    state = state_of([0], heard=0.5)
+    rules = behaviour_with(hearing__fading=0.0).hearing
+    take_in(state, heard_of([0, 0], [0, 0], [1, -1], [True, True]), rules)
+    assert state.heard[0, 0] == pytest.approx(0.5 * 0.88**2)

@@ -1,0 +1,61 @@
+"""How many customers an option owes to what people heard, beside options in which nobody tells anything."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from tests.market_by_hand import behaviour_with, scenario_of, scored_market
+
+from journeysim.market import OURS, Alternative, ScoreShape
+from journeysim.market.projection.replication import Projected, project
+
+SILENT = behaviour_with(
+    telling__probability=0.0, complaints__media_reach=0, leaving__contagion=0.0, leaving__per_year=0.6
+)
+TALKING = behaviour_with(leaving__per_year=0.6)
+MEANS = {"Today": 0.1, "Better": 0.6, "Worse": -0.5}
+
+
+def projected(behaviour, replication=0, only=None):
+    market = scored_market(ScoreShape(0.1, 0.5), ScoreShape(0.1, 0.5), months=8)
+
+    def scoring(mean):
+        return replace(
+            market, banks=(replace(market.banks[OURS], scores=ScoreShape(mean, 0.5)), *market.banks[1:])
+        )
+
+    options = [Alternative(name, scoring(mean), behaviour) for name, mean in MEANS.items()]
+    return project(options, 0, seed=5, replication=replication, target_wait_min=10.0, only=only)
+
+
+def by_word_of_mouth(done: Projected) -> float:
+    return done.months[-1]["customers_by_word_of_mouth"]
+
+
+def test_nobody_comes_or_goes_for_what_nobody_tells():
+    assert [by_word_of_mouth(done) for done in projected(SILENT)] == [0, 0, 0]
+
+
+def test_stories_bring_customers_to_a_better_branch_and_cost_a_worse_one_some():
+    accounts = [[by_word_of_mouth(done) for done in projected(TALKING, number)] for number in range(6)]
+    today, better, worse = (sum(account) / len(accounts) for account in zip(*accounts, strict=True))
+    assert today == 0
+    assert better > 1
+    assert worse < -1
+
+
+def test_an_option_alone_has_the_same_account():
+    together = projected(TALKING)
+    for number in (1, 2):
+        (alone,) = projected(TALKING, only=[number])
+        assert by_word_of_mouth(alone) == by_word_of_mouth(together[number])
+
+
+@pytest.mark.parametrize("change", [{"arrivals.scale": 0}, {"hours": {"mon": "09:00-10:00"}}])
+def test_branches_that_close_have_an_account(change):
+    scenario = scenario_of({"Today": {}, "Closed": {"set": change}})
+    options = [Alternative(option.name, option.market, option.behaviour) for option in scenario.options]
+    today, closed = project(options, 0, seed=5, replication=0, target_wait_min=10.0)
+    assert by_word_of_mouth(today) == 0
+    assert abs(by_word_of_mouth(closed)) <= 300

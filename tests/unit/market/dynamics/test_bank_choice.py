@@ -1,0 +1,208 @@
+"""Which bank people choose, and the constants with which every bank keeps its customers of every segment."""
+
+from __future__ import annotations
+
+import numpy as np
+from numpy.testing import assert_allclose, assert_array_equal
+from tests.market_by_hand import behaviour_with, move_model_of, sample_choices, state_of
+
+from journeysim.branch import Luck, name_tag
+from journeysim.compiled.market_loops import find_pull
+from journeysim.market import State
+from journeysim.market.dynamics.bank_choice import (
+    Banks,
+    attraction,
+    balanced,
+    images,
+    preferred,
+    reputation,
+)
+from journeysim.market.dynamics.churn import Losses, Usual, hazards
+from journeysim.units import FloatArray
+
+RULES = behaviour_with()
+CHOOSING = RULES.choosing
+LUCK = Luck(3, 0)
+NAMES = ("", "Rival A", "Rival B")
+PEOPLE, SHARES = 6000, np.array([0.35, 0.4, 0.25])
+BANKS = Banks.of(NAMES, SHARES, np.ones(3, dtype=bool), np.array([0.1, 0.0, -0.2]))
+
+
+def banks_of(
+    shares: list[float], image: list[float] | None = None, is_open: list[bool] | None = None
+) -> Banks:
+    count = len(shares)
+    open_banks = np.array([True] * count if is_open is None else is_open)
+    return Banks.of(NAMES[:count], np.array(shares), open_banks, np.array(image or [0.0] * count))
+
+
+def crowd() -> State:
+    """People of two segments; the second thinks less of our bank, and remembers more harm."""
+    random = np.random.default_rng(1)
+    state = state_of(random.choice(3, PEOPLE, p=SHARES).tolist(), banks=3)
+    state.segment[:] = random.random(PEOPLE) < 0.2
+    state.memory[:] = random.uniform(0, 0.2, PEOPLE) * (1 + state.segment)
+    state.heard[:] = random.uniform(-0.3, 0.3, (3, PEOPLE))
+    state.heard[0] -= 0.2 * state.segment
+    return state
+
+
+def chances(
+    state: State, people: np.ndarray, own: np.ndarray, banks: Banks, constants: FloatArray
+) -> FloatArray:
+    """Chance that each takes each bank, shape (people, banks), by the whole formula of the choice."""
+    liked = CHOOSING.reputation * (reputation(state)[:, people].T + banks.image)
+    elsewhere = banks.open & (np.arange(banks.open.size) != own[:, None])
+    total = np.zeros(liked.shape)
+    for share, utility in (
+        (CHOOSING.by_reputation, liked),
+        (CHOOSING.by_strength, banks.strength),
+        (CHOOSING.by_convenience, 0.0),
+    ):
+        weight = np.exp(utility + constants[:, state.segment[people]].T) * elsewhere
+        total += share * weight / weight.sum(axis=1, keepdims=True)
+    return total
+
+
+def coming(state: State, left: Losses, constants: FloatArray) -> FloatArray:
+    """People expected to come to each bank, shape (banks, segments)."""
+    everybody, nobody = np.arange(state.people), np.full(state.people, -1)
+    each = left.leaves[:, None] * chances(state, everybody, state.bank, BANKS, constants)
+    each += left.goes[:, None] * chances(state, everybody, nobody, BANKS, constants)
+    return np.stack([each[state.segment == segment].sum(axis=0) for segment in (0, 1)], axis=1)
+
+
+def expected_losses(state: State) -> Losses:
+    """Those of banks whose customers leave at the hazards as they stand."""
+    usual = Usual(np.ones(3), np.ones((3, 2)))
+    drawn = attraction(state, BANKS, CHOOSING)
+    return Losses.of(hazards(state, np.zeros(state.people), drawn, usual, RULES.leaving))
+
+
+def pull(state: State, banks: Banks) -> FloatArray:
+    """How much the other banks draw each person."""
+    return find_pull(attraction(state, banks, CHOOSING), state.bank)
+
+
+def test_reputation_is_what_was_heard_or_the_mean_with_what_was_lived_through():
+    state = state_of([0, 0])
+    state.heard[:] = [[0.2, 0.4], [0.6, -0.2]]
+    state.known[1, 1] = 0.8
+    assert_allclose(reputation(state), [[0.2, 0.4], [0.6, 0.3]])
+
+
+def test_choices_by_hand():
+    state = state_of([0, 1])
+    state.heard[1] = np.log(3) / CHOOSING.reputation
+    probabilities = chances(state, np.arange(2), np.array([-1, 1]), banks_of([0.8, 0.2]), np.zeros((2, 1)))
+    # By reputation 1 : 3, by strength 4 : 1, by convenience 1 : 1; who leaves bank 1 has only bank 0.
+    assert_allclose(probabilities, [[0.5 / 4 + 0.3 * 0.8 + 0.1, 0.5 * 3 / 4 + 0.3 * 0.2 + 0.1], [1, 0]])
+
+
+def test_choice_probabilities_are_a_mixture_of_three_logits():
+    state, constants = crowd(), np.array([[0.2, -0.3], [-0.1, 0.4], [0.0, 0.1]])
+    state.known[0, ::3], state.known[2, ::5] = -0.7, 0.5
+    everybody = np.arange(PEOPLE)
+    found = move_model_of(state, banks=BANKS, constants=constants).probabilities()
+    assert_allclose(found.as_leaver.T, chances(state, everybody, state.bank, BANKS, constants))
+    state.known[:] = np.nan
+    assert_allclose(found.as_newcomer.T, chances(state, everybody, np.full(PEOPLE, -1), BANKS, constants))
+
+
+def test_distance_decides_for_those_who_choose_by_convenience():
+    state, distance = state_of([1, 1, 1, 0], banks=3), np.array([0.0, -1.0, 1.0, -1.0])
+    found = move_model_of(state, distance=distance).probabilities()
+    assert_allclose(found.as_leaver[0], [1 / 2, 0.8 / 2 + 0.2, 0.8 / 2, 0])
+    assert_allclose(found.as_newcomer[0], [1 / 3, 0.8 / 3 + 0.2, 0.8 / 3, 0.8 / 3 + 0.2])
+    assert_allclose(found.as_leaver.sum(axis=0), 1)
+    closed = move_model_of(state, distance=distance, has_closed=True).probabilities()
+    assert closed.as_leaver[0, 2] == closed.as_newcomer[0, 2] == 0
+
+
+def test_choices_come_with_their_probabilities():
+    people = 60_000
+    state = state_of([1] * people, banks=3)
+    state.heard[:] = np.array([[0.1], [0.3], [-0.1]])
+    banks, constants = banks_of([0.35, 0.4, 0.25], image=[0.0, -0.1, 0.2]), np.array([[0.2], [-0.1], [0.0]])
+    for bank in (-1, 1):
+        left = np.full(people, bank)
+        to = sample_choices(state, banks, constants, CHOOSING, LUCK, newcomers=bank < 0)
+        expected = chances(state, np.arange(1), left[:1], banks, constants)[0]
+        shares = np.bincount(to, minlength=3) / people
+        assert (np.abs(shares - expected) <= 4 * np.sqrt(expected * (1 - expected) / people)).all()
+
+
+def test_a_bank_that_is_not_open_is_not_chosen_and_draws_nobody():
+    state = state_of([0] * 1000, banks=3)
+    state.heard[2] = 1.0
+    shut = banks_of([0.6, 0.4, 0.0], is_open=[True, True, False])
+    to = sample_choices(state, shut, np.zeros((3, 1)), CHOOSING, LUCK, newcomers=True)
+    assert set(to.tolist()) == {0, 1}
+    two = state_of([0] * 1000)
+    assert_allclose(pull(state, shut), pull(two, banks_of([0.6, 0.4])))
+
+
+def test_what_draws_people_by_hand():
+    state = state_of([0, 1], banks=3)
+    state.heard[:] = np.array([[0.1], [0.2], [0.0]])
+    pulls = pull(state, banks_of([0.5, 0.3, 0.2], image=[0, 0, 0.1]))
+    assert_allclose(pulls, np.log([np.exp(1.2) + np.exp(0.6), np.exp(0.6) + np.exp(0.6)]))
+    alone = state_of([0], banks=1)
+    assert pull(alone, banks_of([1.0])) == -np.inf
+
+
+def test_a_bank_that_is_where_it_began_keeps_every_segment():
+    state = crowd()
+    left = expected_losses(state)
+    this_month, for_good = balanced(state, left, state.bank, BANKS, np.zeros((3, 2)), CHOOSING)
+    cell = state.bank * 2 + state.segment
+    out = np.bincount(cell, left.leaves + left.goes, minlength=6).reshape(3, 2)
+    assert_allclose(coming(state, left, this_month), out, rtol=1e-4)
+    assert_allclose(for_good, this_month, atol=1e-4)
+    # One constant for both segments would not do it: the second thinks otherwise of the banks.
+    assert np.abs(for_good[:, 0] - for_good[:, 1]).max() > 0.05
+    # So a bank yet to open, whose constant is 0, is like the one that the mean customer comes to.
+    assert_allclose((for_good * out).sum(axis=0), 0, atol=1e-9)
+
+
+def test_a_bank_that_lost_customers_by_luck_gets_them_back_and_that_does_not_last():
+    state = crowd()
+    at_start = state.bank.copy()
+    at_start[np.flatnonzero(state.bank == 1)[:300]] = 0
+    left = expected_losses(state)
+    this_month, for_good = balanced(state, left, at_start, BANKS, np.zeros((3, 2)), CHOOSING)
+    back, kept = (coming(state, left, constants)[0].sum() for constants in (this_month, for_good))
+    # By a quarter of the leavers at most.
+    assert 1.1 * kept < back < 1.3 * kept
+
+
+def test_people_prefer_the_banks_as_their_named_reputations_say():
+    state = crowd()
+    named = np.array([0.3, -0.1, 0.1])
+    is_open = np.ones(3, dtype=bool)
+    image = images(state, named, np.zeros(3), is_open, CHOOSING)
+    weight = np.exp(CHOOSING.reputation * named)
+    assert_allclose(preferred(state, image, is_open, CHOOSING), weight / (1 + weight.sum()), rtol=1e-5)
+    # Of a bank that is yet to open nobody has to say anything.
+    four = state_of([0] * 10, banks=4)
+    absent = np.array([True, True, True, False])
+    with_absent = images(four, np.append(named, np.nan), np.zeros(4), absent, CHOOSING)
+    assert_allclose(
+        preferred(four, with_absent, absent, CHOOSING)[:3], weight / (1 + weight.sum()), rtol=1e-5
+    )
+    assert with_absent[3] == 0
+
+
+def test_where_some_banks_have_no_named_reputation_the_others_are_thought_of_as_named():
+    state = crowd()
+    named = np.array([0.3, np.nan, -0.2])
+    image = images(state, named, np.zeros(3), np.ones(3, dtype=bool), CHOOSING)
+    thought = reputation(state).mean(axis=1)
+    assert_allclose((thought + image)[[0, 2]], [0.3, -0.2])
+    assert image[1] == 0
+    none = images(state, np.full(3, np.nan), np.ones(3), np.ones(3, dtype=bool), CHOOSING)
+    assert_array_equal(none, 0)
+
+
+def test_tags_of_banks_are_those_of_their_names():
+    assert BANKS.tags == tuple(map(name_tag, NAMES))

@@ -1,0 +1,195 @@
+"""Files of ties: numbers and ids, CSV and Parquet, and every row that makes no sense."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import numpy as np
+import polars as pl
+import pytest
+from tests.networks import assert_proper
+
+from journeysim.journey import parse_document
+from journeysim.market import NetworkForm
+from journeysim.market.network.files import read_edge_list
+from journeysim.market.network.graph import Network
+
+
+def written(folder: Path, text: str) -> Path:
+    path = folder / "ties.csv"
+    path.write_text(text, encoding="utf-8")
+    return path
+
+
+def ties_of(network: Network) -> list[tuple[int, int, bool]]:
+    owner = np.repeat(np.arange(network.people), network.ties)
+    once = owner < network.tie
+    rows = zip(owner[once].tolist(), network.tie[once].tolist(), network.strong[once].tolist(), strict=True)
+    return list(rows)
+
+
+def read(path: Path, people: int, **columns: str) -> tuple[Network | None, list[str]]:
+    """The network of a file beside a scenario, and what is wrong with it."""
+    document = parse_document(f"market:\n  network:\n    file: {path.name}\n", "s.yaml", path.parent)
+    form = NetworkForm.model_validate({"file": path.name, **columns})
+    edges, faults = read_edge_list(form, document, ("market", "network"))
+    network = None if edges is None else edges.to_network(people)
+    return network, [str(problem).removeprefix(path.name) for problem in faults]
+
+
+def from_file(path: Path, people: int, **columns: str) -> Network:
+    network, faults = read(path, people, **columns)
+    assert not faults
+    assert network is not None
+    return network
+
+
+def problems(path: Path, people: int = 100, **columns: str) -> list[str]:
+    network, faults = read(path, people, **columns)
+    assert network is None
+    return faults
+
+
+def test_people_by_their_numbers(tmp_path):
+    network = from_file(written(tmp_path, "from,to\n4,0\n2,4\n"), 6)
+    assert_proper(network)
+    assert network.people == 6
+    assert ties_of(network) == [(0, 4, True), (2, 4, True)]
+
+
+def test_people_by_any_ids_are_numbered_in_ascending_order(tmp_path):
+    path = written(tmp_path, "from,to\nWang,李\nAdam,Wang\n")
+    network = from_file(path, 10)
+    assert ties_of(network) == [(0, 1, True), (1, 2, True)]
+    assert network.people == 10
+
+
+def test_numbers_beyond_the_market_are_ids_in_the_order_of_numbers(tmp_path):
+    path = written(tmp_path, "from,to\n100,20\n20,3\n")
+    assert ties_of(from_file(path, 3)) == [(0, 1, True), (1, 2, True)]
+    assert ties_of(from_file(path, 101)) == [(3, 20, True), (20, 100, True)]
+
+
+def test_numbers_with_leading_zeros_are_people_of_their_own(tmp_path):
+    path = written(tmp_path, "from,to\n007,7\n7,8\n")
+    assert ties_of(from_file(path, 10)) == [(0, 1, True), (1, 2, True)]
+
+
+def test_numbers_that_other_programs_wrote(tmp_path):
+    path = written(tmp_path, "from,to\n10.0,2\n2,3.0\n")
+    assert ties_of(from_file(path, 11)) == [(2, 3, True), (2, 10, True)]
+    assert problems(written(tmp_path, "from,to\n1.2E+11,2\nNaN,2\n")) == [
+        ":2:1: row 1, column from: a person is required, found 1.2E+11",
+        ":3:1: row 2, column from: a person is required, found NaN",
+    ]
+
+
+def test_strengths_and_columns_by_name(tmp_path):
+    path = written(tmp_path, "kind,b,a\nweak,1,0\n strong ,2,1\n")
+    ends = {"from": "a", "to": "b"}
+    network = from_file(path, 3, **ends, strength="kind")
+    assert ties_of(network) == [(0, 1, False), (1, 2, True)]
+    assert from_file(path, 3, **ends).strong.all()
+
+
+def test_a_tie_may_stand_from_both_of_its_ends(tmp_path):
+    path = written(tmp_path, "from,to,s\n0,1,weak\n1,2,strong\n1,0,weak\n")
+    assert ties_of(from_file(path, 3, strength="s")) == [(0, 1, False), (1, 2, True)]
+
+
+@pytest.mark.parametrize("kind", [pl.Int64, pl.UInt8, pl.String, pl.Categorical])
+def test_parquet(tmp_path, kind):
+    path = tmp_path / "ties.parquet"
+    ends = pl.DataFrame({"from": ["0", "1"], "to": ["3", "2"]})
+    through = pl.col("from", "to").cast(pl.String if kind == pl.Categorical else kind).cast(kind)
+    ends.select(through).write_parquet(path)
+    assert ties_of(from_file(path, 4)) == [(0, 3, True), (1, 2, True)]
+
+
+def test_all_rows_that_make_no_sense_are_named(tmp_path):
+    path = written(tmp_path, "from,to,s\na,,weak\n  ,b,strong\nb,c,middling\n")
+    assert problems(path, strength="s") == [
+        ":3:1: row 2, column from: a person is required, found nothing",
+        ":2:1: row 1, column to: a person is required, found nothing",
+        ":4:1: row 3, column s: an unknown strength, found middling, hint: known: strong, weak",
+    ]
+
+
+def test_rows_that_make_no_tie_are_named(tmp_path):
+    path = written(tmp_path, "from,to,s\na,b,weak\nb,b,weak\na,b,weak\nb,a,strong\n")
+    assert problems(path, strength="s") == [
+        ":3:1: row 2, column to: a tie to somebody else is required, found b",
+        ":4:1: row 3, column to: a tie that no earlier row holds is required, found b",
+        ":5:1: row 4, column s: the strength that an earlier row gives this tie is required, found strong",
+    ]
+
+
+def test_many_bad_rows_are_counted(tmp_path):
+    path = written(tmp_path, "from,to\n" + "1,1\n" * 50)
+    lines = problems(path)
+    assert lines[10] == ":12:1: column to: and 40 more rows like these"
+    assert len(lines) == 22
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("from,too\n1,2\n", "the data file has no such column, found to, hint: did you mean too?"),
+        ("from,to\n", "the data file has no rows"),
+    ],
+)
+def test_files_that_cannot_be_used_are_refused(tmp_path, text, problem):
+    (refusal,) = problems(written(tmp_path, text), 3)
+    assert problem in refusal
+
+
+def test_a_file_that_is_not_there_or_no_table_is_refused(tmp_path):
+    assert "there is no such data file" in problems(tmp_path / "none.csv")[0]
+    (tmp_path / "ties.doc").write_text("from,to\n0,1\n")
+    assert "a .csv, .xlsx or .parquet file" in problems(tmp_path / "ties.doc")[0]
+    path = tmp_path / "ties.parquet"
+    pl.DataFrame({"from": [0.0], "to": [1.0]}).write_parquet(path)
+    assert "a column of whole numbers or text is required, found Float64" in problems(path)[0]
+
+
+def test_a_scenario_names_a_file_in_its_folder(tmp_path):
+    written(tmp_path, "a,b\n0,1\n")
+    document = parse_document(
+        "market:\n  network:\n    file: ties.csv\n    from: a\n    to: c\n", "s.yaml", tmp_path
+    )
+    loc = ("market", "network")
+    form = NetworkForm.model_validate({"file": "ties.csv", "from": "a", "to": "b"})
+    edges, faults = read_edge_list(form, document, loc)
+    assert edges is not None
+    assert not faults
+    assert ties_of(edges.to_network(2)) == [(0, 1, True)]
+    nothing, faults = read_edge_list(
+        NetworkForm.model_validate({"file": "ties.csv", "from": "a", "to": "c"}), document, loc
+    )
+    assert nothing is None
+    assert [str(problem) for problem in faults] == [
+        "s.yaml:5:9: market.network.to: the data file has no such column, found c, hint: known: a, b"
+    ]
+    outside = NetworkForm.model_validate({"file": "../ties.csv"})
+    assert "in the map's folder or below" in str(read_edge_list(outside, document, loc)[1][0])
+
+
+def test_ties_of_at_least_the_mean_weight_are_strong(tmp_path):
+    path = written(tmp_path, "from,to,calls\n2,3,9\n0,1,1\n1,2,0.5\n1,0,2.5\n")
+    network = from_file(path, 4, strength="calls")
+    assert ties_of(network) == [(0, 1, False), (1, 2, False), (2, 3, True)]
+    assert network.weight.tolist() == [2.5, 0.5, 9]
+    assert [tie[2] for tie in ties_of(from_file(path, 4, strength="calls", strong_from=2))] == [1, 0, 1]
+
+
+def test_equal_weights_are_all_strong(tmp_path):
+    path = written(tmp_path, "from,to,w\n0,1,0.1\n1,2,0.1\n2,3,0.1\n")
+    assert from_file(path, 4, strength="w").strong.all()
+
+
+def test_bad_weights_are_named(tmp_path):
+    path = written(tmp_path, "from,to,w\n0,1,-1\n1,2,often\n2,3,4\n")
+    assert problems(path, strength="w") == [
+        ":2:1: row 1, column w: a weight of 0 or more is required, found -1",
+        ":3:1: row 2, column w: a weight of 0 or more is required, found often",
+    ]

@@ -1,0 +1,129 @@
+"""The list of constants: none is missing, each has a source, and what a scenario changes is told apart."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from rich.cells import cell_len
+from tests.commands import journeysim
+from tests.unit.market.parameters.test_presets import MAP
+
+from journeysim.answer.remarks import assumptions_of
+from journeysim.files import to_yaml
+from journeysim.journey import look_up
+from journeysim.market import PRESETS, constants, default_behaviour, load_behaviour, load_preset, sources
+from journeysim.scenario.scenario_loader import parse_scenario
+
+SOURCE = re.compile(r"\bassumption\b|\bservice training\b|\bTARP\b|\bsurveys?\b|\b(19|20)\d\d\b")
+HEAD = "scenario: S\njourney: map.yaml\n"
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    (tmp_path / "map.yaml").write_text(MAP)
+    return tmp_path
+
+
+def leaves(data: Any, path: str = "") -> list[str]:
+    if path == "worlds":
+        return []
+    if not isinstance(data, dict):
+        return [path]
+    return [leaf for key, inner in data.items() for leaf in leaves(inner, f"{path}.{key}" if path else key)]
+
+
+@pytest.mark.parametrize("name", PRESETS)
+def test_every_constant_of_a_preset_has_a_source(name: str) -> None:
+    preset = load_preset(name)
+    listed = constants(preset.behaviour, sources(preset))
+    without = [constant.path for constant in listed if not SOURCE.search(constant.source)]
+    assert not without
+    assert [constant.path for constant in listed if not constant.meaning] == []
+
+
+@pytest.mark.parametrize("name", PRESETS)
+def test_the_list_is_whole_and_says_what_the_file_says(name: str) -> None:
+    preset = load_preset(name)
+    listed = constants(preset.behaviour)
+    assert [constant.path for constant in listed] == [
+        path for path in leaves(preset.data) if path not in ("behaviour", "description")
+    ]
+    assert [constant.value for constant in listed] == [
+        look_up(preset.data, constant.path.split(".")) for constant in listed
+    ]
+
+
+def test_what_the_scenario_sets_says_so(folder: Path) -> None:
+    text = HEAD + (
+        "behaviour: {preset: evidence, set: {telling.told_bad: 12, telling.told_good: 4.5}}\n"
+        "set: {behaviour.waiting.unnoticed: 90 s}\n"
+        "options:\n  A: {}\n  B:\n"
+        "    set: {behaviour.complaints.recovery: fast, behaviour.telling.told_bad: 12}\n"
+    )
+    assumptions = assumptions_of(parse_scenario(text, "s.yaml", folder))
+    by_path = {constant.path: constant for constant in assumptions.constants}
+    assert assumptions.name == "Evidence"
+    assert by_path["telling.told_bad"].value == 12
+    assert by_path["telling.told_bad"].source == "set by the scenario, in place of 9.0"
+    assert by_path["telling.told_good"].source.startswith("set by the scenario")
+    assert by_path["waiting.unnoticed"].value == "1.5 min"
+    assert by_path["waiting.unnoticed"].source == "set by the scenario, in place of 1 min"
+    assert by_path["waiting.power"].source == "Tversky & Kahneman 1992"
+    (change,) = assumptions.changes
+    assert (change.option, change.after.path) == ("B", "complaints.recovery")
+    assert (change.before.value, change.after.value) == ("unresolved", "fast")
+    assert assumptions.document()["options"] == [
+        {
+            "name": "B",
+            "changes": [{"path": "complaints.recovery", "value": "fast", "before": "unresolved"}],
+        }
+    ]
+
+
+def test_a_file_has_its_own_sources_at_the_ends_of_its_lines(folder: Path) -> None:
+    text = load_preset("evidence").text
+    for path, line in {
+        "  told_bad: ": "7  # branch survey # 2026",
+        "  told_good: ": "3",
+        "    median: ": '"12 min"   # quoted',
+    }.items():
+        text = re.sub(rf"(?m)^{path}.*", path + line, text)
+    text = re.sub(
+        r"(?s)\neffort:.*?\n\n", "\neffort: {contact: 0, handover: 0, failure: 0, most: 0}  # flow\n\n", text
+    )
+    (folder / "own.yaml").write_text("\ufeff" + text)
+    sources = {
+        constant.path: constant.source
+        for constant in assumptions_of(load_behaviour("own.yaml", folder)).constants
+    }
+    assert sources["telling.told_bad"] == "branch survey # 2026"
+    assert sources["telling.told_good"] == "no source given"
+    assert sources["waiting.acceptable.median"] == "quoted"
+    assert {sources[f"effort.{name}"] for name in ("contact", "handover", "failure", "most")} == {"flow"}
+
+
+def test_a_resolved_scenario_keeps_the_sources_of_what_it_took_over(folder: Path) -> None:
+    text = HEAD + "behaviour: {preset: evidence, set: {telling.told_bad: 12}}\n"
+    resolved = parse_scenario(text, "s.yaml", folder).resolved
+    again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
+    sources = {constant.path: constant.source for constant in assumptions_of(again).constants}
+    assert sources["telling.told_bad"] == "set here; 9.0 in the preset evidence"
+    assert sources["telling.dispersion"].startswith("TARP")
+
+
+def test_the_table_fits_whatever_the_names(folder: Path) -> None:
+    name = "柜台[/red]" * 9
+    text = HEAD + f"options: {{A: {{}}, '{name}': {{set: {{behaviour.telling.told_bad: 3}}}}}}\n"
+    (folder / "s.yaml").write_text(text)
+    lines = journeysim("assumptions", "s.yaml", folder=folder).stdout.splitlines()
+    assert max(cell_len(line) for line in lines) <= 100
+    assert any(name[:20] in line for line in lines)
+    column = next(line for line in lines if line.startswith("path ")).index("meaning")
+    joined = " ".join(line[column:].strip() for line in lines)
+    assert "service training: eight to ten" in joined
+    for path in leaves(default_behaviour().model_dump()):
+        if path not in ("behaviour", "description", "preset", "known"):
+            assert any(line.startswith(f"{path} ") for line in lines), path

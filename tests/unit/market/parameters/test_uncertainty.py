@@ -1,0 +1,160 @@
+"""What nobody knows differs by replication, the same for all options; what somebody knows stays."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+from tests.unit.market.parameters.test_presets import MAP
+
+from journeysim.errors import InputError
+from journeysim.market import PRESETS, Alternative, default_behaviour, in_world
+from journeysim.market.parameters.uncertainty import Unknown, unknowns
+from journeysim.scenario.scenario_loader import parse_scenario
+
+MARKET = "market: {customers: 500, months: 2}\n"
+
+
+@pytest.fixture
+def alternatives(tmp_path):
+    (tmp_path / "map.yaml").write_text(MAP)
+
+    def made(changes=""):
+        text = f"scenario: S\njourney: map.yaml\n{MARKET}options: {{A: {{}}, B: {{}}}}\n{changes}"
+        options = parse_scenario(text, "s.yaml", tmp_path).options
+        return tuple(Alternative(option.name, option.market, option.behaviour) for option in options)
+
+    return made
+
+
+def drawn(alternatives, seed=1, worlds=16, drawing="spread"):
+    return [in_world(alternatives, 0, seed, number, drawing)[1] for number in range(worlds)]
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_sixteen_worlds_are_spread_evenly_and_no_two_numbers_go_together(alternatives, seed):
+    worlds = drawn(alternatives(), seed)
+    places = np.array([[world[name] for name in worlds[0]] for world in worlds])
+    ranks = places.argsort(axis=0).argsort(axis=0)
+    assert (np.sort(ranks, axis=0) == np.arange(16)[:, None]).all()
+    assert np.abs(np.corrcoef(ranks.T) - np.eye(ranks.shape[1])).max() < 0.05
+
+
+def test_the_next_sixteen_mirror_the_first(alternatives):
+    worlds = drawn(alternatives(), worlds=32)
+    heard = np.array([world["word_of_mouth"] for world in worlds])
+    np.testing.assert_allclose(heard[:16] + heard[16:], 0.6)
+
+
+def test_another_seed_has_other_worlds(alternatives):
+    one, other = (drawn(alternatives(), seed) for seed in (1, 2))
+    assert one != other
+    assert drawn(alternatives(), 1) == one
+    assert drawn(alternatives(), 1, drawing="random") != one
+
+
+def test_all_options_live_in_the_same_world(alternatives):
+    one, other = in_world(alternatives(), 0, 1, 3, "spread")[0]
+    assert one.behaviour == other.behaviour != default_behaviour()
+
+
+def test_none_gives_the_presets_own_values(alternatives):
+    before = alternatives()
+    assert in_world(before, 0, 1, 3, "none") == (before, {})
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        "set: {behaviour.leaving.per_year: 0.05}\n",
+        "behaviour: {preset: evidence, set: {leaving.per_year: 0.05}}\n",
+        "behaviour: {behaviour: Own, leaving: {per_year: 0.05}}\n",
+    ],
+)
+def test_what_somebody_entered_is_known(alternatives, changes):
+    assert "leaving" in {unknown.name for unknown in unknowns(alternatives()[0])}
+    entered = alternatives(changes)
+    assert "leaving" not in {unknown.name for unknown in unknowns(entered[0])}
+    moved, _ = in_world(entered, 0, 1, 3, "spread")
+    assert moved[0].behaviour.leaving.per_year == 0.05
+
+
+def test_the_presets_own_value_is_known_where_it_was_entered_and_unknown_where_copied(alternatives):
+    entered = alternatives("set: {behaviour.money.acquisition: 6}\n")
+    copied = alternatives("behaviour: {behaviour: Own, money: {acquisition: 6.0}}\n")
+    assert "acquisition" not in {unknown.name for unknown in unknowns(entered[0])}
+    assert "acquisition" in {unknown.name for unknown in unknowns(copied[0])}
+
+
+def test_entering_one_number_leaves_the_others_as_they_were(alternatives):
+    before, after = (
+        drawn(alternatives())[5],
+        drawn(alternatives("set: {behaviour.leaving.per_year: 0.05}\n"))[5],
+    )
+    assert before == after | {"leaving": before["leaving"]}
+
+
+def test_numbers_of_the_map_are_drawn_unless_known(alternatives):
+    (one, _), world = in_world(alternatives(), 0, 1, 3, "spread")
+    journey, before = one.market.banks[0].branches[0].journey, alternatives()[0].market.banks[0].branches[0]
+    assert journey.arrivals.scale == pytest.approx(world["arrivals"])
+    point = next(iter(journey.touchpoints))
+    ratio = (
+        journey.touchpoints[point].service.mean_min() / before.journey.touchpoints[point].service.mean_min()
+    )
+    assert ratio == pytest.approx(world["service"])
+    counted = alternatives("set: {assumed: []}\n")
+    assert not {"arrivals", "service"} & {unknown.name for unknown in unknowns(counted[0])}
+
+
+@pytest.mark.parametrize("preset", PRESETS)
+def test_numbers_of_the_map_are_what_it_says_in_the_mean_of_all_worlds(alternatives, preset):
+    assumed = "set: {assumed: [arrivals, service, margin_per_year]}\n"
+    worlds = drawn(alternatives(f"behaviour: {preset}\n{assumed}"))
+    for name in ("arrivals", "service", "margin"):
+        assert np.mean([world[name] for world in worlds]) == pytest.approx(1, abs=0.001)
+
+
+@pytest.mark.parametrize(
+    ("low", "high", "mean"),
+    [(0.3, 1.5, 1), (1.5, 0.3, 1), (0.5, 2, 1), (0.2, 5, 1), (0.5, 1.5, 1), (1, 1.5, 1.25), (0.4, 0.8, 0.6)],
+)
+def test_a_factor_keeps_the_maps_number_unless_its_range_says_otherwise(low, high, mean):
+    unknown = Unknown("own", 0, {"map.margin_per_year": (low, high)})
+    (factors,) = zip(
+        *(unknown.values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
+    )
+    assert np.mean(factors) == pytest.approx(mean, rel=1e-3)
+    assert [*unknown.values(0).values(), *unknown.values(1).values()] == pytest.approx([low, high])
+
+
+def test_an_options_own_constants_are_its_own(alternatives):
+    one, other = alternatives()
+    fast = other.behaviour.model_copy(update={"known": ("money.acquisition",)})
+    moved, _ = in_world((one, replace(other, behaviour=fast)), 0, 1, 3, "spread")
+    assert moved[1].behaviour.money.acquisition == other.behaviour.money.acquisition
+    assert moved[0].behaviour.money.acquisition != other.behaviour.money.acquisition
+
+
+def test_margins_are_drawn_where_they_are_assumed_and_nobody_sets_them(alternatives):
+    assumed = "set: {assumed: [margin_per_year]}\n"
+    assert "margin" in {unknown.name for unknown in unknowns(alternatives(assumed)[0])}
+    entered = "set: {assumed: [margin_per_year], segments.regular.margin_per_year: 700}\n"
+    assert "margin" not in {unknown.name for unknown in unknowns(alternatives(entered)[0])}
+
+
+@pytest.mark.parametrize(
+    ("ranges", "problem"),
+    [
+        ("leaving.per_year: 0.04 to 3", "leaving.per_year cannot be 3"),
+        ("leaving.per_year: 0.04", "a range is required"),
+        ("leaving.per_yeer: 0.04 to 0.08", "the path of a constant is required"),
+        ("complaints.recovery: 1 to 2", "complaints.recovery cannot be 1"),
+        ("map.arrivals: 0 to 1", "map.arrivals cannot be 0"),
+    ],
+)
+def test_a_range_has_ends_that_its_number_can_have(alternatives, ranges, problem):
+    with pytest.raises(InputError) as refused:
+        alternatives(f"set: {{behaviour.worlds.own: {{{ranges}}}}}\n")
+    assert [problem in str(refusal) for refusal in refused.value.problems] == [True]

@@ -1,0 +1,151 @@
+"""Outcomes in a market: their money enters the NPV exactly once, and withdrawals are bad experiences."""
+
+from __future__ import annotations
+
+import numpy as np
+import pytest
+
+from journeysim.files import to_yaml
+from journeysim.market import Alternative, discounts, projection_metrics
+from journeysim.market.projection.case_money import has_unsettled_cases
+from journeysim.market.projection.replication import project
+from journeysim.scenario.scenario_loader import parse_scenario
+
+MORTGAGE = {
+    "journey": "Mortgage",
+    "hours": {"mon-fri": "09:00-17:00"},
+    "arrivals": {"per_hour": 1.5},
+    "segments": {"regular": {"share": 1, "margin_per_year": 900}},
+    "needs": {"mortgage": {"share": 1, "start": "talk"}},
+    "staff": {"advisers": {"count": 3, "serves": ["line"], "cost_per_hour": 40}},
+    "queues": {"line": {}},
+    "outcomes": {"signed": {"kind": "success", "value": 1800}, "declined": {"kind": "loss"}},
+    "touchpoints": {
+        "talk": {
+            "stage": "Advise",
+            "queue": "line",
+            "service": {"gamma": {"mean": "30 min", "cv": 0.3}},
+            "cost": 25,
+            "next": [
+                {"name": "drops", "to": "leave", "outcome": "declined", "probability": 0.3},
+                {"name": "decision", "to": "sign", "after": "14 days"},
+            ],
+        },
+        "sign": {
+            "stage": "Sign",
+            "queue": "line",
+            "service": {"gamma": {"mean": "30 min", "cv": 0.3}},
+            "next": [{"to": "leave", "outcome": "signed"}],
+        },
+    },
+}
+DECISION = "touchpoints.talk.next.decision"
+WEEKLY = {"hours": {"mon": "09:00-17:00"}, "arrivals.per_hour": 3, "staff.advisers.count": 6}
+"""Open one day a week, so that the simulation is quick."""
+NO_CHURN = {"behaviour.leaving.per_year": 0, "behaviour.leaving.died": 0, "behaviour.leaving.moved": 0}
+
+
+def options_of(options, changes=None, months=12, burn_in_months=1, customers=300):
+    data = {
+        "scenario": "Mortgages",
+        "first_day": "2027-01-04",
+        "journey": MORTGAGE,
+        "set": changes or {},
+        "market": {"customers": customers, "months": months, "burn_in_months": burn_in_months},
+        "options": {"Today": {}} | {name: {"set": each} for name, each in options.items()},
+    }
+    scenario = parse_scenario(to_yaml(data), "scenario.yaml", None)
+    return [Alternative(option.name, option.market, option.behaviour) for option in scenario.options]
+
+
+def simulate(options, replication=0):
+    return project(options, 0, seed=3, replication=replication, target_wait_min=10.0)
+
+
+def totals(result, scope="all", name=""):
+    rows = projection_metrics(result)
+    return {row.metric: row.value for row in rows if (row.scope, row.name, row.month) == (scope, name, 0)}
+
+
+def npv_gain(result):
+    return totals(result)["worth_3_years"] - totals(result.baseline)["worth_3_years"]
+
+
+@pytest.mark.slow
+def test_fewer_drop_outs_are_worth_the_signatures_that_they_add():
+    changes = NO_CHURN | {f"{DECISION}.patience": {"exponential": {"mean": "60 days"}}}
+    options = options_of({"Fewer": {"touchpoints.talk.next.drops.probability": 0.1}}, changes, customers=2000)
+    gains = [npv_gain(simulate(options, replication)[1]) for replication in range(4)]
+    annuity = discounts(options[0].behaviour.money).sum() / 12
+    by_hand = 12 * 0.2 * np.exp(-14 / 60) * 261 * 1800 * annuity
+    assert by_hand == pytest.approx(2.32e6, rel=0.005)
+    assert np.mean(gains) == pytest.approx(by_hand, rel=0.07)
+
+
+def test_value_and_step_costs_enter_the_npv_once_with_the_open_cases():
+    dearer = {"touchpoints.sign.cost": 100}
+    options = options_of({"Value": {"outcomes.signed.value": 1900}, "Cost": dearer}, WEEKLY | NO_CHURN, 36)
+    today, value, cost = simulate(options)
+    signed = np.array([month.successes for month in today.world.ours()[0].cases.values()])
+    discount = discounts(options[0].behaviour.money)
+    still_open = signed[-6:].mean() * 14 / (365.25 / 12)
+    by_hand = 100 * (signed @ discount + still_open * discount[-1])
+    assert still_open > 20
+    assert npv_gain(value) == pytest.approx(by_hand, rel=1e-3)
+    assert npv_gain(cost) == pytest.approx(-by_hand, rel=1e-3)
+    yearly = totals(value)["net_value_per_year"] - totals(today)["net_value_per_year"]
+    assert yearly == pytest.approx(100 * signed.sum() / 3)
+
+
+def test_a_faster_decision_brings_sales_forward_but_creates_none():
+    changes = WEEKLY | NO_CHURN | {f"{DECISION}.after": "56 days", "behaviour.money.discount": 0}
+    today, faster = simulate(options_of({"Faster": {f"{DECISION}.after": "7 days"}}, changes))
+    brought_forward = 7 * 24 * 0.7 * 1800
+    assert totals(faster)["net_value_per_year"] - totals(today)["net_value_per_year"] > 0.7 * brought_forward
+    assert abs(npv_gain(faster)) < 0.5 * brought_forward
+
+
+def test_a_short_horizon_is_not_extrapolated_while_old_cases_still_end():
+    faster, slow = {"Faster": {f"{DECISION}.after": "7 days"}}, {f"{DECISION}.after": "56 days"}
+    for months, expected in ((4, True), (12, False)):
+        today, option = options_of(faster, slow, months)
+        assert has_unsettled_cases(option.market, today.market) == expected
+        assert not has_unsettled_cases(today.market, today.market)
+
+
+def test_the_warm_up_covers_the_slowest_need():
+    (today,) = simulate(options_of({}, WEEKLY | NO_CHURN | {f"{DECISION}.after": "98 days"}, months=1))
+    assert totals(today)["successes_per_day"] == pytest.approx(24 * 0.7, rel=0.3)
+
+
+def test_a_need_with_a_value_earns_no_served_share():
+    impatient = WEEKLY | NO_CHURN | {"segments.regular.patience": {"constant": "10 min"}}
+    options = options_of({"One adviser": {"staff.advisers.count": 1}}, impatient, months=2)
+    today, fewer = simulate(options)
+    assert totals(fewer)["successes_per_day"] < totals(today)["successes_per_day"]
+    assert totals(fewer)["margin_per_year"] == totals(today)["margin_per_year"] == pytest.approx(300 * 900)
+    assert all(month.values["segment", "regular", "served_cases"] == 0 for month in today.months)
+
+
+def test_a_withdrawal_is_remembered_and_told_but_is_no_visit():
+    options = options_of({"Impatient": {f"{DECISION}.patience": {"constant": "3 days"}}}, WEEKLY, months=3)
+    today, impatient = simulate(options)
+
+    def waiting_remembered(result):
+        return result.months[-1].values["reason", "waiting", "harm_remembered"]
+
+    assert waiting_remembered(impatient) > waiting_remembered(today) + 0.05
+    assert totals(impatient)["told_bad"] > totals(today)["told_bad"]
+    assert totals(impatient)["good_visits_fraction"] < totals(today)["good_visits_fraction"]
+    assert totals(impatient)["lost"] > totals(today)["lost"]
+    visits = sum(month["visits"] for month in impatient.months)
+    assert visits == pytest.approx(totals(impatient)["visits_per_day"] * 13)
+
+
+def test_applicants_who_leave_the_bank_count_as_withdrawn():
+    changes = WEEKLY | {f"{DECISION}.after": "56 days"}
+    (loyal,) = simulate(options_of({}, changes | NO_CHURN, months=4))
+    (fickle,) = simulate(options_of({}, changes | {"behaviour.leaving.per_year": 0.7}, months=4))
+    assert totals(loyal, "outcome", "withdrawn")["cases_per_day"] == 0
+    # About 1.8 month ends fall into the delay, at each of which 9.5% leave.
+    assert totals(fickle, "outcome", "withdrawn")["cases_per_day"] == pytest.approx(24 * 0.7 * 0.17, rel=0.5)

@@ -1,0 +1,155 @@
+"""How a replication begins: a past of visits, and constants with which the baseline stands still."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+from typing import Any
+
+import numpy as np
+import polars as pl
+import pytest
+from numpy.testing import assert_allclose, assert_array_equal
+from tests.branch_days import changed
+from tests.market_by_hand import SMALL, others, scenario_of
+from tests.market_maps import SCENARIO, write_market
+
+from journeysim import load_scenario, run
+from journeysim.branch import Luck
+from journeysim.market import Alternative, Timeline
+from journeysim.market.dynamics.banks import ScoreSample
+from journeysim.market.dynamics.churn import FOR_SERVICE, REASONS, hazards
+from journeysim.market.dynamics.option_state import World
+from journeysim.market.projection.replication import Projected, project, world_at_start
+
+
+def baseline(**changes: Any) -> Alternative:
+    option = scenario_of(**changes).options[0]
+    assert option.market is not None
+    return Alternative("Today", option.market, option.behaviour)
+
+
+def begun(seed: int = 5, **changes: Any) -> World:
+    alternative = baseline(**changes)
+    timeline = Timeline.of(alternative.market, alternative.market.burn_in_months)
+    return world_at_start(alternative, timeline, Luck(seed, 0), 10.0)
+
+
+def projected(**changes: Any) -> Projected:
+    return project([baseline(**changes)], 0, seed=5, replication=0, target_wait_min=10.0)[0]
+
+
+@pytest.fixture(scope="module")
+def world() -> World:
+    return begun()
+
+
+def test_everybody_has_had_the_visits_of_their_tenure(world):
+    state = world.state
+    assert (np.abs(state.visits - state.tenure / world.usual_gap_months) < 1).all()
+    assert (state.idle <= state.tenure).all()
+    never = state.visits == 0
+    assert_allclose(state.satisfaction[never], state.heard_of_own[never])
+    assert (state.memory[:, never] == 0).all()
+    assert (state.memory[:, state.visits > 5].mean(axis=1) > 0).all()
+
+
+def test_the_usual_gap_is_customers_by_visits_of_a_month(world):
+    # 20 and 12 an hour on nine days a month, eight in ten of them regular, as are the customers.
+    assert_allclose(np.unique(world.usual_gap_months), 300 / (32 * 9), rtol=0.35)
+
+
+def test_contacts_of_a_case_are_one_for_the_usual_gap_and_many_for_opinions(world):
+    again = [
+        {"name": "again", "to": "counter", "probability": 0.5, "after": {"constant": "35 days"}},
+        {"to": "machine", "when": {"need": "cash"}, "probability": 0.4},
+        {"to": "leave"},
+    ]
+    world = begun(plan={"touchpoints.counter.next": again}, market={"months": 12})
+    assert_allclose(np.unique(world.usual_gap_months), 300 / (32 * 9), rtol=0.35)
+    often = world.state.visits.sum() / (world.state.tenure / world.usual_gap_months).sum()
+    assert 1.3 < often < 2.1
+
+
+def test_visits_are_of_a_month_that_has_any():
+    closed = [str(date(2027, 1, 4) + timedelta(days=day)) for day in range(60)]
+    world = begun(market={"months": 6}, first_day="2027-01-04", closed=closed)
+    assert world.state.memory.max() > 0
+
+
+def test_a_bank_with_a_map_of_its_own_has_a_past_of_its_own():
+    careless = {"share": 0.4, "journey": changed(SMALL, {"staff.tellers.attentive": 0.0})}
+    state = begun(market={"rivals.Rival A": careless}).state
+    ours, theirs = (state.memory[1, (state.bank == bank) & (state.visits > 5)].mean() for bank in (0, 1))
+    assert theirs > 2 * ours
+
+
+def test_visits_are_drawn_from_the_same_segment_and_named_scores_harm_by_the_usual_causes():
+    harm = np.array([[0.3, 0, 0, 0.3, 0], [0.2, 0, 0, 0, 0], [0, 0, 0, 0, 0]])
+    sample = ScoreSample(np.array([-0.5, 0.2, 0.5, -0.6, 0.7]), harm, np.array([0, 0, 0, 2, 2]))
+    assert_array_equal(sample.drawn(np.array([0.1, 0.9, 0.1, 0.9]), np.array([0, 0, 2, 1])), [0, 2, 3, 4])
+    assert_allclose(sample.harm_of(np.array([0.3, -0.8])), [[0, 0.6], [0, 0.2], [0, 0]])
+
+
+def test_the_constants_of_the_choice_are_moderate_and_frozen():
+    option = projected(market={"burn_in_months": 8})
+    assert 0 < np.abs(option.world.constants.choosing).max() < 1.5
+    assert (option.world.constants.usual.scale[0] == 1).all()
+    sizes = [option.months[-1].values["bank", name, "customers"] for name in ("ours", "Rival A", "Rival B")]
+    assert_allclose(np.array(sizes) / 857, [0.35, 0.4, 0.25], atol=0.05)
+
+
+def our_hazards(world: World) -> np.ndarray:
+    """Mean hazard of each reason among our customers, where nobody feels the leaving of friends."""
+    state, usual = world.state, world.constants.usual
+    hazard = hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.leaving)
+    return hazard[:, state.bank == 0].mean(axis=1)
+
+
+@pytest.mark.parametrize("tellers", [1, 2])
+def test_the_baseline_loses_for_its_service_the_share_that_a_bank_knows(tellers):
+    known = {"behaviour.leaving.for_service": 0.3}
+    plan = {"staff.tellers.count": tellers}
+    hazard = our_hazards(projected(set=known, plan=plan, market={"burn_in_months": 6, "months": 1}).world)
+    assert hazard[FOR_SERVICE].sum() / hazard.sum() == pytest.approx(0.3, abs=0.03)
+
+
+def test_machines_in_place_of_all_staff_drive_some_customers_away():
+    machines = {"staff.tellers.kind": "machine"}
+    staff = REASONS.index("indifferent_staff")
+    assert our_hazards(projected(plan=machines).world)[staff] > 0
+    unminded = {"behaviour.encounters.nobody": 0}
+    assert our_hazards(projected(plan=machines, set=unminded).world)[staff] == 0
+
+
+def test_a_bank_with_named_reputation_is_preferred_as_named():
+    named = {"heard": 0.4, "rivals.Rival A.heard": -0.2, "rivals.Rival B.heard": 0.0}
+    option = projected(market=named | {"burn_in_months": 12})
+    preferred = [
+        [record.values["bank", name, "preferred_fraction"] for name in ("ours", "Rival A", "Rival B")]
+        for record in option.months
+    ]
+    pull = np.exp(option.world.behaviour.choosing.reputation * np.array([0.4, -0.2, 0.0]))
+    assert_allclose(np.mean(preferred, axis=0), pull / (1 + pull.sum()), atol=0.06)
+    assert np.abs(option.world.image).max() > 0.1
+
+
+def test_the_first_day_sees_no_more_contacts_than_others(tmp_path):
+    """Cases of the burn-in go on where the horizon begins, the day after, as if nothing had been between."""
+    journey = """\
+journey: Two contacts
+hours: {open: 09:00, close: 17:00}
+segments: {all: {share: 1}}
+needs: {loan: {share: 1, start: talk}}
+arrivals: {per_hour: 10}
+touchpoints:
+  talk:
+    stage: Apply
+    service: {constant: 1 min}
+    next: [{to: again, after: {uniform: {low: 1 day, high: 6 days}}}]
+  again: {stage: Apply, service: {constant: 1 min}}
+"""
+    lines = SCENARIO.replace("months: 2", "months: 1").splitlines()
+    scenario = "\n".join(line for line in lines if "teller" not in line)
+    finished = run(load_scenario(write_market(tmp_path, scenario, journey)), replications=1)
+    contacts = finished.steps.filter(pl.col("touchpoint") == "again").group_by("day").len().sort("day")["len"]
+    assert contacts[0] < contacts[1:].max()

@@ -1,0 +1,163 @@
+"""Models, reviews, events and their uncertain parameters in whole runs."""
+
+from __future__ import annotations
+
+import json
+
+import numpy as np
+import pytest
+from tests.small_town import BRANCH, VIDEO, simulate, town
+
+import journeysim
+from journeysim.market import Alternative, in_world
+from journeysim.market.projection.long_horizon import lengthen
+
+SLOWER = {"touchpoints.counter.service.gamma.mean": "14 min"}
+
+
+def values(run, metric, option="Today", *, monthly=False):
+    rows = (run.months if monthly else run.metrics.filter(month=0)).filter(
+        option=option, metric=metric, scope="all"
+    )
+    return rows.sort("replication", "month")["value"].to_numpy()
+
+
+def npv(run, option):
+    return values(run, "worth_3_years", option) - values(run, "worth_3_years")
+
+
+def test_model_none_has_no_word_of_mouth_at_all():
+    run = simulate(town({"Today": {}, "Slower": SLOWER}, word_of_mouth={"model": "none"}))
+    assert values(run, "customers_end", "Slower") < values(run, "customers_end")
+    for metric in ("told_good", "told_bad", "read_bad", "heard_mean", "customers_by_word_of_mouth"):
+        assert values(run, metric, "Slower") == 0, metric
+
+
+@pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed", "none"])
+def test_reviews_combine_with_any_model_and_start_from_the_real_rating(model):
+    form = {"model": model, "reviews": {"rating": 3.1, "posted": 1, "per_star": 3}}
+    run = simulate(town({"Today": {}, "Slower": SLOWER}, word_of_mouth=form))
+    today, slower = (values(run, "rating_stars", option, monthly=True) for option in ("Today", "Slower"))
+    assert today == pytest.approx([3.1] * 3, abs=0.15)
+    assert slower[-1] < today[-1] == values(run, "rating_stars")
+    assert values(run, "customers_by_word_of_mouth", "Slower") < 0
+
+
+def test_events_about_any_bank():
+    story = {"date": "2027-02-10", "reach": 200}
+    options = {
+        "Today": {},
+        "Bad": {"market.events.A": story | {"story": "bad"}},
+        "Renamed": {"market.events.B": story | {"story": "bad"}},
+        "Good": {"market.events.A": story | {"story": "good"}},
+        "Rival": {"market.events.A": story | {"story": "bad", "bank": "Rival A"}},
+    }
+    run = simulate(town(options))
+    heard = {name: values(run, "heard_mean", name, monthly=True) for name in options}
+    assert heard["Bad"][0] == heard["Today"][0]
+    assert heard["Bad"][1] < heard["Today"][1] == heard["Rival"][1] < heard["Good"][1]
+    assert heard["Renamed"].tolist() == heard["Bad"].tolist()
+    customers = {name: values(run, "customers_end", name) for name in options}
+    assert customers["Bad"] < customers["Today"] < min(customers["Good"], customers["Rival"])
+    read = {name: values(run, "read_bad", name, monthly=True)[1] for name in options}
+    assert read["Bad"] - 200 == read["Today"] == read["Good"]
+
+
+LONG = {
+    "Today": {},
+    "Slower": SLOWER,
+    "Video": VIDEO,
+    "Late call": {"market.programmes.Call": {"win_back": 0.5, "cost_each": 10, "from": "2028-03-01"}},
+}
+
+
+def test_npv_of_events_and_programmes_is_that_of_36_months_and_the_answer_says_so():
+    short, long = (simulate(town(LONG, months=months)) for months in (12, 36))
+    for option in ("Video", "Late call"):
+        assert npv(short, option) == pytest.approx(npv(long, option))
+        assert abs(npv(short, option)) > 10
+    assert short.months["month"].max() == 12
+    said = "Video, Late call: 36 months were simulated for the NPV only"
+    assert said in json.dumps(short.document["recommendation"]["notes"])
+    assert "NPV only" not in long.to_json()
+    without = simulate(town({"Today": {}, "Slower": SLOWER}, months=12))
+    for option in ("Today", "Slower"):
+        assert values(without, "worth_3_years", option) == values(short, "worth_3_years", option)
+
+
+@pytest.mark.slow
+def test_an_event_on_the_baseline_lengthens_every_option():
+    events = {"Video": VIDEO["market.events.Video"]}
+    short, long = (
+        simulate(town({"Today": {}, "Slower": SLOWER}, months=months, events=events)) for months in (12, 36)
+    )
+    for option in ("Today", "Slower"):
+        assert values(short, "worth_3_years", option) == values(long, "worth_3_years", option)
+
+
+def alternative_of(scenario):
+    option = scenario.baseline_option
+    return Alternative(option.name, option.market, option.behaviour)
+
+
+@pytest.mark.slow
+def test_the_long_horizon_repeats_the_last_year_of_a_roster_that_ends():
+    dates = np.arange("2027-01-01", "2028-01-01", dtype="datetime64[D]")
+    count = {"mon-fri": 0} | {str(day): 1 for day in dates[np.is_busday(dates)]}
+    branch = journeysim.load_journey(BRANCH | {"staff": {"tellers": {"count": count, "serves": ["line"]}}})
+    scenario = journeysim.what_if(branch, {"Today": {}}, market={"customers": 140}, first_day="2027-01-01")
+    (longer,) = lengthen([alternative_of(scenario)], 0)
+    months = longer.market.timeline.months[-36:]
+    assert [month.days[0][1].isoformat() for month in months] == [f"2027-{n:02}-01" for n in range(1, 13)] * 3
+
+
+def sampled(word_of_mouth, **settings):
+    """Return the baseline of four replications with their sampled parameters."""
+    baseline = alternative_of(town(word_of_mouth=word_of_mouth, settings=settings))
+    return [in_world([baseline], 0, 1, replication, "spread")[0][0] for replication in range(4)]
+
+
+def test_parameters_of_models_are_sampled_unless_they_were_entered():
+    forms = [
+        each.market.word_of_mouth for each in sampled({"model": "threshold", "reviews": {"posted": 0.01}})
+    ]
+    assert {form.reviews.posted for form in forms} == {0.01}
+    assert (
+        len({form.reviews.per_star for form in forms}) == len({form.threshold.retold for form in forms}) == 4
+    )
+    plain = sampled({})[0].market.word_of_mouth
+    assert plain.reviews is plain.threshold is None
+
+
+def test_a_saved_scenario_still_knows_what_was_entered(tmp_path):
+    scenario = town(word_of_mouth={"reviews": {"posted": 0.01}}, settings={"worlds": "spread"})
+    reopened = journeysim.open_run(simulate(scenario, out=tmp_path).folder).scenario
+    assert reopened.baseline_option.market.word_of_mouth.reviews.model_fields_set == {"posted"}
+
+
+def test_model_none_stays_silent_with_sampled_parameters():
+    for each in sampled({"model": "none"}):
+        assert each.behaviour.telling.probability == each.behaviour.leaving.contagion == 0
+
+
+@pytest.mark.parametrize(
+    ("behaviour", "count"),
+    [
+        ("rules-of-thumb", 1),
+        ("evidence", 4),
+        ({"preset": "evidence", "set": {"telling.intensity": 1, "leaving.contagion_strong": 2}}, 1),
+        (
+            {
+                "behaviour": "Ours",
+                "preset": "evidence",
+                "telling": {"intensity": 0},
+                "leaving": {"contagion_strong": 2},
+            },
+            1,
+        ),
+    ],
+)
+def test_added_effects_are_sampled_in_the_evidence_preset_only(behaviour, count):
+    drawn = [each.behaviour for each in sampled({}, behaviour=behaviour)]
+    assert len({each.telling.intensity for each in drawn}) == count
+    assert len({each.leaving.contagion_strong for each in drawn}) == count
