@@ -14,7 +14,7 @@ from journeysim.answer import open_run, recommendation
 from journeysim.cli.new_branch import new
 from journeysim.cli.own_branch import _ask, _number
 from journeysim.journey import load_journey
-from journeysim.journey.days import value_at
+from journeysim.journey.calendar.days import value_at
 from journeysim.language import speaking
 from journeysim.scenario import load_scenario
 

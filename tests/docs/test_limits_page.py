@@ -12,8 +12,8 @@ from pydantic.fields import FieldInfo
 from tests.conftest import ROOT
 
 from journeysim.errors import InputError
-from journeysim.journey.bounds import annotated_type, bounds_of, with_tightest_bound
-from journeysim.journey.problems import required
+from journeysim.journey.schema.bounds import annotated_type, bounds_of, with_tightest_bound
+from journeysim.journey.schema.problems import required
 from journeysim.scenario import load_scenario
 
 MB, DAY_MIN = 1_000_000, 1440

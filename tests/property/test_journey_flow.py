@@ -7,7 +7,7 @@ from hypothesis import given, strategies as st
 from tests.strategies import FILES, Data, journey_maps, to_text
 
 from journeysim.journey import arrival_mix, expected_case_visits, expected_visits, parse_journey
-from journeysim.journey.routes import expected_case_states
+from journeysim.journey.checks.routes import expected_case_states
 
 
 def steps_by_hand(

@@ -15,13 +15,13 @@ from pydantic import BaseModel, ValidationError
 from journeysim.errors import InputError, Problem, closest
 from journeysim.examples import found_file
 from journeysim.files import to_yaml
-from journeysim.journey.check import check
+from journeysim.journey.checks.check import check
 from journeysim.journey.data_files import read_data_files
-from journeysim.journey.model import Journey
-from journeysim.journey.patches import REMOVE, Patch, plain, rosters_removed_first
-from journeysim.journey.problems import fields_of, in_file_order, model_at, problems_from, without_tags
-from journeysim.journey.recorded_days import patched_map
-from journeysim.journey.strict_yaml import Document, Loc, look_up, parse_leniently, read_leniently
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.patches import REMOVE, Patch, plain, rosters_removed_first
+from journeysim.journey.schema.problems import fields_of, in_file_order, model_at, problems_from, without_tags
+from journeysim.journey.schema.recorded_days import patched_map
+from journeysim.journey.yaml.reader import Document, Loc, look_up, parse_leniently, read_leniently
 
 
 def load_journey(path: str | Path | Mapping[str, Any], name: str | None = None) -> Journey:

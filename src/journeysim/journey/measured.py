@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import date
 from statistics import fmean
 
-from journeysim.journey.model import Journey
+from journeysim.journey.schema.model import Journey
 from journeysim.language import _, plural
 from journeysim.tables import Grid
 from journeysim.units import WEEKDAYS, show_time

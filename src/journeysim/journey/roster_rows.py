@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from journeysim.errors import nearest
-from journeysim.journey.model import Journey
-from journeysim.journey.servers import RosterFile
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import filled, in_a_row
 from journeysim.tables import DataFault, groups_of_team, plain_name
 

@@ -17,7 +17,7 @@ from journeysim.calibration.usual_rosters import as_shifts
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, show_span
-from journeysim.journey.days import parse_spans
+from journeysim.journey.calendar.days import parse_spans
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 

@@ -13,7 +13,7 @@ from tests.strategies import Data, to_text
 
 from journeysim.errors import InputError, Problem
 from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, arrival_mix, load_journey
-from journeysim.journey.day_texts import calendar_text
+from journeysim.journey.checks.day_texts import calendar_text
 
 MONDAY = date(2027, 1, 4)
 BOOKED: Data = {"file": "booked.csv", "time": "slot"}

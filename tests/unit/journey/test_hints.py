@@ -17,8 +17,10 @@ from typing import Any
 import pytest
 from tests.example_map import EXAMPLE
 from tests.strategies import to_text
-from tests.unit.journey import test_check, test_days, test_yaml_slips
-from tests.unit.journey.test_check import changed
+from tests.unit.journey.calendar import test_days
+from tests.unit.journey.checks import test_check
+from tests.unit.journey.checks.test_check import changed
+from tests.unit.journey.yaml import test_hints
 
 import journeysim.journey
 from journeysim.cli.new_branch import new
@@ -298,7 +300,7 @@ def wrong_maps() -> Iterator[str]:
         yield changed((old, wrong), *test_check.MORE.get(name, ()))
     for sections, _ in test_days.REFUSED.values():
         yield to_text(test_days.branch(**sections))
-    for old, wrong, _ in test_yaml_slips.SLIPS.values():
+    for old, wrong, _ in test_hints.SLIPS.values():
         yield changed((old, wrong))
 
 

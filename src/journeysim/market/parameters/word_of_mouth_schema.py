@@ -17,7 +17,7 @@ from journeysim.journey import (
     Strictly,
     fault,
 )
-from journeysim.journey.scalars import Number
+from journeysim.journey.yaml.scalars import Number
 
 _MAX_MONTHS = 600
 

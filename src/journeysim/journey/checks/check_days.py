@@ -1,0 +1,699 @@
+"""Checks what a map says of its days: names of days, opening hours, arrivals, rosters and shifts."""
+
+from __future__ import annotations
+
+import re
+from calendar import day_name, month_name, monthrange
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from datetime import date, timedelta
+from itertools import groupby, pairwise
+from typing import Any
+
+from journeysim.errors import Problem, closest, nearest, show
+from journeysim.journey.calendar.days import (
+    A_WEEK,
+    OF_COUNTRY,
+    Calendar,
+    OpeningHours,
+    Steps,
+    day_keys,
+    is_by_day,
+    ordinal,
+    show_span,
+    terms_of,
+    value_at,
+    value_on,
+)
+from journeysim.journey.calendar.public_holidays import is_country, is_weekend
+from journeysim.journey.checks.day_texts import WEEKDAYS_SAID, weekdays_key, weekdays_said
+from journeysim.journey.checks.duties import Work, work_on
+from journeysim.journey.schema.demand import Arrivals, ListedArrivals
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import Checker, problem_at
+from journeysim.journey.schema.servers import RosterFile, RosterTable
+from journeysim.journey.schema.shift_work import Shift, keys_in
+from journeysim.journey.schema.touchpoints import courtesies
+from journeysim.journey.yaml.reader import Loc, look_up
+from journeysim.language import filled, marked
+from journeysim.tables import Span, date_meant
+from journeysim.units import A_MONDAY, WEEKDAYS, show_end, show_time
+
+MAX_PER_HOUR = 100_000
+"""Most arrivals an hour, factors included: more is a slip of the pen, and would take hours to simulate."""
+
+MIN_CV = 0.001
+"""Least coefficient of variation above 0, as in distributions: below it days do not differ."""
+
+_MIDNIGHT = 24 * 60
+
+
+def check_days(checker: Checker) -> None:
+    """Check names of days, opening hours, arrivals and rosters."""
+    is_known = _check_keys(checker) and checker.is_sure_of("hours") and checker.is_sure_of("days")
+    dates = checker.journey.open_dates if is_known else ()
+    if is_known and not dates:
+        never_open = not any(checker.journey.hours.lines.values())
+        checker.error(
+            ("hours",) if never_open else ("arrivals", "day_of_week"),
+            "the branch is closed on every day of the week",
+            hint=marked("in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.scale: 0")
+            if never_open
+            else "",
+        )
+    elif dates:
+        _check_nights(checker, dates)
+        _check_weekends(checker)
+        _check_times(checker)
+        _check_lines(checker)
+        _check_shifts(checker)
+        _check_names(checker)
+        _check_listed(checker)
+    _check_arrivals(checker, dates)
+
+
+def _keyed(checker: Checker) -> Iterator[tuple[Loc, Any]]:
+    """Every value that may differ by day, with its location."""
+    journey = checker.journey
+    yield ("hours",), journey.hours.lines
+    yield ("arrivals", "per_hour"), journey.arrivals.per_hour
+    for name, group in journey.staff.items():
+        yield ("staff", name, "count"), group.count
+        numbers = {key: absent for key, absent in (group.absent or {}).items() if isinstance(absent, int)}
+        yield ("staff", name, "absent"), numbers or None
+
+
+def _check_keys(checker: Checker) -> bool:
+    """Check that every key for days names some; return whether all do."""
+    journey, calendar = checker.journey, checker.journey.calendar
+    before = len(checker.errors)
+    if journey.country and not is_country(journey.country):
+        checker.error(
+            ("country",),
+            "a country whose public holidays are known is required",
+            journey.country,
+            "write its two letters, such as CN",
+        )
+        return False
+    for name in checker.names("days"):
+        calendar.names.setdefault(name, ())
+    above, of_country = Calendar({}, journey.hours), Calendar({}, journey.hours, journey.country)
+    of_country.names = above.names
+    for name, keys in journey.days.items():
+        loc: Loc = ("days", name)
+        if above.is_known(name) or "," in name:
+            checker.error(loc, "this name already has another meaning", name, "choose another name", key=True)
+        for key in keys_in(keys):
+            _check_key(checker, loc, key, of_country, key_is_value=True)
+        above.names[name] = ()
+    for loc, key in journey.days_named():
+        _check_key(checker, loc, key, calendar, key_is_value=loc[-1] != key)
+    return len(checker.errors) == before
+
+
+def _check_key(
+    checker: Checker, loc: Loc, key: str, calendar: Calendar, *, key_is_value: bool = False
+) -> None:
+    """Every term of a key names days; ``key_is_value``: the key stands as a value at ``loc``."""
+    for term in terms_of(key, calendar.names):
+        if not calendar.is_known(term):
+            others = ("open", "close", "at_close") if loc[0] == "hours" else ()
+            checker.error(
+                loc,
+                "this is neither a day nor a name under days",
+                show(term),
+                _days_hint(term, [*calendar.names, *others], checker.journey.country),
+                key=not key_is_value,
+            )
+
+
+_YEAR = A_MONDAY.year
+_WORDS_FOR_DAYS = {"工作日": "周一至周五"} | {
+    name[:end].lower(): f"{_YEAR}-{month:02}-01..{_YEAR}-{month:02}-{monthrange(_YEAR, month)[1]}"
+    for month, name in enumerate(month_name)
+    for end in range(3, len(name) + 1)
+}
+"""Usual words for days that a map may also give a meaning of its own, and how it names them otherwise."""
+_HINTS = {
+    r"\d{1,2}[:.]\d{2}": marked("write times below a day, such as every day: {09:00: 3}"),
+    "last (working|business|bank|open|week) ?day( of the month)?": marked(
+        "write last day or before: the last day of the month, or the working day before if "
+        "the branch is closed"
+    ),
+}
+"""What to write in place of texts that need more than other words."""
+
+
+def _days_hint(term: str, names: Sequence[str], country: str) -> str:
+    """How to write a term that names no days: as a map does, else as a name near it, else with its dates."""
+    if re.fullmatch(r"[1-9]|[12]\d|3[01]", term):
+        return filled("write {} for the day of the month", ordinal(int(term)))
+    if hint := next((hint for text, hint in _HINTS.items() if re.fullmatch(text, term.lower())), None):
+        return hint
+    if meant := _spell_part_of_week(term, country) or _as_a_map_says(term):
+        return filled("write {}", meant)
+    named = re.sub("^(after|before) ", "", term)
+    known = [*names, *map(str.lower, day_name), "mon-fri", "every day", "last day"]
+    if (near := closest(named, known, cutoff=0.7)) is not None:
+        return filled("did you mean {}{}?", term.removesuffix(named), near)
+    if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
+        return marked("for example mon-fri, 10th, 2027-12-24, or a name under days")
+    return (
+        filled("add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07", named)
+        if named in OF_COUNTRY
+        else filled("write its dates under days, such as {}: 2027-10-01..2027-10-07", named)
+    )
+
+
+def _spell_part_of_week(term: str, country: str) -> str:
+    """Return the key for "weekend" or "weekdays" in a country, such as ``fri-sat``; empty for other terms."""
+    weekend = {day.weekday() for day in A_WEEK if is_weekend(country, day)}
+    parts = {"weekend": weekend, "weekday": set(range(7)) - weekend}
+    if not (weekdays := parts.get(term.lower().removesuffix("s"))):
+        return ""
+    first, length = _find_first_run(weekdays)
+    if length < len(weekdays) or length == 1:
+        return weekdays_key(sorted(weekdays))
+    return f"{WEEKDAYS[first]}-{WEEKDAYS[(first + length - 1) % 7]}"
+
+
+def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
+    """Return the start and length of the first run of consecutive weekdays, which may wrap around Sunday."""
+    first = min((day for day in weekdays if (day - 1) % 7 not in weekdays), default=0)
+    return first, next((length for length in range(7) if (first + length) % 7 not in weekdays), 7)
+
+
+def _as_a_map_says(term: str) -> str:
+    """What a map calls days that a text names by a word, a month or dates; empty where it does not."""
+    dates = [day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := date_meant(end))]
+    without_year = terms_of(f"{_YEAR}年{term}") if re.match(r"\d+月\d+日", term) else []
+    word = _WORDS_FOR_DAYS.get(term.lower().removesuffix("s"))
+    return word or "..".join(dates) or ", ".join(without_year)
+
+
+def _check_nights(checker: Checker, dates: Sequence[date]) -> None:
+    """A night has ended when the next day begins, or both have customers and staff of their own."""
+    journey = checker.journey
+    for day in dates:
+        before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
+        if before is not None and hours is not None and before.close_min > hours.open_min + _MIDNIGHT:
+            weekday = filled(WEEKDAYS_SAID[day.weekday()])
+            opens, ends = show_time(hours.open_min), show_time(before.close_min)
+            checker.warn(
+                ("hours",),
+                filled(
+                    "{day} opens at {opens}, but the night before lasts until {ends}",
+                    day=weekday,
+                    opens=opens,
+                    ends=ends,
+                ),
+                hint=marked("customers and staff of the hours in between count twice"),
+            )
+            return
+
+
+def _check_weekends(checker: Checker) -> None:
+    """Hours of several weeks do not open the branch by mistake on days on which it is closed otherwise."""
+    usual = {day.weekday() for day in checker.journey.calendar.open_weekdays}
+    closed = [weekday for weekday in range(7) if weekday not in usual]
+    for key, hours in checker.journey.hours.lines.items():
+        dates = [
+            date.fromisoformat(text)
+            for text in re.findall(r"\d{4}-\d\d-\d\d(?=\.\.)|(?<=\.\.)\d{4}-\d\d-\d\d", key)
+        ]
+        if hours is None or not closed or len(dates) != 2 or (dates[1] - dates[0]).days < 7:
+            continue
+        first, length = _find_first_run(usual)
+        start = dates[0] + timedelta(days=(first - dates[0].weekday()) % 7)
+        week = f"{start}..{start + timedelta(days=length - 1)}"
+        checker.warn(
+            ("hours", key),
+            filled("it also opens on {}, when it is closed otherwise", weekdays_said(closed)),
+            hint=filled(
+                "write it for each week, such as {}; or in an option, change hours.{} for a period",
+                week,
+                weekdays_key(sorted(usual)),
+            ),
+        )
+
+
+def _check_times(checker: Checker) -> None:
+    """Times of rosters lie within the opening hours of some day."""
+    journey = checker.journey
+    all_hours = journey.hours_of(journey.open_dates).values()
+    opening, closing = min(hours.open_min for hours in all_hours), max(hours.close_min for hours in all_hours)
+    for loc, value in _keyed(checker):
+        if isinstance(value, RosterFile) and value.table is not None:
+            _check_roster(checker, loc, value.table, OpeningHours(((opening, closing),), "serve"))
+        lines: list[Loc] = [(line,) for line in day_keys(value)]
+        for key in lines or [()]:
+            profile = look_up(value, key)
+            if loc[-1] not in ("per_hour", "count") or not isinstance(profile, dict):
+                continue
+            if not profile:
+                checker.error((*loc, *key), "at least one time is required", "{}", "for example {09:00: 3}")
+            outside = [
+                show_end(time)
+                for time in profile
+                if not any(
+                    opening <= hours.minute(time) < closing or hours.holds_at_opening([*profile]) == time
+                    for hours in all_hours
+                )
+            ]
+            # Rates may say who would come if the branch were open.
+            if outside and loc[-1] == "count":
+                checker.warn(
+                    (*loc, *key, outside[0]),
+                    marked("a time outside the hours"),
+                    ", ".join(outside),
+                    filled(
+                        "the hours are {hours}",
+                        hours=filled("{} to {}", show_time(opening), show_end(closing)),
+                    ),
+                )
+
+
+def _check_lines(checker: Checker) -> None:
+    """Every open day has a line, and every line a day."""
+    journey, calendar = checker.journey, checker.journey.calendar
+    for loc, value in _keyed(checker):
+        if not is_by_day(value) or (len(value) < 2 and loc == ("hours",)):
+            continue
+        dates = calendar.sample([*day_keys(value), *journey.hours.lines])
+        if loc[-1] not in ("hours", "absent"):
+            dates = list(journey.hours_of(dates))
+            if missing := [day for day in dates if value_on(value, calendar, day) is None]:
+                weekday, weekdays = WEEKDAYS[missing[0].weekday()], sorted({day.weekday() for day in missing})
+                problem = filled(
+                    "no line for {} {}, although the branch is open", filled(weekday), missing[0]
+                )
+                lines = weekdays_key(weekdays).replace(",", ": 0,")
+                checker.error(loc, problem, hint=filled("add {}: 0", lines), key=True)
+        holding = {tuple(key for key in value if calendar.holds(key, day)) for day in dates}
+        for key in value:
+            below = [keys[-1] for keys in holding if key in keys]
+            if below and key not in below:
+                checker.warn(
+                    (*loc, key),
+                    filled("this line is never used: {line} below it covers the same days", line=below[0]),
+                    hint=marked("put lines for special days below those for usual days"),
+                )
+
+
+def _check_shifts(checker: Checker) -> None:
+    """Shifts lie in the opening hours, their breaks within them; no queue is left alone for a while."""
+    journey, calendar = checker.journey, checker.journey.calendar
+    for group_name, group in journey.staff.items():
+        for name, shift in (group.shifts or {}).items():
+            loc: Loc = ("staff", group_name, "shifts", name)
+            _check_break(checker, loc, shift)
+            for day, hours in journey.hours_of(journey.open_dates).items():
+                if shift.hours is None or not shift.is_worked_on(calendar, day):
+                    continue
+                start, end = shift.times(hours)
+                # Whoever comes in the evening may be needed when the doors open after midnight.
+                nights = (0, _MIDNIGHT) if shift.is_worked_on(calendar, day - timedelta(days=1)) else (0,)
+                if all(
+                    end - night <= opened or start - night >= shut
+                    for opened, shut in hours.spans
+                    for night in nights
+                ):
+                    weekday = filled(WEEKDAYS_SAID[day.weekday()])
+                    checker.warn(
+                        (*loc, "hours"),
+                        filled("a shift outside the opening hours of {weekday}", weekday=weekday),
+                        show_span(shift.hours),
+                        filled("the hours are {hours}", hours=", ".join(map(show_span, hours.spans))),
+                    )
+                    break
+
+
+def _check_names(checker: Checker) -> None:
+    """Everybody has a name of their own, and whom `shifts` and `absent` name is known."""
+    staff = checker.journey.staff
+    groups_of: dict[str, str] = {}
+    for group_name, group in staff.items():
+        for name in group.people or ():
+            if groups_of.setdefault(name, group_name) != group_name:
+                checker.error(
+                    ("staff", group_name, "people", name),
+                    filled("somebody of {} has the same name", groups_of[name]),
+                    name,
+                    filled("write {} B., for example", name),
+                    key=True,
+                )
+    # Whose entry was refused is known all the same.
+    written = [look_up(checker.document.data, ("staff", group_name, "people")) for group_name in staff]
+    named: list[tuple[Loc, tuple[str, ...]]] = [
+        (("staff", group_name, "shifts", key, "people"), shift.names)
+        for group_name, group in staff.items()
+        for key, shift in (group.shifts or {}).items()
+    ]
+    # Where nobody says who belongs to the branch, those who work shifts do.
+    names = [name for people in written if isinstance(people, dict) for name in people] or [
+        name for _, people in named for name in people
+    ]
+    named += [
+        (("staff", group_name, "absent", key), absent)
+        for group_name, group in staff.items()
+        for key, absent in (group.absent or {}).items()
+        if isinstance(absent, tuple)
+    ]
+    for loc, people in named:
+        for name in people:
+            if name not in names:
+                hint = nearest(name, names) or filled("add {} under people", name)
+                checker.error(loc, "nobody has this name", show(name), hint)
+
+
+def _check_break(checker: Checker, loc: Loc, shift: Shift) -> None:
+    """A break has hours in which it is taken, within the shift and long enough."""
+    if shift.break_min is None:
+        return
+    if shift.between is None:
+        checker.error(
+            (*loc, "break"),
+            "the times between which the break is taken are missing",
+            hint="add between: 11:30-14:30",
+            key=True,
+        )
+    elif shift.hours is not None:
+        between, (start, end) = show_span(shift.between), shift.between
+        if end + _MIDNIGHT * (start < shift.hours[0]) > shift.hours[1]:
+            checker.error(
+                (*loc, "between"),
+                "the break is outside the shift",
+                between,
+                filled("within {}", show_span(shift.hours)),
+            )
+        elif not 1 <= shift.break_min <= end - start:
+            checker.error((*loc, "between"), "the break does not fit between these hours", between)
+
+
+_LONG_UNSERVED_MIN = 60
+"""Nobody would stand in front of a closed counter for longer."""
+
+
+def warn_of_unserved_queues(checker: Checker) -> None:
+    """Warn of queues that nobody serves for a while of the opening hours, each with its longest such time."""
+    journey = checker.journey
+    if journey.arrivals.scale == 0:
+        return  # closed for good
+    recorded = journey.arrivals.recorded
+    dates = journey.open_dates if recorded is None else recorded.dates
+    passed_by = courtesies(journey.touchpoints)
+    missed = {
+        queue
+        for name in journey.touchpoints.keys() - passed_by
+        for queue in journey.lines_of(journey.touchpoints[name])
+    }
+    gaps: dict[str, dict[Span, list[date]]] = {queue: {} for queue in journey.queues if queue in missed}
+    on_days_alike: dict[Hashable, list[tuple[str, Span]]] = {}
+    for day, hours in journey.hours_of(dates).items():
+        kind = journey.kind_of(day)
+        if kind not in on_days_alike:
+            rosters = {name: journey.roster_on(name, day) for name in journey.staff}
+            on_days_alike[kind] = [
+                (queue, gap)
+                for queue in gaps
+                for groups in (_groups_of_day(journey, queue, rosters),)
+                for gap in _unserved([rosters[name] for name in groups], hours)
+                if not any(_is_break(gap, work) for name in groups for work in work_on(journey, name, day))
+            ]
+        for queue, gap in on_days_alike[kind]:
+            gaps[queue].setdefault(gap, []).append(day)
+    for queue, gap_days in gaps.items():
+        if gap_days:
+            begin, end = max(gap_days, key=lambda gap: gap[1] - gap[0])
+            days = gap_days[begin, end]
+            weekdays = sorted({day.weekday() for day in days})
+            every = recorded is None and sum(day.weekday() in weekdays for day in dates) == len(days)
+            when = weekdays_said(weekdays) if every else str(days[0])
+            texts = {"days": when, "start": show_time(begin), "end": show_end(end)}
+            problem = filled("nobody serves it on {days} from {start} to {end}", **texts)
+            if len(gap_days) == 2:
+                problem = filled("{gap}, and at 1 other time", gap=problem)
+            elif len(gap_days) > 2:
+                problem = filled("{gap}, and at {n} other times", gap=problem, n=len(gap_days) - 1)
+            hint = (
+                ""
+                if end - begin < _LONG_UNSERVED_MIN
+                else marked(
+                    "nobody can join it then; if_rejected at its touchpoints can send customers elsewhere"
+                )
+                if end == journey.hours_of(days[:1])[days[0]].close_min
+                else filled(
+                    "customers who come then wait until {end}; with {setting} they leave at once",
+                    end=show_time(end),
+                    setting="balk: {expected_wait: true}",
+                )
+            )
+            checker.warn(("queues", queue), problem, hint=hint)
+
+
+def _is_break(gap: Span, work: Work) -> bool:
+    """Whether somebody is there before and after: whoever is alone shuts the window for their break."""
+    return any((before[1], after[0]) == gap for before, after in pairwise(work.spans))
+
+
+def _groups_of_day(journey: Journey, queue: str, rosters: Mapping[str, Steps]) -> tuple[str, ...]:
+    """Who serves a queue on a day; those who only help where it is long if the others are away all day."""
+    always = journey.groups_always_serving([queue])
+    are_there = any(servers for name in always for _, servers in rosters[name])
+    return always if are_there else journey.groups_serving([queue])
+
+
+def _unserved(rosters: Sequence[Steps], hours: OpeningHours) -> Iterator[tuple[int, int]]:
+    """Spans of the opening hours in which no roster has anybody."""
+    for opened, shut in hours.spans:
+        changes = {minute for roster in rosters for minute, _ in roster if opened < minute < shut}
+        spans = pairwise(sorted({opened, shut, *changes}))
+        for anybody, run in groupby(spans, lambda span: any(value_at(steps, span[0]) for steps in rosters)):
+            if not anybody:
+                starts, ends = zip(*run, strict=True)
+                yield starts[0], ends[-1]
+
+
+_IDLE = {
+    "from_log": (
+        marked("{key} has no effect on recorded arrivals"),
+        ("day_factor", "day_of_week", "day_cv", "steadiness"),
+    ),
+    "population": (marked("{key} has no effect on a population"), ("day_cv", "steadiness")),
+    # The day's factor says on which days a branch with appointments alone is open.
+    "appointments": (
+        marked("{key} has no effect on appointments"),
+        ("scale", "visit_frequency", "day_cv", "steadiness"),
+    ),
+}
+"""Keys without a meaning where nobody comes by rates, by the first of the other ways that a map has."""
+
+
+def _check_arrivals(checker: Checker, dates: Sequence[date]) -> None:
+    """Customers arrive either by rates or from a log, and not in absurd numbers."""
+    journey, arrivals = checker.journey, checker.journey.arrivals
+    doubt = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.doubtful)
+    ways = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
+    neither = not ways and arrivals.appointments is None and arrivals.population is None
+    if (len(ways) > 1 or neither) and not doubt:
+        several = filled("{} and {}", *ways[:2]) if "counts" in ways else filled("both")
+        found = filled("neither") if neither else several
+        checker.error(("arrivals",), "either per_hour or from_log is required", found, sure=True)
+    if arrivals.counts is not None and arrivals.counts.grid is not None:
+        loc, grid = ("arrivals", "counts"), arrivals.counts.grid
+        _check_weekdays(
+            checker,
+            loc,
+            dates,
+            grid.counts,
+            marked("the table has no counts for some weekdays on which the branch is open"),
+            marked("add a column, or close these days"),
+        )
+        for doubt_on_table in grid.doubts:
+            checker.warn(loc, *doubt_on_table)
+    if arrivals.day_factor is not None and arrivals.day_of_week is not None:
+        checker.error(
+            ("arrivals", "day_of_week"),
+            "write day_factor or day_of_week, not both",
+            hint="they are two names of one key",
+            key=True,
+        )
+    peak = max((rate for day in dates for _, rate in journey.per_hour_on(day)), default=0.0)
+    if peak > MAX_PER_HOUR:
+        checker.error(
+            ("arrivals",),
+            filled("more than {} arrivals an hour", MAX_PER_HOUR),
+            filled("{:.6g}, with scale and the factor of the day", peak),
+        )
+    has_pauses = any(len(hours.spans) > 1 for hours in journey.hours_of(dates).values())
+    if arrivals.population is not None and has_pauses:
+        checker.error(
+            ("arrivals", "population"),
+            "with a population, the branch cannot close during the day",
+            hint="let the staff take the break: count: {12:00: 0, 13:00: 2}",
+            key=True,
+        )
+    if 0 < arrivals.day_cv < MIN_CV:
+        checker.error(
+            ("arrivals", "day_cv"),
+            filled("0, or a number of {:g} or more, is required", MIN_CV),
+            f"{arrivals.day_cv:g}",
+        )
+    if not doubt:
+        _warn_of_nobody(checker, dates)
+    if arrivals.per_hour is None and arrivals.counts is None and not doubt:
+        problem, keys = next(
+            (idle for way, idle in _IDLE.items() if getattr(arrivals, way) is not None), ("", ())
+        )
+        for key in keys:
+            if getattr(arrivals, key) != Arrivals.model_fields[key].default:
+                checker.warn(("arrivals", key), filled(problem, key=key))
+
+
+def _check_weekdays(
+    checker: Checker, loc: Loc, weekdays_open: Iterable[date], table: Iterable[date], problem: str, hint: str
+) -> None:
+    """A table by date or weekday has every weekday that is open."""
+    missing = sorted({day.weekday() for day in weekdays_open} - {day.weekday() for day in table})
+    if missing:
+        checker.error(loc, problem, weekdays_said(missing), hint, key=True)
+
+
+def _warn_of_nobody(checker: Checker, dates: Sequence[date]) -> None:
+    """Warn where nobody ever comes: no rate is above 0, and there are no other customers."""
+    journey, arrivals = checker.journey, checker.journey.arrivals
+    waiting = any(queue.start_with is not None for queue in journey.queues.values())
+    others = waiting or arrivals.from_log is not None or arrivals.appointments is not None
+    problem = marked("nobody ever comes")
+    if (
+        arrivals.scale == 0
+        and not others
+        and (arrivals.per_hour is not None or arrivals.population is not None)
+    ):
+        checker.warn(("arrivals", "scale"), problem, "0", marked("write a number above 0"))
+    elif arrivals.per_hour is not None and not others and arrivals.population is None and dates:
+        come = any(
+            rate > 0 and start < hours.close_min and end > hours.open_min
+            for day, hours in journey.hours_of(dates).items()
+            for (start, rate), (end, _) in pairwise([*journey.per_hour_on(day), (2 * _MIDNIGHT, 0.0)])
+        )
+        if not come:
+            checker.warn(
+                ("arrivals", "per_hour"),
+                problem,
+                hint=marked("write a number above 0 for times within the opening hours"),
+            )
+
+
+def _check_listed(checker: Checker) -> None:
+    """Arrivals and appointments in files lie within the opening hours, on dates that are simulated."""
+    arrivals, loc = checker.journey.arrivals, ("arrivals", "appointments")
+    rule, recorded, booked = arrivals.appointments, arrivals.recorded, arrivals.booked
+    for doubt in arrivals.doubts:
+        checker.warn(("arrivals", "from_log"), doubt)
+    if recorded is not None:
+        all_late = marked("no recorded arrival falls into the opening hours")
+        some_late = marked("recorded arrivals outside the opening hours are left out")
+        late = _late(checker.journey, recorded)
+        _judge(checker, ("arrivals", "from_log"), late, len(recorded.minute), all_late, some_late)
+    if rule is not None and rule.every_min is not None and rule.need is not None:
+        checker.known((*loc, "need"), rule.need, "needs")
+    if booked is not None:
+        rows = len(booked.minute)
+        if recorded is not None and booked.day is not None:
+            lost = sum(booked.dates[day] not in recorded.dates for day in booked.day.tolist())
+            if lost:
+                checker.warn(
+                    loc,
+                    marked("appointments on dates without recorded arrivals are left out"),
+                    filled("{} of {}", lost, rows),
+                )
+        all_late = marked("no appointment falls into the opening hours")
+        some_late = marked("appointments outside the opening hours")
+        _judge(checker, loc, _late(checker.journey, booked), rows, all_late, some_late)
+
+
+def _late(journey: Journey, listed: ListedArrivals) -> int:
+    """How many of a file are outside the opening hours: of their date, or without one of any day."""
+    if listed.day is None:
+        all_hours = {*journey.hours_of(journey.open_dates).values()}
+        by_hours = [(hours, listed.on(hours).minute.tolist()) for hours in all_hours]
+        return sum(
+            not any(hours.includes(minutes[row]) for hours, minutes in by_hours)
+            for row in range(len(listed.minute))
+        )
+    by_date = [journey.hours_on(day) for day in listed.dates]
+    moments = zip(listed.day.tolist(), listed.minute.tolist(), strict=True)
+    return sum((hours := by_date[day]) is None or not hours.includes(minute) for day, minute in moments)
+
+
+def _judge(checker: Checker, loc: Loc, outside: int, rows: int, if_all: str, if_some: str) -> None:
+    """Refuse a file if all of it lies outside the opening hours, and warn of a part."""
+    if outside == rows:
+        checker.error(loc, if_all, key=True)
+    elif outside:
+        checker.warn(loc, if_some, filled("{} of {}", outside, rows))
+
+
+def _check_roster(checker: Checker, loc: Loc, table: RosterTable, widest: OpeningHours) -> None:
+    """A roster from a file covers the open days, and somebody is on duty in their opening hours."""
+    journey = checker.journey
+    days = [(steps, journey.hours_on(day)) for day, steps in table.by_date.items()]
+    if table.every_day is not None:
+        days = [(widest.steps(dict(table.every_day)), widest)]
+    else:
+        _check_roster_dates(checker, loc, table)
+    idle = on_duty = 0
+    for steps, day_hours in days:
+        for (start, count), (end, _) in pairwise([*steps, (2 * _MIDNIGHT, 0)]):
+            if count > 0:
+                on_duty += 1
+                idle += day_hours is None or start >= day_hours.close_min or end <= day_hours.open_min
+    all_idle = marked("nobody in the roster is on duty during the opening hours")
+    some_idle = marked("some counts in the roster are for times outside the opening hours")
+    # On recorded days people did come early, or stay.
+    if on_duty and (idle == on_duty or journey.arrivals.recorded is None):
+        _judge(checker, loc, idle, on_duty, all_idle, some_idle)
+
+
+def _check_roster_dates(checker: Checker, loc: Loc, table: RosterTable) -> None:
+    """Every day on which the branch opens has a roster."""
+    for problem, found in table.doubts:
+        checker.warn(loc, problem, found)
+    journey = checker.journey
+    recorded = journey.arrivals.recorded
+    if recorded is not None:
+        dates = list(journey.hours_of(recorded.dates))
+        lacking = [day for day in dates if day not in table.by_date]
+        if lacking:
+            checker.error(
+                loc,
+                "the roster has no counts for some dates of the recorded arrivals",
+                filled("{} of {}, the first {}", len(lacking), len(dates), lacking[0].isoformat()),
+                "write a count of 0 if nobody is on duty",
+                key=True,
+            )
+    elif journey.arrivals.from_log is None:
+        _check_weekdays(
+            checker,
+            loc,
+            journey.open_dates,
+            table.by_date,
+            marked("the roster has no counts for some weekdays on which the branch is open"),
+            marked("if nobody is on duty then, add such a date with a count of 0"),
+        )
+
+
+def absent_days(journey: Journey, first: date, last: date) -> list[Problem]:
+    """Warnings of named days of which none falls into a run."""
+    dates = [first + timedelta(days=number) for number in range((last - first).days + 1)]
+    absent = [name for name in journey.days if not any(journey.calendar.holds(name, day) for day in dates)]
+    return [
+        problem_at(
+            journey.document,
+            ("days", name),
+            filled("none of these days is in this run ({} to {})", first, last),
+            hint="simulate more days",
+            key=True,
+        )
+        for name in absent
+    ]

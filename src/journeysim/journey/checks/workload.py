@@ -1,0 +1,408 @@
+"""Who comes on a day, and where they bring more work than the staff can do."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from itertools import pairwise
+
+import numpy as np
+
+from journeysim.journey.calendar.days import OpeningHours, Steps, value_at
+from journeysim.journey.checks.routes import expected_case_states, route
+from journeysim.journey.schema.demand import BookedArrivals, ListedArrivals, Population
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.servers import RosterFile
+from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint
+from journeysim.language import filled
+from journeysim.units import FloatArray, show_end, show_time
+
+
+@dataclass(frozen=True, eq=False)
+class Source:
+    """Customers who come in one way."""
+
+    per_hour: tuple[tuple[int, float], ...]  # how many an hour from each minute of the day on, ascending
+    at_opening: int  # how many wait when the doors open
+    mix: FloatArray  # shape (segments, needs), the share of each kind, summing to 1
+    start: str | None = None  # touchpoint they come to; None: where their need starts
+
+    def per_day(self, hours: OpeningHours) -> float:
+        """Customers a day."""
+        edges = {hours.open_min, hours.close_min, *(minute for minute, _ in self.per_hour)}
+        marks = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
+        customers = sum(value_at(self.per_hour, start) * (end - start) / 60 for start, end in pairwise(marks))
+        return customers + self.at_opening
+
+
+def busiest_day(journey: Journey) -> date:
+    """The open date with the highest rate of arrivals, the first of equals."""
+
+    def busyness(day: date) -> tuple[float, float]:
+        peak = max((rate for _, rate in journey.per_hour_on(day)), default=0.0)
+        return peak, journey.arrivals.factor_on(journey.calendar, day)
+
+    return max(journey.open_dates, key=busyness)
+
+
+def sources(journey: Journey, day: date, alike: Collection[date] = ()) -> list[Source]:
+    """All ways in which customers come on an open date.
+
+    Parameters
+    ----------
+    alike : dates over which a file with dates is averaged; none: all that it has.
+    """
+    arrivals, hours = journey.arrivals, journey.hours_on(day)
+    ways: list[Source] = []
+    if hours is None:
+        return ways
+    if arrivals.recorded is not None:
+        ways.append(_listed(journey, arrivals.recorded, hours, alike, comes=arrivals.total_scale))
+    elif arrivals.per_hour is not None or arrivals.counts is not None:
+        ways.append(Source(journey.per_hour_on(day), 0, shares_mix(journey)))
+    if arrivals.population is not None:
+        ways.append(_coming_again(journey, arrivals.population))
+    booked = journey.booked_on(day)
+    if booked is not None and arrivals.appointments is not None:
+        ways.append(_listed(journey, booked, hours, alike, comes=1 - arrivals.appointments.missing))
+    for queue in journey.queues.values():
+        line = queue.start_with
+        if line is not None:
+            ways.append(Source((), line.count, shares_mix(journey), line.touchpoint))
+    return ways
+
+
+def _coming_again(journey: Journey, population: Population) -> Source:
+    """A fixed number who come again and again, as often as if they never had to wait."""
+    mix, often = shares_mix(journey), journey.arrivals.total_scale
+    away_min = sum(
+        share * population.back_after.mean_min(segment)
+        for share, segment in zip(mix.sum(axis=1), journey.segments, strict=True)
+    )
+    here_min = sum(work_by_touchpoint(journey, mix).values())
+    return Source(((0, population.count * often * 60 / (away_min + often * here_min)),), 0, mix)
+
+
+def _listed(
+    journey: Journey,
+    file: ListedArrivals,
+    hours: OpeningHours,
+    alike: Collection[date],
+    comes: float = 1.0,
+) -> Source:
+    """Customers listed in a file, the share ``comes`` of whom turn up; see `sources`."""
+    days = len(file.dates)
+    if alike and file.day is not None:
+        chosen = np.array([day in alike for day in file.dates], dtype=bool)
+        days, rows = int(chosen.sum()), chosen[file.day]
+        segment, need = (None if column is None else column[rows] for column in (file.segment, file.need))
+        file = BookedArrivals((), None, file.minute[rows], segment, need)
+    rates = _hourly(file.minute, max(days, 1), hours)
+    return Source(tuple((minute, rate * comes) for minute, rate in rates), 0, _mix_of(journey, file))
+
+
+def shares_mix(journey: Journey) -> FloatArray:
+    """Share of each segment and need by the map's shares, shape (segments, needs); a missing share is 0."""
+    shares = np.array([segment.share or 0.0 for segment in journey.segments.values()])
+    return np.asarray(shares[:, None] * _need_shares(journey))
+
+
+def kinds_who_come(journey: Journey) -> set[tuple[str, str]]:
+    """Pairs of segment and need that come, by their shares or in a file; a missing share may be anything."""
+    slots = journey.arrivals.appointments
+    booked = None if slots is None or slots.every_min is None else slots.need
+    kinds = {
+        (segment_name, need_name)
+        for segment_name, segment in journey.segments.items()
+        for need_name, need in journey.needs.items()
+        if segment.share != 0
+        and (need.share is None or need.share_for(segment_name) > 0 or need_name == booked)
+    }
+    segments, needs = list(journey.segments), list(journey.needs)
+    for file in (journey.arrivals.recorded, journey.arrivals.booked):
+        if file is not None:
+            cells = np.argwhere(_mix_of(journey, file) > 0).tolist()
+            kinds |= {(segments[segment], needs[need]) for segment, need in cells}
+    return kinds
+
+
+def arrival_mix(journey: Journey) -> FloatArray:
+    """Share of the arrivals of each segment and need, shape (segments, needs), summing to 1.
+
+    Of all who come on the busiest weekday, those who wait at opening left out.
+    """
+    day = busiest_day(journey)
+    coming = [source for source in sources(journey, day) if source.start is None]
+    hours = journey.hours_on(day)
+    per_day = [0.0 if hours is None else source.per_day(hours) for source in coming]
+    if sum(per_day) == 0:
+        return coming[0].mix if len(coming) == 1 else shares_mix(journey)
+    total = sum(count * source.mix for count, source in zip(per_day, coming, strict=True))
+    return np.asarray(total / sum(per_day))
+
+
+def _need_shares(journey: Journey) -> FloatArray:
+    needs = journey.needs.values()
+    return np.array([[need.share_for(segment) for need in needs] for segment in journey.segments])
+
+
+def _mix_of(journey: Journey, file: ListedArrivals) -> FloatArray:
+    """Share of each kind of customer in a file, by the map's shares where it does not say."""
+    count = len(journey.segments), len(journey.needs)
+    rows = len(file.minute)
+    if rows == 0:
+        return shares_mix(journey)
+    shares = (
+        np.bincount(file.segment, minlength=count[0]) / rows
+        if file.segment is not None
+        else np.array([segment.share or 0.0 for segment in journey.segments.values()])
+    )
+    if file.need is None:
+        return np.asarray(shares[:, None] * _need_shares(journey))
+    if file.segment is None:
+        return np.asarray(shares[:, None] * np.bincount(file.need, minlength=count[1]) / rows)
+    cells = np.bincount(file.segment * count[1] + file.need, minlength=count[0] * count[1])
+    return np.asarray(cells.reshape(count) / rows)
+
+
+def _hourly(minute: FloatArray, days: int, hours: OpeningHours) -> tuple[tuple[int, float], ...]:
+    """Mean number an hour in each hour of a day."""
+    edges = [*range(hours.open_min, hours.close_min, 60), hours.close_min]
+    counts, _ = np.histogram(minute, edges)
+    return tuple(
+        (start, float(count) / days / ((end - start) / 60))
+        for (start, end), count in zip(pairwise(edges), counts, strict=True)
+    )
+
+
+TOLERANCE = 1e-9
+
+
+@dataclass(frozen=True)
+class Overload:
+    """Touchpoints that share staff and have more work than that staff can do."""
+
+    touchpoints: tuple[str, ...]  # those with work, in the map's order
+    load: float  # work ÷ capacity, above 1; infinite where nobody is on duty
+    span: tuple[int, int]  # opening and closing time of the day, or of the worst part of it
+    # dates on which there is more work than capacity; the load is that of the worst of them
+    days: tuple[date, ...]
+    whole_day: bool  # whether the day's work exceeds the day's capacity, not only a part's
+    varies: bool = False  # whether the load is lower on some of these dates
+
+    @property
+    def text(self) -> str:
+        """How much too much, and when."""
+        start, end = show_time(self.span[0]), show_end(self.span[1])
+        if self.load == math.inf:
+            return filled("nobody on duty from {start} to {end}", start=start, end=end)
+        load = f"{self.load:.2f}"
+        if self.varies:
+            load = filled("up to {load}", load=load)
+        if self.whole_day:
+            return filled("{load} times as much over the whole day", load=load)
+        return filled("{load} times as much from {start} to {end}", load=load, start=start, end=end)
+
+
+def overloads(journey: Journey) -> list[Overload]:
+    """Touchpoints whose staff has too little time for all who come, if nobody balks or gives up.
+
+    Assumption: every queue (or group of lines) by itself, and every set of queues that share staff, is held
+    against all the staff that may serve it, on every kind of day; a log counts with the mean over its dates,
+    bookings with that over the dates of a kind that have some, machines with the share of time that they are
+    up in the long run, and whoever takes twice as long as half a server. Work is counted when the case
+    begins: all its contacts, wrap-up and the service for which a server is kept included, waits for that
+    service not. Who waits at opening counts in the day, not in a part of it.
+    """
+    log = journey.arrivals.recorded
+    kinds = {
+        days: [
+            (source, _work_by_lines(journey, work_by_touchpoint(journey, source.mix, source.start)))
+            for source in sources(journey, days[0], days if log is None else ())
+        ]
+        for days in _alike(journey)
+    }
+    overloaded: list[Overload] = []
+    covered: set[str] = set()
+    for queues in _queue_sets(journey):
+        if queues <= covered:
+            continue
+        work_by_days = {
+            days: [
+                (source, sum(minutes for lines, minutes in by_lines if lines <= queues))
+                for source, by_lines in coming
+            ]
+            for days, coming in kinds.items()
+        }
+        found = (_overload(journey, queues, work, days) for days, work in work_by_days.items())
+        if over := [overload for overload in found if overload is not None]:
+            overloaded.append(_worst(over))
+            covered |= queues
+    return overloaded
+
+
+def _worst(over: list[Overload]) -> Overload:
+    """The highest load of the same touchpoints on several kinds of days, with the dates of all.
+
+    Only of those with too much work over the whole day, if there are any.
+    """
+    # Where nobody is on duty the check of queues says so; that must not hide too much work on other days.
+    over = [overload for overload in over if overload.load < math.inf] or over
+    over = [overload for overload in over if overload.whole_day] or over
+    worst = max(over, key=lambda overload: overload.load)
+    varies = any(f"{overload.load:.2f}" != f"{worst.load:.2f}" for overload in over)
+    return replace(
+        worst, days=tuple(sorted(day for overload in over for day in overload.days)), varies=varies
+    )
+
+
+def _alike(journey: Journey) -> list[tuple[date, ...]]:
+    """Open dates of each kind: with the same hours, arrivals and staff, and with bookings or without."""
+    if journey.arrivals.recorded is not None:
+        return [(busiest_day(journey),)]
+    booked = () if journey.arrivals.booked is None else journey.arrivals.booked.dates
+    kinds: dict[Hashable, list[date]] = {}
+    for day, hours in journey.hours_of(sorted({*journey.open_dates, *booked})).items():
+        staff = tuple(_mean_roster(journey, group, day) for group in journey.staff)
+        kinds.setdefault((hours, journey.per_hour_on(day), staff, day in booked), []).append(day)
+    return [tuple(days) for days in kinds.values()]
+
+
+def work_by_touchpoint(journey: Journey, mix: FloatArray, start: str | None = None) -> dict[str, float]:
+    """Mean minutes for which a case occupies servers of each touchpoint; see `Source` for the others."""
+    states = expected_case_states(journey, start)
+    shares = mix.ravel()
+    kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
+    count = len(journey.touchpoints)
+    return {
+        name: float(
+            sum(
+                shares[column] * states[state, column] * _busy_min(journey, touchpoint, *kind, state >= count)
+                for column, kind in enumerate(kinds)
+                for state in (row, row + count)
+                if shares[column] * states[state, column] > 0
+            )
+        )
+        for row, (name, touchpoint) in enumerate(journey.touchpoints.items())
+    }
+
+
+def _busy_min(journey: Journey, touchpoint: Touchpoint, segment: str, need: str, failed: bool) -> float:
+    """Mean minutes that one step occupies a server: service, wrap-up, and while kept for the next service."""
+    minutes = touchpoint.service.mean_min(segment, need)
+    if touchpoint.wrap_up is not None:
+        minutes += touchpoint.wrap_up.mean_min(segment, need)
+    if any(rule.keep_server for rule in touchpoint.next):
+        for goal, probability in route(touchpoint, segment, need, failed_before=failed).items():
+            if goal.keeps_server and goal.touchpoint != LEAVE:
+                kept_for = journey.touchpoints[goal.touchpoint].service.mean_min(segment, need)
+                minutes += probability * (1 - touchpoint.fails) * kept_for
+    return minutes
+
+
+def _work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
+    """Work of each touchpoint that has a queue, with the lines in which its customers may wait."""
+    return [
+        (frozenset(journey.lines_of(touchpoint)), work[name])
+        for name, touchpoint in journey.touchpoints.items()
+        if touchpoint.queue is not None
+    ]
+
+
+def _queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
+    """Every queue or group of lines by itself, then all that share staff, directly or through others."""
+    groups = [frozenset(lines) for lines in journey.line_groups().values()]
+    singles = [frozenset([name]) for name in journey.queues]
+    units = list(dict.fromkeys([*singles, *groups]))
+    yield from units
+    sharing = joined([*units, *(frozenset(group.serves) for group in journey.staff.values())])
+    yield from (component for component in sharing if component not in units)
+
+
+def joined(sets: Iterable[frozenset[str]]) -> list[frozenset[str]]:
+    """Sets that have members in common, directly or through others, as one."""
+    components: list[frozenset[str]] = []
+    for members in sets:
+        touching = [other for other in components if other & members]
+        components = [*(other for other in components if not other & members), members.union(*touching)]
+    return components
+
+
+def _overload(
+    journey: Journey, queues: frozenset[str], work: Sequence[tuple[Source, float]], days: tuple[date, ...]
+) -> Overload | None:
+    """Overload of a set of queues on days that are alike, or None; ``work``: minutes a customer by source."""
+    hours = journey.hours_on(days[0])
+    if hours is None:
+        return None
+    rosters = [_mean_roster(journey, group, days[0]) for group in journey.groups_serving(queues)]
+    changes = {
+        minute for steps in (*(source.per_hour for source, _ in work), *rosters) for minute, _ in steps
+    }
+    edges = changes | {edge for span in hours.spans for edge in span}
+    marks = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
+    parts = [
+        (
+            start,
+            end,
+            sum(value_at(source.per_hour, start) / 60 * minutes for source, minutes in work),
+            sum(value_at(roster, start) for roster in rosters),
+        )
+        for start, end in pairwise(marks)
+        if hours.includes(start)
+    ]
+    # Nobody joins a line after the last who serve it have gone for the day.
+    last = max((start for start, _, _, capacity in parts if capacity), default=hours.close_min)
+    parts = [part for part in parts if part[0] <= last]
+    demand = sum((end - start) * demand for start, end, demand, _ in parts)
+    demand += sum(source.at_opening * minutes for source, minutes in work)
+    capacity = sum((end - start) * capacity for start, end, _, capacity in parts)
+    all_day = (hours.open_min, hours.close_min, demand, capacity)
+    over = [part for part in parts if _load(part) > 1 + TOLERANCE]
+    over = [part for part in over if part[3]] or over
+    worst = all_day if _load(all_day) > 1 + TOLERANCE else max(over, key=_load, default=None)
+    if worst is None:
+        return None
+    names = tuple(
+        name
+        for name, touchpoint in journey.touchpoints.items()
+        if touchpoint.queue is not None and queues.issuperset(journey.lines_of(touchpoint))
+    )
+    return Overload(names, _load(worst), worst[:2], days, whole_day=worst is all_day)
+
+
+def _load(part: tuple[int, int, float, float]) -> float:
+    """Work ÷ capacity in a part of a day, from its start, end, work and capacity."""
+    demand, capacity = part[2:]
+    return demand / capacity if capacity else math.inf if demand else 0.0
+
+
+def _mean_roster(journey: Journey, name: str, day: date) -> Steps:
+    """Servers of a group from each minute on, as many as do its work at the usual pace.
+
+    The mean over dates, times the share of time they are up.
+    """
+    group = journey.staff[name]
+    share = 1 / group.time_factor
+    if group.breakdown is not None:
+        uptime, repair = group.breakdown.uptime.mean_min(), group.breakdown.repair.mean_min()
+        share *= uptime / (uptime + repair)
+    if not isinstance(group.count, RosterFile):
+        return tuple((minute, count * share) for minute, count in journey.roster_on(name, day))
+    rosters = [journey.roster_on(name, similar_day) for similar_day in _dates(journey, group.count, day)]
+    marks = sorted({minute for roster in rosters for minute, _ in roster})
+    total = np.zeros(len(marks))
+    for roster in rosters:
+        counts = np.array([0, *(count for _, count in roster)])
+        total += counts[np.searchsorted([minute for minute, _ in roster], marks, side="right")]
+    return tuple(zip(marks, (total * share / max(len(rosters), 1)).tolist(), strict=True))
+
+
+def _dates(journey: Journey, roster: RosterFile, day: date) -> list[date]:
+    """Dates over which a roster from a file is averaged: of the log, or of the file on the same weekday."""
+    recorded = journey.arrivals.recorded
+    if recorded is not None:
+        return list(journey.hours_of(recorded.dates))
+    return (roster.table.dates_like(day) if roster.table is not None else []) or [day]

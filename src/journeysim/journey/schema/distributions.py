@@ -1,0 +1,603 @@
+"""Distributions of durations as a map writes them: one key, the family, and its parameters.
+
+A family may be given by mean and cv (standard deviation ÷ mean) or by its own parameters; properties turn
+either into one canonical set of numbers, in minutes. Quantiles are computed where numbers are drawn.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import Annotated, Any, ClassVar, Literal
+
+import numpy as np
+from pydantic import BaseModel, Field, PrivateAttr, ValidationError, model_validator
+
+from journeysim.journey.yaml.scalars import (
+    DATA_UNIT_MIN,
+    MAX_DURATION_MIN,
+    AnyDuration,
+    Conflict,
+    Duration,
+    Name,
+    Number,
+    Positive,
+    PositiveCount,
+    PositiveDuration,
+    Share,
+    Strictly,
+    Text,
+    duration_meant,
+    fault,
+)
+from journeysim.language import and_listed, filled, one_text
+
+OTHER = "other"
+SHARES_TOLERANCE = 1e-6
+
+
+class _InPairs(Strictly):
+    """A family with several pairs of parameters, of which exactly one is given."""
+
+    pairs: ClassVar[tuple[tuple[str, str], ...]]
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        names = {name for name in type(self).model_fields if getattr(self, name) is not None}
+        ways = one_text([f"{{{first}, {second}}}" for first, second in self.pairs], "{} or {}")
+        return (
+            Conflict(
+                all(names != set(pair) for pair in self.pairs),
+                filled("exactly these parameters are required: {}", ways),
+            ),
+        )
+
+
+_MEAN = Field(None, description="Mean.", examples=["6 min"])
+
+_CV_MEANING = "Coefficient of variation: standard deviation ÷ mean."
+_CV = Field(None, ge=0.001, le=10, description=_CV_MEANING, examples=[0.7])
+
+
+class Exponential(Strictly):
+    """Exponential: memoryless; many short, a few very long."""
+
+    mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["21 min"])
+
+
+class Uniform(_InPairs):
+    """Uniform: all durations between two bounds are equally likely."""
+
+    pairs = (("low", "high"), ("mean", "cv"))
+    low: Duration | None = Field(None, description="Shortest.", examples=["1 min"])
+    high: PositiveDuration | None = Field(None, description="Longest.", examples=["3 min"])
+    mean: PositiveDuration | None = _MEAN
+    # Its upper bound is checked below, with the reason.
+    cv: Positive | None = Field(None, ge=0.001, description=_CV_MEANING, examples=[0.3])
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        return (
+            *super()._conflicts(),
+            Conflict(
+                self.low_min < -1e-12,
+                "this uniform distribution starts below 0",
+                filled("cv is at most {:.3f}", 1 / math.sqrt(3)),
+            ),
+            Conflict(self.low_min >= self.high_min, "low must be below high"),
+        )
+
+    @property
+    def low_min(self) -> float:
+        """Shortest, minutes."""
+        return self.low if self.low is not None else (self.mean or 0) * (1 - math.sqrt(3) * (self.cv or 0))
+
+    @property
+    def high_min(self) -> float:
+        """Longest, minutes."""
+        return self.high if self.high is not None else (self.mean or 0) * (1 + math.sqrt(3) * (self.cv or 0))
+
+    @property
+    def mean_min(self) -> float:
+        """Mean, minutes."""
+        return (self.low_min + self.high_min) / 2
+
+
+class Triangular(Strictly):
+    """Triangular: shortest, most likely and longest."""
+
+    low_min: Duration = Field(alias="low", description="Shortest.", examples=["2.5 min"])
+    mode_min: Duration = Field(alias="mode", description="Most likely.", examples=["6 min"])
+    high_min: PositiveDuration = Field(alias="high", description="Longest.", examples=["11 min"])
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        is_ordered = self.low_min <= self.mode_min <= self.high_min and self.low_min < self.high_min
+        return (Conflict(not is_ordered, "low ≤ mode ≤ high, with low below high, is required"),)
+
+    @property
+    def mean_min(self) -> float:
+        """Mean, minutes."""
+        return (self.low_min + self.mode_min + self.high_min) / 3
+
+
+class Normal(_InPairs):
+    """Normal, truncated at 0 (redrawn below it), so its own mean lies a little above ``mean``."""
+
+    pairs = (("mean", "sd"), ("mean", "cv"))
+    mean: PositiveDuration = Field(description="Mean.", examples=["6 min"])
+    sd: PositiveDuration | None = Field(None, description="Standard deviation.", examples=["2 min"])
+    cv: Positive | None = _CV
+
+    @property
+    def location_min(self) -> float:
+        """Mean before truncation, minutes."""
+        return self.mean
+
+    @property
+    def sd_min(self) -> float:
+        """Standard deviation before truncation, minutes."""
+        return self.sd if self.sd is not None else self.mean * (self.cv or 0)
+
+    @property
+    def mean_min(self) -> float:
+        """Mean after truncation at 0, minutes.
+
+        References
+        ----------
+        Johnson, Kotz & Balakrishnan (1994), Continuous Univariate Distributions 1, section 13.10.1.
+        """
+        start = self.location_min / self.sd_min
+        density = math.exp(-start * start / 2) / math.sqrt(2 * math.pi)
+        above = math.erfc(-start / math.sqrt(2)) / 2
+        return self.location_min + self.sd_min * density / above
+
+
+class Lateness(Strictly):
+    """How much later than booked people come: normal, negative for early, not truncated."""
+
+    mean_min: AnyDuration = Field(alias="mean", description="Mean; negative is early.", examples=["-2 min"])
+    sd_min: PositiveDuration = Field(alias="sd", description="Standard deviation.", examples=["5 min"])
+
+
+class Lognormal(_InPairs):
+    """Lognormal: the usual shape of service times."""
+
+    pairs = (("mean", "cv"), ("median", "sigma"), ("mean", "sigma"))
+    mean: PositiveDuration | None = _MEAN
+    cv: Positive | None = _CV
+    median: PositiveDuration | None = Field(None, description="Median.", examples=["15 min"])
+    sigma: Positive | None = Field(
+        None, ge=0.001, le=5, description="Standard deviation of the logarithm.", examples=[0.4]
+    )
+
+    @property
+    def sigma_log(self) -> float:
+        """Standard deviation of the logarithm."""
+        return self.sigma if self.sigma is not None else math.sqrt(math.log1p((self.cv or 0) ** 2))
+
+    @property
+    def median_min(self) -> float:
+        """Median, minutes."""
+        if self.median is not None:
+            return self.median
+        return (self.mean or 0) * math.exp(-(self.sigma_log**2) / 2)
+
+    @property
+    def mean_min(self) -> float:
+        """Mean, minutes."""
+        return self.mean if self.mean is not None else self.median_min * math.exp(self.sigma_log**2 / 2)
+
+
+class Gamma(_InPairs):
+    """Gamma: a sum of exponential parts, with any shape above 0."""
+
+    pairs = (("mean", "cv"), ("shape", "scale"), ("mean", "shape"))
+    mean: PositiveDuration | None = _MEAN
+    cv: Positive | None = _CV
+    shape: Positive | None = Field(None, ge=0.01, le=1e6, description="Gamma: 1 ÷ cv².", examples=[2.0])
+    scale: PositiveDuration | None = Field(None, description="Gamma: mean ÷ shape.", examples=["3 min"])
+
+    @property
+    def shape_value(self) -> float:
+        """Shape, above 0."""
+        return self.shape if self.shape is not None else (self.cv or 0) ** -2
+
+    @property
+    def scale_min(self) -> float:
+        """Scale, minutes."""
+        return self.scale if self.scale is not None else (self.mean or 0) / self.shape_value
+
+    @property
+    def mean_min(self) -> float:
+        """Mean, minutes."""
+        return self.mean if self.mean is not None else self.shape_value * self.scale_min
+
+
+class Erlang(Strictly):
+    """Erlang: k exponential parts one after the other; cv = 1 ÷ √k."""
+
+    mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["20 min"])
+    k: Annotated[PositiveCount, Field(le=10_000)] = Field(description="Number of parts.", examples=[3])
+
+    @property
+    def shape_value(self) -> float:
+        """Shape of the same gamma distribution."""
+        return float(self.k)
+
+    @property
+    def scale_min(self) -> float:
+        """Mean of one part, minutes."""
+        return self.mean_min / self.k
+
+
+class Weibull(_InPairs):
+    """Weibull: shape above 1 for patience that runs out faster and faster, below 1 for the opposite."""
+
+    pairs = (("mean", "shape"), ("scale", "shape"), ("mean", "cv"))
+    mean: PositiveDuration | None = _MEAN
+    cv: Positive | None = _CV
+    shape: Positive | None = Field(
+        None, ge=0.1, le=2000, description="Weibull: how fast patience runs out.", examples=[1.2]
+    )
+    scale: PositiveDuration | None = Field(
+        None, description="Weibull: 63% are shorter than this.", examples=["8 min"]
+    )
+
+    @property
+    def shape_value(self) -> float:
+        """Shape; found by bisection where mean and cv are given."""
+        if self.shape is not None:
+            return self.shape
+        target = math.log1p((self.cv or 0) ** 2)
+        low, high = math.log(0.1), math.log(2000)
+        for _ in range(80):
+            middle = (low + high) / 2
+            shape = math.exp(middle)
+            if math.lgamma(1 + 2 / shape) - 2 * math.lgamma(1 + 1 / shape) > target:
+                low = middle
+            else:
+                high = middle
+        return math.exp((low + high) / 2)
+
+    @property
+    def scale_min(self) -> float:
+        """Scale, minutes."""
+        if self.scale is not None:
+            return self.scale
+        return (self.mean or 0) / math.gamma(1 + 1 / self.shape_value)
+
+    @property
+    def mean_min(self) -> float:
+        """Mean, minutes."""
+        return self.mean if self.mean is not None else self.scale_min * math.gamma(1 + 1 / self.shape_value)
+
+
+class Empirical(Strictly):
+    """Empirical: one of the observed values, all equally likely, from the map itself or from a data file."""
+
+    values: tuple[Number, ...] | None = Field(
+        None, min_length=1, max_length=50_000, description="The observed values.", examples=[[2, 3, 7.5]]
+    )
+    file: Text | None = Field(
+        None,
+        description="CSV, Excel or Parquet file.",
+        examples=["data/service.csv"],
+    )
+    column: Text | None = Field(None, description="Column of the file.", examples=["secs"])
+    unit: Literal["s", "min", "h"] = Field(description="Unit of the values.", examples=["min"])
+    _from_file: tuple[float, ...] | None = PrivateAttr(None)
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        longest = MAX_DURATION_MIN / DATA_UNIT_MIN[self.unit]
+        values = self.values or (0,)
+        return (
+            Conflict((self.values is None) == (self.file is None), "either values or a file is required"),
+            Conflict((self.file is None) != (self.column is None), "file and column are only used together"),
+            Conflict(min(values) < 0, "observed durations of 0 or more are required"),
+            Conflict(max(values) > longest, "observed durations of at most ten years are required"),
+        )
+
+    @property
+    def is_read(self) -> bool:
+        """Whether the values are there: given in the map, or read from their file."""
+        return self.values is not None or self._from_file is not None
+
+    @property
+    def values_min(self) -> tuple[float, ...]:
+        """The observed values, minutes, in the order given.
+
+        Raises
+        ------
+        ValueError
+            They stand in a file that was not read: `load_journey` reads it, validating alone does not.
+        """
+        if self.values is not None:
+            factor = DATA_UNIT_MIN[self.unit]
+            return tuple(float(value) * factor for value in self.values)
+        if self._from_file is None:
+            raise ValueError("the values' file was not read")
+        return self._from_file
+
+    @property
+    def mean_min(self) -> float:
+        """Mean of the observed values, minutes."""
+        return math.fsum(self.values_min) / len(self.values_min)
+
+
+_PARAMETERS = {
+    field.alias or name
+    for family in (Exponential, Uniform, Triangular, Normal, Lognormal, Gamma, Erlang, Weibull, Empirical)
+    for name, field in family.model_fields.items()
+}
+_LIKELIEST = ("constant", "exponential", "lognormal")
+"""Families that are tried first where parameters stand without one; the first that takes them is meant."""
+
+
+class OneFamily(Strictly):
+    """A distribution: the key is its family, the value has the parameters."""
+
+    @model_validator(mode="before")
+    @classmethod
+    def _has_family(cls, value: Any) -> Any:
+        """Say how to write a duration, or parameters, that stand without a family."""
+        if isinstance(value, BaseModel) or value == {}:
+            return value
+        if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
+            return value
+        meant = value if isinstance(value, dict) else duration_meant(value)
+        for family in (*_LIKELIEST, *cls.model_fields):
+            with suppress(ValidationError):
+                cls.model_validate({family: meant})
+                raise fault("a distribution is required", filled("write {}", _shown({family: meant})))
+        family = "exponential" if "exponential" in cls.model_fields else "normal"
+        example = {family: (cls.model_fields[family].examples or [""])[0]}
+        raise fault("a distribution is required", filled("for example {}", _shown(example)))
+
+
+def _shown(value: Any) -> str:
+    """Plain data on one line of a map, without its lists."""
+    if isinstance(value, dict):
+        return f"{{{', '.join(f'{key}: {_shown(inner)}' for key, inner in value.items())}}}"
+    return "[…]" if isinstance(value, list) else str(value)
+
+
+class Component(Strictly):
+    """One part of a mixture."""
+
+    share: Share = Field(description="Share of this part; all parts sum to 1.", examples=[0.9])
+    of: Distribution = Field(description="Its distribution.", examples=[{"constant": "4 min"}])
+
+
+class Distribution(OneFamily):
+    """A distribution of durations: exactly one family, or one distribution per need or segment."""
+
+    constant: Duration | None = Field(None, description="Always the same duration.", examples=["5 min"])
+    exponential: Exponential | None = Field(
+        None,
+        description="Many short, a few very long, whatever has passed already.",
+        examples=[{"mean": "21 min"}],
+    )
+    uniform: Uniform | None = Field(
+        None,
+        description="All durations between two bounds are equally likely: {low, high} or {mean, cv}.",
+        examples=[{"low": "1 min", "high": "3 min"}],
+    )
+    triangular: Triangular | None = Field(
+        None,
+        description="Shortest, most likely and longest: {low, mode, high}.",
+        examples=[{"low": "2.5 min", "mode": "6 min", "high": "11 min"}],
+    )
+    normal: Normal | None = Field(
+        None,
+        description="Normal, drawn again if below 0, so the true mean is a little above `mean`: {mean, "
+        "sd} or {mean, cv}.",
+        examples=[{"mean": "6 min", "sd": "2 min"}],
+    )
+    lognormal: Lognormal | None = Field(
+        None,
+        description="The usual shape of service times: {mean, cv}, {mean, sigma} or {median, sigma}.",
+        examples=[{"mean": "3 min", "cv": 0.6}],
+    )
+    gamma: Gamma | None = Field(
+        None,
+        description="A sum of exponential parts: {mean, cv}, {mean, shape} or {shape, scale}.",
+        examples=[{"mean": "7 min", "cv": 0.6}],
+    )
+    erlang: Erlang | None = Field(
+        None,
+        description="k exponential parts in a row, so cv = 1 ÷ √k: {mean, k}.",
+        examples=[{"mean": "20 min", "k": 3}],
+    )
+    weibull: Weibull | None = Field(
+        None,
+        description="Patience that runs out faster and faster (shape above 1) or ever more slowly (below "
+        "1): {mean, shape}, {scale, shape} or {mean, cv}.",
+        examples=[{"mean": "8 min", "shape": 1.2}],
+    )
+    empirical: Empirical | None = Field(
+        None,
+        description="Observed values, all equally likely: {values, unit} or {file, column, unit}.",
+        examples=[{"values": [2, 3, 7.5], "unit": "min"}],
+    )
+    mixture: Annotated[tuple[Component, ...], Field(min_length=1, max_length=20)] | None = Field(
+        None,
+        description="Parts, each with its share of the cases; they sum to 1.",
+        examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
+    )
+    by_need: dict[Name, Distribution] | None = Field(
+        None,
+        min_length=1,
+        description="One distribution per need; `other` for all not named.",
+        examples=[{"cash": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
+    )
+    by_segment: dict[Name, Distribution] | None = Field(
+        None,
+        min_length=1,
+        description="One distribution per segment; `other` for all not named.",
+        examples=[{"vip": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
+    )
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        families = [name for name in type(self).model_fields if getattr(self, name) is not None]
+        several = filled("exactly one distribution is required, not {}", and_listed(families))
+        total = 1.0 if self.mixture is None else math.fsum(part.share for part in self.mixture)
+        other_sum = filled("the shares of a mixture sum to {:.6g}, not 1", total)
+        return (
+            Conflict(not families, "a distribution is required", "for example {exponential: {mean: 6 min}}"),
+            Conflict(len(families) > 1, several),
+            Conflict(abs(total - 1) > SHARES_TOLERANCE, other_sum),
+        )
+
+    @property
+    def family(self) -> str:
+        """Name of the one key that is set, such as ``gamma`` or ``by_need``."""
+        return next(name for name in type(self).model_fields if getattr(self, name) is not None)
+
+    @property
+    def params(self) -> Any:
+        """Parameters of the family: a float in minutes, a family's model, or a tuple of components."""
+        return getattr(self, self.family)
+
+    def resolve(self, segment: str, need: str) -> Distribution:
+        """Return the plain family that holds for a customer of ``segment`` who came for ``need``.
+
+        Components of a mixture are plain as well.
+
+        Raises
+        ------
+        LookupError
+            Neither the name nor ``other`` is given; a checked map has none such.
+        """
+        if self.by_need is not None:
+            return _chosen(self.by_need, need).resolve(segment, need)
+        if self.by_segment is not None:
+            return _chosen(self.by_segment, segment).resolve(segment, need)
+        if self.mixture is not None and any(part.of.family not in _LEAVES for part in self.mixture):
+            parts = tuple(
+                part.model_copy(update={"of": part.of.resolve(segment, need)}) for part in self.mixture
+            )
+            return self.model_copy(update={"mixture": parts})
+        return self
+
+    def mean_min(self, segment: str = "", need: str = "") -> float:
+        """Mean in minutes, for a plain family or for a given customer.
+
+        Raises
+        ------
+        LookupError
+            The distribution differs by segment or need and the one given has none.
+        """
+        plain = self.resolve(segment, need)
+        if plain.constant is not None:
+            return plain.constant
+        if plain.mixture is not None:
+            return math.fsum(part.share * part.of.mean_min(segment, need) for part in plain.mixture)
+        return float(plain.params.mean_min)
+
+    def is_zero_possible(self) -> bool:
+        """Whether the value 0 has a probability above 0, apart from the parts of a mixture."""
+        if self.constant is not None:
+            return self.constant == 0
+        return self.empirical is not None and self.empirical.is_read and min(self.empirical.values_min) == 0
+
+    def children(self) -> Iterator[tuple[tuple[str | int, ...], Distribution]]:
+        """Distributions directly inside this one, each with its location relative to this one."""
+        for key in ("by_need", "by_segment"):
+            for name, child in (getattr(self, key) or {}).items():
+                yield (key, name), child
+        for number, part in enumerate(self.mixture or ()):
+            yield ("mixture", number, "of"), part.of
+
+    def walk(self) -> Iterator[tuple[tuple[str | int, ...], Distribution]]:
+        """Yield this distribution and all inside it, each with its location relative to this one."""
+        yield (), self
+        for loc, child in self.children():
+            for inner, grandchild in child.walk():
+                yield (*loc, *inner), grandchild
+
+
+FAMILIES = tuple(name for name in Distribution.model_fields if not name.startswith("by_"))
+_LEAVES = frozenset(FAMILIES) - {"mixture"}
+
+
+def _chosen(choices: dict[str, Distribution], name: str) -> Distribution:
+    if name in choices:
+        return choices[name]
+    if OTHER in choices:
+        return choices[OTHER]
+    raise LookupError(f"no distribution for {name!r}")
+
+
+MOST_VALUES = 50_000
+"""Observed values that a map may hold itself."""
+_DIGITS = 12
+_NUMBER = re.compile(r"[-+]?[0-9.]+")
+
+
+def scaled_duration(text: str, factor: float) -> str:
+    """Return a duration as a map writes it, multiplied, in its own unit: ``20 s`` times 0.9 is ``18 s``.
+
+    Parameters
+    ----------
+    text : a valid duration.
+    factor : >= 0; 1 leaves the duration exactly as it is.
+    """
+
+    def multiplied(number: re.Match[str]) -> str:
+        return np.format_float_positional(float(number.group()) * factor, precision=_DIGITS, trim="-")
+
+    return _NUMBER.sub(multiplied, text.strip(), count=1)
+
+
+def scaled_distribution(distribution: Distribution, data: dict[str, Any], factor: float) -> dict[str, Any]:
+    """Return the plain data of a distribution whose durations are all multiplied.
+
+    Parameters
+    ----------
+    distribution : loaded, so that values from a file are there.
+    data : the plain data that it was loaded from.
+    factor : > 0.
+
+    Returns
+    -------
+    Data of the same family. Values that stood in a file stand in the data themselves, in minutes.
+
+    Raises
+    ------
+    ValueError
+        A file holds more values than a map may.
+
+    Notes
+    -----
+    Every family here is one of location and scale or of scale alone once its durations are multiplied
+    together, so the quantile at any probability, and the mean, are multiplied by the factor too.
+    """
+    family = distribution.family
+    inner = data[family]
+    if family == "constant":
+        return {family: scaled_duration(inner, factor)}
+    if distribution.mixture is not None:
+        parts = [
+            {**part, "of": scaled_distribution(known.of, part["of"], factor)}
+            for known, part in zip(distribution.mixture, inner, strict=True)
+        ]
+        return {family: parts}
+    if family in ("by_need", "by_segment"):
+        known = distribution.params
+        return {
+            family: {name: scaled_distribution(known[name], part, factor) for name, part in inner.items()}
+        }
+    if distribution.empirical is not None:
+        if distribution.empirical.values is not None:
+            return {family: {**inner, "values": [value * factor for value in inner["values"]]}}
+        values = distribution.empirical.values_min
+        if len(values) > MOST_VALUES:
+            raise ValueError(filled("a file of more than {} values", MOST_VALUES))
+        return {family: {"values": [value * factor for value in values], "unit": "min"}}
+    # Of the other parameters only durations are text; shapes, counts and cv are numbers and have no unit.
+    return {
+        family: {
+            name: scaled_duration(value, factor) if isinstance(value, str) else value
+            for name, value in inner.items()
+        }
+    }

@@ -1,0 +1,732 @@
+"""The journey map as frozen pydantic models: the only definition of the format.
+
+Keys, defaults, bounds, descriptions and examples here and in the modules that this one imports are what
+`journeysim check` enforces, what the JSON Schema offers in an editor and what the reference documentation
+prints. Whether values fit together (do the shares sum to 1, is the queue served) is checked in
+`journeysim.journey.checks.check`.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from datetime import date, timedelta
+from functools import cached_property
+from itertools import pairwise
+from typing import Annotated, Any, ClassVar, Literal, Self, TypeVar, cast
+
+import numpy as np
+from pydantic import BaseModel, Field, PrivateAttr, model_validator
+
+from journeysim.errors import Problem, counted
+from journeysim.files import to_yaml
+from journeysim.journey.calendar.days import (
+    Calendar,
+    DayKeys,
+    DayName,
+    HoursByDay,
+    OpeningHours,
+    Steps,
+    day_keys,
+    value_at,
+    value_on,
+)
+from journeysim.journey.calendar.working_days import WorkingDays
+from journeysim.journey.schema.demand import (
+    Appointments,
+    Arrivals,
+    BookedArrivals,
+    CountsFile,
+    FromLog,
+    NeedShare,
+)
+from journeysim.journey.schema.distributions import Distribution, Empirical
+from journeysim.journey.schema.limitations import Limitation
+from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
+from journeysim.journey.schema.shift_work import Employee, Rules, Shift, keys_in
+from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, courtesies
+from journeysim.journey.yaml.reader import Document, Loc
+from journeysim.journey.yaml.scalars import (
+    MAX_KINDS,
+    Conflict,
+    Duration,
+    Id,
+    Name,
+    Number,
+    Positive,
+    PositiveDuration,
+    Priority,
+    Share,
+    Strictly,
+    Text,
+    Trust,
+)
+from journeysim.language import Language, LanguageOfMap
+from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, show_time
+
+Part = TypeVar("Part", bound=BaseModel)
+
+_ON_THE_PHONE = {"phone", "telephone", "call", "电话", "客服热线", "热线"}
+"""Channels of touchpoints at which nobody stands in a branch."""
+FileSection = Empirical | FromLog | CountsFile | Appointments | RosterFile
+"""Sections of a map that may name a data file."""
+
+
+class Segment(Strictly):
+    """A kind of customer."""
+
+    share: Share | None = Field(
+        None,
+        description="Share of the arrivals; all segments sum to 1. Needed unless files name each "
+        "customer's segment.",
+        examples=[0.9],
+    )
+    priority: Priority = Field(
+        1, description="Rank in queues with `discipline: priority`; the lowest is served first.", examples=[2]
+    )
+    patience: Distribution | None = Field(
+        None,
+        description="How long they wait before giving up; without it they never do.",
+        examples=[{"exponential": {"mean": "21 min"}}],
+    )
+    acceptable_wait: Distribution | None = Field(
+        None,
+        description="The wait in a visit that they find acceptable.",
+        examples=[{"lognormal": {"median": "15 min", "sigma": 0.4}}],
+    )
+    margin_per_year: Number | None = Field(
+        None, description="Margin that one customer brings in a year.", examples=[900]
+    )
+    sold: Positive = Field(
+        1.0,
+        description="How much they buy, compared with today; more `margin_per_year` would be a higher price.",
+        examples=[1.1],
+    )
+    sold_if_satisfied: Positive = Field(
+        1.0,
+        description="How much satisfied customers buy for each 1 that the others do. `margin_per_year` is "
+        "the mean of all today.",
+        examples=[1.2],
+    )
+    encounter_weight: Annotated[Positive, Field(le=10)] = Field(
+        1.0,
+        description="How much encounters count beside waits in what they remember; above 1 for those who "
+        "come for personal service.",
+        examples=[1.5],
+    )
+    head_start: Duration | None = Field(
+        None,
+        description="They count as having joined every queue so much earlier.",
+        examples=["90 s"],
+    )
+
+
+class Need(Strictly):
+    """A reason for which customers come."""
+
+    share: NeedShare | None = Field(
+        None,
+        description="Share of all customers, or by segment; the needs of a segment sum to 1. Needed "
+        "unless files name each customer's need.",
+        examples=[0.7, {"regular": 0.7, "vip": 0.4}],
+    )
+    start: Name = Field(description="Touchpoint where the visit starts.", examples=["welcome"])
+    priority: Priority | None = Field(
+        None,
+        description="Rank in queues with `discipline: priority`, in place of the segment's.",
+        examples=[1],
+    )
+
+    def share_for(self, segment: str) -> float:
+        """Share of the customers of ``segment`` who come for this need; 0 where none is given."""
+        if isinstance(self.share, dict):
+            return float(self.share.get(segment, 0.0))
+        return float(self.share or 0.0)
+
+
+class ArrivalsOnRecord(Strictly):
+    """Who came on the recorded days."""
+
+    from_log: FromLog = Field(
+        description="As under `arrivals`.", examples=[{"file": "data/day.csv", "time": "arrived_at"}]
+    )
+
+
+class RosterOnRecord(Strictly):
+    """Who of a staff group was on duty on the recorded days."""
+
+    count: Roster = Field(
+        description="As under `staff`.",
+        examples=[{"file": "data/agents.csv", "day": "date", "time": "from", "count": "agents"}],
+    )
+    usual: Roster | None = Field(
+        None,
+        description="The usual count that was made of these days. If `staff` now has another one, that "
+        "holds on the recorded days, too.",
+        examples=[{"09:00": 2, "12:00": 3}],
+    )
+    shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
+        None,
+        description="The usual shifts that were made of these days, in place of `usual`.",
+        examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
+    )
+
+
+class RecordedDays(Strictly):
+    """Who came and who was on duty on the days from which a map was made, in place of its usual day."""
+
+    arrivals: ArrivalsOnRecord = Field(
+        description="Who came.", examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}]
+    )
+    staff: dict[Id, RosterOnRecord] = Field(
+        {},
+        description="Who was on duty; groups that are not named are there as on a usual day.",
+        examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
+    )
+
+
+class ServedWithin(Strictly):
+    """A share of customers who were served in time."""
+
+    share: Share = Field(description="Of all who came there to wait.", examples=[0.85])
+    within_min: PositiveDuration = Field(
+        alias="within", description="The wait up to which they were in time.", examples=["10 min"]
+    )
+
+
+class Measured(Strictly):
+    """Numbers that somebody measured at a touchpoint."""
+
+    wait_min: Duration | None = Field(
+        None,
+        alias="wait",
+        description="Mean wait, including those who did not have to wait.",
+        examples=["7 min"],
+    )
+    served: ServedWithin | None = Field(
+        None,
+        description="Share served in time, of all who came there.",
+        examples=[{"share": 0.85, "within": "10 min"}],
+    )
+    gave_up: Share | None = Field(
+        None, description="Share who gave up waiting, of all who came there.", examples=[0.05]
+    )
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        is_empty = self.wait_min is None and self.served is None and self.gave_up is None
+        return (Conflict(is_empty, "wait, served or gave_up is required", "for example {wait: 7 min}"),)
+
+
+class Journey(Strictly):
+    """A journey map: segments, needs, touchpoints, queues, staff and hours of one branch."""
+
+    name: Annotated[Text, Field(min_length=1)] = Field(
+        alias="journey", description="Name of the branch or journey.", examples=["City branch"]
+    )
+    description: Text = Field(
+        "", description="What it describes.", examples=["A walk-in branch with counters and advisers."]
+    )
+    currency: Text = Field("", description="Currency of all amounts.", examples=["CNY"])
+    language: Language = Field(
+        "en", description="Language of the printed answer, the report and the drawing.", examples=["zh"]
+    )
+    country: Text = Field(
+        "",
+        description="Country, or a region such as `DE-BY`: `holiday` stands for its public holidays and for "
+        "the days on which only banks are shut, where they are known; `working weekend` for the weekends "
+        "worked for them.",
+        examples=["CN", "DE-BY"],
+    )
+    days: dict[DayName, DayKeys] = Field(
+        {},
+        max_length=200,
+        description="Names for kinds of days, for use wherever a value may differ by day.",
+        examples=[{"pay day": ["10th or before", "25th or before"], "holiday": ["2027-01-01"]}],
+    )
+    hours: HoursByDay = Field(
+        description="Opening hours, the same every day or by day; days without a line are closed.",
+        examples=["09:00-17:00", {"mon-fri": "08:30-17:30", "sat": "09:00-13:00"}],
+    )
+    segments: dict[Id, Segment] = Field(
+        min_length=1,
+        max_length=MAX_KINDS,
+        description="Kinds of customers.",
+        examples=[{"regular": {"share": 0.9}, "vip": {"share": 0.1}}],
+    )
+    needs: dict[Id, Need] = Field(
+        min_length=1,
+        max_length=MAX_KINDS,
+        description="What customers come for.",
+        examples=[{"cash": {"share": 1, "start": "welcome"}}],
+    )
+    arrivals: Arrivals = Field(
+        description="How many customers come and when.", examples=[{"per_hour": {"09:00": 24, "12:00": 55}}]
+    )
+    staff: dict[Id, StaffGroup] = Field(
+        {},
+        max_length=500,
+        description="Groups of interchangeable servers, people or machines.",
+        examples=[{"tellers": {"count": 3, "serves": ["line"]}}],
+    )
+    rules: Rules = Field(
+        Rules(), description="What holds for everybody with a name.", examples=[{"rest": "12 h"}]
+    )
+    queues: dict[Id, Queue] = Field(
+        {}, max_length=500, description="Lines of people waiting.", examples=[{"counter_line": {}}]
+    )
+    touchpoints: dict[Id, Touchpoint] = Field(
+        min_length=1,
+        max_length=500,
+        description="Places where the customer and the bank meet.",
+        examples=[{"counter": {"stage": "Transact", "service": {"constant": "5 min"}}}],
+    )
+    outcomes: dict[Id, CaseOutcome] = Field(
+        {},
+        max_length=50,
+        description="Named endings of a case. A rule that leads to `leave` selects one with `outcome`.",
+        examples=[{"signed": {"kind": "success", "value": 1800}, "declined": {"kind": "loss"}}],
+    )
+    recorded: RecordedDays | None = Field(
+        None,
+        description="The recorded days from which the map was made. A run takes them, unless it asks for "
+        "what they cannot hold, such as longer hours.",
+        examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
+    )
+    assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
+        ("arrivals", "service"),
+        description="Numbers that nobody entered or measured: each replication of a market draws them "
+        "anew around what the map says. By default service times, and arrivals unless they were counted.",
+        examples=[["margin_per_year", "arrivals", "service"]],
+    )
+    trust: Trust | None = Field(
+        None,
+        description="How far the map can be trusted; every answer repeats it. `journeysim fit` writes it.",
+        examples=["today"],
+    )
+    limitations: tuple[Limitation, ...] = Field(
+        (),
+        description="Structures in the records that the map cannot represent; every answer names the results "
+        "that they affect. `journeysim fit` writes them.",
+        examples=[["shared-servers"]],
+    )
+    rating: Share | None = Field(
+        None,
+        description="Satisfied share by the branch's own ratings, which answers show beside the simulated "
+        "one. `journeysim fit` writes it.",
+        examples=[0.96],
+    )
+    measured: dict[Id, Measured] = Field(
+        {},
+        description="What was measured at touchpoints. `check` and `run` say how far the map is from it, and "
+        "which number would have to be wrong.",
+        examples=[{"counter": {"wait": "7 min"}}],
+    )
+    _document: Document = PrivateAttr(default_factory=lambda: Document({}, ""))
+    _warnings: tuple[Problem, ...] = PrivateAttr(())
+    _has_other_hours: bool = PrivateAttr(False)
+    _load_patched: ClassVar[Callable[[Journey, Mapping[str, Any], Iterable[str]], Journey]]
+    _load: ClassVar[Any]  # `load_journey`
+
+    def __init__(self, /, **keys: Any) -> None:
+        """Build a map from the keys of its file, with all the checks of `load_journey`."""
+        self.__setstate__(self._load(keys).__getstate__())
+
+    # Without this mark, pydantic would call the constructor whenever the loader validates a map.
+    __init__.__pydantic_base_init__ = True  # type: ignore[attr-defined]
+
+    def __dir__(self) -> list[str]:
+        return [name for name in super().__dir__() if name[0] == "_" or name not in vars(BaseModel)]
+
+    @model_validator(mode="after")
+    def _with_leave(self) -> Self:
+        self._tell_leave()
+        return self
+
+    def _tell_leave(self) -> None:
+        """Whoever helps another group is on leave there, too."""
+        leave: dict[str, list[str]] = {}
+        for group in self.staff.values():
+            for key, absent in (group.absent or {}).items():
+                for name in () if isinstance(absent, int) else absent:
+                    leave.setdefault(name, []).append(key)
+            if isinstance(group.count, RosterFile) and group.count.table is not None:
+                for name, keys in group.count.table.leave.items():
+                    leave.setdefault(name, []).extend(keys)
+        for group in self.staff.values():
+            group._leave = leave
+
+    @property
+    def people(self) -> dict[str, Employee]:
+        """Everybody who has a name, in file order."""
+        return {name: who for group in self.staff.values() for name, who in (group.people or {}).items()}
+
+    @property
+    def document(self) -> Document:
+        """The map as plain data with the places of its values."""
+        return self._document
+
+    @property
+    def file(self) -> str:
+        """Name of the map's file, as messages use it."""
+        return self._document.file
+
+    @property
+    def warnings(self) -> tuple[Problem, ...]:
+        """Doubtful values that may be meant."""
+        return self._warnings
+
+    @property
+    def has_other_hours(self) -> bool:
+        """Whether an option has changed the opening hours for which the shifts were written."""
+        return self._has_other_hours
+
+    def assumes(self, numbers: str) -> bool:
+        """Whether numbers of a kind, see `assumed`, are nobody's own."""
+        return numbers in self.assumed and not (numbers == "arrivals" and self.arrivals.counts is not None)
+
+    def priority_of(self, segment: str, need: str) -> int:
+        """Rank in queues with discipline priority: the need's own, else the segment's."""
+        need_priority = self.needs[need].priority
+        return self.segments[segment].priority if need_priority is None else need_priority
+
+    @property
+    def size(self) -> str:
+        """How much it holds: ``2 segments, 3 needs, 5 touchpoints, 1 staff group``."""
+        counts = {
+            "segment": len(self.segments),
+            "need": len(self.needs),
+            "touchpoint": len(self.touchpoints),
+            "staff group": len(self.staff),
+        }
+        return ", ".join(counted(count, noun) for noun, count in counts.items())
+
+    def __repr__(self) -> str:
+        return f"Journey({self.name!r}: {self.size})"
+
+    __str__ = __repr__
+
+    @cached_property
+    def calendar(self) -> Calendar:
+        """Says which dates the map's names of days stand for."""
+        names = {name: (keys,) if isinstance(keys, str) else keys for name, keys in self.days.items()}
+        return Calendar(names, self.hours, self.country)
+
+    @property
+    def working_days(self) -> WorkingDays:
+        """Says to which day of this branch a moment of the calendar belongs."""
+        return WorkingDays(lambda day: value_on(self.hours.lines, self.calendar, day))
+
+    def days_named(self) -> Iterator[tuple[Loc, str]]:
+        """Keys of all that holds on some days only, each with the location of its line, or of itself."""
+        arrivals, groups = self.arrivals, self.staff.items()
+        values: dict[Loc, Any] = {("hours",): self.hours.lines}
+        values |= {
+            ("arrivals", key): getattr(arrivals, key) for key in ("day_of_week", "day_factor", "per_hour")
+        }
+        values |= {
+            ("staff", name, key): getattr(group, key)
+            for key in ("count", "absent", "more")
+            for name, group in groups
+        }
+        yield from (((*loc, key), key) for loc, value in values.items() for key in day_keys(value))
+        for name, group in groups:
+            for shift_name, shift in (group.shifts or {}).items():
+                yield from ((("staff", name, "shifts", shift_name, "on"), key) for key in shift.keys)
+                yield from (
+                    (("staff", name, "shifts", shift_name, "except"), key) for key in keys_in(shift.not_on)
+                )
+        for name, group in groups:
+            for person, employee in (group.people or {}).items():
+                yield from ((("staff", name, "people", person, "on"), key) for key in keys_in(employee.on))
+
+    @cached_property
+    def day_keys(self) -> tuple[str, ...]:
+        """Keys of all lines that hold on some days only: of hours, arrivals, rosters and absences."""
+        return tuple(dict.fromkeys(key for _, key in self.days_named()))
+
+    def kind_of(self, day: date) -> Hashable:
+        """Key shared by dates with the same hours, rates and rosters; in doubt the date itself."""
+        if self.has_files_by_day:
+            return day
+        dates = (day, day - timedelta(days=1)) if self._has_night_shifts else (day,)
+        planned = (group.is_planned(self.calendar, day) for group in self.staff.values() if group.people)
+        return (*(self.calendar.holds(key, date_) for date_ in dates for key in self.day_keys), *planned)
+
+    @property
+    def _lines_to_people(self) -> set[str]:
+        return {name for group in self.staff.values() if group.kind == "person" for name in group.serves}
+
+    @property
+    def is_phone_line(self) -> bool:
+        """Whether most touchpoints at which customers wait for people are on the phone, by their channels."""
+        lines = self._lines_to_people
+        channels = [point.channel.lower() for point in self.touchpoints.values() if point.queue in lines]
+        return 2 * sum(channel in _ON_THE_PHONE for channel in channels) > len(channels)
+
+    def spoken(self, language: str | None = None) -> Language:
+        """Language of what is said of the map, by default its own, in the words for how customers wait."""
+        spoken = LanguageOfMap(language or self.language)
+        if self.is_phone_line:
+            spoken.waiting = "phone"
+        else:
+            is_informed = any("informed" in self.queues[line].conditions for line in self._lines_to_people)
+            # Branches in China call by number.
+            spoken.waiting = "ticket" if is_informed or self.language == "zh" else ""
+        return cast(Language, spoken)
+
+    @cached_property
+    def _has_night_shifts(self) -> bool:
+        """Whether people may still be at work from the day before."""
+        shifts = [shift for group in self.staff.values() for shift in (group.shifts or {}).values()]
+        return any(shift.hours is not None and shift.hours[1] > MINUTES_PER_DAY for shift in shifts)
+
+    @cached_property
+    def has_files_by_day(self) -> bool:
+        """Whether counts or rosters stand in files, which may tell any date apart."""
+        return self.arrivals.counts is not None or any(
+            isinstance(group.count, RosterFile) for group in self.staff.values()
+        )
+
+    @cached_property
+    def open_dates(self) -> tuple[date, ...]:
+        """Open dates among which is every kind of day that the map tells apart, ascending."""
+        return tuple(self.hours_of(self.calendar.sample(self.day_keys)))
+
+    def hours_of(self, dates: Iterable[date]) -> dict[date, OpeningHours]:
+        """Opening hours of those among some dates on which the branch is open."""
+        return {day: hours for day in dates if (hours := self.hours_on(day)) is not None}
+
+    def hours_on(self, day: date) -> OpeningHours | None:
+        """Opening hours of a date; None where the branch is closed: by its hours, or as nobody would come."""
+        hours: OpeningHours | None = value_on(self.hours.lines, self.calendar, day)
+        if self.arrivals.recorded is None and self.arrivals.factor_on(self.calendar, day) == 0:
+            return None
+        return hours
+
+    def newly_open(self, usual: Journey, day: date) -> Iterator[tuple[int, int, int]]:
+        """When this map is open on a date and another is not, and since when that one has been closed."""
+        opened = [
+            (start + number * MINUTES_PER_DAY, end + number * MINUTES_PER_DAY)
+            for number in (-2, -1, 0, 1, 2)
+            if (hours := usual.hours_on(day + timedelta(days=number))) is not None
+            for start, end in hours.spans
+        ]
+        now = self.hours_on(day)
+        for start, end in () if now is None else now.spans:
+            for (_, shut), (again, _) in pairwise([(0, -MINUTES_PER_DAY), *opened, (2 * MINUTES_PER_DAY, 0)]):
+                if max(start, shut) < min(end, again):
+                    yield max(start, shut), min(end, again), shut
+
+    def goes_on(self, day: date) -> bool:
+        """Whether the doors stay open from a date to the next, so that who waits then goes on waiting."""
+        today, tomorrow = self.hours_on(day), self.hours_on(day + timedelta(days=1))
+        if today is None or tomorrow is None:
+            return False
+        return today.close_min == tomorrow.open_min + MINUTES_PER_DAY
+
+    @cached_property
+    def empties_at_midnight(self) -> bool:
+        """Whether simulated days begin with nobody inside though the doors stay open.
+
+        With contacts on later days they are simulated one by one.
+        """
+        rules = (rule for touchpoint in self.touchpoints.values() for rule in touchpoint.next)
+        return any(rule.after is not None for rule in rules) and any(map(self.goes_on, self.open_dates))
+
+    def per_hour_on(self, day: date) -> Steps:
+        """Arrivals an hour from each minute of a date on, all factors included; none where it is closed."""
+        hours = self.hours_on(day)
+        return () if hours is None else self.arrivals.per_hour_on(self.calendar, day, hours)
+
+    def roster_on(self, group: str, day: date) -> Steps:
+        """Servers of a staff group on duty from each minute of a date on; none where the branch is closed."""
+        hours = self.hours_on(day)
+        return () if hours is None else self.staff[group].roster_on(self.calendar, day, hours)
+
+    def count_of(self, group: str) -> dict[str, Any] | None:
+        """A group's roster, if nobody is absent, as a map writes ``count``: by time, or by weekday and time.
+
+        None where dates of one weekday differ.
+        """
+        counts_by_weekday: dict[str, dict[str, int]] = {}
+        for day, hours in self.hours_of(self.open_dates).items():
+            steps = self.staff[group].roster_on(self.calendar, day, hours, with_absent=True)
+            counts = {show_time(minute): int(count) for minute, count in steps if minute < hours.close_min}
+            counts = counts or {show_time(hours.open_min): 0}
+            if counts_by_weekday.setdefault(WEEKDAYS[day.weekday()], counts) != counts:
+                return None
+        first, *others = counts_by_weekday.values()
+        return dict(counts_by_weekday) if any(other != first for other in others) else dict(first)
+
+    def counts_on_duty(self, group: str) -> tuple[int, ...]:
+        """Numbers of servers of a group that are on duty at some time, ascending; without 0."""
+        count, shifts = self.staff[group].count, self.staff[group].shifts
+        if isinstance(count, RosterFile) and count.table is not None and not (shifts or count.names_people):
+            rosters = [count.on(day) for day in count.table.by_date or self.open_dates[:1]]
+        else:
+            rosters = [self.roster_on(group, day) for day in self.open_dates]
+        return tuple(sorted({int(number) for roster in rosters for _, number in roster if number > 0}))
+
+    def booked_on(self, day: date) -> BookedArrivals | None:
+        """Appointments that may hold on a date: those of the map's file, or its slots of that very date."""
+        rule, hours = self.arrivals.appointments, self.hours_on(day)
+        booked = self.arrivals.booked
+        if booked is not None and booked.day is None and hours is not None:
+            return booked.on(hours)
+        if rule is None or rule.every_min is None or hours is None:
+            return booked
+        needs = list(self.needs)
+        rosters = [self.roster_on(group, day) for group in self.groups_with_slots()]
+        # The last slot ends when the doors shut, at noon too.
+        slots = np.concatenate(
+            [np.arange(opened, shut - rule.every_min + 1, rule.every_min) for opened, shut in hours.spans]
+        )
+        servers = [int(sum(value_at(roster, int(slot)) for roster in rosters)) for slot in slots]
+        minutes = np.repeat(slots.astype(np.float64), servers)
+        need = None if rule.need is None else np.full(len(minutes), needs.index(rule.need), dtype=np.int64)
+        return BookedArrivals((), None, minutes, None, need)
+
+    def groups_with_slots(self) -> tuple[str, ...]:
+        """Staff groups whose roster says how many appointments there are."""
+        rule = self.arrivals.appointments
+        if rule is None or rule.every_min is None:
+            return ()
+        starts = [need.start for name, need in self.needs.items() if rule.need in (None, name)]
+        return self.groups_always_serving({line for start in starts for line in self._first_lines(start)})
+
+    def _first_lines(self, start: str) -> tuple[str, ...]:
+        """Queues of the first touchpoint from ``start`` on that has any, greetings left out."""
+        names, greetings = [start], courtesies(self.touchpoints)
+        for name in names:
+            point = self.touchpoints.get(name)
+            if point is not None and self.lines_of(point) and name not in greetings:
+                return self.lines_of(point)
+            rules = () if point is None else point.next
+            names += [target for rule in rules for target, _ in rule.targets if target not in names]
+        return ()
+
+    def line_groups(self) -> dict[str, tuple[str, ...]]:
+        """Lines of each line group, both in file order."""
+        groups: dict[str, tuple[str, ...]] = {}
+        for name, queue in self.queues.items():
+            if queue.line_group is not None:
+                groups[queue.line_group] = (*groups.get(queue.line_group, ()), name)
+        return groups
+
+    def lines_of(self, touchpoint: Touchpoint) -> tuple[str, ...]:
+        """Queues in which customers may wait for a touchpoint: its own, or all lines of its line group."""
+        if touchpoint.queue is None:
+            return ()
+        if touchpoint.queue in self.queues:
+            return (touchpoint.queue,)
+        return self.line_groups().get(touchpoint.queue, ())
+
+    def groups_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
+        """Staff groups that serve at least one of some queues, in file order."""
+        wanted = set(lines)
+        return tuple(name for name, group in self.staff.items() if wanted & set(group.serves))
+
+    def groups_always_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
+        """The same without groups that only help where a queue is long, unless there are no others."""
+        wanted = set(lines)
+        serving = self.groups_serving(wanted)
+        always = tuple(
+            name
+            for name in serving
+            if not all(self.staff[name].from_length(line) for line in wanted & set(self.staff[name].serves))
+        )
+        return always or serving
+
+    @cached_property
+    def parts(self) -> tuple[tuple[Loc, BaseModel], ...]:
+        """All models inside the map, each after its location in the document, but for recorded days."""
+        return tuple((loc, part) for loc, part in _parts(self) if loc[:1] != ("recorded",))
+
+    def parts_of(self, kind: type[Part]) -> Iterator[tuple[Loc, Part]]:
+        """Yield the parts of one kind, such as `Shift`, each after its location."""
+        return ((loc, part) for loc, part in self.parts if isinstance(part, kind))
+
+    def distributions(self) -> Iterator[tuple[Loc, Distribution]]:
+        """Yield every outermost distribution of the map with its location in the document."""
+        return self.parts_of(Distribution)
+
+    def file_sections(self) -> Iterator[tuple[Loc, FileSection]]:
+        """Yield every section that names a data file with its location in the document."""
+        for loc, part in self.parts:
+            if isinstance(part, Distribution):
+                for inner, each in part.walk():
+                    if each.empirical is not None and each.empirical.file is not None:
+                        yield (*loc, *inner, "empirical"), each.empirical
+            elif isinstance(part, FromLog | CountsFile | Appointments | RosterFile) and part.file is not None:
+                yield loc, part
+
+    def with_other_hours(self) -> Self:
+        """Return the map with a note that an option has changed its opening hours."""
+        changed = self.with_sections()
+        changed._has_other_hours = True
+        return changed
+
+    def open_as(self, other: Journey) -> Self:
+        """Return the map with the opening hours and the arrivals of another one, for comparisons."""
+        return self.with_sections(hours=other.hours, arrivals=other.arrivals)
+
+    def with_staff(self, groups: Mapping[str, Any]) -> Self:
+        """Return the map with some staff groups written anew, for searches: nothing else of it is checked."""
+        staff = {
+            name: StaffGroup.model_validate(groups[name]) if name in groups else group.model_copy()
+            for name, group in self.staff.items()
+        }
+        changed = self.with_sections(staff=staff)
+        changed._tell_leave()
+        return changed
+
+    def with_sections(self, **sections: Any) -> Self:
+        """Return the map with other sections that are known to be right, such as ``staff``."""
+        changed = self.model_copy(update=sections)
+        for name in vars(changed).keys() - type(self).model_fields.keys():
+            del vars(changed)[name]  # what was worked out for the former sections
+        return changed
+
+    def to_dict(self) -> dict[str, Any]:
+        """The map as plain data, as its file has it; `load_journey` reads it back."""
+        data: dict[str, Any] = copy.deepcopy(self.document.data)
+        return data
+
+    def to_yaml(self) -> str:
+        """The map as the text of a file, without comments."""
+        return to_yaml(self.document.data)
+
+    def patched(self, patches: Mapping[str, Any], remove: Iterable[str] = ()) -> Journey:
+        """Return a new map with values replaced, added or removed; this one stays as it is.
+
+        Parameters
+        ----------
+        patches : new value by path, such as ``{"staff.tellers.count": 5}``; see `journeysim.journey.schema.patches`.
+        remove : paths to delete.
+
+        Raises
+        ------
+        InputError
+            A path is unknown, or the map with the changes is wrong; all problems at once.
+
+        Examples
+        --------
+        >>> import journeysim
+        >>> branch = journeysim.load_journey("city-branch")
+        >>> branch.patched({"staff.tellers.count": 5}).staff["tellers"].count
+        5
+        """
+        return self._load_patched(patches, remove)
+
+
+def _parts(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
+    """A model and all inside it, as far as the distributions; see `Journey.parts`."""
+    entries: Iterable[tuple[str | int, object]] = ()
+    if isinstance(value, BaseModel):
+        yield loc, value
+        fields = () if isinstance(value, Distribution) else type(value).model_fields.items()
+        entries = ((field.alias or name, getattr(value, name)) for name, field in fields)
+    elif isinstance(value, dict | tuple):
+        entries = value.items() if isinstance(value, dict) else enumerate(value)
+    for key, inner in entries:
+        yield from _parts(inner, (*loc, key))

@@ -1,0 +1,367 @@
+"""Problems of a document: pydantic's errors and those of our own checks, with place, path and hint."""
+
+from __future__ import annotations
+
+import math
+import os
+import re
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Union, get_type_hints
+from unicodedata import normalize
+
+from pydantic import BaseModel, ValidationError
+from pydantic.fields import FieldInfo
+
+from journeysim.errors import InputError, Problem, closest, nearest, show
+from journeysim.examples import shipped_file
+from journeysim.journey.schema.bounds import annotated_type, with_tightest_bound
+from journeysim.journey.schema.distributions import SHARES_TOLERANCE
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.reader import Document, Loc, dotted, look_up, read_leniently, touches
+from journeysim.journey.yaml.scalars import TAG_MARK
+from journeysim.language import filled, marked
+
+_NUMBER = re.compile(r"[-+]?[\d.]+")
+
+
+UNKNOWN_KEY = marked("unknown key")
+
+
+def problem_at(
+    document: Document, loc: Loc, problem: str, found: str = "", hint: str = "", *, key: bool = False
+) -> Problem:
+    """Problem with the value at ``loc`` of a document (or with its key)."""
+    place = document.where_key(loc) if key else document.where(loc)
+    return Problem(place.file, place.line, place.column, dotted(loc), problem, found, hint)
+
+
+def read_named(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:
+    """Read the file that a document names at ``loc``, and tell what is wrong; None if it cannot be read.
+
+    A name without an ending, such as ``city-branch``, may also mean a map that ships.
+    """
+    path, shown = (document.folder or Path()) / name, Path(document.file).parent / name
+    shipped = shipped_file(path.stem, "journeys")
+    if shipped and not path.suffix and not path.exists():
+        return read_leniently(shipped)
+    try:
+        return read_leniently(path, os.path.normpath(shown))
+    except InputError as error:
+        hint = filled("to use the example, write {}", path.stem) if shipped else ""
+        # A file that is not there is the fault of who names it; anything in it is its own.
+        return None, [
+            problem if problem.line else problem_at(document, loc, problem.problem, problem.file, hint)
+            for problem in error.problems
+        ]
+
+
+def in_file_order(problems: Iterable[Problem]) -> list[Problem]:
+    """Sort problems by place, without repetitions; those at one place stay in the order they were found."""
+    return sorted(
+        dict.fromkeys(problems),
+        key=lambda problem: (problem.file, problem.line, problem.column, problem.path),
+    )
+
+
+_UNKNOWN = {
+    "segments": marked("unknown segment"),
+    "needs": marked("unknown need"),
+    "queues": marked("unknown queue"),
+    "touchpoints": marked("unknown touchpoint"),
+    "staff": marked("unknown staff group"),
+    "outcomes": marked("unknown outcome"),
+}
+
+
+@dataclass
+class Checker:
+    """Collects the problems of one map."""
+
+    journey: Journey  # the map, as models
+    document: Document  # the same, as plain data with places
+    doubtful: frozenset[Loc]  # where the map's author did not write the values; see `load.salvage`
+    errors: list[Problem] = field(default_factory=list)
+    warnings: list[Problem] = field(default_factory=list)
+
+    def error(
+        self,
+        loc: Loc,
+        problem: str,
+        found: str = "",
+        hint: str = "",
+        *,
+        key: bool = False,
+        sure: bool = False,
+    ) -> None:
+        """Note an error, unless its value is doubtful; ``sure``: it is one whatever that value is."""
+        if sure or self.is_sure_of(*loc):
+            self.errors.append(problem_at(self.document, loc, problem, found, hint, key=key))
+
+    def warn(self, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
+        """Note something doubtful."""
+        self.warnings.append(problem_at(self.document, loc, problem, found, hint, key=True))
+
+    def doubts(self, section: str, *keys: str) -> bool:
+        """Whether some entry of a section is doubtful as a whole, or under one of ``keys``."""
+        return any(loc[0] == section and (len(loc) <= 2 or loc[2] in keys) for loc in self.doubtful if loc)
+
+    def is_sure_of(self, *loc: str | int) -> bool:
+        """Whether the map's author wrote what stands at a location, or left it out."""
+        return not touches(loc, self.doubtful)
+
+    def names(self, section: str) -> list[str]:
+        """Names defined in a section, including those whose entry the format refused."""
+        written = look_up(self.document.data, (section,))
+        known = [*(written if isinstance(written, dict) else ()), *getattr(self.journey, section)]
+        known += [str(loc[1]) for loc in self.document.refused if len(loc) == 2 and loc[0] == section]
+        return list(dict.fromkeys(known))
+
+    def line_group_names(self) -> list[str]:
+        """Names of line groups, including those of lines whose entry the format refused."""
+        lines = self.names("queues")
+        written = [look_up(self.document.data, ("queues", name, "line_group")) for name in lines]
+        return [*self.journey.line_groups(), *(group for group in written if isinstance(group, str))]
+
+    def known(self, loc: Loc, name: str, section: str, *also: str, key: bool = False) -> None:
+        """Note an error if ``name`` is neither defined in a section nor one of ``also``."""
+        names = [*self.names(section), *also]
+        if name not in names:
+            hint = nearest(name, names)
+            several = re.split(r"\s*[,;，、；]\s*", name)
+            if len(several) > 1 and set(several) <= set(names):
+                is_entry = isinstance(look_up(self.document.data, loc[:-1]), list)
+                hint = filled("write {}" if is_entry else "write [{}]", ", ".join(several))
+            elif section == "queues" and closest(name, names, cutoff=0.8) is None:
+                # A queue needs nothing but its name, and names of queues are alike: most end in line.
+                closest_name = closest(name, names)
+                hint = filled("add {}: {{}} under queues", name)
+                if closest_name:
+                    hint = filled("did you mean {}? If not, {}", closest_name, hint)
+            self.error(loc, _UNKNOWN[section], show(name), hint, key=key)
+
+    def sum_to_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
+        """Note an error if the sum of some shares is not 1."""
+        total = math.fsum(parts)
+        if abs(total - 1) > SHARES_TOLERANCE:
+            gap = f"{abs(1 - total):.6g}"
+            hint = (
+                filled("{} is missing: change another share, too", gap)
+                if total < 1
+                else filled("{} is too much: change another share, too", gap)
+            )
+            self.error(
+                loc, filled("{} must sum to 1", filled(shares)), f"{total:.6g}", hint, key=True, sure=True
+            )
+
+
+def problems_from(
+    error: ValidationError,
+    document: Document,
+    model: type[BaseModel],
+    hint_if_missing: Callable[[Loc], str] | None = None,
+) -> list[Problem]:
+    """Everything for which ``model`` refused a document.
+
+    ``hint_if_missing`` says what to write for a key that is missing; by default its example.
+    """
+    problems: list[Problem] = []
+    faults = error.errors(include_url=False)
+    misspelt = {
+        (*without_tags(fault["loc"])[:-1], closest(str(fault["loc"][-1]), _free_keys(fault, document, model)))
+        for fault in faults
+        if fault["type"] == "extra_forbidden"
+    }
+    for fault in faults:
+        loc = without_tags(fault["loc"])
+        if loc in document.unspaced:
+            problems += document.unspaced[loc]
+        elif not _is_known(fault, document) and not (fault["type"] == "missing" and loc in misspelt):
+            problems.append(_problem(fault, document, model, hint_if_missing))
+    return problems
+
+
+def _is_known(fault: Any, document: Document) -> bool:
+    """Whether what pydantic complains of follows from a value that was refused before."""
+    loc = without_tags(fault["loc"])
+    if fault["type"] == "too_short" and len(fault["input"]) >= fault["ctx"]["min_length"]:
+        return True
+    return loc in document.refused or (
+        fault["type"] == "journey" and any(refused[:-1] == loc for refused in document.refused)
+    )
+
+
+def _free_keys(fault: Any, document: Document, model: type[BaseModel]) -> list[str]:
+    """Keys that may stand beside an unknown one, and do not yet."""
+    present = look_up(document.data, without_tags(fault["loc"])[:-1]) or ()
+    return [key for key in fields_of(model_at(model, fault["loc"][:-1])) if key not in present]
+
+
+def _problem(
+    fault: Any,
+    document: Document,
+    model: type[BaseModel],
+    hint_if_missing: Callable[[Loc], str] | None,
+) -> Problem:
+    loc = without_tags(fault["loc"])
+    kind, context, value = fault["type"], fault.get("ctx", {}), fault["input"]
+    if loc and loc[-1] == "[key]" and look_up(document.data, loc) is None:
+        return problem_at(document, loc[:-1], required(fault), hint=_hint(context), key=True)
+    if kind == "extra_forbidden":
+        name, free = str(loc[-1]), _free_keys(fault, document, model)
+        # A key that is there already may come from a preset, and be the one that was meant.
+        known = free if closest(name, free) else fields_of(model_at(model, fault["loc"][:-1]))
+        is_change = "set" in free and "." in name
+        hint = "put changes of the map under set" if is_change else nearest(name, known)
+        return problem_at(document, loc, filled(UNKNOWN_KEY), hint=hint, key=True)
+    if kind == "missing":
+        hint = hint_if_missing(loc) if hint_if_missing else example_hint(model, fault["loc"])
+        return problem_at(document, loc[:-1], filled("the key {} is missing", loc[-1]), hint=hint, key=True)
+    # A whole document, or an empty mapping, shows nothing that helps.
+    found = "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else show(value)
+    if isinstance(value, str) and _NUMBER.fullmatch(value):
+        found = f'"{value}"'
+    hint = example_hint(model, fault["loc"]) if loc and kind == "model_type" else _hint(context)
+    if kind == "literal_error" and isinstance(value, str):
+        closest_word = closest(normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"]))
+        hint = filled("did you mean {}?", closest_word) if closest_word else ""
+    if kind == "dict_type" and isinstance(value, list):
+        hint = "leave out the - before each name"
+    if kind == "tuple_type" and isinstance(value, str):
+        hint = filled("write [{}]", value)
+    return problem_at(
+        document, loc, required(with_tightest_bound(fault, _type_at(model, fault["loc"]))), found, hint
+    )
+
+
+def _hint(context: dict[str, Any]) -> str:
+    hint: str = context.get("hint", "")
+    return hint
+
+
+_REQUIRED = {
+    "literal_error": marked("one of {expected} is required"),
+    "greater_than": marked("a number above {gt} is required"),
+    "greater_than_equal": marked("a number of {ge} or more is required"),
+    "less_than": marked("a number below {lt} is required"),
+    "less_than_equal": marked("a number of {le} or less is required"),
+    "empty": marked("at least 1 entry is required"),
+    "too_short": marked("at least {min_length} entries are required"),
+    "too_long": marked("at most {max_length} entries are allowed"),
+    "string_type": marked("text is required"),
+    "string_too_short": marked("text is required"),
+    "string_too_long": marked("a text has at most {max_length} characters"),
+    "dict_type": marked("lines such as name: value are required"),
+    "model_type": marked("lines such as key: value are required"),
+    "tuple_type": marked("a list is required"),
+    "finite_number": marked("a finite number is required"),
+    "int_from_float": marked("a whole number is required"),
+    "int_type": marked("a whole number is required"),
+}
+"""What is required, by the type of pydantic's error."""
+_ANY_NUMBER = 1e12
+"""The bound of keys that have none of their own. It is not stated, since later checks may allow far less."""
+
+
+def required(fault: Any) -> str:
+    """What is required, in plain words, where pydantic refuses a value: one of its error's ``errors()``."""
+    kind, context, message = fault["type"], fault.get("ctx", {}), fault["msg"]
+    if kind == "journey":
+        problem: str = context["problem"]
+        return problem
+    if kind == "less_than_equal" and context["le"] >= _ANY_NUMBER:
+        return filled("a number this large cannot be used")
+    context = {key: _bound(value) for key, value in context.items()}
+    if kind == "too_short" and context["min_length"] == 1:
+        kind = "empty"
+    if kind == "literal_error":
+        others, _, last = context["expected"].rpartition(" or ")
+        context["expected"] = filled("{} or {}", others, last) if others else last
+    sentence = _REQUIRED.get(kind)
+    return filled(sentence, **context) if sentence else message[:1].lower() + message[1:]
+
+
+def _bound(value: Any) -> Any:
+    """A limit as a person writes it: whole numbers without a point or an exponent."""
+    if isinstance(value, float):
+        return int(value) if value.is_integer() else f"{value:g}"
+    return value
+
+
+def example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
+    """Hint that shows the first example of the field at ``loc``, or of the one key that an entry needs."""
+    parent = model_at(model, loc[:-1])
+    examples = {key: about.examples[0] for key, about in fields_of(parent).items() if about.examples}
+    if loc[-1] in examples:
+        return filled("for example {}: {}", loc[-1], show(examples[str(loc[-1])]))
+    needed = [item for item in fields_of(model_at(model, loc)).items() if item[1].is_required()]
+    if parent is None and len(needed) == 1 and needed[0][1].examples:
+        return filled("for example {}", f"{{{needed[0][0]}: {show(needed[0][1].examples[0])}}}")
+    return ""
+
+
+def without_tags(loc: Iterable[str | int]) -> Loc:
+    """Location in the document: pydantic's without the tags that tell the forms of a value apart."""
+    return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_MARK)))
+
+
+def fields_of(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
+    """Fields of a model by their keys, as a map writes them; without a model none."""
+    return {about.alias or name: about for name, about in (model.model_fields if model else {}).items()}
+
+
+def model_at(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
+    """Model of the value at ``loc``, walking fields, lists, mappings and unions; None if there is none."""
+    return next(iter(models_in(_type_at(model, loc))), None)
+
+
+def _type_at(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
+    """Return the type of the value at ``loc``, with its constraints; None if there is none."""
+    current: Any = model
+    for part in without_tags(loc):
+        current = entry_type(current, part)
+    return current
+
+
+def entry_type(annotation: Any, part: str | int) -> Any:
+    """Type of the entry ``part`` of a value of type ``annotation``; None if it can have none."""
+    for model in models_in(annotation):
+        if part in (fields := fields_of(model)):
+            return annotated_type(fields[str(part)])
+        if model.model_config.get("extra") == "allow":
+            return get_type_hints(model, include_extras=True)["__pydantic_extra__"].__args__[1]
+    containers = dict if isinstance(part, str) else (tuple, list)
+    place = 1 if isinstance(part, str) else 0
+    entries = tuple(
+        inner.__args__[place]
+        for inner in _alternatives(annotation)
+        if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
+    )
+    # Numbers by time of day and by day are both mappings.
+    return Union[entries] if entries else None  # noqa: UP007 -- of a tuple
+
+
+def models_in(annotation: Any) -> Iterable[type[BaseModel]]:
+    """Models that a value of the type ``annotation`` may be."""
+    for inner in _alternatives(annotation):
+        if isinstance(inner, type) and issubclass(inner, BaseModel):
+            # Until it is used, a model knows types that are defined below it by name alone.
+            if not inner.__pydantic_fields_complete__:
+                inner.model_rebuild()
+            yield inner
+
+
+def _alternatives(annotation: Any) -> Iterable[Any]:
+    """All types that a union, alias or annotated type may stand for."""
+    if getattr(annotation, "__metadata__", None) is not None:
+        yield from _alternatives(annotation.__origin__)
+    elif hasattr(annotation, "__args__") and getattr(annotation, "__origin__", None) not in (
+        dict,
+        tuple,
+        list,
+    ):
+        for inner in annotation.__args__:
+            yield from _alternatives(inner)
+    else:
+        yield annotation

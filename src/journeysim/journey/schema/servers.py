@@ -1,0 +1,561 @@
+"""Who serves: staff groups with their rosters, and machines that break down."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date, timedelta
+from functools import cached_property, lru_cache
+from typing import Annotated, Literal
+
+from pydantic import Field, PrivateAttr, Strict
+
+from journeysim.journey.calendar.days import (
+    Calendar,
+    DayKey,
+    OpeningHours,
+    Steps,
+    is_by_day,
+    value_at,
+    value_on,
+)
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.shift_work import (
+    BY_NAME,
+    Contract,
+    Shift,
+    breaks_wished,
+    by_contract,
+    on_duty,
+    taken_in_turn,
+    with_more,
+)
+from journeysim.journey.yaml.reader import Loc
+from journeysim.journey.yaml.scalars import (
+    MAX_COUNT,
+    NO_WORDS,
+    ONE_OR_MANY,
+    Conflict,
+    Count,
+    Factor,
+    Id,
+    Name,
+    Names,
+    NotNegative,
+    PositiveCount,
+    Share,
+    Strictly,
+    Text,
+    TimeOfDay,
+    by_shape,
+    tag,
+)
+from journeysim.language import marked
+from journeysim.same import Same
+from journeysim.tables import Span, stands_for_weekday
+from journeysim.units import MINUTES_PER_DAY
+
+_DAYS_PER_WEEK = 7
+
+
+Person = tuple[str, int | str]
+"""Name of the shift, empty for those of a count; and a number from 1, or a name."""
+
+
+@dataclass(frozen=True)
+class RosterTable:
+    """A roster read from a file: one for every day, or one for each date."""
+
+    every_day: Steps | None  # where the file has no dates, in its order; else None
+    by_date: Mapping[date, Steps]  # by date, ascending; empty where the file has no dates
+    doubts: tuple[tuple[str, str], ...] = ()  # what was not taken from the file; see `Grid.doubts`
+    # of people whom the file names, by date; they are not in ``by_date``. None: it names nobody.
+    shifts: Mapping[date, Mapping[str, Shift]] | None = None
+    # dates that the file does not have, though they stand here with the roster of another
+    lacking: Collection[date] = ()
+    # keys of dates, as in ``absent``, on which the file says that people are on leave or ill, by name
+    leave: Mapping[str, list[str]] = field(default_factory=dict)
+
+    def dates_like(self, day: date) -> list[date]:
+        """Dates of the file that fall on the weekday of ``day``, ascending."""
+        return [known for known in self.by_date if known.weekday() == day.weekday()]
+
+    def on(self, day: date) -> Steps:
+        """Roster of a date; see `StaffGroup.roster_on`."""
+        if self.every_day is not None:
+            return self.every_day
+        return self.by_date.get(self._date_for(day) or day, ())
+
+    def shifts_on(self, day: date) -> Mapping[str, Shift]:
+        """What those work on a date whom the file names."""
+        return (self.shifts or {}).get(self._date_for(day) or day, {})
+
+    def has(self, day: date) -> bool:
+        """Whether the file says of that very date who works, or of its weekday in every week."""
+        is_there = day in self.by_date and day not in self.lacking
+        return is_there or any(map(stands_for_weekday, self.dates_like(day)))
+
+    def _date_for(self, day: date) -> date | None:
+        """Date of the file that holds on another: itself, or one of the same weekday; see `roster_on`."""
+        if day in self.by_date:
+            return day
+        alike = self.dates_like(day)
+        return alike[(day - alike[0]).days // _DAYS_PER_WEEK % len(alike)] if alike else None
+
+
+class RosterFile(Strictly):
+    """A roster from a file: a row for each time from which a count holds, or a table with days across."""
+
+    file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
+    sheet: Text | None = Field(
+        None, description="Sheet of a workbook; by default the first with a table.", examples=["February"]
+    )
+    team: Names | None = Field(
+        None,
+        description="Teams in the file whose rows count; by default the one named like the staff group.",
+        examples=[["Counter", "Trainees"]],
+    )
+    day: Text | None = Field(
+        None, description="Column with the date; without it all days are alike.", examples=["date"]
+    )
+    time: Text | None = Field(
+        None,
+        description="Column with the time from which the count holds; without it the file is a table "
+        "with days across.",
+        examples=["from"],
+    )
+    count: Text | None = Field(
+        None, description="Column with the count; goes with `time`.", examples=["agents"]
+    )
+    more: Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)] = Field(
+        0, description="So many more people than in the file at any time; below 0: fewer.", examples=[1]
+    )
+    instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
+        None,
+        description="Shifts that the file replaces. The group's own shifts then add only what they have "
+        "beyond these.",
+        examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
+    )
+    _table: RosterTable | None = PrivateAttr(None)
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        return (
+            Conflict(
+                (self.time is None) != (self.count is None),
+                "time and count are only used together",
+                "write both if the file has one row for each time, and neither if dates or "
+                "weekdays stand across",
+            ),
+            Conflict(
+                self.team is not None and self.count is not None,
+                "team is not used together with time and count",
+                "name the column of the team under count",
+            ),
+        )
+
+    @property
+    def table(self) -> RosterTable | None:
+        """The roster, or None before `load_journey` has read the file."""
+        return self._table
+
+    @property
+    def names_people(self) -> bool:
+        """Whether the file says by name who works."""
+        return self._table is not None and self._table.shifts is not None
+
+    @property
+    def shifts(self) -> dict[str, Shift]:
+        """What those work whom the file names."""
+        by_date = {} if self._table is None else self._table.shifts or {}
+        return {name: shift for shifts in by_date.values() for name, shift in shifts.items()}
+
+    def on(self, day: date) -> Steps:
+        """Roster of a date.
+
+        Raises
+        ------
+        ValueError
+            The file was not read: `load_journey` reads it, validating does not.
+        """
+        if self._table is None:
+            raise ValueError("the roster's file was not read")
+        steps = self._table.on(day)
+        if not self.more or self.names_people:
+            return steps
+        return tuple((minute, max(count + self.more, 0)) for minute, count in steps)
+
+
+class Breakdown(Strictly):
+    """How machines break down and are repaired, from one day to the next."""
+
+    uptime: Distribution = Field(
+        description="Opening time until a machine breaks down.", examples=[{"exponential": {"mean": "20 h"}}]
+    )
+    repair: Distribution = Field(
+        description="Opening time until it is up again.", examples=[{"constant": "30 min"}]
+    )
+
+
+Absent = Annotated[
+    Annotated[Count, tag("number")] | Annotated[Names, tag("text")] | Annotated[Names, tag("list")], BY_NAME
+]
+"""How many, or who."""
+
+_ROSTER_HINT = marked("for example {09:00: 3, 11:30: 4}")
+RosterOfDay = Annotated[
+    Annotated[Count, tag("number")] | Annotated[dict[TimeOfDay, Count], Field(min_length=1), tag("mapping")],
+    by_shape("a whole number or numbers by time of day are required", _ROSTER_HINT, words=NO_WORDS),
+]
+Roster = Annotated[
+    Annotated[Count, tag("number")]
+    | Annotated[dict[TimeOfDay, Count], Field(min_length=1), tag("mapping")]
+    | Annotated[dict[DayKey, RosterOfDay], tag("days")]
+    | Annotated[RosterFile, tag("file")],
+    by_shape(
+        "a whole number or numbers by time of day are required",
+        _ROSTER_HINT,
+        by_day=True,
+        file_form=True,
+        words=NO_WORDS,
+    ),
+]
+
+
+class WhileLong(Strictly):
+    """How long a queue gets before a staff group serves it, too."""
+
+    from_length: PositiveCount = Field(
+        description="Serves it from when so many wait until nobody does.", examples=[6]
+    )
+
+
+Served = Annotated[
+    Annotated[Name, tag("text")] | Annotated[dict[Name, WhileLong], Field(min_length=1), tag("mapping")],
+    by_shape("a queue is required", "for example {counter_line: {from_length: 6}}"),
+]
+
+
+_Difference = Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)]
+_ByDay = Annotated[dict[DayKey, _Difference], Field(min_length=1), tag("days")]
+
+
+class StaffGroup(Strictly):
+    """Interchangeable servers, people or machines, with a roster."""
+
+    count: Roster | None = Field(
+        None,
+        description="How many are on duty; also by time (0 before the first), by day, or from a file.",
+        examples=[3, {"09:00": 3, "11:30": 4, "14:00": 3}, {"mon-fri": 3, "sat": 2}],
+    )
+    shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
+        None,
+        description="Who works when, in place of `count` or beside it.",
+        examples=[{"full day": {"people": 4, "on": "mon-fri", "hours": "08:30-17:30"}}],
+    )
+    people: Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None = Field(
+        None,
+        description="Who belongs to the group, with hours a week. Without `count` and `shifts` they work "
+        "by contract.",
+        examples=[{"Anna": 37.5, "Eva": {"hours": 20, "on": "mon-thu"}}],
+    )
+    more: (
+        Annotated[
+            Annotated[_Difference, tag("number")] | _ByDay,
+            by_shape("a whole number is required", "for example {mon: 1}", by_day=True, words=NO_WORDS),
+        ]
+        | None
+    ) = Field(
+        None,
+        description="How many more there are (below 0: fewer), with the hours and the break of most "
+        "others on the day. Lines for days add up.",
+        examples=[{"mon": 1}],
+    )
+    absent: Annotated[dict[DayKey, Absent], Field(min_length=1)] | None = Field(
+        None,
+        description="How many are away, or who, by day; they are paid.",
+        examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
+    )
+    sick: Share | None = Field(
+        None,
+        description="Chance that each of them is ill on a day, beside `absent`; they are paid.",
+        examples=[0.05],
+    )
+    served: Annotated[tuple[Served, ...], *ONE_OR_MANY] = Field(
+        alias="serves",
+        description="Queues that the group serves, in order of preference. With `from_length` it helps "
+        "once so many wait, until nobody does.",
+        examples=[["vip_line", "counter_line"], ["advice_line", {"counter_line": {"from_length": 6}}]],
+    )
+    takes: Literal["by_preference", "longest_wait"] = Field(
+        "by_preference",
+        description="`by_preference` (default): from the first queue in `serves` in which anybody waits; "
+        "`longest_wait`: whoever has waited longest in any of them.",
+        examples=["longest_wait"],
+    )
+    kind: Literal["person", "machine"] = Field(
+        "person", description="`person` (default) or `machine`.", examples=["machine"]
+    )
+    cost_per_hour: NotNegative = Field(
+        0.0, description="Cost of one server for an hour on the roster.", examples=[60]
+    )
+    time_factor: Factor = Field(
+        1.0,
+        description="How many times as long services and wrap-up take them; 1.4: 40% longer.",
+        examples=[1.4],
+    )
+    attentive: Share | None = Field(
+        None,
+        description="Chance that an encounter is attentive, not indifferent; by default the behaviour's.",
+        examples=[0.8],
+    )
+    breakdown: Breakdown | None = Field(
+        None,
+        description="Opening time until a machine breaks down, and until it is up again.",
+        examples=[{"uptime": {"exponential": {"mean": "20 h"}}, "repair": {"constant": "30 min"}}],
+    )
+
+    _leave: Mapping[str, list[str]] = PrivateAttr({})
+
+    @cached_property
+    def serves(self) -> tuple[str, ...]:
+        """Queues this group serves, in order of preference."""
+        return tuple(queue for _, queue, _ in self.served_from())
+
+    def from_length(self, queue: str) -> int:
+        """How many must wait in a queue before the group serves it, until nobody does; 0: it always does."""
+        return next((length for _, served, length in self.served_from() if served == queue), 0)
+
+    def served_from(self) -> Iterator[tuple[Loc, str, int]]:
+        """Each queue, after its location under ``serves`` and before how many must wait there; 0: nobody."""
+        for number, entry in enumerate(self.served):
+            if isinstance(entry, str):
+                yield (number,), entry, 0
+            else:
+                for queue, rule in entry.items():
+                    yield (number, queue), queue, rule.from_length
+
+    def roster_on(
+        self,
+        calendar: Calendar,
+        day: date,
+        hours: OpeningHours,
+        *,
+        with_absent: bool = False,
+        ill_on: Callable[[date], Collection[Person]] = lambda _: (),
+    ) -> Steps:
+        """Return how many are on duty from each minute of an open day on; ``with_absent``: if all were.
+
+        Between two parts of the day nobody is, except in shifts whose hours say so. ``ill_on`` says who of
+        `people_on` is ill on a date. Breaks are taken in turn by those who are there.
+
+        Of a roster from a file with dates, a date that the file has is as the file says. Any other takes the
+        roster of a date of the same weekday: the file's Mondays follow one another week by week, from the
+        first one on and again from the first after the last, forwards and backwards in time. A weekday that
+        the file does not have has nobody; checked maps have none such among their open days.
+
+        Raises
+        ------
+        ValueError
+            The roster stands in a file that was not read: `load_journey` reads it, validating does not.
+        """
+        today, before = (
+            self._shifts_on(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
+            for date_ in (day, day - timedelta(days=1))
+        )
+        in_shifts = _with_last_night(today, before, hours)
+        if self.count is None:
+            return in_shifts if self.shifts else hours.while_open(in_shifts)
+        if self.replaced_shifts:
+            usual = self.model_copy(update={"shifts": self.replaced_shifts, "count": None, "more": None})
+            in_shifts = _together(in_shifts, usual.roster_on(calendar, day, hours, with_absent=True), -1)
+        counted = self._count_on(calendar, day, hours, with_absent=with_absent)
+        if ill := [number for shift, number in ill_on(day) if not shift]:
+            counted = tuple((minute, n - sum(int(number) <= n for number in ill)) for minute, n in counted)
+        together = _together(hours.while_open(counted), in_shifts)
+        return tuple((minute, max(count, 0)) for minute, count in together)
+
+    def _count_on(self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool) -> Steps:
+        """The count of a date from each minute on, also while the branch is shut."""
+        absent = 0 if with_absent else self._absent_from_count(calendar, day)
+        if isinstance(self.count, RosterFile):
+            steps = self.count.on(day)
+            if self.count.table is not None and self.count.table.every_day is not None:
+                steps = hours.steps(dict(steps))
+        else:
+            steps = hours.steps(value_on(self.count, calendar, day))
+        more = 0 if self.replaced_shifts or self._named_in_file else self._more_on(calendar, day)
+        absent -= more
+        return tuple((minute, max(count - absent, 0)) for minute, count in steps) if absent else steps
+
+    def is_away(self, person: int | str, calendar: Calendar, day: date) -> bool:
+        """Whether somebody is on leave on a date; a number has no name by which `absent` could say so."""
+        return any(calendar.holds(key, day) for key in self._leave.get(str(person), ()))
+
+    def _absent_from_count(self, calendar: Calendar, day: date) -> int:
+        """How many are missing in a count: a number, and those of the group who would be there.
+
+        A file has been made by somebody who knew who is on leave.
+        """
+        if not self.absent or isinstance(self.count, RosterFile):
+            return 0 if self._named_in_file else self._absent_number(calendar, day)
+        in_shifts = {name for shift in self.shifts_on(calendar, day, None).values() for name in shift.names}
+        return self._absent_number(calendar, day) + sum(
+            employee.can_work_on(calendar, day) and self.is_away(name, calendar, day)
+            for name, employee in (self.people or {}).items()
+            if name not in in_shifts
+        )
+
+    def _absent_number(self, calendar: Calendar, day: date) -> int:
+        numbers = {key: absent for key, absent in (self.absent or {}).items() if isinstance(absent, int)}
+        return (value_on(numbers, calendar, day) if numbers else 0) or 0
+
+    def _more_on(self, calendar: Calendar, day: date) -> int:
+        """How many more people there are on a date; below 0: fewer."""
+        if not isinstance(self.more, dict):
+            return self.more or 0
+        return sum(people for key, people in self.more.items() if calendar.holds(key, day))
+
+    @property
+    def replaced_shifts(self) -> dict[str, Shift] | None:
+        """Shifts in whose place a file says who was there."""
+        return self.count.instead_of if isinstance(self.count, RosterFile) else None
+
+    def shifts_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> dict[str, Shift]:
+        """The shifts that are worked on a date; in a week for which nobody has written any, by contract."""
+        shifts = {
+            name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
+        }
+        if table := self._named_in_file:
+            assert isinstance(self.count, RosterFile)
+            return with_more(
+                {**shifts, **table.shifts_on(day)}, self._more_on(calendar, day) + self.count.more
+            )
+        if self.count is not None and not self.replaced_shifts:
+            return shifts
+        if self.people is not None and hours is not None and not self.is_planned(calendar, day):
+            shifts = by_contract(self.people, calendar, day, hours)
+        return with_more(shifts, self._more_on(calendar, day))
+
+    @property
+    def _named_in_file(self) -> RosterTable | None:
+        """The roster's file, if it says by name who works."""
+        return self.count.table if isinstance(self.count, RosterFile) and self.count.names_people else None
+
+    def is_planned(self, calendar: Calendar, day: date) -> bool:
+        """Whether somebody wrote down who works in the week of a date, from Monday on."""
+        monday = day - timedelta(days=day.weekday())
+        planned = _weeks_planned(Same(calendar, self.shifts, self._named_in_file))
+        if monday not in planned:
+            week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
+            table, shifts = self._named_in_file, (self.shifts or {}).values()
+            planned[monday] = any(table is not None and table.has(date_) for date_ in week) or any(
+                shift.is_worked_on(calendar, date_) for date_ in week for shift in shifts
+            )
+        return planned[monday]
+
+    def people_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> tuple[Person, ...]:
+        """Everybody who is to work on a date; of a count, number 2 is there while it is 2 or more."""
+        shifts = {} if self.replaced_shifts else self._at_work(calendar, day, hours, with_absent=False)
+        people = [(name, person) for name, shift in shifts.items() for person in shift.everybody]
+        if self.count is not None and hours is not None:
+            steps = hours.while_open(self._count_on(calendar, day, hours, with_absent=False))
+            most = int(max((count for _, count in steps), default=0))
+            people += [("", number) for number in range(1, most + 1)]
+        return tuple(people)
+
+    def _at_work(
+        self, calendar: Calendar, day: date, hours: OpeningHours | None, *, with_absent: bool
+    ) -> dict[str, Shift]:
+        """The shifts of a date with those who are there; ``with_absent``: with everybody.
+
+        A number of absent is missing where most people are, or in a count.
+        """
+        shifts = self.shifts_on(calendar, day, hours)
+        if with_absent:
+            return shifts
+        present = {
+            name: [person for person in shift.everybody if not self.is_away(person, calendar, day)]
+            for name, shift in shifts.items()
+        }
+        is_counted = not self._named_in_file and value_on(self.count, calendar, day) not in (None, 0)
+        absent = 0 if is_counted else self._absent_number(calendar, day)
+        for _ in range(min(absent, sum(map(len, present.values())))):
+            max(present.values(), key=len).pop()
+        return {name: shifts[name].worked_by(people) for name, people in present.items() if people}
+
+    def _shifts_on(
+        self,
+        calendar: Calendar,
+        day: date,
+        hours: OpeningHours,
+        ill: Collection[Person],
+        *,
+        with_absent: bool,
+    ) -> Steps:
+        """How many work the shifts of a date from each minute on."""
+        shifts = self._at_work(calendar, day, hours, with_absent=with_absent)
+        ill_in = Counter(shift for shift, _ in ill)
+        # Whoever is missing leaves no break behind that others would have to cover.
+        at_work = tuple(shift.size - ill_in[name] for name, shift in shifts.items())
+        return on_duty(tuple(shifts.values()), at_work, hours)
+
+    def counted_on(
+        self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
+    ) -> Steps:
+        """How many the count has on duty from each minute of a date on; ``with_absent``: if all were."""
+        if self.count is None or self.replaced_shifts:
+            return ()
+        return hours.while_open(self._count_on(calendar, day, hours, with_absent=with_absent))
+
+    def breaks_on(
+        self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
+    ) -> list[tuple[Shift, tuple[Span, ...]]]:
+        """The shifts of a date with the breaks of their people; ``with_absent``: as if nobody were."""
+        worked = [*self._at_work(calendar, day, hours, with_absent=with_absent).values()]
+        taken = taken_in_turn(breaks_wished(worked, [shift.size for shift in worked], hours))
+        return [
+            (shift, tuple(sorted(span for of, span in taken if of == number)))
+            for number, shift in enumerate(worked)
+        ]
+
+    def roster_steps(self) -> list[tuple[int, int]]:
+        """Return how many are on duty from each minute on, where that is the same every day.
+
+        Raises
+        ------
+        TypeError
+            Days may differ.
+        """
+        if isinstance(self.count, int):
+            return [(0, self.count)]
+        if self.count is None or isinstance(self.count, RosterFile) or is_by_day(self.count):
+            raise TypeError("a roster that may differ by day is asked for by date")
+        return sorted((int(minute), int(str(count))) for minute, count in self.count.items())
+
+
+@lru_cache(maxsize=256)
+def _weeks_planned(key: Same) -> dict[date, bool]:  # noqa: ARG001
+    """Whether weeks are planned, by their Monday: asked for each day of a year, of every shift on the map."""
+    return {}
+
+
+def _with_last_night(today: Steps, before: Steps, hours: OpeningHours) -> Steps:
+    """A roster with those of the day before who are still at work when the doors open."""
+    night = tuple((minute - MINUTES_PER_DAY, count) for minute, count in before)
+    if not value_at(night, hours.open_min):
+        return today
+    minutes = sorted({hours.open_min, *(minute for minute, _ in (*night, *today) if minute > hours.open_min)})
+    return tuple((minute, value_at(night, minute) + value_at(today, minute)) for minute in minutes)
+
+
+def _together(steps: Steps, others: Steps, sign: int = 1) -> Steps:
+    """Two rosters of a day as one; ``sign`` -1: what the first has beyond the second."""
+    if not others:
+        return steps
+    if sign < 0 and steps == others:
+        return ()
+    minutes = sorted({minute for minute, _ in (*steps, *others)})
+    return tuple(
+        (minute, int(value_at(steps, minute) + sign * value_at(others, minute))) for minute in minutes
+    )

@@ -1,0 +1,366 @@
+"""People who work in shifts: what their contracts say, their hours, and breaks taken in turn.
+
+``staff.tellers.people`` has an `Employee` for each name. Who works when, a `Shift` says: its ``people`` are a
+number or names, those of other groups included. Where a group has neither shifts nor a count, `by_contract`
+gives everybody one. `Journey.people` has all names, and `StaffGroup.is_away` knows who is on leave on a date.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
+from functools import lru_cache
+from itertools import accumulate, pairwise
+from typing import Annotated, Any, NamedTuple
+
+import numpy as np
+from pydantic import BeforeValidator, Field, WithJsonSchema
+
+from journeysim.journey.calendar.days import (
+    Calendar,
+    DayKey,
+    DayKeys,
+    OpeningHours,
+    Steps,
+    TimeSpan,
+    parse_span,
+    show_span,
+    value_on,
+)
+from journeysim.journey.yaml.scalars import (
+    Names,
+    PositiveCount,
+    PositiveDuration,
+    ShortForm,
+    Strictly,
+    Truth,
+    WeekHours,
+    by_shape,
+    fault,
+    parse_time,
+    tag,
+)
+from journeysim.language import marked
+from journeysim.tables import Span
+from journeysim.units import MINUTES_PER_DAY
+
+_BREAKS = ((540, 45), (360, 30))
+"""Who works more than so many minutes has a break of so many: German law, and close to most countries'."""
+
+
+YesOrNo = Annotated[Truth, BeforeValidator(lambda value: {"yes": True, "no": False}.get(str(value), value))]
+
+
+_OFF = 0, 0
+_ALL_DAY = 0, 2 * MINUTES_PER_DAY
+"""A night may end on the next morning."""
+_WINDOW_WORDS = {"off": _OFF, "休": _OFF, "休息": _OFF, "all day": _ALL_DAY, "全天": _ALL_DAY}
+_WINDOW_HINT = marked("for example 09:00-13:00, until 15:00, from 10:00, all day or off")
+
+
+def _window(value: object) -> object:
+    """From when to when somebody can work: ``09:00-13:00``, ``until 15:00``, ``from 10:00`` or ``off``."""
+    if not isinstance(value, str):
+        if isinstance(value, tuple):
+            return value
+        raise fault("from when to when is required", _WINDOW_HINT)
+    if value in _WINDOW_WORDS:
+        return _WINDOW_WORDS[value]
+    if match := re.fullmatch(r"(until|到|至) ?(.+)", value):
+        return 0, parse_time(match[2])
+    if match := re.fullmatch(r"(from|从) ?(.+?)起?", value):
+        return parse_time(match[2]), _ALL_DAY[1]
+    if not re.search(r"\d", value):
+        raise fault("from when to when is required", _WINDOW_HINT)
+    return parse_span(value)
+
+
+Window = Annotated[Span, BeforeValidator(_window), WithJsonSchema({"type": "string"})]
+"""When somebody can be there on a day, minutes after midnight."""
+DaysOfWork = Annotated[
+    Annotated[DayKey, tag("text")]
+    | Annotated[tuple[DayKey, ...], tag("list")]
+    | Annotated[dict[DayKey, Window], Field(min_length=1), tag("mapping")],
+    by_shape("days are required", "for example mon-thu, or {mon-thu: until 15:00}", numbers_as_text=True),
+]
+
+
+class Rules(Strictly):
+    """Rules of work, which hold for everybody with a name."""
+
+    rest: PositiveDuration = Field(
+        660.0, description="Least time between two days of work; 11 h by default.", examples=["12 h"]
+    )
+    keys: PositiveCount | None = Field(
+        None,
+        description="How many with `keys` open, and how many close. By default two if there can be two "
+        "every day, else one.",
+        examples=[1],
+    )
+
+
+class Employee(Strictly):
+    """Somebody with a name: how long they work, on which days, and what else they can do."""
+
+    hours: WeekHours = Field(description="Paid hours a week.", examples=[37.5])
+    on: DaysOfWork = Field(
+        "every day",
+        description="Days on which they can work, if not all; also from when to when. Days that are not "
+        "named are off.",
+        examples=["mon-thu", {"mon-tue": "until 15:00", "wed": "09:00-13:00", "thu": "all day"}],
+    )
+    also: Names | None = Field(
+        None, description="Other staff groups in which they can work.", examples=["advisers"]
+    )
+    keys: YesOrNo = Field(False, description="Whether they may open and close the safe.", examples=[True])
+
+    def can_work_on(self, calendar: Calendar, day: date) -> bool:
+        """Whether a date is one of their days, leave aside."""
+        start, end = self.window_on(calendar, day)
+        return start < end
+
+    def window_on(self, calendar: Calendar, day: date) -> Span:
+        """From when to when they can be there on a date, leave aside; the same minute twice: not at all."""
+        if isinstance(self.on, dict):
+            window: Span | None = value_on(self.on, calendar, day)
+            return window or _OFF
+        return _ALL_DAY if any(calendar.holds(key, day) for key in keys_in(self.on)) else _OFF
+
+
+def least_break(worked_min: float) -> int:
+    """Minutes of break that somebody has who works so long, the break left out."""
+    return next((pause for longer, pause in _BREAKS if worked_min > longer), 0)
+
+
+def keys_in(keys: str | Iterable[str]) -> tuple[str, ...]:
+    """Keys of days that are written as one or as several."""
+    return (keys,) if isinstance(keys, str) else tuple(keys)
+
+
+def _contract(value: object) -> object:
+    if isinstance(value, str) and not re.match(r"\d", value):
+        raise fault("hours a week are required", "for example {hours: 20, on: mon-thu}")
+    return {"hours": value} if isinstance(value, int | float | str) else value
+
+
+Contract = Annotated[Employee, BeforeValidator(_contract), ShortForm({"type": "number"})]
+"""An `Employee`, or only the hours of one."""
+
+BY_NAME = by_shape("a whole number or names are required", "for example [Anna, Ben]")
+AtWork = Annotated[
+    Annotated[PositiveCount, tag("number")] | Annotated[Names, tag("text")] | Annotated[Names, tag("list")],
+    BY_NAME,
+]
+"""How many, or who."""
+
+
+class Shift(Strictly):
+    """People who work the same hours on the same days, and take their breaks in turn."""
+
+    people: AtWork = Field(description="How many people, or who.", examples=[4, ["Anna", "Ben"]])
+    on: DayKeys = Field(description="Their days.", examples=["mon-fri", ["sat", "last day"]])
+    not_on: DayKeys = Field(
+        (),
+        alias="except",
+        description="Days taken out of these.",
+        examples=["2027-02-01..2027-02-07"],
+    )
+    hours: TimeSpan | None = Field(
+        None, description="From when to when; by default while the branch is open.", examples=["08:30-17:30"]
+    )
+    break_min: PositiveDuration | None = Field(
+        None, alias="break", description="Length of each person's break.", examples=["1 h"]
+    )
+    between: TimeSpan | None = Field(
+        None, description="When breaks are taken, in turn.", examples=["11:30-14:30"]
+    )
+
+    @classmethod
+    def of_hours(cls, name: str, on: str, hours: Sequence[Span]) -> Shift:
+        """What somebody works on a day; of several breaks the longest."""
+        pauses = [(end, start) for (_, end), (start, _) in pairwise(hours) if end < start]
+        pause = max(pauses, key=lambda gap: gap[1] - gap[0], default=None)
+        end = hours[-1][1] + MINUTES_PER_DAY * (hours[-1][1] <= hours[0][0])
+        return cls.model_construct(
+            people=(name,),
+            on=on,
+            not_on=(),
+            hours=(hours[0][0], end),
+            break_min=pause and pause[1] - pause[0],
+            between=pause,
+        )
+
+    @property
+    def written(self) -> dict[str, Any]:
+        """The shift as a map has it."""
+        assert self.hours is not None
+        entry: dict[str, Any] = {"people": [*self.names], "on": self.on, "hours": show_span(self.hours)}
+        if self.between is not None:
+            entry |= {"break": f"{self.break_min:g} min", "between": show_span(self.between)}
+        return entry
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """Who works it, where that is said by name."""
+        return () if isinstance(self.people, int) else self.people
+
+    @property
+    def everybody(self) -> Sequence[int | str]:
+        """Who works it: names, or numbers from 1."""
+        return self.names or range(1, self.size + 1)
+
+    @property
+    def size(self) -> int:
+        """How many people work it."""
+        return self.people if isinstance(self.people, int) else len(self.people)
+
+    def worked_by(self, people: Sequence[int | str]) -> Shift:
+        """The same with other people, or with as many where they have no names."""
+        if len(people) == self.size:
+            return self
+        return self.model_copy(update={"people": tuple(people) if self.names else len(people)})
+
+    @property
+    def keys(self) -> tuple[str, ...]:
+        """Days on which the shift is worked."""
+        return keys_in(self.on)
+
+    def is_worked_on(self, calendar: Calendar, day: date) -> bool:
+        """Whether the shift is worked on a date."""
+        return any(calendar.holds(key, day) for key in self.keys) and not any(
+            calendar.holds(key, day) for key in keys_in(self.not_on)
+        )
+
+    def times(self, hours: OpeningHours) -> Span:
+        """From which minute to which of an open day the shift lasts."""
+        if self.hours is None:
+            return hours.open_min, hours.close_min
+        start = hours.minute(self.hours[0])
+        return start, start + self.hours[1] - self.hours[0]
+
+    def break_starts(self, hours: OpeningHours) -> range:
+        """Minutes at which a break can begin; while the branch is shut only one, if it is long enough."""
+        if self.break_min is None or self.between is None:
+            return range(0)
+        length, start = int(self.break_min), self.between[0]
+        start += 1440 * (start < self.times(hours)[0])
+        end = start + self.between[1] - self.between[0]
+        for (_, shut), (opened, _) in pairwise(hours.spans):
+            if min(end, opened) - max(start, shut) >= length:
+                return range(max(start, shut), max(start, shut) + 1)
+        return range(start, end - length + 1)
+
+
+def by_contract(
+    people: Mapping[str, Employee], calendar: Calendar, day: date, hours: OpeningHours
+) -> dict[str, Shift]:
+    """A shift for each who can work on an open date, where nobody has written any.
+
+    Everybody works equally long on each of their days, one from opening on, the next until closing, and has
+    their break in the middle third; see `least_break`.
+    """
+    shifts = {}
+    for number, (name, employee) in enumerate(people.items()):
+        begin, end = employee.window_on(calendar, day)
+        begin, end = max(begin, hours.open_min), min(end, hours.close_min)
+        if begin >= end:
+            continue
+        closed_min = sum(
+            max(min(opened, end) - max(shut, begin), 0) for (_, shut), (opened, _) in pairwise(hours.spans)
+        )
+        usual_days = sum(employee.can_work_on(calendar, usual) for usual in calendar.open_weekdays)
+        paid_min = min(60 * employee.hours / max(usual_days, 1), end - begin - closed_min)
+        break_min = least_break(paid_min)
+        length = min(_to_half_hour(paid_min + max(break_min, closed_min)), end - begin)
+        start = begin if number % 2 == 0 else end - length
+        middle = _to_half_hour(start + length / 3), _to_half_hour(start + 2 * length / 3)
+        shifts[name] = Shift.model_construct(
+            people=(name,),
+            on="every day",
+            hours=(start, start + length),
+            break_min=break_min or None,
+            between=middle if break_min else None,
+        )
+    return shifts
+
+
+def _to_half_hour(minutes: float) -> int:
+    return 30 * round(minutes / 30)
+
+
+def with_more(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
+    """The shifts of a date with more people, or fewer, who have the hours of most others."""
+    if more > 0 and not shifts:
+        # Nobody works whose hours they could have.
+        return {"more": Shift(people=more, on="every day")}
+    result = dict(shifts)
+    for number in range(abs(more) if shifts else 0):
+        alike = Counter[object]()
+        for shift in result.values():
+            alike[shift.hours, shift.break_min] += shift.size
+        by_people = {
+            name: (alike[shift.hours, shift.break_min], shift.size) for name, shift in result.items()
+        }
+        name = max(by_people, key=by_people.__getitem__)
+        now = result[name].everybody
+        result[name] = result[name].worked_by([*now, f"+{number + 1}"] if more > 0 else now[:-1])
+        result = {name: shift for name, shift in result.items() if shift.size}
+        if not result:
+            break
+    return result
+
+
+@lru_cache(maxsize=4096)
+def on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: OpeningHours) -> Steps:
+    """How many are at work from each minute on, given the people of each shift."""
+    changes: Counter[int] = Counter()
+    for shift, number in zip(shifts, people, strict=True):
+        for start, end in hours.spans if shift.hours is None else (shift.times(hours),):
+            changes[start] += number
+            changes[end] -= number
+    for _, (begin, until) in taken_in_turn(breaks_wished(shifts, people, hours)):
+        changes[begin] -= 1
+        changes[until] += 1
+    minutes = sorted(minute for minute, change in changes.items() if change)
+    # Who has their break while the branch is closed is not missed twice.
+    counts = (max(count, 0) for count in accumulate(changes[minute] for minute in minutes))
+    return tuple(zip(minutes, counts, strict=True))
+
+
+class _Wish(NamedTuple):
+    """A break that somebody is to have: when it can begin, its length, and the number of the shift."""
+
+    starts: range
+    length: int
+    shift: int
+
+
+def breaks_wished(shifts: Sequence[Shift], people: Sequence[int], hours: OpeningHours) -> list[_Wish]:
+    """The breaks of all people on shifts."""
+    return [
+        _Wish(starts, int(shift.break_min or 0), number)
+        for number, (shift, count) in enumerate(zip(shifts, people, strict=True))
+        if (starts := shift.break_starts(hours))
+        for _ in range(count)
+    ]
+
+
+def taken_in_turn(wishes: Sequence[_Wish]) -> list[tuple[int, Span]]:
+    """When each break is taken, after the number of the shift.
+
+    Whose time for it ends first goes first, and longer breaks before shorter ones. Each begins where it
+    overlaps least with those before, minute by minute and person by person; of equals at the earliest.
+    """
+    away = np.zeros(max((wish.starts.stop + wish.length for wish in wishes), default=0), dtype=np.int64)
+    taken = []
+    for starts, length, shift in sorted(
+        wishes, key=lambda wish: (wish.starts.stop + wish.length, -wish.length)
+    ):
+        until = np.concatenate([[0], np.cumsum(away)])
+        overlap = until[starts.start + length : starts.stop + length] - until[starts.start : starts.stop]
+        begin = starts.start + int(np.argmin(overlap))
+        away[begin : begin + length] += 1
+        taken.append((shift, (begin, begin + length)))
+    return taken

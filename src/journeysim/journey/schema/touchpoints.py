@@ -1,0 +1,394 @@
+"""Where customers wait and are served: queues, touchpoints and the rules that lead on."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Annotated, Any, Literal, Self, TypeVar
+
+from pydantic import Field, PrivateAttr, model_validator
+
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.yaml.scalars import (
+    Conflict,
+    Count,
+    Duration,
+    Id,
+    Name,
+    Names,
+    NotNegative,
+    Number,
+    PositiveCount,
+    PositiveDuration,
+    Share,
+    Strictly,
+    Text,
+    Truth,
+    as_calendar_days,
+    by_shape,
+    fault,
+    is_duration,
+    tag,
+)
+
+LEAVE = "leave"
+BUILT_IN_OUTCOMES = ("withdrawn", "unserved", "other")
+"""Outcomes of every map: patience ran out in a delay; the last contact was not served; an unnamed exit."""
+
+T = TypeVar("T")
+
+Condition = Literal["occupied", "seated", "informed", "explained", "fair", "alone", "anxious", "comfortable"]
+
+
+class Balk(Strictly):
+    """When a customer who sees the queue does not join it."""
+
+    at_length: Count | None = Field(
+        None, description="Does not join if so many or more are waiting.", examples=[6]
+    )
+    expected_wait: Truth = Field(
+        False,
+        description="Does not join if the wait to be expected is longer than acceptable.",
+        examples=[True],
+    )
+    probability: Share = Field(1.0, description="How likely that is when there is a reason.", examples=[0.5])
+
+
+class LineStart(Strictly):
+    """People who wait in a line when the doors open; their segments and needs follow the shares."""
+
+    touchpoint: Name = Field(description="Touchpoint they wait for, in this queue.", examples=["till"])
+    count: PositiveCount = Field(description="How many wait.", examples=[3])
+
+
+QueuePatience = Annotated[
+    Annotated[Literal["none"], tag("text")] | Annotated[Distribution, tag("mapping")],
+    by_shape(
+        "none or a distribution is required",
+        "for example {exponential: {mean: 21 min}}",
+        words=frozenset({"none"}),
+    ),
+]
+
+
+class Queue(Strictly):
+    """A line of people waiting."""
+
+    discipline: Literal["fifo", "priority", "shortest_service"] = Field(
+        "fifo",
+        description="`fifo` (default): whoever joined first; `priority`: the lowest rank first; "
+        "`shortest_service`: the shortest mean service first. Equals go by joining.",
+        examples=["priority"],
+    )
+    capacity: Count | None = Field(
+        None, description="Most who can wait, besides those being served.", examples=[10]
+    )
+    balk: Balk | None = Field(
+        None,
+        description="When customers who see the queue do not join it.",
+        examples=[{"at_length": 6, "probability": 0.5}],
+    )
+    patience_form: QueuePatience | None = Field(
+        None,
+        alias="patience",
+        description="Patience of all who wait here, in place of their segment's; `none`: nobody gives up.",
+        examples=["none", {"exponential": {"mean": "21 min"}}],
+    )
+    conditions: tuple[Condition, ...] = Field(
+        (), description="What waiting here is like.", examples=[["seated", "informed"]]
+    )
+    line_group: Id | None = Field(
+        None,
+        description="Name that several lines share. At a touchpoint with this name as its `queue`, "
+        "people join the shortest, counting those being served.",
+        examples=["tills"],
+    )
+    start_with: LineStart | None = Field(
+        None,
+        description="How many wait here when the doors open, and for what; segments and needs follow the "
+        "shares.",
+        examples=[{"touchpoint": "till", "count": 3}],
+    )
+
+    @property
+    def patience(self) -> Distribution | None:
+        """The queue's own patience, or None: the segment's holds, unless nobody reneges here."""
+        return self.patience_form if isinstance(self.patience_form, Distribution) else None
+
+    @property
+    def never_reneges(self) -> bool:
+        """Whether nobody gives up here, whatever their segment (``patience: none``)."""
+        return isinstance(self.patience_form, str)
+
+
+class When(Strictly):
+    """Conditions of a rule; all that are given must hold."""
+
+    segment: Names | None = Field(
+        None, description="The customer's segment, or one of several.", examples=["vip"]
+    )
+    need: Names | None = Field(
+        None,
+        description="The customer's need, or one of several.",
+        examples=[["loan", "mortgage"]],
+    )
+    failed_before: Truth | None = Field(
+        None, description="Whether a service has failed earlier in the visit.", examples=[True]
+    )
+    waited_over_min: Duration | None = Field(
+        None,
+        alias="waited_over",
+        description="The waits of the visit so far add up to more than this.",
+        examples=["15 min"],
+    )
+
+    @property
+    def segments(self) -> frozenset[str] | None:
+        """Segments for which the rule holds; None: all."""
+        return None if self.segment is None else frozenset(self.segment)
+
+    @property
+    def needs(self) -> frozenset[str] | None:
+        """Needs for which the rule holds; None: all."""
+        return None if self.need is None else frozenset(self.need)
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether no condition is given."""
+        return (
+            self.segment is None
+            and self.need is None
+            and self.failed_before is None
+            and self.waited_over_min is None
+        )
+
+
+Target = Annotated[
+    Annotated[Name, tag("text")] | Annotated[dict[Name, Share], Field(min_length=1), tag("mapping")],
+    by_shape(
+        "a touchpoint, leave, or shares of several touchpoints are required",
+        "for example {kiosk: 0.6, counter: 0.4}",
+    ),
+]
+
+
+def shares_of(target: str | dict[str, float]) -> tuple[tuple[str, float], ...]:
+    """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
+    if isinstance(target, dict):
+        return tuple((name, float(share)) for name, share in target.items())
+    return ((target, 1.0),)
+
+
+After = Annotated[
+    Annotated[PositiveDuration, tag("text")] | Annotated[Distribution, tag("mapping")],
+    by_shape("a duration or distribution is required", "for example 2 days", numbers_as_text=True),
+]
+
+
+class CaseOutcome(Strictly):
+    """A way in which a case can end."""
+
+    kind: Literal["success", "loss"] | None = Field(
+        None,
+        description="`success` or `loss`. Until it is given, the outcome counts as unnamed.",
+        examples=["success"],
+    )
+    value: Annotated[Number, Field(ge=-1e12, le=1e12)] = Field(
+        0.0,
+        description="One-off present value of a case that ends this way; negative for a cost. Leave it out "
+        "of `margin_per_year`.",
+        examples=[1800],
+    )
+
+
+def _replace_working_days(value: Any, units: set[str]) -> Any:
+    """Replace working days by days at any depth, and add to ``units`` which kinds of unit occur."""
+    if isinstance(value, dict):
+        return {key: _replace_working_days(part, units) for key, part in value.items()}
+    if isinstance(value, list):
+        return [_replace_working_days(part, units) for part in value]
+    if in_days := as_calendar_days(value):
+        units.add("working")
+        return in_days
+    if is_duration(value):
+        units.add("calendar")
+    return value
+
+
+class Rule(Strictly):
+    """One line of ``next``: where a customer goes on to, and when."""
+
+    to: Target = Field(
+        description="A touchpoint, several with shares that sum to 1, or `leave` (not with `after` or "
+        "`keep_server`).",
+        examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
+    )
+    when: When | None = Field(
+        None, description="Conditions of the rule, which must all hold.", examples=[{"need": "cash"}]
+    )
+    probability: Share = Field(1.0, description="Share of those whom no rule above took.", examples=[0.5])
+    name: Id | None = Field(
+        None, description="Name by which a scenario finds the rule.", examples=["to advice"]
+    )
+    after: After | None = Field(
+        None,
+        description="Ends the visit. The case goes on there so much later, rounded up to whole days and "
+        "moved to the next open day. Also in `working days`.",
+        examples=["2 days", "10 working days", {"exponential": {"mean": "3 days"}}],
+    )
+    keep_server: Truth = Field(
+        False,
+        description="The server waits while the customer is at the next touchpoint, such as an approval.",
+        examples=[True],
+    )
+    outcome: Name | None = Field(
+        None, description="With `to: leave`: the outcome with which the case ends.", examples=["signed"]
+    )
+    patience: Distribution | None = Field(
+        None,
+        description="With `after`: the customer withdraws if more calendar time passes before the next "
+        "contact. Requires `outcomes`.",
+        examples=[{"exponential": {"mean": "60 days"}}],
+    )
+    acceptable_wait: Distribution | None = Field(
+        None,
+        description="With `after`: the delay that customers accept, in calendar time. A longer one lowers "
+        "the score of the next contact.",
+        examples=[{"lognormal": {"median": "10 days", "sigma": 0.5}}],
+    )
+    _in_working_days: bool = PrivateAttr(False)
+
+    @model_validator(mode="wrap")
+    @classmethod
+    def _parse_working_days(cls, data: Any, handler: Callable[[Any], Self]) -> Self:
+        if not isinstance(data, dict) or "after" not in data:
+            return handler(data)
+        units: set[str] = set()
+        after = _replace_working_days(data["after"], units)
+        if len(units) > 1:
+            raise fault(
+                "after mixes working days with other units", "write all of its durations in working days"
+            )
+        rule = handler(data | {"after": after} if "working" in units else data)
+        rule._in_working_days = "working" in units
+        return rule
+
+    def _conflicts(self) -> Iterable[Conflict]:
+        reacts_to_delay = self.patience is not None or self.acceptable_wait is not None
+        return (
+            Conflict(
+                self.outcome is not None and LEAVE not in dict(self.targets),
+                "an outcome ends the case, so its rule must lead to leave",
+                "move outcome to the rule of the last step that has to: leave",
+            ),
+            Conflict(
+                reacts_to_delay and self.after is None,
+                "patience and acceptable_wait on a rule apply to a delay, and this rule has none",
+                "add after, or move them to the segment for waits in a queue",
+            ),
+        )
+
+    @property
+    def in_working_days(self) -> bool:
+        """Whether ``after`` counts working days, not calendar days."""
+        return self._in_working_days
+
+    @property
+    def targets(self) -> tuple[tuple[str, float], ...]:
+        """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
+        return shares_of(self.to)
+
+    @property
+    def unconditional(self) -> bool:
+        """Whether the rule takes everybody who reaches it."""
+        return (self.when is None or self.when.is_empty) and self.probability == 1
+
+
+class Touchpoint(Strictly):
+    """A place where the customer and the bank meet. Where no way leads on, the customer leaves."""
+
+    stage: Text = Field(description="Phase of the journey.", examples=["Transact"])
+    lane: Literal["front", "back"] = Field(
+        "front",
+        description="`front` (default): the customer sees it; `back`: unseen work.",
+        examples=["back"],
+    )
+    channel: Text = Field("", description="Channel, for reports.", examples=["self-service"])
+    queue: Name | None = Field(
+        None,
+        description="Queue or line group in which customers wait for it; without one it starts at once.",
+        examples=["door"],
+    )
+    service: Distribution = Field(
+        description="How long it takes.", examples=[{"gamma": {"mean": "7 min", "cv": 0.6}}]
+    )
+    cost: NotNegative = Field(
+        0.0,
+        description="Paid whenever a service starts here, even one that fails; not for staff.",
+        examples=[350],
+    )
+    fails: Share = Field(0.0, description="Share of services that fail.", examples=[0.08])
+    if_failed: Name = Field(LEAVE, description="Where to go if the service fails.", examples=["counter"])
+    if_balked: Name = Field(
+        LEAVE, description="Where to go instead of joining the queue.", examples=["counter"]
+    )
+    if_reneged: Target = Field(
+        LEAVE,
+        description="Where to go after giving up, also with shares.",
+        examples=["counter", {"call": 0.3, "leave": 0.7}],
+    )
+    if_rejected: Name = Field(
+        LEAVE, description="Where to go if there is no room in the queue.", examples=["counter"]
+    )
+    kano: Literal["must_be", "linear", "attractive"] = Field(
+        "linear", description="How quality here turns into feeling.", examples=["attractive"]
+    )
+    reason: Literal["staff", "product"] | None = Field(
+        None, description="What a bad service is put down to: `staff` or `product`.", examples=["staff"]
+    )
+    moment_of_truth: Truth = Field(
+        False, description="Counts more than others in what is remembered.", examples=[True]
+    )
+    wrap_up: Distribution | None = Field(
+        None,
+        description="How long the server stays busy after the customer has gone.",
+        examples=[{"constant": "1 min"}],
+    )
+    next: Annotated[tuple[Rule, ...], Field(max_length=1000)] = Field(
+        (),
+        description="Where to go on to: rules, read from top to bottom. Where none leads on, the customer "
+        "leaves.",
+        examples=[[{"to": "adviser", "when": {"need": "advice"}, "probability": 0.5}, {"to": "leave"}]],
+    )
+
+
+def reached_from(starts: Iterable[T], onward: Callable[[T], Iterable[T]]) -> set[T]:
+    """The starts, and all that they lead to."""
+    reached: set[T] = set()
+    ahead = list(starts)
+    while ahead:
+        place = ahead.pop()
+        if place not in reached:
+            reached.add(place)
+            ahead += onward(place)
+    return reached
+
+
+def courtesies(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
+    """Those that customers pass by where nobody serves: greetings, not what somebody came for.
+
+    They delight and are not missed, and they always lead on within the visit.
+    """
+    onward = {
+        name: {target for rule in point.next for target, _ in rule.targets}
+        for name, point in touchpoints.items()
+        if point.kano == "attractive"
+        and point.lane == "front"
+        and any(rule.unconditional for rule in point.next)
+        and all(rule.after is None and LEAVE not in dict(rule.targets) for rule in point.next)
+    }
+    # Who passes one by must not come to it again for ever.
+    return frozenset(
+        name
+        for name, targets in onward.items()
+        if name not in reached_from(targets, lambda at: onward.get(at, ()))
+    )

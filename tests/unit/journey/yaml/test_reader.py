@@ -1,0 +1,225 @@
+"""Strict YAML: scalars that another reader would turn into a surprise, and every refusal with its place."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from journeysim.errors import InputError
+from journeysim.journey import Document, Loc, dotted, parse_document, parse_leniently, read_document
+
+
+def place(document: Document, loc: Loc) -> tuple[int, int]:
+    """Line and column of a value."""
+    where = document.where(loc)
+    return where.line, where.column
+
+
+@pytest.mark.parametrize(
+    ("scalar", "value"),
+    [
+        ("12:30", "12:30"),
+        ("09:00", "09:00"),
+        ("1:2:3", "1:2:3"),
+        ("no", "no"),
+        ("No", "No"),
+        ("off", "off"),
+        ("yes", "yes"),
+        ("on", "on"),
+        ("y", "y"),
+        ("2027-01-04", "2027-01-04"),
+        ("1_000", "1_000"),
+        ("=", "="),
+        ("0b11", "0b11"),
+        ("6 min", "6 min"),
+        ("nulls", "nulls"),
+        ('"5"', "5"),
+        ("'true'", "true"),
+        ("'~'", "~"),
+        ('""', ""),
+        ("true", True),
+        ("TRUE", True),
+        ("False", False),
+        ("5", 5),
+        ("+5", 5),
+        ("-5", -5),
+        ("017", 17),
+        ("0o17", 15),
+        ("0x1F", 31),
+        (".5", 0.5),
+        ("5.", 5.0),
+        ("1e3", 1000.0),
+        ("-1.5E-2", -0.015),
+        ("1.0", 1.0),
+    ],
+)
+def test_scalars_follow_yaml_1_2(scalar: str, value: Any) -> None:
+    for text in (f"a: {scalar}", f"{{a: {scalar}}}", f"a:\n  {scalar}"):
+        parsed = parse_document(text, "x").data["a"]
+        assert parsed == value
+        assert type(parsed) is type(value)
+
+
+@pytest.mark.parametrize(
+    "key", ["12:30", "no", "1", "1.5", "true", "null", "~", "2027-01-04", "0x1F", "09:00"]
+)
+def test_keys_are_always_text(key: str) -> None:
+    assert parse_document(f"{{{key}: 1}}", "x").data == {key: 1}
+    assert parse_document(f"{key}: 1", "x").data == {key: 1}
+
+
+REFUSED = [
+    ("a: 1\nb: 2\na: 3", 3, 1, "a: the same key twice"),
+    ("a: {x: 1, 'x': 2}", 1, 11, "a.x: the same key twice"),
+    ('a: 1\n"a": 2', 2, 1, "the same key twice"),
+    (
+        "a:\n  b:\nc: 1",
+        2,
+        3,
+        (
+            "a.b: nothing follows this key, hint: write its value, or leave the key out; after a "
+            "name without values, write {}"
+        ),
+    ),
+    ("a: {b: , c: 1}", 1, 5, "nothing follows this key"),
+    ("a: {b}", 1, 5, "a.b: nothing follows this key"),
+    ("a: ~", 1, 4, "a: null is not allowed, found ~"),
+    ("a: null", 1, 4, "null is not allowed"),
+    ("a: [1, Null]", 1, 8, "null is not allowed"),
+    ("a:\n-\n- 1", 2, 2, "a[1]: an empty list entry"),
+    ("a: &x 1", 1, 4, "anchors (&) are not allowed, found &x"),
+    ("a: &x {b: 1}", 1, 4, "anchors"),
+    ("a: 1\nb: *x", 2, 4, "aliases (*) are not allowed, found *x"),
+    ("a: !!str 1", 1, 4, "tags (!) are not allowed"),
+    ("a: !t [1]", 1, 4, "tags"),
+    ("a:\n  <<: {b: 1}", 2, 3, "merge keys (<<) are not allowed"),
+    ("? [a, b]\n: 1", 1, 3, "a key must be text"),
+    ("? {a: b}\n: 1", 1, 3, "a key must be text"),
+    ('"": 1', 1, 1, "a key without a name"),
+    ("a: 1\n---\nb: 1", 2, 1, "a file can hold only one document"),
+    ("%YAML 1.1\n---\na: 1", 1, 1, "directives (%) are not allowed"),
+    ("a: .inf", 1, 4, "a finite number is required, found .inf"),
+    ("a: -.INF", 1, 4, "a finite number is required"),
+    ("a: .nan", 1, 4, "a finite number is required"),
+    ("a: 1e999", 1, 4, "a number this large cannot be used"),
+    ("a: 99999999999999999999", 1, 4, "a number this large cannot be used"),
+    ("a: " + "9" * 5000, 1, 4, "a number has at most"),
+    ("", 1, 1, "the file is empty"),
+    ("# only a comment\n", 1, 1, "the file is empty"),
+    (
+        "a: 1\n b: 2",
+        2,
+        2,
+        "found 1 space, hint: write no spaces before it, as in line 1",
+    ),
+    ("a:\n\tb: 1", 2, 1, "a tab in the indentation"),
+    ("a: 'x", 1, 4, "a quotation mark that is not closed, hint: write a: 'x'"),
+    ("a: b\x00c", 1, 5, "a character that text cannot hold, found U+0000"),
+    ("x: 1\na: \x07", 2, 4, "found U+0007"),
+    ("a: \ud800", 1, 4, "found U+D800"),
+]
+
+
+@pytest.mark.parametrize(
+    ("text", "line", "column", "words"), REFUSED, ids=[repr(row[0][:20]) for row in REFUSED]
+)
+def test_refusals_name_their_place(text: str, line: int, column: int, words: str) -> None:
+    with pytest.raises(InputError) as caught:
+        parse_document(text, "map.yaml")
+    (problem,) = caught.value.problems
+    assert (problem.file, problem.line, problem.column) == ("map.yaml", line, column)
+    assert words in str(problem)
+
+
+def test_all_problems_are_told_at_once() -> None:
+    with pytest.raises(InputError) as caught:
+        parse_document("a: ~\nb: &x 1\nc: {d: 1, d: 2}\ne:\n", "x")
+    assert [problem.line for problem in caught.value.problems] == [1, 2, 3, 4]
+
+
+def test_a_comma_below_a_refused_key_is_told() -> None:
+    with pytest.raises(InputError, match=r"(?s)merge keys.*nothing follows this key"):
+        parse_document("a: {<<: 5,5 min}", "x")
+
+
+def test_problems_before_a_syntax_error_are_told_with_it() -> None:
+    with pytest.raises(InputError) as caught:
+        parse_document("a: ~\nb: [1", "x")
+    assert len(caught.value.problems) == 2
+
+
+def test_depth_is_limited() -> None:
+    deep = "[" * 40 + "]" * 40
+    parse_document(deep, "x")
+    with pytest.raises(InputError, match="nested deeper"):
+        parse_document(f"[{deep}]", "x")
+
+
+def test_places_of_values_and_keys() -> None:
+    document = parse_document("a:\n  b: [10, {c: 3}]\n  d:\n    e: 5\n", "x")
+    assert place(document, ("a", "b", 0)) == (2, 7)
+    assert place(document, ("a", "b", 1, "c")) == (2, 15)
+    assert place(document, ("a", "d", "e")) == (4, 8)
+    # A block stands at its key; an unknown place at the nearest outer one.
+    assert place(document, ("a", "d")) == (3, 3)
+    assert place(document, ("a", "d", "nothing")) == (3, 3)
+    assert document.where_key(("a", "d", "e")).column == 5
+    assert place(document, ()) == (1, 1)
+
+
+def test_first_of_equal_keys_is_kept_for_further_checks() -> None:
+    document, problems = parse_leniently("a: 1\na: {b: ~}", "x")
+    assert document.data == {"a": 1}
+    assert len(problems) == 2
+
+
+def test_byte_that_is_no_utf_8_is_placed(tmp_path: Any) -> None:
+    file = tmp_path / "map.yaml"
+    file.write_bytes("é: 1\nb: ".encode() + b"\xff")
+    with pytest.raises(InputError, match=r"map\.yaml:2:4: the file is not UTF-8 text, found byte 0xff"):
+        read_document(file)
+
+
+def test_maps_may_be_saved_as_windows_saves_them(tmp_path: Any) -> None:
+    (tmp_path / "map.yaml").write_text("é: 1\n", encoding="utf-16")
+    assert read_document(tmp_path / "map.yaml").data == {"é": 1}
+
+
+def test_windows_line_ends_do_not_matter() -> None:
+    document = parse_document("a: 1\r\nb: 2\r\n", "x")
+    assert document.data == {"a": 1, "b": 2}
+    assert place(document, ("b",)) == (2, 4)
+
+
+def test_dotted_paths_quote_what_needs_it() -> None:
+    assert dotted(("staff", "No. 3", "count")) == 'staff."No. 3".count'
+    assert dotted(("touchpoints", "柜台", "next", 0, "to")) == "touchpoints.柜台.next[1].to"
+    assert dotted(()) == ""
+
+
+@pytest.mark.parametrize("loader", ["pure", "C"])
+def test_both_loaders_of_the_library_read_alike(loader: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    import yaml
+
+    from journeysim.journey.yaml import reader
+
+    monkeypatch.setattr(reader, "_LOADER", yaml.Loader if loader == "pure" else yaml.CLoader)
+    document = parse_document("a: {09:00: 3, 12:30: [x, '5']}\nb:\n  - no\n  - {c: 1e2}\n", "x")
+    assert document.data == {"a": {"09:00": 3, "12:30": ["x", "5"]}, "b": ["no", {"c": 100.0}]}
+    assert place(document, ("b", 1, "c")) == (4, 9)
+    with pytest.raises(InputError, match="nested deeper"):
+        parse_document("[" * 100_000, "x")
+    with pytest.raises(InputError, match=r"incomplete|escape"):
+        parse_document('a: "\\ud800"', "x")
+
+
+def test_breaks_that_word_processors_put_into_a_line_end_none() -> None:
+    document = parse_document("a: one\u2028two\nb: 3\u0085\n", "map.yaml")
+    assert document.data == {"a": "one two", "b": 3}
+
+
+def test_a_spreadsheet_is_known_as_one(tmp_path):
+    (tmp_path / "queue.et").write_bytes(b"\xd0\xcf\x11\xe0 and more")
+    with pytest.raises(InputError, match=r"this is a spreadsheet.*use journeysim fit"):
+        read_document(tmp_path / "queue.et")
