@@ -11,8 +11,8 @@ import pytest
 from tests.unit.calibration.a_branch import tickets
 
 from journeysim.calibration import BankMonth, Change
-from journeysim.calibration.bank_folder import alone_in
-from journeysim.calibration.changes import Changed
+from journeysim.calibration.estimation.change_points import Changed
+from journeysim.calibration.maps.bank_folder import alone_in
 from journeysim.cli.month_text import month_text, told_month
 from journeysim.journey import load_journey
 from journeysim.language import speaking

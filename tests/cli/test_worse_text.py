@@ -19,10 +19,10 @@ from journeysim.calibration import (
     kept_changes,
     kept_month,
 )
-from journeysim.calibration.bank_folder import BankSettings
-from journeysim.calibration.bank_month import BranchFigures, told_since
-from journeysim.calibration.got_worse import Cost
-from journeysim.calibration.month_causes import InTime
+from journeysim.calibration.maps.bank_folder import BankSettings
+from journeysim.calibration.monitoring.attribution import Cost
+from journeysim.calibration.monitoring.bank_month import BranchFigures, told_since
+from journeysim.calibration.monitoring.month_causes import InTime
 from journeysim.cli.month_text import month_text, told_month
 from journeysim.language import speaking
 from journeysim.report import write_month_page

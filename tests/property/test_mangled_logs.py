@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from hypothesis import given, strategies as st
-from tests.unit.calibration.test_records import HEAD, forty, write
+from tests.unit.calibration.logs.test_records import HEAD, forty, write
 
 from journeysim.calibration import read_log
 from journeysim.errors import InputError

@@ -10,7 +10,7 @@ import pytest
 
 from journeysim.branch import open_days, simulate_replication
 from journeysim.calibration import Replay, Verdict, back_test
-from journeysim.calibration.judgement import Fitness
+from journeysim.calibration.validation.judgement import Fitness
 from journeysim.journey import parse_journey
 
 DAYS = 20

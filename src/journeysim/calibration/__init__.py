@@ -25,16 +25,17 @@ Read it as ``branch_from_log`` (`journeysim fit`) and then ``prediction`` (`jour
 Must not know how anything is drawn or printed.
 """
 
-from journeysim.calibration.back_test import (
-    CUSTOMERS,
-    GAVE_UP,
-    WAIT_S,
-    BackTest,
-    Replay,
-    back_test,
-    rule_of,
-)
-from journeysim.calibration.bank_month import (
+from journeysim.calibration.branch_from_log import MadeMaps as MadeMaps, maps_from_log
+from journeysim.calibration.estimation.change_points import Change as Change
+from journeysim.calibration.estimation.fit import fit_branch
+from journeysim.calibration.estimation.presence import Rule
+from journeysim.calibration.estimation.skills import ServersApart as ServersApart
+from journeysim.calibration.logs.records import Log, day_named as day_named, read_log
+from journeysim.calibration.logs.step_logs import read_own_steps, read_step_log
+from journeysim.calibration.maps.fitted_map import write_map, write_trust as write_trust
+from journeysim.calibration.maps.merge_edits import Renewal as Renewal
+from journeysim.calibration.monitoring.attribution import Diagnosis as Diagnosis
+from journeysim.calibration.monitoring.bank_month import (
     BankMonth as BankMonth,
     BranchFigures as BranchFigures,
     BranchMonth as BranchMonth,
@@ -48,43 +49,45 @@ from journeysim.calibration.bank_month import (
     kept_month as kept_month,
     month_of_bank as month_of_bank,
 )
-from journeysim.calibration.branch_from_log import MadeMaps as MadeMaps, maps_from_log
-from journeysim.calibration.case_test import CaseTest, CaseVerdict
-from journeysim.calibration.changes import Change as Change
-from journeysim.calibration.customers import customers_text, fit_customers, write_behaviour
-from journeysim.calibration.displays import read_snapshots
-from journeysim.calibration.fit import fit_branch
-from journeysim.calibration.fitted_map import write_map, write_trust as write_trust
-from journeysim.calibration.got_worse import Diagnosis as Diagnosis
-from journeysim.calibration.judgement import Closeness, by_row, over_days
-from journeysim.calibration.log_kinds import LogKind, kind_of_log
-from journeysim.calibration.month_causes import (
+from journeysim.calibration.monitoring.month_causes import (
     FEWEST_DAYS as FEWEST_DAYS,
     Cause as Cause,
     Kind as Kind,
     Month as Month,
 )
-from journeysim.calibration.other_branches import Missing as Missing, missing_exports as missing_exports
-from journeysim.calibration.outcomes import (
+from journeysim.calibration.monitoring.other_branches import (
+    Missing as Missing,
+    missing_exports as missing_exports,
+)
+from journeysim.calibration.monitoring.realised_effects import (
     Effect as Effect,
     Outcome as Outcome,
     Promise as Promise,
     keep_promises as keep_promises,
 )
-from journeysim.calibration.prediction import (
+from journeysim.calibration.retention.customers import customers_text, fit_customers, write_behaviour
+from journeysim.calibration.validation.backtest import (
+    CUSTOMERS,
+    GAVE_UP,
+    WAIT_S,
+    BackTest,
+    Replay,
+    back_test,
+    rule_of,
+)
+from journeysim.calibration.validation.case_backtest import CaseTest, CaseVerdict
+from journeysim.calibration.validation.displays import read_snapshots
+from journeysim.calibration.validation.judgement import Closeness, by_row, over_days
+from journeysim.calibration.validation.log_kinds import LogKind, kind_of_log
+from journeysim.calibration.validation.prediction import (
     AnyVerdict as AnyVerdict,
     judged as judged,
     kept_verdicts,
     months_line,
     predict_days,
 )
-from journeysim.calibration.presence import Rule
-from journeysim.calibration.ratings import Ratings as Ratings, SatisfiedShare as SatisfiedShare
-from journeysim.calibration.records import Log, day_named as day_named, read_log
-from journeysim.calibration.skills import ServersApart as ServersApart
-from journeysim.calibration.step_logs import read_own_steps, read_step_log
-from journeysim.calibration.typed_values import Renewal as Renewal
-from journeysim.calibration.verdict import Verdict
+from journeysim.calibration.validation.ratings import Ratings as Ratings, SatisfiedShare as SatisfiedShare
+from journeysim.calibration.validation.verdict import Verdict
 
 __all__ = [
     "CUSTOMERS", "GAVE_UP", "WAIT_S", "BackTest", "CaseTest", "CaseVerdict", "Closeness", "Log", "LogKind",

@@ -15,38 +15,38 @@ from typing import Unpack
 import polars as pl
 from pydantic import ValidationError
 
-from journeysim.calibration.arrival_rates import closes_on_holidays
-from journeysim.calibration.back_test import Replay
-from journeysim.calibration.bank_folder import folder_for, is_bank, settings_of
-from journeysim.calibration.changes import lasting_since, renamed_in_maps
-from journeysim.calibration.fit import BranchFit
-from journeysim.calibration.fitted_map import write_map
-from journeysim.calibration.log_kinds import LogKind, Records, headings, read_records
-from journeysim.calibration.map_entries import (
-    in_words_for,
-    in_words_of_map,
-    language_by_names,
-    language_of,
-    named_in,
-)
-from journeysim.calibration.map_routes import find_reachable
-from journeysim.calibration.prediction import AnyVerdict, last_days_again, trust_in_fit
-from journeysim.calibration.ratings import Ratings, compare_ratings, own_rating
-from journeysim.calibration.real_rosters import rostered
-from journeysim.calibration.records import (
+from journeysim.calibration.estimation.arrival_rates import closes_on_holidays
+from journeysim.calibration.estimation.change_points import lasting_since, renamed_in_maps
+from journeysim.calibration.estimation.fit import BranchFit
+from journeysim.calibration.logs.records import (
     Asked,
     DataFrame,
     Log,
     day_named,
     in_a_file,
 )
-from journeysim.calibration.typed_values import (
+from journeysim.calibration.logs.roster_files import rostered
+from journeysim.calibration.maps.bank_folder import folder_for, is_bank, settings_of
+from journeysim.calibration.maps.fitted_map import write_map
+from journeysim.calibration.maps.map_entries import (
+    in_words_for,
+    in_words_of_map,
+    language_by_names,
+    language_of,
+    named_in,
+)
+from journeysim.calibration.maps.map_routes import find_reachable
+from journeysim.calibration.maps.merge_edits import (
     Renewal,
     beside,
     renewed_map,
     with_wages,
     written_last,
 )
+from journeysim.calibration.validation.backtest import Replay
+from journeysim.calibration.validation.log_kinds import LogKind, Records, headings, read_records
+from journeysim.calibration.validation.prediction import AnyVerdict, last_days_again, trust_in_fit
+from journeysim.calibration.validation.ratings import Ratings, compare_ratings, own_rating
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_whole
 from journeysim.journey import (

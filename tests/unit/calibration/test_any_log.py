@@ -12,8 +12,8 @@ from tests.unit.calibration.a_branch import tickets
 from tests.unit.calibration.random_logs import generate_log
 
 from journeysim.calibration import maps_from_log, read_log
-from journeysim.calibration.arrival_rates import arrivals_by_day
-from journeysim.calibration.usual_rosters import as_shifts
+from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
+from journeysim.calibration.maps.usual_rosters import as_shifts
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, show_span

@@ -9,7 +9,7 @@ from zipfile import ZipFile
 import pytest
 from xlsxwriter import Workbook
 
-from journeysim.calibration.log_kinds import LAYOUTS
+from journeysim.calibration.validation.log_kinds import LAYOUTS
 from journeysim.tables import DataFault, checked_file, find_grid, find_roster, read_sheets, rows_by_branch
 from journeysim.tables.binary_workbooks import measure_xls
 from journeysim.tables.cell_dates import is_log_of_moments

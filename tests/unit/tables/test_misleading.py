@@ -13,7 +13,7 @@ import pytest
 from tests.unit.tables.visits import Visit, measures, read, truth, visits, write
 
 from journeysim.calibration import kind_of_log, read_log, read_step_log
-from journeysim.calibration.log_kinds import LAYOUTS
+from journeysim.calibration.validation.log_kinds import LAYOUTS
 from journeysim.errors import InputError, OpenQuestion
 from journeysim.tables import OWN_NAMES, checked_file, rows_by_branch
 

@@ -1,0 +1,1 @@
+"""Reading and cleaning ticket logs, step logs and roster files."""

@@ -1,0 +1,526 @@
+"""The log of a ticket machine or call centre, read and cleaned by rules that are counted and shown.
+
+Waits and services are computed from times. What cannot be true is not used, and a row that has it stays an
+arrival.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, Protocol, TypedDict, TypeVar, runtime_checkable
+from zoneinfo import ZoneInfo
+
+import polars as pl
+
+from journeysim.calibration.estimation.arrival_rates import FEWEST_ALIKE, ReturningDays, returning_days
+from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, assign_outcomes, read_outcome_text
+from journeysim.calibration.estimation.change_points import Change, changes_in, lasting_since, renamed_needs
+from journeysim.calibration.estimation.log_times import ROUNDING_S, find_time_step_s
+from journeysim.calibration.logs.ticket_rules import (
+    ANY_NEED,
+    NIGHT_H,
+    Doubt,
+    doubt_about,
+    refuse_lost_rows,
+    tell_waits_and_services,
+)
+from journeysim.errors import InputError, OpenQuestion, Problem, nearest
+from journeysim.examples import found_records
+from journeysim.journey import MAX_KINDS, holiday_name, is_public_holiday, is_worked_weekend, nearest_name
+from journeysim.language import filled, marked, one_text
+from journeysim.tables import (
+    NOBODY,
+    TICKET_MEANINGS,
+    TIMES,
+    Cleaning,
+    CleanRows,
+    DataFault,
+    DataFile,
+    DateOrder,
+    Finding,
+    NoDates,
+    OpenDates,
+    UnusableLog,
+    answered_columns,
+    as_polars,
+    checked_file,
+    fates,
+    read_tickets,
+    rows_of_place,
+    status_of_each,
+)
+
+__all__ = ["Finding", "Log", "read_files", "read_log"]
+
+Rows = TypeVar("Rows")
+
+ODD_BELOW, ODD_ABOVE, SURGE_ABOVE = 0.6, 1.5, 2.5
+"""Arrivals of a day, or of a half hour, against the median of the same weekday, or half hour of the day."""
+_LISTED = 12
+_NAMES = ("need", "segment", "server", "id", "rating")
+TICKET_COLUMNS: Mapping[str, Any] = {
+    **dict.fromkeys((*TIMES, "called"), pl.Datetime("us")),
+    **dict.fromkeys(_NAMES, pl.String),
+    "date": pl.Date,
+    **dict.fromkeys(("wait_s", "service_s", "after_s"), pl.Float64),
+    "served": pl.Boolean,
+    "usual_day": pl.Boolean,
+}
+"""Columns of `Log.tickets`."""
+WHICH_COLUMN = marked("say which column it is: --column {}=NAME")
+REST = "Other"
+"""Needs or segments that are too rare to be told apart."""
+
+
+@dataclass(frozen=True)
+class Log:
+    """Records of a log.
+
+    Parameters
+    ----------
+    tickets : one row a ticket or call, by time of arrival, with the columns ``arrived``, ``started``,
+        ``ended``, ``left``, ``called`` (local time, null where unknown; who had gone has no start, but was
+        called when it was his turn), ``need``, ``segment``, ``server``, ``id``, ``rating`` (text, null where
+        unknown; a single need is "any"), ``date`` (the business day, which may end after midnight),
+        ``wait_s`` and ``service_s`` (seconds, null where unusable), ``after_s`` (for which the server went on
+        working), ``served``, and ``usual_day``, false on days to leave out of a fit.
+    reading : how each column was read.
+    quality : what was wrong with the rows, and what was done about it.
+    names : of its files and their columns.
+    doubt : another meaning that its columns may have; None where the numbers say nothing else, or somebody
+        named the columns.
+    place : what the records call the branch; empty where they have no name for it.
+    changes, returning : what changed in the branch, by date, and days that come back and differ; of tickets
+        and calls.
+    renamed : names of needs that have a newer one, which the tickets have throughout.
+    """
+
+    tickets: pl.DataFrame
+    reading: tuple[str, ...]
+    quality: tuple[Finding, ...]
+    names: tuple[str, ...] = ()
+    changes: tuple[Change, ...] = ()
+    returning: tuple[ReturningDays, ...] = ()
+    doubt: Doubt | None = None
+    place: str = ""
+    renamed: Mapping[str, str] = field(default_factory=dict)
+
+
+class Asked(TypedDict, total=False):
+    """What people ask of records of any kind; see `read_log`."""
+
+    columns: Mapping[str, str] | None
+    zone: str | None
+    date_order: DateOrder | None
+    until: date | None
+    place: str | None
+
+
+@runtime_checkable
+class DataFrame(Protocol):
+    """A table of polars or pandas."""
+
+    @property
+    def columns(self) -> Any: ...
+
+
+def read_log(
+    paths: str | Path | Iterable[str | Path] | DataFrame,
+    *,
+    columns: Mapping[str, str] | None = None,
+    zone: str | None = None,
+    date_order: DateOrder | None = None,
+    until: date | str | None = None,
+    place: str | None = None,
+    country: str = "",
+) -> Log:
+    """Read and clean the log of a ticket machine or call centre.
+
+    Parameters
+    ----------
+    paths : one or several CSV, Excel or Parquet files with one row a ticket or call, or a DataFrame of
+        polars or pandas.
+    columns : names of the files' columns by what they mean: ``arrived``, ``started``, ``ended``, ``left``,
+        ``day``, ``need``, ``segment``, ``server``, ``place``, ``outcome``, ``id``, ``case_outcome``,
+        and the durations ``wait_min``, ``wait_s``, ``service_min`` and ``service_s``.
+        Others are found by name.
+    zone : time zone of the branch, such as ``Europe/Warsaw``.
+    date_order : order of day, month and year where dates can be read in two ways.
+    until : last date to take.
+    place : which branch, where the files name several.
+    country : such as ``CN``, whose public holidays are told apart.
+
+    Raises
+    ------
+    InputError
+        With all that is wrong.
+    """
+    known = [*TICKET_MEANINGS, "wait", "service", CASE_OUTCOME]
+    unknown = [key for key in columns or () if key not in known]
+    if unknown:
+        problem = "no column of a log has this meaning"
+        raise InputError(
+            [Problem("", 0, 0, f"columns.{key}", problem, "", nearest(key, known)) for key in unknown]
+        )
+    last = day_named("until", until)
+    with TemporaryDirectory() as folder:
+        files = [in_a_file(paths, Path(folder))] if isinstance(paths, DataFrame) else files_named(paths)
+        rows = read_files(
+            files, zone, lambda files, zone: read_tickets(files, columns or {}, zone=zone, order=date_order)
+        )
+        log = _cleaned(rows, last, place, country)
+        if {*(columns or ())} - {CASE_OUTCOME} or any(
+            answered_columns(file.path.parent) for file in rows.sources.files
+        ):
+            return log
+        doubt = doubt_about(
+            rows,
+            log.tickets,
+            lambda columns: (
+                read_log(
+                    paths,
+                    columns=columns,
+                    zone=zone,
+                    date_order=date_order,
+                    until=last,
+                    place=place,
+                    country=country,
+                ).tickets
+            ),
+        )
+        refuse_lost_rows(rows, log.quality, doubt)
+        return replace(log, doubt=doubt)
+
+
+def in_a_file(table: DataFrame, folder: Path) -> DataFile:
+    """A DataFrame as a file, which is what all readers of logs read."""
+    path = folder / "DataFrame.parquet"
+    as_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
+    return DataFile(path, "DataFrame", is_text=False)
+
+
+def files_named(paths: str | Path | Iterable[str | Path] | DataFrame) -> list[Path]:
+    """One file or several, by their names."""
+    several = [paths] if isinstance(paths, str | Path) else [] if hasattr(paths, "columns") else list(paths)
+    if several and all(isinstance(path, str | Path) for path in several):
+        return [Path(path) for path in several]
+    type_name = type(paths if hasattr(paths, "columns") or not several else several[0]).__name__
+    hint = "write the table to a file, such as log.csv"
+    raise InputError.at("", "the name of a log file is required", type_name, hint)
+
+
+def day_named(name: str, day: date | str | None) -> date | None:
+    """A date, perhaps written as 2027-03-31."""
+    try:
+        return date.fromisoformat(day) if isinstance(day, str) else day
+    except ValueError:
+        raise InputError.at(name, "a date is required", str(day), "for example 2027-05-31") from None
+
+
+def read_files(
+    paths: Sequence[Path | DataFile], zone: str | None, read: Callable[[Sequence[DataFile], str | None], Rows]
+) -> Rows:
+    """Read the files of a log by ``read``, which is called with them and the time zone.
+
+    Raises
+    ------
+    InputError
+        With all that is wrong: files that are not there or no tables, the time zone, and what ``read``
+        refuses.
+    """
+    problems: list[Problem] = []
+    files: list[DataFile] = []
+    for path in paths:
+        if isinstance(path, DataFile):
+            files.append(path)
+            continue
+        try:
+            file = found_records(path)
+            if not file.is_file():
+                raise DataFault("file", "there is no such file")
+            files.append(checked_file(file, str(path), path.name))
+        except DataFault as fault:
+            problems.append(Problem(str(path), 0, 0, "", *fault.parts))
+    if zone is not None:
+        try:
+            ZoneInfo(zone)
+            pl.Series([datetime(2027, 1, 4)]).dt.replace_time_zone(zone)  # noqa: DTZ001 (it gets one)
+        except (KeyError, OSError, ValueError, pl.exceptions.PolarsError):
+            hint = "write it as Europe/Warsaw or Asia/Shanghai"
+            problems.append(Problem("--zone", 0, 0, "", "there is no such time zone", zone[:60], hint))
+            zone = None
+    try:
+        rows = read(files, zone) if files else None
+    except UnusableLog as error:
+        of_log = _problems_of(error)
+        open_answers = {fault.answers for _, fault in error.faults}
+        if problems or error.problems or len(open_answers) != 1 or open_answers == {()}:
+            raise InputError([*problems, *of_log]) from None
+        raise OpenQuestion(of_log, open_answers.pop()) from None
+    if problems or rows is None:
+        raise InputError(problems or [Problem("", 0, 0, "", "a log is required")])
+    return rows
+
+
+def _problems_of(error: UnusableLog) -> list[Problem]:
+    """Problems of a log, with hints that name options of the command line."""
+    problems = []
+    for file, fault in error.faults:
+        problem, found, hint = fault.parts
+        if isinstance(fault, OpenDates):
+            hint = filled(
+                "add --date-order dmy if {} begins with the day, --date-order mdy if it begins "
+                "with the month",
+                fault.first,
+            )
+        elif isinstance(fault, NoDates):
+            hint = "if another column has the date, add --column day=NAME"
+        elif fault.key != "file" and not hint:
+            hint = filled(WHICH_COLUMN, fault.key)
+        problems.append(
+            Problem(file.shown, 0, 0, "" if fault.key == "file" else fault.key, problem, found, hint)
+        )
+    return [*problems, *error.problems]
+
+
+def of_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
+    """Rows of one branch or office; see `rows_of_place`."""
+    try:
+        return rows_of_place(rows, place)
+    except DataFault as fault:
+        problem, found, hint = fault.parts
+        problems = [
+            Problem(
+                "--place", 0, 0, "", problem, found, hint or "if a column has it, add --column place=NAME"
+            )
+        ]
+        raise OpenQuestion(problems, fault.answers) if fault.answers else InputError(problems) from None
+
+
+def _cleaned(
+    read: CleanRows,
+    until: date | None,
+    place: str | None,
+    country: str,
+) -> Log:
+    """Tickets with waits and services, and every rule that found something."""
+    has = set(read.rows.columns)
+    reading = list(read.reading)
+    own = of_place(read.rows, place)
+    places = (
+        own["place"].cast(pl.String).str.strip_chars().drop_nulls().unique().to_list()
+        if "place" in own
+        else []
+    )
+    called = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
+    own = with_missing(with_missing(own, pl.Datetime("us"), (*TIMES, "called")), pl.String, _NAMES)
+    rows = with_map_names(own.with_columns(map(_text, _NAMES)), "need", "segment")
+    cleaning = Cleaning(rows, read.sources)
+    cleaning.findings += read.findings
+    if rows["need"].count():
+        cleaning.change("no need", pl.col("need").is_null(), filled("taken as {}", REST), need=pl.lit(REST))
+    for key in ("need", "segment"):
+        pool_rare_names(cleaning, key)
+    step_s = find_time_step_s(cleaning.rows["arrived"])
+    reading += _tell_fates(cleaning)
+    cleaning.rows = cleaning.rows.with_columns(date=business_date(cleaning.rows["arrived"]))
+    tell_waits_and_services(cleaning, has, max(step_s, ROUNDING_S))
+    outcome = clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
+    if step_s > 1:
+        written = filled("whole minutes") if step_s == 60 else filled("steps of {} s", step_s)
+        done = "kept, so waits and services are no more exact than that"
+        cleaning.note(filled("times in {}", written), pl.col("arrived").is_not_null(), done)
+    if "wait" in has:
+        differs = (pl.col("wait") - pl.col("wait_s")).abs() > 60
+        cleaning.note("a recorded wait that its times contradict", differs, "computed from the times")
+    rows = cleaning.rows.with_columns(
+        pl.col("need").fill_null(ANY_NEED),
+        called=pl.coalesce("called", "started"),
+        after_s=pl.col("after") if "after" in has else pl.lit(None, pl.Float64),
+    ).sort("arrived", maintain_order=True)
+    rows, cut = cut_off_after(rows, pl.col("date"), until)
+    reading += cut
+    if renamed := renamed_needs(rows):
+        rows = rows.with_columns(pl.col("need").replace(renamed))
+        names = one_text([filled("{} is {} today", old, new) for old, new in renamed.items()])
+        reading.append(filled("new names for the same services: {}", names))
+    changes = changes_in(rows)
+    returning = returning_days(dict(rows.group_by("date").len().iter_rows()), country)
+    same = [day for kind in returning for day in kind.dates]
+    since = lasting_since((change.since for change in changes), rows["date"])
+    days, findings = _odd_days(rows, since, same, country)
+    tickets = rows.with_columns(usual_day=~pl.col("date").is_in(days)).select(*TICKET_COLUMNS, *outcome)
+    return Log(
+        tickets,
+        tuple(reading),
+        (*cleaning.findings, *findings),
+        read.sources.names,
+        changes,
+        returning,
+        place=called,
+        renamed=renamed,
+    )
+
+
+def cut_off_after(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple[pl.DataFrame, list[str]]:
+    """Return the rows up to a date, and a line that counts the later ones, if there are any.
+
+    Raises
+    ------
+    InputError
+        All rows are later.
+    """
+    kept = rows if until is None else rows.filter(day <= until)
+    if kept.height == rows.height:
+        return rows, []
+    if kept.is_empty():
+        hint = filled("the records begin on {}", rows.select(day.min()).item())
+        raise InputError.at("--until", "a date within the log is required", str(until), hint)
+    return kept, [filled("up to {}: {:,} later rows are not used", until, rows.height - kept.height)]
+
+
+def clean_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> list[str]:
+    """Clean the column of results (see `assign_outcomes`); return its name in a list, empty without one."""
+    if CASE_OUTCOME not in cleaning.rows.columns:
+        return []
+    cleaning.rows = with_map_names(cleaning.rows.with_columns(read_outcome_text()), CASE_OUTCOME)
+    assign_outcomes(cleaning, case, order)
+    return [CASE_OUTCOME]
+
+
+def with_missing(rows: pl.DataFrame, kind: Any, names: Iterable[str]) -> pl.DataFrame:
+    """Rows with all columns of some names, empty where they had none."""
+    return rows.with_columns(pl.lit(None, kind).alias(name) for name in names if name not in rows.columns)
+
+
+def with_map_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
+    """Rows whose names in some columns are such as a map may have.
+
+    Names that differ in capital or full-width letters, or in a full stop at the end, are one: the commonest.
+    """
+    changed = []
+    for key in columns:
+        written = rows[key].drop_nulls().value_counts().sort("count", key, descending=[True, False])[key]
+        names = {_plain(name): nearest_name(name) for name in written.reverse()}
+        changed.append(pl.col(key).replace({name: names[_plain(name)] for name in written}))
+    return rows.with_columns(changed)
+
+
+def _plain(name: str) -> str:
+    return unicodedata.normalize("NFKC", name).casefold().rstrip(". ")
+
+
+def _tell_fates(cleaning: Cleaning) -> list[str]:
+    """Add what became of each customer by his status, ``fate``; return a line that lists the statuses."""
+    statuses = fates(cleaning.rows, cleaning.sources.folder)
+    if statuses is None:
+        cleaning.rows = cleaning.rows.with_columns(
+            fate=pl.lit(None, pl.String), outcome=pl.lit(None, pl.String)
+        )
+        return []
+    fate = status_of_each().replace_strict(statuses["outcome"], statuses["fate"], default=None)
+    cleaning.rows = cleaning.rows.with_columns(fate=fate, outcome=status_of_each())
+    listed = []
+    for status, count, fate, why, usual_s in statuses.iter_rows():
+        fate_text = filled("{} ({})", filled(fate), filled(why, usual_s)) if why else filled(fate)
+        listed.append(filled("{} ({:,}) means {}", status, count, fate_text))
+    return [filled("outcomes: {}", one_text(listed))]
+
+
+def pool_rare_names(cleaning: Cleaning, key: str, most: int = MAX_KINDS) -> None:
+    """Take names together that are too many for a map, the rarest."""
+    counts = cleaning.rows[key].drop_nulls().value_counts()
+    names = counts.sort("count", key, descending=[True, False])[key]
+    if len(names) > most:
+        rare = pl.col(key).is_in(names[most - 1 :].implode())
+        rule = filled(
+            "a {} beyond the {} most frequent", key if key != "activity" else filled("step"), most - 1
+        )
+        cleaning.change(rule, rare, filled("taken as {}", REST), **{key: pl.lit(REST)})
+
+
+def _text(key: str) -> pl.Expr:
+    """A column of names; null where it says that there is none."""
+    text = pl.col(key).cast(pl.String).str.strip_chars()
+    return pl.when(~text.str.to_lowercase().is_in(NOBODY)).then(text).alias(key)
+
+
+def business_date(arrived: pl.Series) -> pl.Series:
+    """Date of the business day: where nights are busy and days are not, it ends in the quiet hours after."""
+    import numpy as np
+
+    by_hour = np.bincount(arrived.dt.hour().to_numpy(), minlength=24)
+    quiet = by_hour < by_hour.max() / 100
+    if quiet[0] or quiet[23] or not quiet.any():
+        return arrived.dt.date()
+    first = int(np.argmax(quiet))
+    length = int(np.argmin(np.append(quiet[first:], [False])))
+    ends_h = first + length // 2 if first < NIGHT_H else 0
+    return arrived.dt.offset_by(f"-{ends_h}h").dt.date()
+
+
+def _odd_days(
+    rows: pl.DataFrame, since: date | None, returning: Collection[date], country: str
+) -> tuple[list[date], list[Finding]]:
+    """Dates unlike others of their weekday, or with a half hour unlike all others, and what is odd there.
+
+    Parameters
+    ----------
+    since : from when on the branch was another; days before it are compared among themselves.
+    returning : dates that are a kind of their own, and not odd.
+    country : whose public holidays are called so; empty: none.
+    """
+    arrivals, usual = pl.col("arrivals"), pl.col("usual")
+    weekday = pl.col("date").dt.weekday() + 7 * (pl.col("date") >= (since or date.min))
+    counts = rows.group_by("date").len("arrivals").sort("date")
+    counts = counts.with_columns(usual=arrivals.median().over(weekday), alike=pl.len().over(weekday))
+    dates = counts["date"].to_list() if country else []
+    holidays = [day for day in dates if is_public_holiday(country, day)]
+    # Where the branch is closed on others, they tell nothing of a usual weekend.
+    opened = {day.weekday() for day in dates if not is_worked_weekend(country, day)}
+    exchanged = [day for day in dates if day.weekday() not in opened] if opened else []
+    worked = counts.filter(pl.col("date").is_in(exchanged))
+    odd = counts.filter(
+        (arrivals - usual).abs() > 4 * usual.sqrt(),
+        (arrivals < ODD_BELOW * usual) | (arrivals > ODD_ABOVE * usual),
+        pl.col("alike") >= FEWEST_ALIKE,
+        ~pl.col("date").is_in([*returning, *worked["date"]]),
+    )
+    others = rows.filter(~pl.col("date").is_in([*odd["date"], *worked["date"], *returning]))
+    half_hours = others.group_by("date", slot=pl.col("arrived").dt.truncate("30m")).len("arrivals")
+    at = pl.col("slot").dt.time()
+    half_hours = half_hours.with_columns(usual=arrivals.median().over(at), alike=pl.len().over(at))
+    surges = half_hours.filter(
+        pl.col("alike") >= FEWEST_ALIKE,
+        arrivals > SURGE_ABOVE * usual,
+        arrivals > usual + 6 * usual.sqrt() + 10,
+    )
+    surges = surges.sort("slot").unique("date", keep="first", maintain_order=True)
+    is_holiday, findings = pl.col("date").is_in(holidays), []
+    day, moment = pl.col("date").dt.to_string("%Y-%m-%d"), pl.col("slot").dt.to_string("%Y-%m-%d %H:%M")
+    for rule, days, written in (
+        (marked("a public holiday"), odd.filter(is_holiday), _named_holidays(holidays, country)),
+        (marked("a weekend day worked in exchange for a public holiday"), worked, day),
+        (marked("a day unlike others of its weekday"), odd.filter(~is_holiday), day),
+        (marked("a day with a surge in half an hour"), surges, moment),
+    ):
+        if days.height:
+            against = pl.format("{} ({} against {})", written, "arrivals", usual.round().cast(pl.Int64))
+            example = ", ".join(days.head(_LISTED).select(written if days is worked else against).to_series())
+            if days.height > _LISTED:
+                example = filled("{} and {} more", example, days.height - _LISTED)
+            concerned = int(rows["date"].is_in(days["date"].implode()).sum())
+            findings.append(Finding(rule, concerned, marked("left out of the fit"), example))
+    return [*odd["date"], *worked["date"], *surges["date"]], findings
+
+
+def _named_holidays(holidays: Sequence[date], country: str) -> pl.Expr:
+    """Dates with what is celebrated: ``2026-10-01 National Day``."""
+    names = {day: f"{day} {holiday_name(country, day)}".rstrip() for day in holidays}
+    return pl.col("date").replace_strict(names, default="", return_dtype=pl.String)

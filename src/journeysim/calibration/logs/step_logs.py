@@ -1,0 +1,555 @@
+"""Logs with one row a step: CSV, Excel, Parquet and XES files, and what journeysim exported itself."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import date
+from pathlib import Path
+from typing import Unpack
+from xml.parsers import expat
+
+import polars as pl
+
+from journeysim.branch import STEPS_COLUMNS, were_booked
+from journeysim.calibration.estimation.arrival_rates import FEWEST_ALIKE
+from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
+from journeysim.calibration.estimation.log_times import LONGEST_S
+from journeysim.calibration.logs.records import (
+    Asked,
+    Log,
+    business_date,
+    clean_outcomes,
+    cut_off_after,
+    of_place,
+    pool_rare_names,
+    read_files,
+    with_map_names,
+    with_missing,
+)
+from journeysim.errors import InputError, Problem, nearest
+from journeysim.language import filled, marked, system_reason
+from journeysim.tables import (
+    MAX_FILE_BYTES,
+    MAX_ROWS,
+    MOSTLY,
+    UNREAD,
+    Cleaning,
+    CleanRows,
+    DataFault,
+    DataFile,
+    DateOrder,
+    Layout,
+    LogRows,
+    Sources,
+    Table,
+    UnusableLog,
+    known_names,
+    leave_out_strays,
+    mend_week_years,
+    parquet_columns,
+    read_log_files,
+    read_times,
+    unguard_table,
+)
+
+_TIMES = ("queued", "start", "end", "left")
+STEPS = Layout(
+    known_names("steps"),
+    ("queued", "start", "end"),
+    "start",
+    marked("the start of each step"),
+    instead=("end",),
+)
+EVENTS = Layout(
+    {key: names for key, names in known_names("steps").items() if key not in _TIMES},
+    ("at",),
+    "at",
+    marked("the time of each event"),
+)
+_OF_TICKETS = {
+    "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
+    "need": "activity",
+}  # fmt: skip
+"""Meanings in logs of tickets, and what they are called in those of steps."""
+_XES_KEYS = {
+    "concept:name": "activity",
+    "org:resource": "resource",
+    "time:timestamp": "at",
+    "lifecycle:transition": "lifecycle",
+}
+_MAX_ACTIVITIES = 499
+"""A map has at most 500 touchpoints, and `ENTRY` may be one of them."""
+_DEEPEST = 64
+"""Elements of an XES file inside each other; the standard's own examples have five."""
+_OPENING = ("schedule", "start", "complete")
+"""Moments with which a step can begin, in the standard's words, the earliest first."""
+_ABORTING = ("withdraw", "ate_abort", "pi_abort")
+_MOMENT = pl.col("lifecycle").cast(pl.String).str.to_lowercase().fill_null("complete")
+
+
+def read_step_log(
+    paths: Sequence[Path],
+    *,
+    columns: Mapping[str, str] | None = None,
+    zone: str | None = None,
+    date_order: DateOrder | None = None,
+    until: date | None = None,
+    place: str | None = None,
+) -> CleanRows:
+    """Read and clean a log with one row a step, or one a moment of a step.
+
+    Parameters
+    ----------
+    paths : CSV, Excel, Parquet or XES files, all of one kind.
+    columns : names of the files' columns by what they mean: ``case``, ``activity``, ``resource``, ``queued``,
+        ``start`` and ``end``, or ``at`` and ``lifecycle`` where each row is a moment;
+        ``case_outcome`` holds each case's result (in XES, it is the key of an attribute).
+    zone, date_order, until, place : see `read_log`; ``until`` is the last date on which a step may start.
+
+    Returns
+    -------
+    One row a step, by case and start, with ``case``, ``activity``, ``resource`` (text, null where unknown),
+    ``queued``, ``start``, ``end``, ``left`` (when it was given up; local time, null where unknown) and
+    ``service_s`` (seconds, null where unusable).
+
+    Raises
+    ------
+    InputError
+        With all that is wrong.
+    """
+    events = [path for path in paths if path.suffix.lower() == ".xes"]
+    if events:
+        others = [path for path in paths if path not in events]
+        if others:
+            problem = "XES files and tables cannot be read together"
+            raise InputError([Problem(str(path), 0, 0, "", problem) for path in others])
+        read = _read_xes_files(events, zone, (columns or {}).get(CASE_OUTCOME))
+    else:
+        own = {_OF_TICKETS.get(key, key): name for key, name in (columns or {}).items()}
+        read = read_files(paths, zone, lambda files, zone: _read_tables(files, own, zone, date_order))
+    cleaning = Cleaning(_of_branch(read.rows, place), read.sources)
+    cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
+    undated = pl.all_horizontal(pl.col(key).is_null() for key in (*_TIMES, "at") if key in cleaning.rows)
+    cleaning.leave_out(UNREAD, pl.col("unread") & undated)
+    cleaning.note(UNREAD, pl.col("unread"), "not used")
+    cleaning.leave_out("no time at all, as in totals, titles and empty rows", undated)
+    if "start" not in cleaning.rows.columns:
+        if "lifecycle" in cleaning.rows.columns:
+            is_used = _MOMENT.is_in([*_OPENING, *_ABORTING])
+            cleaning.note("an event that neither starts nor ends a step", ~is_used, "its time is not used")
+        cleaning.rows = _paired(cleaning.rows)
+    elif {"activity", "end"} <= {*cleaning.rows.columns}:
+        never = (pl.col("start").is_null().all() & pl.col("end").is_not_null().all()).over("activity")
+        rule = "automatic steps, which have an end and no start"
+        cleaning.change(rule, never, "taken to last no time", start=pl.col("end"))
+    _clean(cleaning)
+    if cleaning.rows.is_empty():
+        raise InputError.at(str(paths[0]), "a table with at least one step is required")
+    cleaning.rows = with_map_names(cleaning.rows.with_columns(pl.col("activity").cast(pl.String)), "activity")
+    pool_rare_names(cleaning, "activity", _MAX_ACTIVITIES)
+    moment = pl.coalesce("start", "end", "left", "queued")
+    outcome = clean_outcomes(cleaning, pl.col("case"), moment)
+    if outcome and until is not None:
+        # The result of a case that continues after the cut-off is not known by then.
+        has_ended = moment.max().over("case").dt.date() <= until
+        cleaning.rows = cleaning.rows.with_columns(pl.when(has_ended).then(CASE_OUTCOME))
+    steps = cleaning.rows.sort("case", "start", "end", maintain_order=True)
+    steps, cut = cut_off_after(steps, moment.dt.date(), until)
+    texts = [pl.col(key).cast(pl.String) for key in ("case", "activity", "resource")]
+    named = steps.select(*texts, *_TIMES, "service_s", *outcome)
+    return CleanRows(named, (*read.reading, *cut), read.sources, tuple(cleaning.findings))
+
+
+def _read_tables(
+    files: Sequence[DataFile], columns: Mapping[str, str], zone: str | None, order: DateOrder | None
+) -> LogRows:
+    """Read tables of steps, or else of events."""
+    try:
+        return read_log_files(files, STEPS, columns, zone=zone, order=order)
+    except UnusableLog as error:
+        if all(fault.key != "start" for _, fault in error.faults):
+            raise
+        try:
+            return read_log_files(files, EVENTS, columns, zone=zone, order=order)
+        except UnusableLog:
+            raise error from None
+
+
+def _of_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
+    """Rows of one branch, where the cases of each branch stay there."""
+    if place is None and {"case", "place"} <= set(rows.columns):
+        places = rows.group_by("case").agg(pl.col("place").drop_nulls().n_unique())["place"]
+        if (places > 1).sum() > (1 - MOSTLY) * len(places):
+            return rows
+    return of_place(rows, place)
+
+
+def _paired(events: pl.DataFrame) -> pl.DataFrame:
+    """Steps of the moments that begin and end them."""
+    if "lifecycle" not in events.columns:
+        events = events.with_columns(lifecycle=pl.lit("complete"))
+    events = events.with_columns(moment=_MOMENT).sort("case", "at", maintain_order=True)
+    opening = pl.coalesce(
+        pl.when((pl.col("moment") == word).any().over("activity")).then(pl.lit(word)) for word in _OPENING
+    )
+    begins = (pl.col("moment") == opening).cast(pl.Int32).cum_sum().over("case", "activity")
+
+    def at(*words: str) -> pl.Expr:
+        return pl.col("at").filter(pl.col("moment").is_in(words))
+
+    return (
+        events.with_columns(step=begins)
+        .group_by("case", "activity", "step", maintain_order=True)
+        .agg(
+            pl.col("file", "row").first(),
+            pl.col(f"^{CASE_OUTCOME}$").drop_nulls().last(),
+            pl.col("resource").drop_nulls().last()
+            if "resource" in events.columns
+            else pl.lit(None, pl.String).alias("resource"),
+            queued=at("schedule").first(),
+            start=at("start").first(),
+            end=at("complete").last(),
+            left=at(*_ABORTING).last(),
+        )
+    )
+
+
+def _clean(cleaning: Cleaning) -> None:
+    """Leave out what is no step, and use no duration that cannot be true."""
+    rows = with_missing(cleaning.rows, pl.String, ("case", "activity", "resource"))
+    cleaning.rows = with_missing(rows, pl.Datetime("us"), _TIMES)
+    cleaning.leave_out("a step that neither starts nor ends", pl.all_horizontal(pl.col(_TIMES).is_null()))
+    cleaning.leave_out("no case", pl.col("case").is_null())
+    cleaning.leave_out("no activity", pl.col("activity").is_null())
+    again = ~pl.struct("case", "activity", "resource", "start", "end").is_first_distinct()
+    cleaning.leave_out("the same step a second time", again)
+    key = "start" if cleaning.rows["start"].is_not_null().any() else "end"
+    mend_week_years(cleaning, key, _TIMES)
+    leave_out_strays(cleaning, key)
+    service = (pl.col("end") - pl.col("start")).dt.total_milliseconds() / 1000
+    cleaning.rows = cleaning.rows.with_columns(service_s=service)
+    is_long = pl.col("service_s") > LONGEST_S
+    # A back office may work for days on a case: then many of its steps are long.
+    is_usual = (is_long.sum() >= FEWEST_ALIKE) & (is_long.mean() > 1 - MOSTLY)
+    for rule, bad in (
+        ("ended before the start", pl.col("service_s") < 0),
+        ("open for more than 4 hours, as if nobody had closed it", is_long & ~is_usual.over("activity")),
+    ):
+        cleaning.change(rule, bad, "durations not used", service_s=pl.lit(None, pl.Float64))
+    cleaning.note("no end", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used")
+    is_early = pl.coalesce("start", "left") < pl.col("queued")
+    cleaning.change(
+        "started before it was ready", is_early, "taken as no wait", queued=pl.coalesce("start", "left")
+    )
+
+
+def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | None) -> LogRows:
+    """Events of XES files; ``outcome_key`` is the attribute of a trace or event that holds the result."""
+    keys = _XES_KEYS | ({outcome_key: CASE_OUTCOME} if outcome_key else {})
+    problems: list[Problem] = []
+    frames: list[pl.DataFrame] = []
+    for number, path in enumerate(paths):
+        try:
+            events = _Events(path, keys)
+        except (OSError, ValueError, expat.ExpatError) as error:
+            reason = system_reason(error) if isinstance(error, OSError) else error.args[0]
+            problems.append(Problem(str(path), 0, 0, "", "the event log cannot be read", reason))
+            continue
+        frame = pl.DataFrame(
+            events.rows, schema=dict.fromkeys(("case", *keys.values()), pl.String), orient="row"
+        )
+        times = read_times(frame["at"], zone=zone)
+        if times is None or times.kind != "moment":
+            problems.append(Problem(str(path), 0, 0, "", "the event log has no times"))
+            continue
+        frames.append(
+            frame.with_columns(
+                times.local.alias("at"),
+                row=pl.int_range(pl.len()),
+                file=pl.lit(number, pl.Int32),
+                ragged=pl.lit(value=False),
+                unread=pl.lit(value=False),
+            )
+        )
+    if problems:
+        raise InputError(problems)
+    files = tuple(DataFile(path, str(path), is_text=False) for path in paths)
+    cells = tuple(Table(frame.select("case", *keys.values())) for frame in frames)
+    reading = tuple(
+        filled("{}: {:,} events", path, frame.height) for path, frame in zip(paths, frames, strict=True)
+    )
+    return LogRows(pl.concat(frames), reading, Sources(files, cells))
+
+
+class _Events:
+    """Events of an XES file (IEEE 1849-2016), each with its case.
+
+    The parser expands no entity: a file that declares a document type is refused, and so is one that nests
+    too deeply or holds too many events.
+    """
+
+    def __init__(self, path: Path, keys: Mapping[str, str]) -> None:
+        if path.stat().st_size > MAX_FILE_BYTES:
+            raise ValueError(filled("more than {} MB", MAX_FILE_BYTES // 1_000_000))
+        self.rows: list[tuple[str | None, ...]] = []
+        self._keys = keys
+        self._inside: list[str] = []
+        self._of_trace: dict[str, str | None] = {}
+        self._of_case: list[dict[str, str]] = []
+        parser = expat.ParserCreate()
+        parser.StartDoctypeDeclHandler = self._refuse
+        parser.StartElementHandler = self._start
+        parser.EndElementHandler = self._end
+        with path.open("rb") as stream:
+            parser.ParseFile(stream)
+
+    def _refuse(self, *_: object) -> None:
+        raise ValueError(filled("it declares a document type, which no event log needs"))
+
+    def _start(self, name: str, attributes: dict[str, str]) -> None:
+        name = name.rpartition(":")[2]
+        parent = self._inside[-1] if self._inside else ""
+        self._inside.append(name)
+        if len(self._inside) > _DEEPEST:
+            raise ValueError(filled("elements nested more than {} deep", _DEEPEST))
+        key, value = attributes.get("key", ""), attributes.get("value")
+        if name == "trace":
+            self._of_trace, self._of_case = {}, []
+        elif name == "event":
+            self._of_case.append({})
+        elif parent == "event" and key in self._keys and value is not None:
+            self._of_case[-1][self._keys[key]] = value
+        elif parent == "trace" and key == "concept:name":
+            self._of_trace["case"] = value
+        elif parent == "trace" and self._keys.get(key) == CASE_OUTCOME:
+            self._of_trace[CASE_OUTCOME] = value
+
+    def _end(self, name: str) -> None:
+        self._inside.pop()
+        if len(self.rows) + len(self._of_case) > MAX_ROWS:
+            raise ValueError(filled("more than {} events", MAX_ROWS))
+        if name.endswith("trace"):
+            # The name of a case may stand after its events.
+            columns = ("case", *self._keys.values())
+            self.rows += [tuple(map({**event, **self._of_trace}.get, columns)) for event in self._of_case]
+
+
+ENTRY = "entry"
+"""Touchpoint that takes no time, where cases that go different ways from the first step on all begin."""
+_TELLS = {"visit_id", "touchpoint", "joined_min", "started_min", "ended_min", "outcome"}
+_NAMES = (
+    "option",
+    "branch",
+    "segment",
+    "need",
+    "touchpoint",
+    "queue",
+    "staff_group",
+    "outcome",
+    CASE_OUTCOME,
+)
+_MINUTES = ("joined_min", "started_min", "ended_min")
+
+
+def read_cases(paths: Sequence[Path], **asked: Unpack[Asked]) -> Log:
+    """Read a log with one row a step as tickets, also one that journeysim exported; see `read_step_log`."""
+    if are_own_steps(paths):
+        outcome = (asked.get("columns") or {}).get(CASE_OUTCOME)
+        tickets = read_own_steps(paths, asked.get("place"), asked.get("until"), outcome)
+        reading = [filled("steps that journeysim exported; of several options, the first")]
+        booked = were_booked(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
+        if booked:
+            reading.append(
+                filled("{:,} customers had an appointment; the map treats them like all others", booked)
+            )
+        return Log(tickets, tuple(reading), ())
+    log = read_step_log(paths, **asked)
+    return Log(steps_of_cases(log.rows), log.reading, log.findings, log.sources.names)
+
+
+def are_own_steps(paths: Sequence[Path]) -> bool:
+    """Whether files are tables of steps that journeysim wrote."""
+    try:
+        return bool(paths) and all({*_columns_of(path)} >= _TELLS for path in paths)
+    except (OSError, ValueError, DataFault):
+        return False
+
+
+def _columns_of(path: Path) -> list[str]:
+    """Names of the columns of a table that is not read yet."""
+    return parquet_columns(path) if path.suffix.lower() == ".parquet" else re.split("[,;]", _head(path))
+
+
+def read_own_steps(
+    paths: Sequence[Path], place: str | None = None, until: date | None = None, outcome: str | None = None
+) -> pl.DataFrame:
+    """Steps that journeysim exported, as tickets; see `steps_of_visits`.
+
+    Parameters
+    ----------
+    place : which branch, where there are several.
+    until : last date to take.
+    outcome : the column with each case's result, if the map is to have outcomes.
+    """
+    parts = [
+        pl.read_parquet(path) if path.suffix.lower() == ".parquet" else _read_exported_csv(path)
+        for path in paths
+    ]
+    columns = [name for name in (*STEPS_COLUMNS, "branch") if name != CASE_OUTCOME]
+    if outcome is not None:
+        if not all(outcome in part.columns for part in parts):
+            hint = nearest(outcome, parts[0].columns)
+            raise InputError.at(str(paths[0]), "the data file has no such column", outcome, hint)
+        result = pl.col(outcome).cast(pl.String).replace("other", None)  # the name of an unnamed exit
+        parts = [part.with_columns(rename_built_in(result).alias(CASE_OUTCOME)) for part in parts]
+        columns.append(CASE_OUTCOME)
+    steps = pl.concat([part.select([name for name in columns if name in part.columns]) for part in parts])
+    if until is not None:
+        steps = steps.filter(pl.col("date") <= until)
+    if steps.is_empty():
+        raise InputError.at(str(paths[0]), "a table with at least one step is required")
+    return steps_of_visits(of_place(steps.rename({"branch": "place"}, strict=False), place))
+
+
+def _head(path: Path) -> str:
+    """First line of a CSV file, of Excel's too."""
+    with path.open(encoding="utf-8") as stream:
+        return stream.readline(10_000).strip()
+
+
+def _read_exported_csv(path: Path) -> pl.DataFrame:
+    """Steps that were written as CSV, also for Excel, with their names as the map has them."""
+    ids = [name for name in STEPS_COLUMNS if name.endswith("_id")]
+    types = {
+        **dict.fromkeys(STEPS_COLUMNS, pl.Int64),
+        **dict.fromkeys(ids, pl.String),
+        **dict.fromkeys(_NAMES, pl.String),
+        **dict.fromkeys(_MINUTES, pl.Float64),
+        "date": pl.Date,
+    }
+    separator = ";" if ";" in _head(path) else ","
+    try:
+        steps = pl.read_csv(path, separator=separator, decimal_comma=separator == ";", schema_overrides=types)
+        # Excel would round long numbers, so for it they are texts such as ="1234567890123456".
+        steps = steps.with_columns(pl.col(ids).str.strip_chars('="').cast(pl.Int64))
+    except pl.exceptions.PolarsError as error:
+        problem = "these steps were changed after journeysim exported them"
+        hint = "spreadsheets shorten the numbers of visits when they save: export the steps again"
+        raise InputError.at(str(path), problem, str(error).splitlines()[0], hint) from None
+    return unguard_table(steps)
+
+
+def steps_of_visits(steps: pl.DataFrame) -> pl.DataFrame:
+    """Steps of the first option as tickets; see `fit_branch` for the columns.
+
+    Each replication is a history of its own. They are put one after the other, whole weeks apart, so that
+    weekdays stay what they are. Of customers who found no room or did not join, the wait is unknown.
+    """
+    steps = steps.filter(pl.col("option") == pl.col("option").first())
+    dates = steps["date"].unique().sort().to_list()
+    weeks = (dates[-1] - dates[0]).days // 7 + 1
+    history = pl.col("replication").cast(pl.Int64) - pl.col("replication").min()
+    steps = steps.with_columns(date=pl.col("date") + pl.duration(weeks=weeks * history))
+    number = pl.struct("replication", "visit_id", "date").rank("dense")
+
+    def moment(minutes: str) -> pl.Expr:
+        return pl.col("date").cast(pl.Datetime("us")) + pl.duration(microseconds=pl.col(minutes) * 60e6)
+
+    served = pl.col("started_min").is_not_null()
+    gave_up = pl.col("outcome") == "reneged"
+    return (
+        steps.with_columns(
+            visit=number,
+            last_date=pl.col("date").max().over("replication"),
+            case=pl.struct("replication", "case_id").rank("dense"),
+            came=moment("joined_min").first().over("replication", "visit_id", "date"),
+        )
+        .select(
+            "date", "last_date", "need", "segment", "step", "visit", "case", "came", f"^{CASE_OUTCOME}$",
+            arrived=moment("joined_min"),
+            started=moment("started_min"),
+            ended=pl.when(served).then(moment("ended_min")),
+            left=pl.when(gave_up).then(moment("ended_min")),
+            server=pl.concat_str("staff_group", "server", separator=" "),
+            id=pl.col("visit_id").cast(pl.String),
+            place="touchpoint",
+            line="queue",
+            group="staff_group",
+            begins=(pl.col("step") == 1) & (pl.col("case_id") == pl.col("visit_id")),
+            failed=pl.col("outcome") == "failed",
+            served=served,
+            seen="queue_length_seen",
+            turned=pl.when(pl.col("outcome").is_in(["balked", "rejected"])).then("outcome"),
+            wait_s=pl.when(served | gave_up).then(
+                60 * (pl.coalesce("started_min", "ended_min") - pl.col("joined_min"))
+            ),
+            service_s=pl.when(served).then(60 * (pl.col("ended_min") - pl.col("started_min"))),
+            usual_day=pl.lit(value=True),
+        )
+        .sort("arrived")
+    )  # fmt: skip
+
+
+def steps_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
+    """Steps of cases as tickets; see `fit_branch` for the columns.
+
+    What happens to a case on one day is a visit. Where the log does not say when a step was ready to be
+    taken, nobody knows how long it waited, nor for whom: its touchpoint has no line. Cases that begin in
+    several ways all come to `ENTRY` first.
+
+    Parameters
+    ----------
+    steps : as `read_step_log` returns them.
+    """
+    begun = pl.coalesce("start", "left", "end")
+    table = (
+        steps.with_columns(arrived=pl.coalesce("queued", begun), started=begun)
+        .with_columns(date=pl.col("arrived").map_batches(business_date, pl.Date))
+        .sort("case", "arrived", "started")
+        .with_columns(
+            step=pl.int_range(1, pl.len() + 1).over("case", "date"),
+            visit=pl.struct("case", "date").rank("dense"),
+            came=pl.col("arrived").first().over("case", "date"),
+            begins=pl.int_range(pl.len()).over("case") == 0,
+            served=pl.col("start").is_not_null() | pl.col("end").is_not_null(),
+            queues=pl.col("queued").is_not_null().any().over("activity"),
+        )
+    )
+    wait = (pl.coalesce("start", "left") - pl.col("queued")).dt.total_milliseconds() / 1000
+    tickets = table.select(
+        "date", "step", "visit", "came", "arrived", "begins", "served", "service_s",
+        "left", f"^{CASE_OUTCOME}$",
+        last_date=pl.col("date").max(),
+        started=pl.when("served").then("started"),
+        ended="end",
+        case=pl.col("case").rank("dense"),
+        need=pl.lit("any"),
+        segment=pl.lit(None, pl.String),
+        server="resource",
+        id="case",
+        place="activity",
+        line=pl.when("queues").then(pl.col("activity") + " line"),
+        group=pl.lit(None, pl.String),
+        failed=pl.lit(value=False),
+        seen=pl.lit(None, pl.Int32),
+        turned=pl.lit(None, pl.String),
+        wait_s=pl.when("queues").then(wait),
+        usual_day=pl.lit(value=True),
+    )  # fmt: skip
+    first = tickets.filter("begins")
+    if first["place"].n_unique() == 1:
+        return tickets
+    tickets = tickets.with_columns(pl.col("place").replace(ENTRY, ENTRY.capitalize()))  # a real activity
+    entry = first.with_columns(
+        step=pl.lit(0, pl.Int64),
+        place=pl.lit(ENTRY),
+        line=pl.lit(None, pl.String),
+        server=pl.lit(None, pl.String),
+        started="arrived",
+        ended="arrived",
+        served=pl.lit(value=True),
+        service_s=pl.lit(0.0),
+        wait_s=pl.lit(None, pl.Float64),
+    )
+    return pl.concat([entry, tickets.with_columns(begins=pl.lit(value=False))]).sort("arrived", "step")

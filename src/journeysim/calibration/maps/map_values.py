@@ -1,0 +1,65 @@
+"""Formatting of fitted durations, distributions, shares and confidence intervals for a map's text."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from journeysim.calibration.estimation.likelihoods import Fitted, Measured
+from journeysim.calibration.estimation.presence import DAY_S
+from journeysim.language import _
+
+
+def format_assumption(sentence: str) -> str:
+    """Mark a sentence as an assumption, which the records do not support or contradict."""
+    return f"{_('ASSUMED')}: {sentence}"
+
+
+def format_interval(measured: Measured, form: str) -> str:
+    """Format a confidence interval, with ``form`` as the format specification of both ends."""
+    return _("{} to {}").format(f"{measured.low:{form}}", f"{measured.high:{form}}")
+
+
+def format_intervals(fitted: Fitted) -> str:
+    """Format the confidence intervals of a distribution's mean and shape."""
+    mean = _("mean {} to {}").format(format_duration(fitted.mean_s.low), format_duration(fitted.mean_s.high))
+    if fitted.shape is None:
+        return mean
+    if fitted.shape.n == 0:
+        shape = _("shape {:g}, as the length of single services was not recorded").format(fitted.shape.value)
+        return join_clauses(mean, format_assumption(shape))
+    return f"{mean}, {_name_shape(fitted.family)} {format_interval(fitted.shape, '.3g')}"
+
+
+def join_clauses(*clauses: str) -> str:
+    """Join the parts of a comment with the current language's semicolon."""
+    return _("; ").join(clauses)
+
+
+def rounded_shares(shares: Sequence[float]) -> list[float]:
+    """Shares with few decimals that still sum to 1: the largest takes what rounding left."""
+    result = np.round(shares, 4)
+    result[result.argmax()] += 1 - result.sum()
+    return [float(share) for share in np.round(result, 4)]
+
+
+def format_duration(seconds: float) -> str:
+    """Format a duration as a map writes it, to four digits."""
+    if seconds < 90:
+        return f"{seconds:.4g} s"
+    return f"{seconds / 60:.4g} min" if seconds < DAY_S else f"{seconds / DAY_S:.4g} days"
+
+
+def format_distribution(fitted: Fitted) -> str:
+    """Format a distribution as a key with its value."""
+    mean = format_duration(fitted.mean_s.value)
+    if fitted.family == "constant":
+        return f"constant: {mean}"
+    other = "" if fitted.shape is None else f", {_name_shape(fitted.family)}: {fitted.shape.value:.4g}"
+    return f"{fitted.family}: {{mean: {mean}{other}}}"
+
+
+def _name_shape(family: str) -> str:
+    """Return the key of a family's shape parameter in a map."""
+    return "sigma" if family == "lognormal" else "shape"

@@ -1,0 +1,202 @@
+"""The usual roster of a branch: shifts with staggered breaks, inferred from who was seen on duty."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import groupby, pairwise
+
+import numpy as np
+
+from journeysim.calibration.estimation.presence import (
+    HALF_HOUR_S,
+    STEP_S,
+    Presence,
+)
+from journeysim.journey import Span, weekdays_alike, weekdays_key
+from journeysim.language import _
+from journeysim.units import IntArray, show_end, show_time
+
+_DIFFERS = 0.35
+"""People by which the mean roster of a weekday differs where it gets a line of its own."""
+_FEW_ABSENCES = 5
+"""Stretches of dates on which people are absent; where fewer came more often, nobody was."""
+_LONGEST_BREAK = 4
+_LONGEST_SHIFT = 20
+_WITHOUT_BREAK = 12
+"""Half hours, as are all lengths here."""
+
+
+@dataclass(frozen=True)
+class _Shift:
+    """People who work the same half hours; ``length`` and ``away`` are those of their breaks, 0 for none."""
+
+    people: int
+    span: Span
+    length: int = 0
+    away: Span = (0, 0)
+
+
+def usual_rosters(
+    presence: Presence, groups: Mapping[str, Sequence[str]], hours: Mapping[int, Span]
+) -> dict[str, dict[str, str]]:
+    """The usual roster of each staff group, as a map writes it.
+
+    Parameters
+    ----------
+    groups : lines that each staff group serves.
+    hours : opening hours by weekday, minutes after midnight.
+
+    Returns
+    -------
+    by group its keys, ``shifts`` unless nobody was ever there, and ``absent`` where single dates had fewer
+    people. Each value has a line break or a space before it.
+    """
+    lines = [*groups.values()]
+    counts: dict[tuple[int, ...], tuple[int, IntArray]] = {}
+    for (opened, shut), weekdays in weekdays_alike(hours).items():
+        for alike in _staffed_alike(presence, weekdays):
+            chosen = [day for day in presence.dates if day.weekday() in alike] or presence.dates
+            first = (opened * 60 - presence.open_s) // HALF_HOUR_S
+            typical = presence.typical(chosen, lines)[:, first : first + (shut - opened) // 30]
+            counts[tuple(alike)] = opened, everybody_served(typical, lines)
+    rosters: dict[str, dict[str, str]] = {}
+    for number, name in enumerate(groups):
+        key, value = _written({alike: (opened, of_all[number]) for alike, (opened, of_all) in counts.items()})
+        rosters[name] = {key: value}
+        if key == "shifts" and (absent := _absences(presence, number, counts)):
+            rosters[name]["absent"] = absent
+    return rosters
+
+
+def _absences(presence: Presence, group: int, alike: Iterable[tuple[int, ...]]) -> str:
+    """How many fewer people of a group than usual came on a few dates, by date; empty for none."""
+    # Who was there for two hours was not all day at lunch.
+    people = np.sort(presence.people[group], axis=1)[:, ::-1][:, : 7200 // STEP_S][:, -1].round()
+    missing = {
+        day: int(np.median(people[[other.weekday() in weekdays for other in presence.dates]]) - there)
+        for day, there in zip(presence.dates, people, strict=True)
+        for weekdays in alike
+        if day.weekday() in weekdays
+    }
+    stretches = [
+        (number, [*days]) for number, days in groupby(missing, key=missing.__getitem__) if number > 0
+    ]
+    if len(stretches) > _FEW_ABSENCES:
+        return ""
+    # A line each, so that those which people add stay when the map is made again.
+    return "".join(
+        f"\n  {days[0]}{f'..{days[-1]}' if len(days) > 1 else ''}: {number}" for number, days in stretches
+    )
+
+
+def _written(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
+    """Key and value of a group's roster, from when the doors open and its counts by half hour."""
+    worked: dict[tuple[str, str], list[int]] = {}
+    for alike, (opened, counts) in by_weekday.items():
+        for shift in as_shifts(counts):
+            is_whole = shift.span == (0, counts.size)
+            start, end = (opened + 30 * at for at in shift.span)
+            text = "" if is_whole else f", hours: {show_time(start)}-{show_end(end)}"
+            if shift.length:
+                first, last = (opened + 30 * at for at in shift.away)
+                text += f", break: {30 * shift.length} min, between: {show_time(first)}-{show_end(last)}"
+            name = _("full day") if is_whole else _("part of the day")
+            worked.setdefault((name, f"{{people: {shift.people}, on: %s{text}}}"), []).extend(alike)
+    value, names = "", Counter[str]()
+    for (name, text), weekdays in worked.items():
+        names[name] += 1
+        key = weekdays_key(sorted(weekdays))
+        numbered = name if names[name] == 1 else f"{name} {names[name]}"
+        value += f"\n  {numbered}: {text % (f'[{key}]' if ',' in key else key)}"
+    return ("shifts", value) if value else ("count", " 0")
+
+
+def as_shifts(counts: IntArray) -> list[_Shift]:
+    """The fewest shifts that give these counts by half hour, or nearly do.
+
+    Fewer people in the middle of the day are at their breaks, if these come to no more than two hours each.
+    Else whoever comes and goes works a shift for each time.
+    """
+    before, after = np.maximum.accumulate(counts), np.maximum.accumulate(counts[::-1])[::-1]
+    there = np.minimum(before, after)
+    missing = there - counts
+    if missing.any():
+        first, last = np.flatnonzero(missing)[[0, -1]] + (0, 1)
+        whole = [*_stacked(there)]
+        eating = [
+            shift
+            for shift in whole
+            if shift.span[0] < first
+            and last < shift.span[1]
+            and shift.span[1] - shift.span[0] > _WITHOUT_BREAK
+        ]
+        people = sum(shift.people for shift in eating)
+        length = max(math.ceil(missing.sum() / people - 0.5), 1) if people else _LONGEST_BREAK + 1
+        # Breaks must end before the first of these shifts does.
+        latest = min((shift.span[1] for shift in eating), default=0) - 1
+        if length <= min(_LONGEST_BREAK, latest - first):
+            at_once = int(missing.max())
+            last = max(last, min(first + length * -(-people // at_once), latest))
+            return [
+                replace(shift, length=length, away=(int(first), int(last))) if shift in eating else shift
+                for shift in whole
+            ]
+    return [*_stacked(counts)]
+
+
+def _stacked(counts: IntArray) -> Iterator[_Shift]:
+    """Shifts that give these counts: the second person works while there are two or more."""
+    spans = Counter[Span]()
+    for number in range(1, int(counts.max(initial=0)) + 1):
+        for is_there, run in groupby(enumerate(counts >= number), lambda item: bool(item[1])):
+            if is_there:
+                half_hours = [at for at, _ in run]
+                # Nobody works longer than ten hours.
+                parts = -(-len(half_hours) // _LONGEST_SHIFT)
+                edges = [half_hours[0] + len(half_hours) * part // parts for part in range(parts + 1)]
+                spans.update(pairwise(edges))
+    return (_Shift(people, span) for span, people in sorted(spans.items()))
+
+
+def _staffed_alike(presence: Presence, weekdays: Sequence[int]) -> Iterable[list[int]]:
+    """Weekdays of the same hours, those whose staff clearly differs apart."""
+    on_duty = presence.people.sum(axis=0).mean(axis=1)
+    weekday_of = np.array([day.weekday() for day in presence.dates])
+    of_these = on_duty[np.isin(weekday_of, weekdays)]
+    mean = of_these.mean() if of_these.size else 0.0
+    alike: list[int] = []
+    apart: list[int] = []
+    for weekday in weekdays:
+        own = on_duty[weekday_of == weekday]
+        error = own.std(ddof=1) / np.sqrt(own.size) if own.size > 1 else np.inf
+        differs = own.size > 0 and abs(own.mean() - mean) > max(_DIFFERS, 3 * error)
+        (apart if differs else alike).append(weekday)
+    return [*([alike] if alike else []), *([weekday] for weekday in apart)]
+
+
+def everybody_served(counts: IntArray, lines: Sequence[Sequence[str]]) -> IntArray:
+    """A roster in which every line has somebody at any time, with as few changes as that takes.
+
+    Where rounding left a line without anybody, one of the largest group is counted with a group that serves
+    the line; where nobody is left at all, one is added.
+
+    Parameters
+    ----------
+    counts : shape (groups, half hours).
+    lines : lines that each group serves.
+    """
+    result = counts.copy()
+    for now in result.T:
+        for line in sorted({line for own in lines for line in own}):
+            able = [number for number, own in enumerate(lines) if line in own]
+            if now[able].sum() > 0:
+                continue
+            largest = int(now.argmax())
+            to = max(able, key=lambda number: len({*lines[number]} & {*lines[largest]}))
+            if now[largest] > 1 or {*lines[largest]} <= {*lines[to]}:
+                now[largest] = max(now[largest] - 1, 0)
+            now[to] += 1
+    return result

@@ -1,0 +1,1 @@
+"""Monthly monitoring of all branches: which got worse, why, and what earlier changes achieved."""

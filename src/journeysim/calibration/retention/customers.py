@@ -1,0 +1,530 @@
+"""From what a bank counts of its customers to a behaviour: who leaves in a year, and what its survey says.
+
+A table by month has a row for each month (and segment): customers at its start and end, accounts closed and
+opened, the satisfied share or promoter score of a survey. Cohort tables and tables with one row per customer
+are read by `life_tables` and fitted by `retention_fit`.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from pathlib import Path
+from typing import Any, TypeVar
+
+import numpy as np
+import polars as pl
+
+from journeysim.calibration.retention.life_tables import TITLE_ROWS, LifeTable, parse_number, read_life_tables
+from journeysim.calibration.retention.tenure_fit import RetentionFit, fit_retention
+from journeysim.errors import InputError, Problem, refuse, show
+from journeysim.files import write_whole
+from journeysim.journey import parse_document, read_document
+from journeysim.language import Language, filled, marked, speaking, translated
+from journeysim.market import (
+    DEFAULT_PRESET,
+    LIFETIME_MONTHS,
+    MONTHS_PER_YEAR,
+    WITH_OWN_COUNTS,
+    LoadedBehaviour,
+    TenureCurve,
+    behaviour_of,
+    constants,
+    is_file_name,
+    load_behaviour,
+    sources,
+)
+from journeysim.statistics import estimate, ratio_of_means
+from journeysim.tables import (
+    Cell,
+    DataFault,
+    Sheet,
+    as_polars,
+    known_names,
+    month_meant,
+    place_of_month,
+    plain_name,
+    read_sheets,
+)
+from journeysim.units import FloatArray
+
+_TOTALS = ("total", "sum", "gesamt", "合计")
+_SHARE = re.compile("(?i)rate|quote|share|percent|%|率")
+_MOST_LOST = 0.2
+"""Share of its customers that no bank loses in a month; larger numbers are percentages."""
+_CLOSE = 0.005
+"""Part of the customers by which the counts of a month may miss each other without a word."""
+_COUNTS = ("start", "end", "closed", "opened", "satisfied", "promoter_score")
+"""Columns of a table by month that hold numbers."""
+_Z = 1.96
+Share = TypeVar("Share", float, FloatArray)
+
+
+@dataclass(frozen=True)
+class OwnConstant:
+    """A constant of a behaviour, from the bank's own counts."""
+
+    path: str  # such as ``leaving.per_year``
+    value: float  # as the behaviour has it
+    source: str  # what it rests on, for the comment beside it
+    sentence: str  # the same for a reader
+
+
+@dataclass(frozen=True, eq=False)
+class CustomerFit(Mapping[str, Any]):
+    """Parameters estimated from a bank's customers. Pass it as ``behaviour=`` to use them.
+
+    As a mapping, it is what a scenario file would have under ``behaviour``. Printing it gives the estimates
+    and the notes in sentences.
+
+    Attributes
+    ----------
+    found : the estimates, each with its ``path`` in the behaviour, its ``value`` and its ``source``.
+    notes : inconsistencies in the tables, assumptions made in reading them, and whether the fit is poor.
+    survival : ``cohort``, ``tenure_months``, the ``observed`` and the ``fitted`` survival, and whether their
+        gap ``is_poor``. None if there were only tables by month.
+    base : the preset or file that has all other parameters.
+    """
+
+    found: tuple[OwnConstant, ...]
+    notes: tuple[str, ...]
+    survival: pl.DataFrame | None = None
+    base: str = DEFAULT_PRESET
+
+    @property
+    def parameters(self) -> dict[str, float]:
+        """The estimates by their paths in the behaviour, such as ``leaving.spread``."""
+        return {constant.path: constant.value for constant in self.found}
+
+    @property
+    def is_poor(self) -> bool:
+        """Whether the fitted survival misses a cohort's by over 2 points, and by more than chance would."""
+        return self.survival is not None and bool(self.survival["is_poor"].any())
+
+    def _as_behaviour(self) -> dict[str, Any]:
+        return {"file" if is_file_name(self.base) else "preset": self.base, "set": self.parameters}
+
+    def __getitem__(self, key: str) -> Any:
+        return self._as_behaviour()[key]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._as_behaviour())
+
+    def __len__(self) -> int:
+        return len(self._as_behaviour())
+
+    def __repr__(self) -> str:
+        return "\n".join(map(translated, (*(constant.sentence for constant in self.found), *self.notes)))
+
+
+def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:
+    """Estimate churn, and the scale of surveys, from tables of customers.
+
+    A table by month gives ``leaving.per_year`` and the survey's results. A cohort table, or one row per
+    customer, gives ``leaving.per_year``, ``leaving.newcomer`` and ``leaving.spread`` together. With both
+    kinds, ``leaving.per_year`` comes from the months.
+
+    Parameters
+    ----------
+    paths : a file, a pandas or polars DataFrame, or a list of them. One row per customer needs the columns
+        ``tenure_months`` (or ``tenure_years``, ``tenure_days``) and ``churned``, and ``entry`` if customers
+        were observed only from some tenure on.
+    behaviour : the preset or file that has all other parameters, such as the hazard of death.
+
+    Returns
+    -------
+    The estimates, which `journeysim.what_if` accepts as ``behaviour``.
+
+    Raises
+    ------
+    InputError
+        A file cannot be read, or holds none of these kinds of table.
+
+    Examples
+    --------
+    >>> import polars as pl
+    >>> cohort = pl.DataFrame({"year": range(6), "customers": [2000, 1500, 1270, 1120, 1010, 930]})
+    >>> fit = fit_customers(cohort)
+    >>> list(fit.parameters), fit.is_poor
+    (['leaving.per_year', 'leaving.newcomer', 'leaving.spread'], False)
+    """
+    is_one = isinstance(paths, str | os.PathLike) or hasattr(paths, "columns")
+    given = [paths] if is_one or not isinstance(paths, Iterable) else list(paths)
+    if not given:
+        raise InputError.at("paths", "a file or a DataFrame is required")
+    by_month, tables, files = dict[str, OwnConstant](), list[LifeTable](), list[str]()
+    notes, problems = list[str](), list[Problem]()
+    for source in given:
+        name = " ".join(Path(_describe(source)).name.split())
+        try:
+            found, life_tables = _read_source(source, name, notes)
+        except DataFault as fault:
+            problems.append(Problem(_describe(source), 0, 0, "", *fault.parts))
+            continue
+        by_month |= {constant.path: constant for constant in found}
+        tables += life_tables
+        files += [name] if life_tables else []
+    if not by_month and not problems and not any(table.lost.any() for table in tables):
+        problem = "the file does not say how many customers leave"
+        hint = (
+            "one row per month, with the customers at its start and end and the accounts closed; a cohort "
+            "table; or one row per customer, with tenure_months and churned"
+        )
+        problems.append(Problem(_describe(given[0]), 0, 0, "", problem, "", hint))
+    refuse(problems)
+    base = str(Path(behaviour).resolve() if is_file_name(str(behaviour)) else behaviour)
+    if not any(table.lost.any() for table in tables):
+        return CustomerFit(tuple(by_month.values()), tuple(notes), None, base)
+    fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.leaving))
+    survival = fit.compare_survival()
+    by_tenure = {constant.path: constant for constant in _describe_fit(fit, ", ".join(files))}
+    notes += _judge_fit(fit, survival)
+    # Months count today's churn, whereas cohorts only imply it.
+    return CustomerFit(tuple((by_tenure | by_month).values()), tuple(notes), survival, base)
+
+
+def _describe(source: Any) -> str:
+    """Return a file's path, or the type of anything else, for messages."""
+    return str(source) if isinstance(source, str | os.PathLike) else type(source).__name__
+
+
+def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[OwnConstant], list[LifeTable]]:
+    """Return the estimates from the tables by month in a file or a DataFrame, and its life tables."""
+    found, tables, unknown = list[OwnConstant](), list[LifeTable](), []
+    sheets = [
+        sheet for sheet in _read_cells(source) if any(cell is not None for row in sheet for cell in row)
+    ]
+    for sheet in sheets:
+        if (life_tables := read_life_tables(sheet, name, notes)) is not None:
+            tables += [table for table in life_tables if table.lost.size]
+        elif (head := _head_by_month(sheet)) is not None:
+            found += _of_months(_months(sheet, head), name, notes)
+        else:
+            unknown.append(next(row for row in sheet if any(cell is not None for cell in row)))
+    if unknown and len(unknown) == len(sheets):
+        headings = ", ".join(str(cell or "").lower() for cell in unknown[0])
+        hint = (
+            "headings such as month, customers_start, closed; for cohorts, year (from 0) and a column for "
+            "each cohort; for one row per customer, tenure_months and churned"
+        )
+        raise DataFault("file", "a column with the month is required", headings, hint)
+    return found, tables
+
+
+def _read_cells(source: Any) -> list[Sheet]:
+    """Return the sheets of a file, or a DataFrame as one sheet."""
+    if hasattr(source, "columns"):
+        table = as_polars(source).fill_nan(None)
+        return [[list(table.columns), *([_as_cell(value) for value in row] for row in table.iter_rows())]]
+    if not isinstance(source, str | os.PathLike):
+        raise DataFault("file", "a file or a DataFrame is required")
+    if not Path(source).is_file():
+        raise DataFault("file", "there is no such file")
+    return list(read_sheets(Path(source)).values())
+
+
+def _as_cell(value: object) -> Cell:
+    if isinstance(value, int | float | Decimal):
+        return float(value)
+    return value if value is None or isinstance(value, date) else str(value)
+
+
+def _columns_by_month(head: Sequence[Cell]) -> dict[str, int]:
+    """Places of the columns of a table by month, told by their headings."""
+    headings = [plain_name(str(cell or "")) for cell in head]
+    at: dict[str, int] = {}
+    for name, words in known_names("customers").items():
+        free = [number for number in range(len(headings)) if number not in at.values()]
+        named = [number for number in free if any(word in headings[number] for word in words)]
+        at |= {name: named[0]} if named else {}
+    if "total" in at and not {"start", "end"} & at.keys():
+        at["start"] = at["total"]
+    return at
+
+
+def _head_by_month(sheet: Sheet) -> int | None:
+    """Place of the row with the headings of a table by month; None where there is none."""
+    columns = [_columns_by_month(row) for row in sheet[:TITLE_ROWS]]
+    heads = [at for at, names in enumerate(columns) if "month" in names]
+    return max(heads, key=lambda at: len(columns[at]), default=None)
+
+
+def _months(sheet: Sheet, head: int) -> pl.DataFrame:
+    """A table by month: ``month``, ``segment`` and `_COUNTS` of each row, null where it says nothing.
+
+    Where a column has the share of customers who left in place of their number, ``churn`` has it as well.
+    """
+    at, rows = _columns_by_month(sheet[head]), []
+    month_at = place_of_month([row[at["month"]] for row in sheet[head + 1 :] if at["month"] < len(row)])
+    for number, row in enumerate(sheet[head + 1 :], start=head + 2):
+        cells = {name: row[place] if place < len(row) else None for name, place in at.items()}
+        month = month_meant(cells["month"], month_at)
+        if all(cell is None for cell in row) or (
+            month is None and str(cells["month"] or "").lower().startswith(_TOTALS)
+        ):
+            continue
+        if month is None:
+            shown = filled("nothing") if cells["month"] is None else show(cells["month"])
+            problem = filled("row {}: a month is required", number)
+            raise DataFault("file", problem, shown, "for example 2027-01")
+        counts = {name: parse_number(cells.get(name)) for name in _COUNTS}
+        if wrong := [name for name, value in counts.items() if value is None]:
+            raise DataFault("file", filled("row {}: a number is required", number), show(cells[wrong[0]]))
+        rows.append((month, str(cells.get("segment") or ""), *counts.values()))
+    schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_COUNTS, pl.Float64)}
+    months = pl.DataFrame(rows, schema, orient="row").with_columns(pl.col(_COUNTS).fill_nan(None))
+    lost = months["closed"].drop_nulls()
+    is_share = "closed" in at and _SHARE.search(str(sheet[head][at["closed"]]))
+    if not is_share and (lost % 1 == 0).all():
+        return months.with_columns(churn=pl.lit(None, pl.Float64))
+    share = pl.col("closed") / (100 if (lost > _MOST_LOST).any() else 1)
+    return months.with_columns(
+        churn=pl.when(pl.col("start").is_null()).then(share), closed=share * pl.col("start")
+    )
+
+
+def _of_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[OwnConstant]:
+    """Constants of a table by month, see `_months`; whatever is odd in it is added to ``notes``."""
+    months = months.sort(pl.int_range(pl.len()).min().over("segment"), "month", maintain_order=True)
+    again = months.filter(pl.struct("segment", "month").is_duplicated())
+    if again.height:
+        hint = "write one row per month, or add a column with the segment"
+        month, segment = again.row(0)[:2]
+        raise DataFault("file", "the same month twice", f"{month:%Y-%m} {segment}".strip(), hint)
+    counts = _counts(months, notes)
+    by_month = counts.group_by("month").agg(pl.col("start", "closed").sum()).sort("month")
+    if by_month.height:
+        yield _yearly_loss(by_month, file)
+    lost = pl.col("closed").sum() / pl.col("start").sum()
+    segments = counts.filter(pl.col("segment") != "").group_by("segment", maintain_order=True).agg(lost)
+    if segments.height > 1:
+        sentence = marked(
+            "Per year, by segment: {}. A behaviour has one rate for all segments. To give each its own, set "
+            "market.churn_per_year in the scenario."
+        )
+        rates = [f"{segment} {_yearly(share):.1%}" for segment, share in segments.iter_rows()]
+        notes.append(filled(sentence, ", ".join(rates)))
+    yield from _means(months, file)
+
+
+def _counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
+    """Months of which the customers at the start and the accounts closed are known, or follow from others."""
+    before = pl.col("month", "end").shift(1).over("segment").name.prefix("last_")
+    follows = (pl.col("month") - pl.col("last_month")).dt.total_days() <= 31
+    start = pl.coalesce("start", pl.when(follows).then("last_end"))
+    counts = months.with_columns(before).with_columns(start=start)
+    left = pl.col("start") + pl.col("opened") - pl.col("end")
+    counts = counts.with_columns(
+        closed=pl.coalesce("closed", left),
+        differs=(left - pl.col("closed")).abs() > _CLOSE * pl.col("start"),
+    ).drop_nulls("closed")
+    is_known = (pl.col("start") > 0) & pl.col("closed").is_between(0, pl.col("start"))
+    counts = counts.with_columns(
+        known=is_known.fill_null(value=False), start=pl.col("start").fill_null(math.nan)
+    )
+    for row in counts.iter_rows(named=True):
+        month, start, opened, closed = (row[name] for name in ("month", "start", "opened", "closed"))
+        if row["differs"]:
+            sentence = marked(
+                "{}: {:.0f} customers plus {:.0f} accounts opened less {:.0f} closed "
+                "make {:.0f}, but the table has {:.0f} at the end."
+            )
+            name = f"{month:%Y-%m} {row['segment']}".strip()
+            notes.append(filled(sentence, name, start, opened, closed, start + opened - closed, row["end"]))
+        if not row["known"]:
+            sentence = marked(
+                "{:%Y-%m}: {:.0f} accounts closed, but only {:.0f} customers; the month is left out."
+            )
+            notes.append(filled(sentence, month, closed, start))
+    return counts.filter("known")
+
+
+def _yearly(monthly: Share) -> Share:
+    """Share lost in a year at a constant share a month."""
+    return 1 - (1 - monthly) ** MONTHS_PER_YEAR
+
+
+def _yearly_loss(by_month: pl.DataFrame, file: str) -> OwnConstant:
+    """Share lost in a year, by the customers at the ``start`` of each month and the accounts ``closed``."""
+    start, lost = (by_month[name].to_numpy() for name in ("start", "closed"))
+    monthly = ratio_of_means(lost, start)
+    # Few months may lie closer together than chance alone would have them.
+    by_chance = _Z * math.sqrt(max(float(lost.sum()), 1.0)) / float(start.sum())
+    half = max(by_chance, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
+    share, low, high = (_yearly(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
+    counted = filled("{:.0f} accounts closed in {}", lost.sum(), _span(by_month["month"]))
+    sentence = marked("{:.1%} of the customers leave in a year (95% interval {:.1%} to {:.1%}): {}.")
+    return OwnConstant(
+        "leaving.per_year",
+        round(min(share, 0.9999), 4),
+        f"{file}: {counted}, n = {start.sum():.0f} customer-months; 95% interval {low:.4f} to {high:.4f}",
+        filled(sentence, share, low, high, counted),
+    )
+
+
+def _span(months: pl.Series) -> str:
+    """Say how many months, and which."""
+    if len(months) == 1:
+        return f"{months[0]:%Y-%m}"
+    return filled("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
+
+
+def _means(months: pl.DataFrame, file: str) -> Iterator[OwnConstant]:
+    """Yearly loss by monthly shares, satisfied share and promoter score: means over the months with them."""
+    meanings = {
+        "churn": ("leaving.per_year", marked("{:.1%} of the customers leave in a year")),
+        "satisfied": ("survey.satisfied", marked("{:.1%} say that they are satisfied")),
+        "promoter_score": ("survey.promoter_score", marked("A net promoter score of {:.0f}")),
+    }
+    size = pl.when(pl.col("start") > 0).then("start").otherwise(1.0)
+    for name, (path, meaning) in meanings.items():
+        mean_of_month = (pl.col(name) * size).sum() / size.sum()
+        known = months.drop_nulls(name).group_by("month").agg(mean_of_month).sort("month")
+        if known.is_empty():
+            continue
+        values = known[name].to_numpy()
+        values = values / 100 if np.abs(values).max() > 1 else values
+        least = -1.0 if name == "promoter_score" else 0.0
+        if np.abs(values).max() > 1 or (name == "satisfied" and values.min() < 0):
+            problem = filled("{}: a share or a percentage is required", name)
+            raise DataFault("file", problem, f"{values.min():g}")
+        mean, span = estimate(_yearly(values) if name == "churn" else values), _span(known["month"])
+        sentence, interval = filled(meaning, mean.mean * (100 if name == "promoter_score" else 1)), ""
+        if not math.isnan(mean.low):
+            low, high = max(mean.low, least), min(mean.high, 1.0)
+            if name == "promoter_score":
+                sentence = filled("{} (95% interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high)
+            else:
+                sentence = filled("{} (95% interval {:.1%} to {:.1%})", sentence, low, high)
+            interval = f"; 95% interval {low:.3f} to {high:.3f}"
+        source = f"{file}: mean of {span}{interval}"
+        yield OwnConstant(path, round(mean.mean, 3), source, filled("{}: mean of {}.", sentence, span))
+
+
+def _describe_fit(fit: RetentionFit, files: str) -> Iterator[OwnConstant]:
+    """Yield the parameters that a fit to life tables has estimated, with their confidence intervals."""
+    names = ", ".join(table.name for table in fit.tables)
+    months = max(table.end.max() for table in fit.tables)
+    source = f"{files}: {'' if names == files else f'cohorts {names}, '}{months:.0f} months"
+
+    def describe_interval(bounds: tuple[float, float] | None, form: str = ".2f") -> str:
+        if bounds is None:
+            return filled("no interval, as the table has shares instead of counts")
+        return filled("95% interval {} to {}", *(format(bound, form) for bound in bounds))
+
+    curve, bounds = fit.curve, fit.compute_interval(lambda curve: curve.annual_churn)
+    interval = describe_interval(bounds and (bounds[0], min(bounds[1], 1.0)), ".1%")
+    sentence = marked(
+        "{:.1%} of all customers leave in a year, if equally many have joined in each of the last {} years "
+        "({})."
+    )
+    yield OwnConstant(
+        "leaving.per_year",
+        round(min(curve.annual_churn, 0.9999), 4),
+        f"{source}; {interval}; assumption: as many joined in each year",
+        filled(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
+    )
+    if fit.has_newcomer:
+        interval = describe_interval(fit.compute_interval(lambda curve: curve.newcomer))
+        sentence = marked(
+            "As a newcomer, the same customer is {:.2f} times as likely to switch as later ({})."
+        )
+        text = filled(sentence, curve.newcomer, interval)
+        yield OwnConstant("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
+    if fit.has_spread:
+        bounds, spread = fit.compute_interval(lambda curve: curve.variance), math.sqrt(curve.variance)
+        interval = describe_interval(bounds and (math.sqrt(bounds[0]), math.sqrt(bounds[1])))
+        sentence = marked(
+            "The lasting propensity to leave has a spread of {:.2f}, where 0 means that all customers are "
+            "alike ({})."
+        )
+        text = filled(sentence, spread, interval)
+        yield OwnConstant("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
+
+
+def _judge_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
+    """Yield sentences on how well the fitted survival matches the observed one."""
+    by_gap = survival.with_columns(gap=(pl.col("observed") - pl.col("fitted")).abs()).sort("is_poor", "gap")
+    worst = by_gap.row(-1, named=True)
+    if worst["is_poor"]:
+        sentence = marked(
+            "The fit is poor: after {} months, {:.1%} of {} are still customers, but the fitted curve has "
+            "{:.1%}. Fit cohorts that differ one at a time. The model cannot follow churn that rises with "
+            "tenure, or that peaks when contracts end."
+        )
+        yield filled(sentence, *(worst[name] for name in ("tenure_months", "observed", "cohort", "fitted")))
+    elif survival["tenure_months"].n_unique() > fit.parameters.size:
+        yield filled("The fitted survival is within {:.1f} points of the observed one.", 100 * worst["gap"])
+    if not fit.has_spread:
+        yield filled(
+            "The spread is not estimated: that needs three periods, from the first year to a later one."
+        )
+
+
+_NEW_FILE = f"""\
+# What your bank's own counts say. All else is the preset's: `journeysim assumptions` lists it.
+behaviour: {WITH_OWN_COUNTS}
+preset: {DEFAULT_PRESET}
+"""
+
+
+def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
+    """Write a behaviour of what was found and the preset for the rest, and read it back.
+
+    A file that is there keeps whatever the counts do not say.
+
+    Raises
+    ------
+    InputError
+        The file that is there is no behaviour, or none that can be added to; it stays as it is.
+    """
+    text = behaviour_of(read_document(path), path).text if path.exists() else _NEW_FILE
+    try:
+        for constant in fit.found:
+            text = _with_constant(text, constant)
+        behaviour_of(parse_document(text, str(path)), path)
+    except InputError as error:
+        hint = "write each constant on its own line, or name another file"
+        raise InputError.at(str(path), "the counts cannot be added to this file", "", hint) from error
+    write_whole(path, text.encode())
+    return behaviour_of(read_document(path), path)
+
+
+def _with_constant(text: str, constant: OwnConstant) -> str:
+    """The text of a behaviour with a constant in the place of what it had, or added to its section."""
+    document, lines = parse_document(text, "behaviour"), text.splitlines()
+    section, key = constant.path.split(".")
+    line = f"{f'  {key}: {constant.value:g}':<33} # {constant.source}"
+    if (section, key) in document.marks:
+        lines[document.where((section, key)).line - 1] = line
+    elif (section,) in document.marks:
+        lines.insert(document.where_key((section,)).line, line)
+    else:
+        lines += ["", f"{section}:", line]
+    return "\n".join(lines) + "\n"
+
+
+def customers_text(
+    fit: CustomerFit, loaded: LoadedBehaviour, path: Path, language: Language | None = None
+) -> str:
+    """The results in sentences, where they are written, and what is still assumed."""
+    with speaking(language):
+        listed = constants(loaded.behaviour, sources(loaded))
+        assumed = [constant.path for constant in listed if "assumption" in constant.source]
+        in_leaving = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
+        still = filled("{} of its {} constants are still assumptions", len(assumed), len(listed))
+        still = filled("{}; under leaving: {}", still, ", ".join(in_leaving)) if in_leaving else still
+        lines = [
+            *(constant.sentence for constant in fit.found),
+            *fit.notes,
+            "",
+            filled("Wrote {}. To use it, write `behaviour: {}` into a scenario.", path, path.name),
+            filled("{}.", still),
+            filled("`journeysim assumptions {}` lists them all.", path),
+        ]
+        return "\n".join(translated(line) for line in lines)

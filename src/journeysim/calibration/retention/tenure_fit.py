@@ -1,0 +1,122 @@
+"""Fit the market's churn by tenure to life tables by maximum likelihood, and check the fit."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+import polars as pl
+
+from journeysim.calibration.retention.life_tables import LifeTable
+from journeysim.market import MAX_SPREAD, TenureCurve
+from journeysim.units import FloatArray
+
+POOR_FIT = 0.02
+"""Gap between the fitted and the observed survival from which a fit is poor, unless chance explains it."""
+_STANDARD_ERRORS = 3.0
+_Z = 1.96
+_STEP = 1e-5
+_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0, MAX_SPREAD**2)])
+"""Of the parameters: the logarithms of the level and of the newcomer factor, and the variance."""
+
+
+@dataclass(frozen=True)
+class RetentionFit:
+    """A `TenureCurve` that was fitted to life tables."""
+
+    tables: Sequence[LifeTable]
+    shape: TenureCurve  # has what is not fitted
+    parameters: FloatArray  # the first one, two or three of `_BOUNDS`
+
+    @property
+    def curve(self) -> TenureCurve:
+        """The fitted curve."""
+        return _make_curve(self.shape, self.parameters)
+
+    @property
+    def has_newcomer(self) -> bool:
+        """Whether the tables reach far enough to estimate the newcomer factor."""
+        return self.parameters.size > 1
+
+    @property
+    def has_spread(self) -> bool:
+        """Whether the tables reach far enough to estimate the spread."""
+        return self.parameters.size > 2
+
+    def compute_interval(self, quantity: Callable[[TenureCurve], float]) -> tuple[float, float] | None:
+        """Return a 95% confidence interval by the delta method; None for tables of shares."""
+        if not all(table.has_counts for table in self.tables):
+            return None
+        at_risk = np.concatenate([table.at_risk for table in self.tables])
+        churn = _predict_churn(self.curve, self.tables)
+        slopes = self._differentiate(lambda curve: _predict_churn(curve, self.tables))
+        information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
+        gradient = self._differentiate(quantity)
+        half = _Z * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
+        return max(quantity(self.curve) - half, 0.0), quantity(self.curve) + half
+
+    def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
+        moved = self.parameters + _STEP * np.eye(self.parameters.size)
+        values = np.array([quantity(_make_curve(self.shape, each)) for each in moved])
+        return np.asarray((values - quantity(self.curve)) / _STEP)
+
+    def compare_survival(self) -> pl.DataFrame:
+        """Return ``cohort``, ``tenure_months``, ``observed`` and ``fitted`` survival, and ``is_poor``."""
+        frames = []
+        for table in self.tables:
+            churn = _predict_churn(self.curve, [table])
+            observed, fitted = np.cumprod(1 - table.lost / table.at_risk), np.cumprod(1 - churn)
+            # Greenwood's formula under the fitted curve
+            error = fitted * np.sqrt(np.cumsum(churn / ((1 - churn) * table.at_risk))) * table.has_counts
+            is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT, _STANDARD_ERRORS * error)
+            columns = {"tenure_months": table.end.astype(np.int64), "observed": observed, "fitted": fitted}
+            frames.append(pl.DataFrame({"cohort": table.name, **columns, "is_poor": is_poor}))
+        return pl.concat(frames)
+
+
+def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
+    """Fit the level, the newcomer factor and the spread together, as far as the tables determine them.
+
+    The newcomer factor needs periods both within and after the newcomer months, and the spread a third.
+
+    Parameters
+    ----------
+    tables : with at least one leaver.
+    shape : gives the newcomer months and the hazard of death and moving.
+    """
+    from scipy.optimize import minimize
+
+    at_risk, lost, start, end = (
+        np.concatenate([getattr(table, name) for table in tables])
+        for name in ("at_risk", "lost", "start", "end")
+    )
+    has_both = start.min() < shape.newcomer_months < end.max()
+    count = min(np.unique(end).size, len(_BOUNDS)) if has_both else 1
+
+    def deviance(parameters: FloatArray) -> float:
+        churn = _predict_churn(_make_curve(shape, parameters), tables)
+        return -float(lost @ np.log(churn) + (at_risk - lost) @ np.log1p(-churn)) / float(lost.sum())
+
+    level = np.clip(np.log(12 * lost.sum() / (at_risk @ (end - start))), *_BOUNDS[0])
+    # The likelihood has a ridge along which a higher level makes up for a wider spread.
+    starts = ([level, 0.0, 0.0], [level + 1, 0.0, 2.0])
+    bounds = [(low, high) for low, high in _BOUNDS[:count]]
+    results = [
+        minimize(deviance, each[:count], method="L-BFGS-B", jac="3-point", bounds=bounds, tol=1e-13)
+        for each in starts
+    ]
+    return RetentionFit(tables, shape, min(results, key=lambda result: result.fun).x)
+
+
+def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:
+    level, newcomer, variance = (*parameters.tolist(), 0.0, 0.0)[:3]
+    return replace(shape, level=float(np.exp(level)), newcomer=float(np.exp(newcomer)), variance=variance)
+
+
+def _predict_churn(curve: TenureCurve, tables: Sequence[LifeTable]) -> FloatArray:
+    """Return the probability of leaving in each period of the tables, for those who reach it."""
+    start, end = (np.concatenate([getattr(table, name) for table in tables]) for name in ("start", "end"))
+    return np.asarray(
+        np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, 1 - 1e-9)
+    )

@@ -1,0 +1,1 @@
+"""Validation of a fitted map: recorded days are simulated again and compared with the records."""

@@ -1,0 +1,561 @@
+"""Days that happened, simulated again: who came and who was on duty from the log, all else from the map.
+
+Everything is summed by date, hour of the day and need, so that every comparison is a ratio of sums and every
+interval one over days. Two rivals get the same calls and people: a stationary Erlang A for each hour, and the
+month before once more.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from pathlib import Path
+
+import numpy as np
+import polars as pl
+
+from journeysim.branch import erlang_a, open_days, plan_day, simulate_replication
+from journeysim.calibration.estimation.change_points import Change
+from journeysim.calibration.estimation.fit import with_segments
+from journeysim.calibration.estimation.presence import (
+    STEP_S,
+    Presence,
+    Rule,
+    numbers_of,
+    on_duty,
+    waits_when_free,
+    whole_numbers,
+)
+from journeysim.calibration.estimation.skills import called_out_of_turn, servers_apart, slower_apart
+from journeysim.calibration.logs.records import REST
+from journeysim.calibration.logs.roster_files import rostered
+from journeysim.errors import InputError, Problem, refuse
+from journeysim.journey import Journey, RecordedArrivals, Steps, expected_visits, joined, replayed
+from journeysim.language import filled, in_every_language, marked
+from journeysim.tables import DateOrder
+from journeysim.units import FloatArray, IntArray, to_ticks
+
+CUSTOMERS, WAIT_S, GAVE_UP = range(3)
+"""First index of sums."""
+_PASSED = 3
+"""Likewise, where it is counted, who was called before others who had waited longer."""
+HOURS = 24
+
+_MONTH = 31
+
+
+@dataclass(frozen=True)
+class BackTest:
+    """Recorded days beside simulated ones.
+
+    Parameters
+    ----------
+    dates, needs : names of the second and last index of sums.
+    came : shape (dates, hours, needs), customers.
+    observed, simulated : shape (3, dates, hours, needs): customers, seconds waited, and who gave up; those
+        simulated are means over replications. Of displays: hours for which they were read, and the people
+        waiting times hours.
+    erlang : shape (3, dates, hours), by a stationary Erlang A.
+    before : shape (3, hours), the month before; None where the log has none.
+    free : share of the waiting by customers who came while somebody was free; NaN where nobody knows.
+    service_level : length of services in the log over that in the map.
+    at_own_level : like ``simulated``, with services as long as in the log.
+    gives_up : whether the log says who gave up.
+    of_displays : whether the number waiting was observed, not single waits.
+    notes : what was left out, and why.
+    seen : days among them from which the map was made.
+    free_ratio : mean wait of who came while somebody was free over that of all others; see `WaitsWhenFree`.
+    usual : what was other than on the map's usual day; None where nobody knows.
+    out_of_turn : share who were called before others who had waited longer: observed, then simulated.
+    changes : hours that are no longer those of the map.
+    roster_notes : how a roster file was read; see `Presence`.
+    """
+
+    dates: tuple[date, ...]
+    needs: tuple[str, ...]
+    came: FloatArray
+    observed: FloatArray
+    simulated: FloatArray
+    erlang: FloatArray
+    before: FloatArray | None
+    free: float
+    service_level: float
+    at_own_level: FloatArray
+    gives_up: bool
+    notes: tuple[str, ...]
+    of_displays: bool = False
+    seen: int = 0
+    free_ratio: float = 0.0
+    usual: AgainstUsualDay | None = None
+    out_of_turn: tuple[float, float] = (0.0, 0.0)
+    changes: tuple[Change, ...] = ()
+    roster_notes: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Replay:
+    """How the days of a log are simulated again.
+
+    Parameters
+    ----------
+    first : first day to predict; None: that of the last calendar month, or of the last fifth of the cases.
+    roster : who worked when, in place of what the log tells; see `rostered`.
+    replications : of the map as it is; a quarter as many are made with services as long as in the log.
+    progress : told how many of how many replications are done.
+    date_order : order of day, month and year in the roster, where dates can be read in two ways.
+    rivals : whether anything but the map as it is gets simulated or computed, to compare it with.
+    """
+
+    first: date | None = None
+    roster: Path | None = None
+    replications: int = 20
+    seed: int = 1
+    progress: Callable[[int, int], None] | None = None
+    date_order: DateOrder | None = None
+    rivals: bool = True
+
+
+@dataclass(frozen=True)
+class Counters:
+    """Where customers of a map wait for people, and how long they then take."""
+
+    line_of: Mapping[str, str]  # queue by need
+    # mean time that a customer occupies somebody, by segment and need
+    busy_s: Mapping[tuple[str, str], float]
+    service_s: Mapping[tuple[str, str], float]  # the same without work after the customer has gone
+    groups: Mapping[str, frozenset[str]]  # queues that each staff group serves
+
+    @classmethod
+    def of(cls, journey: Journey) -> Counters:
+        """A need's counter is the touchpoint with a queue at which people spend most time on it."""
+        groups = {
+            name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
+        }
+        served = frozenset().union(*groups.values())
+        points = [
+            (number, point)
+            for number, point in enumerate(journey.touchpoints.values())
+            if point.queue in served
+        ]
+        if not points:
+            problem = "somebody who serves a queue is required"
+            raise InputError.at("staff", problem, hint="add people to the map")
+        visits = expected_visits(journey).reshape(-1, len(journey.segments), len(journey.needs))
+        line_of, busy, service = {}, {}, {}
+        for n, need in enumerate(journey.needs):
+            work = {
+                number: sum(
+                    visits[number, s, n] * point.service.mean_min(segment, need)
+                    for s, segment in enumerate(journey.segments)
+                )
+                for number, point in points
+            }
+            point = list(journey.touchpoints.values())[max(work, key=work.__getitem__)]
+            assert point.queue is not None
+            line_of[need] = point.queue
+            for segment in journey.segments:
+                mean = 60 * point.service.mean_min(segment, need)
+                after = 0.0 if point.wrap_up is None else 60 * point.wrap_up.mean_min(segment, need)
+                service[segment, need], busy[segment, need] = mean, mean + after
+        return cls(line_of, busy, service, groups)
+
+
+def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Replay) -> BackTest:  # noqa: ARG001
+    """Simulate the days of a log from a date on, and hold them to what happened.
+
+    Parameters
+    ----------
+    tickets : as `read_log` returns them; days before the first to predict serve as a rival only.
+    rule : not used; earlier versions had several, see `Rule`.
+
+    Raises
+    ------
+    InputError
+        The log has no such days, or names needs or segments that the map does not have.
+    """
+    counters = Counters.of(journey)
+    known, notes = known_tickets(journey, tickets.filter("usual_day"), counters)
+    test, earlier = last_month(known, replay.first)
+    begin = min(test["date"].to_list())
+    odd = tickets.filter(pl.col("date") >= begin, ~pl.col("usual_day"))["date"].unique().sort().to_list()
+    if odd:
+        notes = (filled("{} days unlike others ({})", len(odd), ", ".join(map(str, odd))), *notes)
+    dates, month = (tuple(part["date"].unique().sort().to_list()) for part in (test, earlier))
+    needs, (open_s, close_s) = tuple(journey.needs), hours_of(test)
+    presence = on_duty(_with_slower_apart(journey, test), counters.groups, open_s, close_s)
+    if replay.roster is not None:
+        presence = rostered(replay.roster, test, presence, counters.groups, replay.date_order)
+    recorded = ReplayedDays(journey, recorded_arrivals(journey, test, dates), presence, replay)
+
+    def waits(steps: pl.DataFrame) -> FloatArray:
+        return sums(_customers(steps, counters), dates, needs)
+
+    expected = _of_kinds(test, counters.service_s)
+    timed = test["service_s"].is_not_null().to_numpy()
+    level = float(test["service_s"].to_numpy()[timed].sum() / expected[timed].sum()) if timed.any() else 1.0
+    simulated = recorded.simulated(waits)
+    waited = test.filter(pl.col("wait_s").is_not_null())
+    observed = sums(waited.with_columns(passed=pl.Series(called_out_of_turn(waited))), dates, needs)
+    when_free = waits_when_free(test, counters.groups, open_s, close_s)
+    at_own_level = recorded.simulated(waits, level) if replay.rivals else simulated
+    return BackTest(
+        dates=dates,
+        needs=needs,
+        came=sums(test.with_columns(wait_s=pl.lit(0.0)), dates, needs)[CUSTOMERS],
+        observed=observed[:_PASSED],
+        simulated=simulated[:_PASSED],
+        erlang=erlang_by_hour(test, dates, needs, presence, counters, simulated)
+        if replay.rivals
+        else np.full((3, len(dates), HOURS), np.nan),
+        before=None if earlier.is_empty() else sums(earlier, month, needs).sum(axis=(1, 3)),
+        free=when_free.share,
+        service_level=level,
+        at_own_level=at_own_level[:_PASSED],
+        gives_up=bool(observed[GAVE_UP].sum() > 0),
+        notes=notes,
+        roster_notes=presence.notes,
+        free_ratio=when_free.ratio,
+        usual=against_usual_day(journey, test, presence, counters.busy_s),
+        out_of_turn=(_share_who_passed(observed), _share_who_passed(simulated)),
+    )
+
+
+def _share_who_passed(measured: FloatArray) -> float:
+    return float(measured[_PASSED].sum() / max(measured[CUSTOMERS].sum(), 1.0))
+
+
+def _with_slower_apart(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
+    """Tickets with the ``group`` of people who take longer, where the map has such groups."""
+    slower = {name: group for name, group in journey.staff.items() if group.time_factor > 1}
+    servers = servers_apart(tickets) if slower else None
+    if servers is None or not servers.slower:
+        return tickets
+    like = {frozenset(group.serves): name for name, group in slower.items()}
+    usual = {
+        name: tuple(group.serves)
+        for name, group in journey.staff.items()
+        if group.kind == "person" and name not in slower
+    }
+    apart, new = slower_apart(tickets.with_columns(group=pl.lit(None, pl.String)), usual, servers.slower)
+    of_map = {name: like.get(frozenset(usual[group]), group) for name, group in new.items()}
+    return apart.with_columns(pl.col("group").replace(of_map))
+
+
+def last_month(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
+    """Rows from a date on, by default the first of the last calendar month, and those of the month before.
+
+    People validate month by month, so it is never more than one; `days_set_aside` judges a new map by more.
+    """
+    last = max(known["date"].to_list(), default=None)
+    if last is None or (first is not None and last < first):
+        extent = (
+            filled("the last day is {}", last)
+            if last
+            else filled("nobody in the log came during the opening hours of the map")
+        )
+        raise InputError.at("--from", "a date within the log is required", str(first or ""), extent)
+    begin = last.replace(day=1) if first is None else first
+    return (
+        known.filter(pl.col("date") >= begin),
+        known.filter(pl.col("date").is_between(begin - timedelta(days=_MONTH), begin, closed="left")),
+    )
+
+
+def hours_of(known: pl.DataFrame) -> tuple[int, int]:
+    """First opening and last closing of some dates, seconds after midnight; see `known_tickets`."""
+    return 60 * min(known["opens"].to_list()), 60 * max(known["closes"].to_list())
+
+
+@dataclass(frozen=True)
+class ReplayedDays:
+    """Recorded days to be simulated again."""
+
+    journey: Journey
+    # arrivals, presence: who came, and who was on duty
+    arrivals: RecordedArrivals
+    presence: Presence
+    replay: Replay
+
+    def simulated(
+        self, measure: Callable[[pl.DataFrame], FloatArray], service_factor: float | None = None
+    ) -> FloatArray:
+        """Mean over replications of what is measured in the table of steps.
+
+        Parameters
+        ----------
+        service_factor : by which services are longer than in the map; None: the map as it is.
+        """
+        replay, counts = self.replay, [self.replay.replications]
+        counts += [max(counts[0] // 4, 1)] if replay.rivals else []
+        done, count = (0, counts[0]) if service_factor is None else counts
+        journey = replayed(self.journey, self.arrivals, _rosters(self.presence), service_factor or 1.0)
+        days, measured = open_days(journey, self.arrivals.dates[0]), []
+        for number in range(count):
+            result = simulate_replication(
+                journey, days, seed=replay.seed, replication=number, target_wait_min=10.0, keep_steps=True
+            )
+            assert result.steps is not None
+            measured.append(measure(result.steps))
+            if replay.progress is not None:
+                replay.progress(done + number + 1, sum(counts))
+        return np.asarray(np.mean(measured, axis=0))
+
+
+def rule_of(map_text: str) -> Rule:
+    """Rule by which an earlier version told who was on duty, as a map's comments say; see `Rule`."""
+    return next((rule for rule in Rule if f'"{rule.value}"' in map_text), Rule.WAITING)
+
+
+def last_day_of(map_text: str) -> date | None:
+    """Last day from which a map was made, as its comments say; None of other maps."""
+    if match := re.search(r" 至 (\d{4}-\d\d-\d\d)。$", map_text, re.MULTILINE):
+        return date.fromisoformat(match[1])
+    match = re.search(r" usual days, (?:.* to )?(\d+ \w+ \d{4})\.$", map_text, re.MULTILINE)
+    return datetime.strptime(f"{match[1]} Z", "%d %B %Y %z").date() if match else None
+
+
+def sums(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+    """Customers, seconds waited, who gave up and who passed others, by date, hour of arrival and need.
+
+    Parameters
+    ----------
+    customers : with ``date``, ``hour``, ``need``, ``served`` and ``wait_s``; null where unknown, not counted.
+        Without ``passed`` the last sum is left out.
+    """
+    known = customers.filter(pl.col("wait_s").is_not_null())
+    places = known.select(numbers_of("date", dates), pl.col("hour") % HOURS, numbers_of("need", needs))
+    shape = (len(dates), HOURS, len(needs))
+    cell = np.ravel_multi_index(places.to_numpy().T, shape)
+    added = known.select(
+        pl.lit(1.0).alias("count"), "wait_s", gave_up=1.0 - pl.col("served").cast(pl.Float64)
+    )
+    passed = [known["passed"].cast(pl.Float64)] if "passed" in known.columns else []
+    weights = [column.to_numpy() for column in (*added, *passed)]
+    return np.stack([np.bincount(cell, weight, math.prod(shape)).reshape(shape) for weight in weights])
+
+
+def known_tickets(
+    journey: Journey, tickets: pl.DataFrame, counters: Counters
+) -> tuple[pl.DataFrame, tuple[str, ...]]:
+    """Tickets of `known_customers`, with the ``line`` in which they waited."""
+    known, notes = known_customers(journey, tickets)
+    line = pl.col("need").replace_strict(dict(counters.line_of), return_dtype=pl.String)
+    return known.with_columns(line=line), notes
+
+
+def known_customers(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
+    """Tickets that the map knows, with ``minute``, ``hour``, ``opens`` and ``closes``; what was left out."""
+    problems, notes = [], []
+    for column, names in (("need", [*journey.needs]), ("segment", [*journey.segments])):
+        if len(names) == 1:
+            tickets = tickets.with_columns(pl.lit(names[0]).alias(column))
+            continue
+        if column == "segment" and tickets[column].count() > 0:
+            tickets = with_segments(tickets)
+        is_known = pl.col(column).is_in(names)
+        if rest := [name for name in in_every_language(REST) if name in names]:
+            rare = pl.when(~is_known).then(pl.lit(rest[0])).otherwise(column).alias(column)
+            tickets = tickets.with_columns(rare)
+        known, others = tickets.filter(is_known), tickets.filter(~is_known)
+        if known.height < tickets.height / 2:
+            examples = ", ".join(map(str, others[column].unique().sort().head(3)))
+            hint = filled(
+                "the map has {}; if another column holds them, add --column {}=NAME", ", ".join(names), column
+            )
+            problem = filled("most customers have a {} that is not in the map", filled(column))
+            problems.append(Problem(filled("the log"), 0, 0, "", problem, examples, hint))
+        elif others.height:
+            left_out = tickets.height - known.height
+            notes.append(filled("{} customers whose {} is not in the map", left_out, filled(column)))
+        tickets = known
+    refuse(problems)
+    days = ((day, journey.hours_on(day)) for day in tickets["date"].unique())
+    opened = [(day, hours.open_min, hours.close_min) for day, hours in days if hours is not None]
+    schema = {"date": pl.Date, "opens": pl.Int64, "closes": pl.Int64}
+    minute = (pl.col("arrived") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds() / 60
+    known = (
+        tickets.join(pl.DataFrame(opened, schema, orient="row"), on="date", maintain_order="left")
+        .with_columns(minute=minute, hour=(minute // 60).cast(pl.Int64))
+        .filter(pl.col("minute") >= pl.col("opens"), pl.col("minute") < pl.col("closes"))
+    )
+    if late := tickets.height - known.height:
+        notes.append(filled("{} customers who came outside the opening hours of the map", late))
+    return known, tuple(notes)
+
+
+def recorded_arrivals(journey: Journey, customers: pl.DataFrame, dates: Sequence[date]) -> RecordedArrivals:
+    """Customers whom the map knows, as its engine takes them."""
+    names = {"date": dates, "segment": [*journey.segments], "need": [*journey.needs]}
+    day, segment, need = (
+        customers.select(numbers_of(column, of_column).fill_null(0)).to_series().to_numpy()
+        for column, of_column in names.items()
+    )
+    return RecordedArrivals(tuple(dates), day, customers["minute"].to_numpy(), segment, need, None, None)
+
+
+def _rosters(presence: Presence) -> dict[str, dict[date, Steps]]:
+    """Whole numbers of people by group and date, a step wherever they change."""
+
+    def steps(counts: IntArray) -> Steps:
+        changes = np.flatnonzero(np.append(True, np.diff(counts) != 0))
+        return tuple(((presence.open_s + int(at) * STEP_S) // 60, int(counts[at])) for at in changes)
+
+    return {
+        group: {day: steps(counts) for day, counts in zip(presence.dates, of_group, strict=True)}
+        for group, of_group in zip(presence.groups, whole_numbers(presence.people), strict=True)
+    }
+
+
+def _customers(steps: pl.DataFrame, counters: Counters) -> pl.DataFrame:
+    """Simulated customers in the lines where those of the log waited, as `sums` takes them."""
+    lines = sorted(set(counters.line_of.values()))
+    waited = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
+    seconds = pl.duration(milliseconds=(pl.col("joined_min") * 60_000).cast(pl.Int64))
+    customers = steps.filter(pl.col("queue").cast(pl.String).is_in(lines)).select(
+        "date",
+        line=pl.col("queue").cast(pl.String),
+        arrived=pl.col("date").cast(pl.Datetime("us")) + seconds,
+        need=pl.col("need").cast(pl.String),
+        hour=(pl.col("joined_min") // 60).cast(pl.Int64),
+        wait_s=60 * waited,
+        served=pl.col("started_min").is_not_null(),
+    )
+    return customers.with_columns(passed=pl.Series(called_out_of_turn(customers)))
+
+
+def _of_kinds(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
+    """Value of each ticket by its segment and need."""
+    rows = [(segment, need, number) for (segment, need), number in value.items()]
+    table = pl.DataFrame(rows, schema=["segment", "need", "value"], orient="row")
+    known = tickets.join(table, on=["segment", "need"], how="left", maintain_order="left")
+    return np.asarray(known["value"].to_numpy(), np.float64)
+
+
+def erlang_by_hour(
+    test: pl.DataFrame,
+    dates: Sequence[date],
+    needs: Sequence[str],
+    presence: Presence,
+    counters: Counters,
+    simulated: FloatArray,
+) -> FloatArray:
+    """Sums by date and hour as a stationary Erlang A has them, with the inputs of the simulation.
+
+    Lines that share people are one queue. The people on duty are a mean over the hour, so the two whole
+    numbers about it are weighted. Mean patience is time waited over the number who gave up, as the map has
+    them.
+    """
+    work = test.with_columns(wait_s=pl.Series(_of_kinds(test, counters.busy_s)), served=pl.lit(value=True))
+    of_needs = sums(work, dates, needs)
+    patience_min = float(simulated[WAIT_S].sum() / max(simulated[GAVE_UP].sum(), 1.0)) / 60
+    hour = (presence.open_s + STEP_S * np.arange(presence.people.shape[2])) // 3600 % HOURS
+    steps = np.maximum(np.bincount(hour, minlength=HOURS), 1)
+    totals = np.zeros((3, len(dates), HOURS))
+    for pool in joined(counters.groups.values()):
+        own = [counters.line_of[need] in pool for need in needs]
+        count, busy_s, _ = of_needs[..., own].sum(axis=3)
+        serving = [bool(counters.groups[group] & pool) for group in presence.groups]
+        people = np.stack([np.bincount(hour, day, HOURS) for day in presence.people[serving].sum(axis=0)])
+        for day, at in np.argwhere(count > 0):
+            mean_s = busy_s[day, at] / count[day, at]
+            on_duty_then = float(people[day, at] / steps[at])
+            totals[:, day, at] += count[day, at] * _erlang(count[day, at], mean_s, on_duty_then, patience_min)
+    return totals
+
+
+def _erlang(per_hour: float, service_s: float, people: float, patience_min: float) -> FloatArray:
+    """1, mean wait in seconds and share who give up."""
+    low = max(math.floor(people), 1)
+    above = min(max(people - low, 0.0), 1.0)
+    measures = np.zeros(3)
+    for servers, weight in ((low, 1 - above), (low + 1, above)):
+        if weight > 0:
+            queue = erlang_a(per_hour, max(service_s, 1.0) / 60, servers, max(patience_min, 0.01))
+            measures += weight * np.array([1.0, 60 * queue.wait_mean_min, queue.reneged_fraction])
+    return measures
+
+
+# -- what was unusual ------------------------------------------------------------------------------------
+
+_QUARTER_MIN = 15
+_CLEAR = 0.03
+"""Change of the work or of the people from which on it is told."""
+_BURSTS = 0.2
+"""Excess of the variance over that of chance from which on it is told."""
+_LIKE_WORK = 6
+"""So many times less than more work does such an excess lengthen waits, by Kingman's (1961) formula, where
+services have a cv of 0.8 and people serve for three quarters of their time."""
+
+
+@dataclass(frozen=True)
+class AgainstUsualDay:
+    """Recorded days over what a map expects of them, less 1."""
+
+    customers: float  # how many came
+    work: float  # how long services take that customers came for, by the map's own lengths
+    people: float  # time that people were on duty
+    bursts: float  # variance of arrivals by quarter hour, beyond that of chance
+
+    @property
+    def told(self) -> tuple[str, ...]:
+        """What differed clearly, in words; what lengthens waits most comes first."""
+        changes = [
+            (self.customers, marked("{:.0%} more customers"), marked("{:.0%} fewer customers")),
+            (self.work, marked("needs that take {:.0%} longer"), marked("needs that take {:.0%} less time")),
+            (self.people, marked("{:.0%} more people on duty"), marked("{:.0%} fewer people on duty")),
+        ]
+        phrases = {filled(more if by > 0 else less, abs(by)): abs(by) for by, more, less in changes}
+        bursts = filled("customers who came in bursts")
+        phrases[bursts] = self.bursts / _LIKE_WORK if self.bursts > _BURSTS else 0.0
+        return tuple(
+            sorted((text for text in phrases if phrases[text] > _CLEAR), key=lambda text: -phrases[text])
+        )
+
+
+def against_usual_day(
+    journey: Journey, customers: pl.DataFrame, presence: Presence, busy_s: Mapping[tuple[str, str], float]
+) -> AgainstUsualDay:
+    """Hold recorded days to the rates, shares and rosters of a map.
+
+    Parameters
+    ----------
+    customers : who came on open days, with ``date``, ``minute``, ``segment`` and ``need``.
+    presence : who was on duty on these dates.
+    busy_s : how long a customer occupies somebody, by segment and need.
+    """
+    minutes = dict(customers.group_by("date").agg("minute").iter_rows())
+    came = expected = present = rostered = beyond_chance = 0.0
+    for number, day in enumerate(presence.dates):
+        if (plan := plan_day(journey, day)) is None or day not in minutes:
+            continue
+        quarters = np.arange(plan.opens, plan.closes, to_ticks(_QUARTER_MIN))
+        counts = np.histogram(minutes[day], np.append(quarters, plan.closes) / to_ticks(1))[0]
+        rates = plan.rate_at(quarters) * _QUARTER_MIN / 60
+        usual = rates * counts.sum() / max(rates.sum(), 1e-9)
+        beyond_chance += float(((counts - usual) ** 2).sum()) * counts.size / max(counts.size - 1, 1)
+        came, expected = came + float(counts.sum()), expected + float(rates.sum())
+        start = to_ticks(1) / 60 * (presence.open_s + STEP_S * np.arange(presence.people.shape[2]))
+        is_open = (start >= plan.opens) & (start < plan.closes)
+        present += float(presence.people[:, number, is_open].sum()) * STEP_S / 60
+        rostered += sum(roster.total(plan.closes) for roster in plan.paid) / to_ticks(1)
+    kinds = customers.group_by("segment", "need").len()
+    work = sum(count * busy_s[segment, need] for segment, need, count in kinds.iter_rows()) / customers.height
+    shares = {
+        (segment, need): (journey.segments[segment].share or 0.0) * journey.needs[need].share_for(segment)
+        for segment, need in busy_s
+    }
+    usual_work = sum(share * busy_s[kind] for kind, share in shares.items())
+    return AgainstUsualDay(
+        customers=_change(came, expected),
+        work=_change(work, usual_work),
+        people=_change(present, rostered),
+        bursts=_change(beyond_chance, came) if expected else 0.0,
+    )
+
+
+def _change(value: float, usual: float) -> float:
+    """Value over the usual one, less 1; 0 where the map says nothing."""
+    return value / usual - 1 if usual > 0 else 0.0

@@ -1,0 +1,412 @@
+"""Displays of take-a-number machines, read every few minutes: a map from them, and their days again."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+from datetime import date
+from pathlib import Path
+
+import numpy as np
+import polars as pl
+
+from journeysim.calibration.estimation.arrival_rates import arrivals_by_day, within_hours
+from journeysim.calibration.estimation.fit import CUSTOMER, BranchFit, Place, shares_of
+from journeysim.calibration.estimation.likelihoods import FEWEST, Fitted, Measured, share
+from journeysim.calibration.estimation.presence import STEP_S, Presence, numbers_of
+from journeysim.calibration.estimation.routes import Route
+from journeysim.calibration.estimation.service_times import ANY, Service, parts_by
+from journeysim.calibration.estimation.skills import IN_TURN
+from journeysim.calibration.logs.records import (
+    TICKET_COLUMNS,
+    cut_off_after,
+    of_place,
+    read_files,
+    with_map_names,
+    with_missing,
+)
+from journeysim.calibration.validation.backtest import (
+    CUSTOMERS,
+    HOURS,
+    WAIT_S,
+    BackTest,
+    Counters,
+    Replay,
+    ReplayedDays,
+    erlang_by_hour,
+    hours_of,
+    known_tickets,
+    last_month,
+    recorded_arrivals,
+    sums,
+)
+from journeysim.errors import InputError
+from journeysim.journey import Journey
+from journeysim.language import filled, marked
+from journeysim.tables import (
+    UNREAD,
+    Cleaning,
+    CleanRows,
+    DateOrder,
+    Layout,
+    known_names,
+    leave_out_strays,
+    mend_week_years,
+    read_log_files,
+)
+from journeysim.units import FloatArray
+
+DISPLAYS = Layout(known_names("displays"), ("at",), "at", marked("the time at which the display was read"))
+_NUMBERS = ("waiting", "counters_open", "ticket")
+
+
+def read_snapshots(
+    paths: Sequence[Path],
+    *,
+    columns: Mapping[str, str] | None = None,
+    zone: str | None = None,
+    date_order: DateOrder | None = None,
+    until: date | None = None,
+    place: str | None = None,
+) -> CleanRows:
+    """Read and clean what displays showed.
+
+    Parameters
+    ----------
+    paths : CSV, Excel or Parquet files with one row a queue and reading.
+    columns : names of the files' columns by what they mean: ``at``, ``place``, ``queue``, ``waiting``,
+        ``counters_open`` and ``ticket``.
+    zone, date_order, until, place : see `read_log`.
+
+    Returns
+    -------
+    One row a reading of a queue, by queue and time, with ``at`` (local time), ``date``, ``place``, ``queue``
+    (text; "any" where the files name none), ``waiting`` (people), ``counters_open`` and ``ticket``, the one
+    called last (whole numbers, null where unknown).
+
+    Raises
+    ------
+    InputError
+        With all that is wrong.
+    """
+    read = read_files(
+        paths,
+        zone,
+        lambda files, zone: read_log_files(files, DISPLAYS, columns or {}, zone=zone, order=date_order),
+    )
+    names = ("place", "queue")
+    rows = with_missing(read.rows, pl.String, (*names, *_NUMBERS)).with_columns(
+        pl.col(names).cast(pl.String).fill_null("any"),
+        pl.col(_NUMBERS).cast(pl.Float64, strict=False).cast(pl.Int64, strict=False),
+    )
+    cleaning = Cleaning(with_map_names(rows, "queue"), read.sources)
+    cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
+    cleaning.leave_out(UNREAD, pl.col("unread") & pl.col("at").is_null())
+    cleaning.leave_out("no time", pl.col("at").is_null())
+    mend_week_years(cleaning, "at", ["at"])
+    leave_out_strays(cleaning, "at")
+    cleaning.leave_out("no number of people waiting", pl.col("waiting").is_null())
+    cleaning.leave_out("a negative number of people waiting", pl.col("waiting") < 0)
+    again = ~pl.struct("place", "queue", "at").is_first_distinct()
+    cleaning.leave_out("the same queue read twice at the same time", again)
+    cleaning.rows, cut = cut_off_after(
+        of_place(cleaning.rows, place).with_columns(date=pl.col("at").dt.date()), pl.col("date"), until
+    )
+    _note_unused_readings(cleaning)
+    shown = cleaning.rows.select("at", "date", "place", "queue", *_NUMBERS).sort("place", "queue", "at")
+    return CleanRows(shown, (*read.reading, *cut), read.sources, tuple(cleaning.findings))
+
+
+def _note_unused_readings(cleaning: Cleaning) -> None:
+    """Report the readings from which no customers are counted."""
+    usable = _readings(cleaning.rows)
+    reading = pl.struct("file", "row")
+    is_usable = reading.is_in(usable.select(reading).to_series().implode())
+    cleaning.note(
+        "a ticket number that rises faster than the open counters can call",
+        ~is_usable,
+        "no customers counted",
+    )
+    is_used = pl.col("queue").is_in(usable.filter(pl.col("came") > 0)["queue"].unique().implode())
+    cleaning.note("a queue in which nobody drew a ticket", ~is_used, "left out")
+
+
+SHAPE = 2.0
+"""Assumption: services at counters are gamma with a cv of 0.7; displays do not show single services."""
+_LONGEST_GAP_S = 1800
+"""Readings further apart than this do not tell what happened in between."""
+_MOST_A_MINUTE = 1
+"""Tickets that an open counter calls; where a display jumps by more, another roll of tickets began."""
+
+
+def customers_of(shown: pl.DataFrame) -> pl.DataFrame:
+    """Customers who drew tickets, in the columns of `Log`; all but arrival and need is unknown.
+
+    How many had drawn one is the number called last plus those who wait. Who came between two readings is
+    spread evenly over the time between them.
+    """
+    readings = _readings(shown).filter(pl.col("came") > 0)
+    count = readings["came"].to_numpy()
+    at = np.repeat(readings["at"].dt.epoch("us").to_numpy(), count)
+    before = np.repeat(readings["before"].dt.epoch("us").to_numpy(), count)
+    turn = np.arange(count.sum()) - np.repeat(np.cumsum(count) - count, count)
+    arrived = before + (at - before) * (turn + 0.5) / np.repeat(count, count)
+    table = pl.DataFrame(
+        {
+            "arrived": pl.Series(arrived.astype(np.int64)).cast(pl.Datetime("us")),
+            "need": readings["queue"].gather(np.repeat(np.arange(count.size), count)),
+        }
+    )
+    known = table.sort("arrived").with_columns(date=pl.col("arrived").dt.date(), usual_day=pl.lit(value=True))
+    return pl.concat([known, pl.DataFrame(schema=TICKET_COLUMNS)], how="diagonal")
+
+
+def _readings(shown: pl.DataFrame) -> pl.DataFrame:
+    """Readings with what changed since the last one of the same queue and day: who came, and who was called.
+
+    Until the first ticket of a day is called, displays show none, or the last one of the day before. One that
+    goes back was reset: what it shows then is all that was called since.
+    """
+    day = ("queue", "date")
+    last = shown.sort("at").group_by(day, maintain_order=True).agg(yesterday=pl.col("ticket").last())
+    last = last.sort(day).with_columns(pl.col("yesterday").shift(1).over("queue"))
+    ordered = shown.join(last, on=day).sort("queue", "at")
+    moved = (pl.col("ticket") != pl.col("ticket").shift(1)).fill_null(value=False).cum_sum().over(day) > 0
+    stale = ~moved & (pl.col("ticket") == pl.col("yesterday")).fill_null(value=False)
+    first = pl.col("ticket").min().over("queue") - 1
+    called = pl.when(stale | pl.col("ticket").is_null()).then(0).otherwise(pl.col("ticket") - first)
+    known = ordered.with_columns(called=called).with_columns(
+        earlier=pl.col("called").shift(1).over(day).fill_null(0),
+        waited=pl.col("waiting").shift(1).over(day).fill_null(0),
+        before=pl.col("at").shift(1).over(day).fill_null(pl.col("at") - pl.duration(seconds=STEP_S)),
+    )
+    step = pl.col("called") - pl.col("earlier")
+    known = known.with_columns(
+        served=pl.when(step >= 0).then(step).otherwise("called"),
+        length_s=(pl.col("at") - pl.col("before")).dt.total_seconds(),
+        queued=(pl.col("waiting") > 0) & (pl.col("waited") > 0),
+    )
+    known = known.with_columns(came=(pl.col("served") + pl.col("waiting") - pl.col("waited")).clip(0))
+    most = _MOST_A_MINUTE * pl.col("counters_open").fill_null(1).clip(1) * pl.col("length_s") / 60
+    return known.filter(pl.col("served") <= most + 1)
+
+
+def fit_displays(shown: pl.DataFrame, country: str = "") -> BranchFit:
+    """Estimate what a map needs from the displays of one place.
+
+    Queues whose number of open counters is the same at all times are served by the same counters. While
+    somebody waits all of them are busy, so services last as long as counters are open for each ticket called.
+    """
+    customers = customers_of(shown).with_columns(came="arrived", segment=pl.lit(CUSTOMER))
+    if customers.is_empty():
+        problem = filled("at least {} tickets are required", FEWEST)
+        found = filled("displays on which no ticket was ever drawn")
+        raise InputError.at("", problem, found, "check that the displays were working, or take other days")
+    if customers.height < FEWEST:
+        problem = filled("at least {} tickets are required", FEWEST)
+        raise InputError.at("", problem, str(customers.height), "take more days")
+    used = shown.filter(pl.col("queue").is_in(customers["need"].unique().to_list()))
+    days = arrivals_by_day(customers, country=country)
+    groups = _counters(used)
+    dates = tuple(customers["date"].unique().sort().to_list())
+    readings = _readings(used)
+    service = {
+        name: _service(readings.filter(pl.col("queue").is_in(queues))) for name, queues in groups.items()
+    }
+    known = [length for length in service.values() if length is not None]
+    if not known:
+        problem = "times when people wait are required: only these show how fast the counters work"
+        found = filled("fewer than {} tickets were called while people waited", FEWEST)
+        raise InputError.at("", problem, found, "take busier days")
+    value, low, high = np.median(
+        [[length.value, length.low, length.high] for length in known], axis=0
+    ).tolist()
+    usual = Measured(value, low, high, 0)
+    group_of = {queue: name for name, queues in groups.items() for queue in queues}
+    places = {
+        queue: Place(f"{queue} line", {ANY: {ANY: _gamma(service[group_of[queue]] or usual)}}, None, Route())
+        for queue, _ in parts_by(customers, "need")
+    }
+    return BranchFit(
+        dates=dates,
+        customers=customers.height - days.outside,
+        days=days,
+        segments={CUSTOMER: share(customers.height, customers.height)},
+        needs={CUSTOMER: shares_of(customers, "need")},
+        start={queue: queue for queue in places},
+        places=places,
+        groups={name: tuple(f"{queue} line" for queue in queues) for name, queues in groups.items()},
+        longest_wait=frozenset(name for name, queues in groups.items() if len(queues) > 1),
+        priorities=IN_TURN,
+        turned={},
+        never_reneges=frozenset(),
+        head_start_s={},
+        patience={},
+        gave_up={ANY: share(0, 0)},
+        presence=counters_open(used, groups, dates, *days.span_s),
+        steps=within_hours(customers.with_columns(begins=pl.lit(value=True)), days),
+        told_by_services=False,
+    )
+
+
+def _gamma(mean_s: Measured) -> Service:
+    return Service(Fitted("gamma", mean_s, Measured(SHAPE, SHAPE, SHAPE, 0), 0.0))
+
+
+def _counters(shown: pl.DataFrame) -> dict[str, tuple[str, ...]]:
+    """Queues by the counters that serve them, each named after its largest queue."""
+    open_by_queue = (
+        shown.sort("queue", "at")
+        .group_by("queue")
+        .agg(pl.struct("at", "counters_open").hash().sum().alias("same"), pl.col("waiting").sum())
+        .sort("waiting", "queue", descending=[True, False])
+    )
+    groups = open_by_queue.group_by("same", maintain_order=True).agg("queue")["queue"]
+    return {f"{queues[0]} counters": tuple(queues) for queues in groups}
+
+
+def _service(readings: pl.DataFrame) -> Measured | None:
+    """Mean length of a service, seconds, at some counters; None where hardly anybody waited for them."""
+    spans = (
+        readings.filter(pl.col("length_s").is_between(1, _LONGEST_GAP_S))
+        .group_by("date", "at")
+        .agg(pl.col("queued").any(), pl.col("served").sum(), pl.col("counters_open", "length_s").max())
+        .filter("queued", pl.col("counters_open") > 0)
+        .group_by("date")
+        .agg(pl.col("served").sum(), work=(pl.col("counters_open") * pl.col("length_s")).sum())
+    )
+    served, work = spans["served"].to_numpy().astype(np.float64), spans["work"].to_numpy().astype(np.float64)
+    if served.sum() < FEWEST:
+        return None
+    mean = float(work.sum() / served.sum())
+    # A ratio of sums over days: their residuals give its error.
+    freedom = max(served.size - 1, 1)
+    spread = math.sqrt(float(((work - mean * served) ** 2).sum()) / freedom / served.size)
+    return Measured.about(mean, spread / float(served.mean()), int(served.sum()))
+
+
+def counters_open(
+    shown: pl.DataFrame,
+    groups: Mapping[str, tuple[str, ...]],
+    dates: tuple[date, ...],
+    open_s: int,
+    close_s: int,
+) -> Presence:
+    """Counters open on some dates: at each step what the last reading showed."""
+    steps = np.arange(open_s, close_s, STEP_S) + STEP_S / 2
+    people: FloatArray = np.zeros((len(groups), len(dates), steps.size))
+    second = (pl.col("at") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds()
+    for number, queues in enumerate(groups.values()):
+        of_queue = shown.filter(pl.col("queue") == queues[0]).sort("at").with_columns(second=second)
+        for (day,), readings in of_queue.group_by("date"):
+            if day in dates:
+                last = np.searchsorted(readings["second"].to_numpy(), steps, side="right") - 1
+                counters = readings["counters_open"].fill_null(0).to_numpy()
+                people[number, dates.index(day)] = np.where(last >= 0, counters[np.maximum(last, 0)], 0)
+    return Presence(tuple(groups), dates, open_s, people)
+
+
+_PATIENCE_S = 8 * 3600.0
+"""Of the formula, which needs some where more people come than are served."""
+
+
+def display_test(journey: Journey, shown: pl.DataFrame, replay: Replay) -> BackTest:
+    """Simulate the days that displays showed from a date on, with the counters that were open.
+
+    Parameters
+    ----------
+    shown : of one place; see `read_snapshots`.
+    replay : without a roster, as displays say themselves how many counters were open.
+    """
+    counters = Counters.of(journey)
+    known, notes = known_tickets(journey, customers_of(shown), counters)
+    test, earlier = last_month(known, replay.first)
+    dates, needs = tuple(test["date"].unique().sort().to_list()), tuple(journey.needs)
+    open_s, close_s = hours_of(test)
+    groups = {
+        group: tuple(need for need, line in counters.line_of.items() if line in lines)
+        for group, lines in counters.groups.items()
+    }
+    presence = counters_open(shown, groups, dates, open_s, close_s)
+    recorded = ReplayedDays(journey, recorded_arrivals(journey, test, dates), presence, replay)
+    shown = shown.filter(pl.col("queue").is_in(needs))
+    observed = waiting_shown(shown.filter(pl.col("date").is_in(dates)), dates, needs)
+    before = None
+    if not earlier.is_empty():
+        month = earlier["date"].unique().sort().to_list()
+        before = waiting_shown(shown.filter(pl.col("date").is_in(month)), month, needs).sum(axis=(1, 3))
+
+    def waiting(steps: pl.DataFrame) -> FloatArray:
+        return np.stack([observed[CUSTOMERS], _hours_waited(steps, dates, needs), observed[CUSTOMERS] * 0])
+
+    came = sums(test.with_columns(wait_s=pl.lit(0.0), served=pl.lit(value=True)), dates, needs)
+    patient = np.array([0.0, _PATIENCE_S, 0.0])
+    erlang = erlang_by_hour(test, dates, needs, presence, counters, patient)
+    # By Little's law the seconds that arrivals of an hour wait are the people waiting in it, times 3600.
+    of_displays = np.stack([observed[CUSTOMERS].sum(axis=2), erlang[WAIT_S] / 3600, erlang[WAIT_S] * 0])
+    level = _level(
+        shown.filter(pl.col("date").is_in(dates)), counters, came[CUSTOMERS].sum(axis=(0, 1)), needs
+    )
+    return BackTest(
+        dates=dates,
+        needs=needs,
+        came=came[CUSTOMERS],
+        observed=observed,
+        simulated=(simulated := recorded.simulated(waiting)),
+        erlang=of_displays,
+        before=before,
+        free=math.nan,
+        service_level=level,
+        at_own_level=recorded.simulated(waiting, level) if replay.rivals else simulated,
+        gives_up=False,
+        notes=notes,
+        of_displays=True,
+    )
+
+
+def waiting_shown(shown: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+    """Hours for which displays were read, and people waiting times hours, by date, hour and queue.
+
+    Returns
+    -------
+    shape (3, dates, hours, needs); the last of the three is 0.
+    """
+    length = (pl.col("at").shift(-1).over("queue", "date") - pl.col("at")).dt.total_seconds()
+    known = shown.sort("queue", "at").with_columns(length=length / 3600).filter(length <= _LONGEST_GAP_S)
+    spans = known.select(
+        "date",
+        need="queue",
+        hour=pl.col("at").dt.hour().cast(pl.Int64),
+        served=pl.lit(value=True),
+        length="length",
+        wait_s=pl.col("waiting") * pl.col("length"),
+    )
+    hours = sums(spans.with_columns(wait_s="length"), dates, needs)[WAIT_S]
+    return np.stack([hours, sums(spans, dates, needs)[WAIT_S], np.zeros(hours.shape)])
+
+
+def _hours_waited(steps: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+    """People waiting times hours, by date, hour and need, in a table of steps."""
+    rows = steps.filter(pl.col("queue_length_seen").is_not_null()).with_columns(
+        pl.col("need").cast(pl.String)
+    )
+    day, need = rows.select(numbers_of("date", dates), numbers_of("need", needs)).to_numpy().T
+    until = pl.coalesce("started_min", "ended_min")
+    joined_h, until_h = rows.select(pl.col("joined_min"), until).to_numpy().T[..., None] / 60
+    hour, hours = np.arange(HOURS), np.zeros((len(dates), HOURS, len(needs)))
+    inside = np.minimum(until_h, hour + 1) - np.maximum(joined_h, hour)
+    np.add.at(hours, (day[:, None], hour, need[:, None]), np.maximum(inside, 0))
+    return hours
+
+
+def _level(shown: pl.DataFrame, counters: Counters, customers: FloatArray, needs: Sequence[str]) -> float:
+    """Length of services on these days over that in the map."""
+    places = fit_displays(shown).places
+    service_s: Mapping[str, float] = {
+        need: places[need].service[ANY][ANY].fitted.mean_s.value for need in places
+    }
+    weight = [count if need in service_s else 0.0 for need, count in zip(needs, customers, strict=True)]
+    of_map = [
+        np.mean([mean for (_, other), mean in counters.service_s.items() if other == need]) for need in needs
+    ]
+    return float(np.dot(weight, [service_s.get(need, 0.0) for need in needs]) / np.dot(weight, of_map))

@@ -1,0 +1,238 @@
+"""Recorded days simulated again with a map: for ``validate``, and for what ``fit`` says of its own.
+
+Verdicts of either kind begin here, and are kept beside those of other months.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import tempfile
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from pathlib import Path
+from typing import Any
+
+import polars as pl
+
+from journeysim.calibration.estimation.change_points import changes_from
+from journeysim.calibration.estimation.fit import BranchFit
+from journeysim.calibration.estimation.presence import waits_when_free
+from journeysim.calibration.logs.records import day_named
+from journeysim.calibration.maps.fitted_map import write_map
+from journeysim.calibration.maps.map_entries import in_words_of_map
+from journeysim.calibration.maps.merge_edits import names_in_map
+from journeysim.calibration.validation.backtest import BackTest, Replay, back_test, last_day_of
+from journeysim.calibration.validation.case_backtest import CaseTest, CaseVerdict, case_test
+from journeysim.calibration.validation.displays import display_test
+from journeysim.calibration.validation.judgement import Fitness, Standing, trust_in
+from journeysim.calibration.validation.log_kinds import LogKind, Records, read_records
+from journeysim.calibration.validation.verdict import Verdict
+from journeysim.errors import InputError
+from journeysim.files import write_json
+from journeysim.journey import Journey, Trust, has_recorded_days, journey_from, load_journey, on_recorded_days
+from journeysim.language import filled
+from journeysim.tables import DateOrder
+
+AnyVerdict = Verdict | CaseVerdict
+"""Both have a ``sentence``, ``advice``, ``trust``, ``fits``, ``measures`` and a ``document`` for `--json`."""
+_SHOWN_MONTHS = 6
+_MARKS = {
+    Fitness.UNFIT: "○",
+    Fitness.TOO_FEW: "?",
+    Fitness.AGAIN: "◐",
+    Standing.NEITHER: "○",
+    Standing.WAITS_ONLY: "◐",
+    Standing.GIVING_UP: "◐",
+    Standing.WORK: "◐",
+    Standing.TIME: "◐",
+}
+"""Marks of months by what the map could be trusted with; of all others ●."""
+
+
+def judged(test: BackTest | CaseTest) -> AnyVerdict:
+    """The verdict of a back test."""
+    return CaseVerdict(test) if isinstance(test, CaseTest) else Verdict(test)
+
+
+def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
+    """Keep a verdict beside those of other months, in place of earlier ones of the same days.
+
+    Returns
+    -------
+    All that are kept, by date.
+
+    Raises
+    ------
+    InputError
+        The file holds something else.
+    """
+    document = verdict.document
+    names = ("from", "until", "fit_for", "verdict", "sentence", *verdict.measures)
+    kept: list[dict[str, Any]] = [{name: document[name] for name in names if name in document}]
+    if path.exists():
+        try:
+            months = json.loads(path.read_text(encoding="utf-8"))["months"]
+            kept += [
+                month
+                for month in months
+                if month["until"] < document["from"] or month["from"] > document["until"]
+            ]
+        except (ValueError, KeyError, TypeError):
+            hint = "rename it; a new file will then be written"
+            raise InputError.at(str(path), "this file does not hold earlier verdicts", "", hint) from None
+    kept.sort(key=lambda month: str(month["from"]))
+    write_json(path, {"months": kept})
+    return kept
+
+
+def months_line(kept: Sequence[dict[str, Any]]) -> str:
+    """The last months that were validated, in one line: what to trust, and by how much the map was off."""
+    months = []
+    for month in kept[-_SHOWN_MONTHS:]:
+        off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
+        mark = _MARKS.get(month.get("verdict", month["fit_for"]), "●")
+        months.append(f"{month['from'][:7]} {mark} {off_by:+.0%}")
+    return filled("{}   (● fit for what-ifs, ◐ once made again or in part, ○ not)", "   ".join(months))
+
+
+def predict_days(
+    path: str | Path | Journey,
+    logs: str | Path | Iterable[str | Path],
+    *,
+    columns: Mapping[str, str] | None = None,
+    zone: str | None = None,
+    date_order: DateOrder | None = None,
+    place: str | None = None,
+    roster: Path | None = None,
+    first: date | str | None = None,
+    all_days: bool = False,
+    replications: int = 20,
+    seed: int = 1,
+    progress: Callable[[int, int], None] | None = None,
+) -> BackTest | CaseTest:
+    """Simulate recorded days with a map, and hold them to what happened.
+
+    Parameters
+    ----------
+    path : the map, or its file.
+    logs, columns, zone, date_order : see `read_log`; logs of steps and what displays showed are read as well.
+    place : which branch, where the records have several.
+    all_days : whether to predict odd days and those with a surge, which a fit leaves out.
+    roster, first, replications, seed, progress : see `Replay`.
+
+    Raises
+    ------
+    InputError
+        The map or the records cannot be read, or do not go together.
+    """
+    journey = path if isinstance(path, Journey) else load_journey(path)
+    replay = Replay(day_named("first", first), roster, replications, seed, progress, date_order)
+    records = read_records(
+        logs, columns=columns, zone=zone, date_order=date_order, place=place, country=journey.country
+    )
+    if all_days and records.kind is LogKind.TICKETS:
+        records = replace(records, rows=records.rows.with_columns(usual_day=True))
+    return tried_on(records, journey, replay, max(fitted_days(journey), default=None))
+
+
+def tried_on(records: Records, journey: Journey, replay: Replay, last: date | None) -> BackTest | CaseTest:
+    """Hold a map to records; see `predict_days`.
+
+    Parameters
+    ----------
+    last : day from which the map was made; None where nobody knows.
+    """
+    names = names_in_map(Path(journey.file), records.log.renamed)
+    records = replace(records, rows=in_words_of_map(records.rows, names))
+    test = simulated_again(journey, records, replay)
+    if isinstance(test, BackTest) and records.kind is LogKind.TICKETS:
+        is_new = pl.col("date") >= test.dates[0] if last is None else pl.col("date") > last
+        test = replace(test, changes=changes_from(journey, records.rows.filter(is_new)))
+    last = last or date.min
+    return replace(test, seen=sum(day <= last for day in test.dates))
+
+
+def fitted_days(journey: Journey) -> tuple[date, ...]:
+    """Days from which a map was made, or at least the last of them; none where nobody knows."""
+    if has_recorded_days(journey.document):
+        journey = journey_from(on_recorded_days(journey.document))
+    if journey.arrivals.recorded is not None:
+        return journey.arrivals.recorded.dates
+    # Maps of versions that did not keep the recorded days say it in a comment.
+    file = Path(journey.file)
+    last = last_day_of(file.read_text(encoding="utf-8")) if file.is_file() else None
+    return () if last is None else (last,)
+
+
+def simulated_again(journey: Journey, records: Records, replay: Replay) -> BackTest | CaseTest:
+    """Simulate the days of some records; see `predict_days`."""
+    if records.kind is LogKind.STEPS:
+        return case_test(journey, records.rows, replay)
+    if records.kind is LogKind.DISPLAYS:
+        return display_test(journey, records.rows, replay)
+    return back_test(journey, records.rows, None, replay)
+
+
+_DAYS_BEFORE = 250
+"""Days from which a map is made that predicts those after them: a year tells enough."""
+
+
+def enough_replications(visits: int) -> int:
+    """Return how often to simulate some recorded visits: few of them, once, leave too much to chance."""
+    return min(max(30_000 // visits, 1), 20)
+
+
+def last_days_again(fit: BranchFit, records: Records, replay: Replay) -> AnyVerdict | None:
+    """Predict the last days with a map of up to `_DAYS_BEFORE` days before.
+
+    Parameters
+    ----------
+    fit : of all days; tells the opening hours.
+
+    Returns
+    -------
+    None where the days before are too few, or others served other needs.
+    """
+    first = days_set_aside(fit.dates)[0]
+    before_it = fit.dates[: fit.dates.index(first)][-_DAYS_BEFORE:]
+    # Of cases that go on later all steps count, or they would seem to end.
+    began = pl.col("came").dt.date() if "came" in records.rows.columns else pl.col("date")
+    earlier = records.rows.filter(began >= min(before_it, default=first), began < first)
+    last = records
+    if records.kind is LogKind.TICKETS:
+        last = replace(records, rows=records.rows.filter(pl.col("date") >= first))
+    replay = replace(replay, first=first, replications=enough_replications(last.rows.height))
+    try:
+        before = replace(replace(records, rows=earlier).fit(), days=fit.days)
+        with tempfile.TemporaryDirectory() as folder:
+            journey = load_journey(write_map(Path(folder) / "before.yaml", before, []))
+            return judged(simulated_again(journey, last, replay))
+    except InputError:
+        return None
+
+
+def trust_in_fit(fit: BranchFit, again: AnyVerdict | None) -> Trust:
+    """How far to trust a map that was made from some records.
+
+    Parameters
+    ----------
+    again : of its last days, predicted from those before; None where these were too few.
+    """
+    is_fit = None if again is None else again.fits(again=True)
+    waits = fit.steps["wait_s"].drop_nulls()
+    if waits.is_empty():
+        return trust_in(is_fit, 0.0, math.nan)
+    groups = {name: frozenset(lines) for name, lines in fit.groups.items()}
+    ratio = waits_when_free(fit.steps, groups, *fit.days.span_s).ratio
+    return trust_in(is_fit, ratio, float(waits.to_numpy().mean()))
+
+
+def days_set_aside(dates: Sequence[date]) -> list[date]:
+    """Days by which a new map is judged: the last calendar month, or ten days if it has fewer.
+
+    They are half of all at most. `last_month` are those of which somebody asks who validates every month.
+    """
+    month = [day for day in dates if (day.year, day.month) == (dates[-1].year, dates[-1].month)]
+    return list(dates[len(dates) - max(min(max(len(month), 10), len(dates) // 2), 1) :])

@@ -1,0 +1,149 @@
+"""Ratings that customers tapped when they had been served, beside what the model would have them say."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import numpy as np
+import polars as pl
+
+from journeysim.branch import open_days
+from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, share
+from journeysim.calibration.estimation.service_times import parts_by
+from journeysim.calibration.validation.prediction import enough_replications
+from journeysim.experience import SATISFIED, score_replication
+from journeysim.journey import Journey, journey_from, on_recorded_days
+from journeysim.market import default_behaviour
+from journeysim.tables import known_names, plain_name
+
+_WAITS_MIN = (0, 5, 15, 30)
+"""Waits from which on satisfaction is compared by itself."""
+_NOT_RATED, _LONGEST_WITH_ZERO = 0, 5
+"""Machines write 0 for no rating; only scales longer than that begin with it."""
+
+
+@dataclass(frozen=True)
+class SatisfiedShare:
+    """Satisfied customers among some who were served."""
+
+    touchpoint: str  # "": all
+    wait_min: tuple[float, float] | None  # from when to when they had waited, minutes; None: any time
+    recorded: Measured  # of those who rated
+    simulated: float  # of all in the model
+
+
+@dataclass(frozen=True)
+class Ratings:
+    """Ratings of a log, held against the model."""
+
+    # served, rated: how many customers
+    served: int
+    rated: int
+    satisfied: tuple[str, ...]  # ratings that count as satisfied, as the log has them
+    # of all, then by touchpoint and by wait, as far as enough rated; none where all did alike
+    shares: tuple[SatisfiedShare, ...]
+
+
+def satisfying(ratings: pl.Series) -> dict[str, bool]:
+    """Whether each rating of a log is that of a satisfied customer; those that are none are left out.
+
+    Of numbers the better half satisfies, and the better end is the one that most people chose: at a counter
+    most are satisfied.
+    """
+    texts = ratings.drop_nulls().value_counts(sort=True)[ratings.name].to_list()
+    known = known_names("ratings")
+    words = {text: plain_name(text) for text in texts}
+    by_word = {
+        text: word in known["satisfied"]
+        for text, word in words.items()
+        if word in (*known["satisfied"], *known["dissatisfied"])
+    }
+    numbers = {text: float(text) for text in texts if text.replace(".", "", 1).isdecimal()}
+    if by_word or not numbers:
+        return by_word
+    if max(numbers.values()) <= _LONGEST_WITH_ZERO:
+        numbers = {text: number for text, number in numbers.items() if number != _NOT_RATED}
+    low, high = min(numbers.values(), default=0), max(numbers.values(), default=0)
+    commonest = next(iter(numbers.values()), 0.0)
+    best = low if commonest < (low + high) / 2 else high
+    return {text: abs(number - best) < (high - low + 1) // 2 for text, number in numbers.items()}
+
+
+def own_rating(customers: pl.DataFrame) -> Measured | None:
+    """Satisfied share by the branch's own ratings; None where too few rated, or all did alike."""
+    if "rating" not in customers.columns:
+        return None
+    ratings = customers.filter("served")["rating"]
+    satisfies = satisfying(ratings)
+    satisfied = [satisfies[text] for text in ratings.drop_nulls() if text in satisfies]
+    return share(sum(satisfied), len(satisfied)) if len(satisfies) > 1 and len(satisfied) >= FEWEST else None
+
+
+def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None:
+    """Hold the ratings of a log against scores of its days in the model; None where nobody rated.
+
+    Parameters
+    ----------
+    journey : a map with recorded days.
+    customers : of these days, with ``place``, ``wait_s``, ``served`` and ``rating``.
+    """
+    if "rating" not in customers.columns or customers["rating"].null_count() == customers.height:
+        return None
+    served = customers.filter("served")
+    is_satisfied = satisfying(served["rating"])
+    rated = served.filter(pl.col("rating").is_in(list(is_satisfied))).select(
+        touchpoint="place",
+        wait_min=pl.col("wait_s") / 60,
+        satisfied=pl.col("rating").replace_strict(is_satisfied, default=None, return_dtype=pl.Boolean),
+    )
+    if rated.is_empty():
+        return None
+    satisfied = tuple(sorted(text for text, satisfies in is_satisfied.items() if satisfies))
+    shares = tuple(_shares(rated, _simulated(journey, served.height))) if len(is_satisfied) > 1 else ()
+    return Ratings(served.height, rated.height, satisfied, shares)
+
+
+def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
+    """Served customers of the recorded days as the model has them, in the columns of those who rated."""
+    days_that_were = journey_from(on_recorded_days(journey.document))
+    days = open_days(days_that_were, days_that_were.open_dates[0])
+    tables = []
+    for replication in range(enough_replications(visits)):
+        scored = score_replication(
+            days_that_were,
+            days,
+            default_behaviour(),
+            seed=1,
+            replication=replication,
+            target_wait_min=10.0,
+            keep_steps=True,
+        )
+        assert scored.steps is not None
+        tables.append(
+            scored.steps.filter(pl.col("started_min").is_not_null()).select(
+                touchpoint=pl.col("touchpoint").cast(pl.String),
+                wait_min=pl.col("started_min") - pl.col("joined_min"),
+                satisfied=pl.col("visit_score") >= SATISFIED,
+            )
+        )
+    return pl.concat(tables)
+
+
+def _shares(rated: pl.DataFrame, simulated: pl.DataFrame) -> Iterator[SatisfiedShare]:
+    """Satisfied shares of all, by touchpoint and by wait."""
+
+    def satisfied_share(
+        touchpoint: str, wait_min: tuple[float, float] | None, which: pl.Expr
+    ) -> Iterator[SatisfiedShare]:
+        own, in_model = (table.filter(which)["satisfied"] for table in (rated, simulated))
+        if len(own) >= FEWEST and len(in_model):
+            recorded = share(int(own.sum()), len(own))
+            yield SatisfiedShare(touchpoint, wait_min, recorded, float(np.mean(in_model.to_numpy())))
+
+    yield from satisfied_share("", None, pl.lit(value=True))
+    touchpoints = parts_by(rated, "touchpoint")
+    for name, _ in touchpoints if len(touchpoints) > 1 else ():
+        yield from satisfied_share(name, None, pl.col("touchpoint") == name)
+    for waited in zip(_WAITS_MIN, (*_WAITS_MIN[1:], float("inf")), strict=True):
+        yield from satisfied_share("", waited, pl.col("wait_min").is_between(*waited, closed="left"))

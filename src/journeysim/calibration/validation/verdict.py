@@ -1,0 +1,220 @@
+"""What is said of a map that was held to tickets or displays, in words and as plain data."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import asdict
+from functools import cached_property
+from typing import Any
+
+from journeysim.calibration.validation.backtest import GAVE_UP, WAIT_S
+from journeysim.calibration.validation.judgement import (
+    MOST_OFF,
+    Closeness,
+    Fitness,
+    Judgement,
+    Standing,
+    by_row,
+)
+from journeysim.journey import period
+from journeysim.language import and_listed, filled, marked
+from journeysim.statistics import number_or_none
+from journeysim.units import FloatArray
+
+_IN_MINUTES_FROM_S = 120
+_FIRST = {
+    Fitness.FIT: marked("Nothing needs to change."),
+    Fitness.AGAIN: marked("First make the map again, including these days: what you typed into it stays."),
+    Fitness.TOO_FEW: marked("Come back when you have more days."),
+    Fitness.UNFIT: marked("First look at these hours: something happens then that is not in the map."),
+}
+
+
+class Verdict(Judgement):
+    """Verdict of a back test on tickets or displays."""
+
+    @property
+    def sentence(self) -> str:
+        """The answer."""
+        test, days = self.test, len(self.test.dates)
+        if self._nobody_waits:
+            return filled("Hardly anybody waits, neither on these days nor in the map.")
+        if self.verdict is Fitness.FIT:
+            return filled(self._fit_as_far_as_known, days)
+        waits = (self.wait.observed, self.wait.simulated, self._wait_at_own_level.simulated)
+        happened, simulated, own = map(self.wait_text, waits)
+        if self.verdict is Fitness.AGAIN:
+            if test.changes:
+                return filled("{}: the hours in the map are no longer those of the branch.", self.cause)
+            return filled(
+                "The map will be fit for what-ifs once you make it again with these days: {} "
+                "than in the map. The mean wait will then be {}, against {} in the records.",
+                self.cause,
+                own,
+                happened,
+            )
+        reason = filled("people waited {} on average, {} in the map", happened, simulated)
+        if test.of_displays:
+            reason = filled("{} people were waiting in a line on average, {} in the map", happened, simulated)
+        if self.verdict is Fitness.TOO_FEW:
+            return filled(
+                "{} days are too few to tell whether the map is fit for what-ifs: {}.", days, reason
+            )
+        if self.wait.is_within:
+            reason = filled("waits by the hour are off by {} on average", self.wait_text(self.wait.errors[0]))
+        reason = self.cause or reason
+        if self.hours_text:
+            reason = filled("{}, most of all at {} o'clock", reason, and_listed(self.hours_text))
+        return filled("The map is not fit for what-ifs: {}.", reason)
+
+    @property
+    def _fit_as_far_as_known(self) -> str:
+        """That the map is fit, and whether the days tell little: it was made from them, or they are few."""
+        if self.test.seen:
+            return marked("The map is fit for what-ifs, judged by the days from which it was made.")
+        if self.wait.off_by.half_width > MOST_OFF:
+            return marked("The map is fit for what-ifs, judged by {} days.")
+        return marked("The map is fit for what-ifs.")
+
+    @property
+    def cause(self) -> str:
+        """Why simulated waits are not those that happened, as far as the records tell; else empty."""
+        test = self.test
+        if self._is_no_queue:
+            return filled("people waited just as long when somebody was free")
+        if self.verdict is Fitness.AGAIN and test.changes:
+            since, texts = test.changes[0].since, [change.text for change in test.changes]
+            return filled("Since {}, {}", period(since, since), and_listed(texts))
+        if self.verdict is Fitness.AGAIN:
+            longer, less = marked("services took {:.0%} longer"), marked("services took {:.0%} less time")
+            return filled(longer if test.service_level > 1 else less, abs(test.service_level - 1))
+        if self.verdict is Fitness.UNFIT and self._is_out_of_turn:
+            sentence = marked("{:.0%} were called before others who had waited longer, {:.0%} in the map")
+            return filled(sentence, *test.out_of_turn)
+        return ""
+
+    @property
+    def advice(self) -> str:
+        """The one thing to change."""
+        if self.test.seen:
+            return filled("First test it on later days: the map was made from {} of these.", self.test.seen)
+        if self._is_no_queue:
+            return filled(
+                "First find out why people wait while somebody is free: another roster would not change that."
+            )
+        return filled(_FIRST[self.verdict])
+
+    @property
+    def wait_unit(self) -> str:
+        """Unit in which people speak of such waits: ``s``, ``min`` or, of displays, ``people``."""
+        if self.test.of_displays:
+            return "people"
+        return "min" if self.wait.observed >= _IN_MINUTES_FROM_S else "s"
+
+    def wait_text(self, wait: float) -> str:
+        """A mean wait as people say it; of displays, the number waiting."""
+        if self.wait_unit == "min":
+            return filled("{:.1f} min", wait / 60)
+        return f"{wait:.1f}" if self.test.of_displays else filled("{:.0f} s", wait)
+
+    @property
+    def hours_text(self) -> list[str]:
+        """The worst hours of the day as people write them, in order."""
+        return [f"{hour:02}–{hour + 1:02}" for hour in sorted(self.worst_hours)]
+
+    @property
+    def standing(self) -> Standing:
+        """Questions for which the map can be trusted."""
+        giving_up = self.test.gives_up and self.gave_up.is_within
+        if self.verdict is not Fitness.FIT:
+            return Standing.GIVING_UP if giving_up else Standing.NEITHER
+        if not self.test.gives_up:
+            return Standing.WAITS
+        return Standing.BOTH if giving_up else Standing.WAITS_ONLY
+
+    @property
+    def fit_for(self) -> str:
+        """`standing` as it stands in `document`."""
+        return str(self.standing)
+
+    @property
+    def against_waits(self) -> tuple[str, ...]:
+        """Why the map is not to be trusted with waits; empty: it is."""
+        return () if self.verdict is Fitness.FIT else (self.sentence,)
+
+    @property
+    def against_giving_up(self) -> tuple[str, ...]:
+        """What the map has of giving up that did not happen so; it decides nothing."""
+        if not self.test.gives_up or self.gave_up.is_within:
+            return ()
+        return (filled("{:.0%} gave up, {:.0%} in the map", self.gave_up.observed, self.gave_up.simulated),)
+
+    @cached_property
+    def measures(self) -> dict[str, int]:
+        """Measures that are compared, by their names in `document`, with their index in sums."""
+        wait = "waiting_mean" if self.test.of_displays else "wait_mean_s"
+        return {wait: WAIT_S} | ({"gave_up_fraction": GAVE_UP} if self.test.gives_up else {})
+
+    @property
+    def document(self) -> dict[str, Any]:
+        """Everything as plain data."""
+        test = self.test
+        own_level = {
+            name: Closeness.of(test, which, test.at_own_level).simulated
+            for name, which in self.measures.items()
+        }
+        sums = {"observed": test.observed, "simulated": test.simulated}
+        by_hour = {source: totals.sum(axis=(1, 3)) for source, totals in sums.items()}
+        by_need = {source: totals.sum(axis=(1, 2)) for source, totals in sums.items()}
+        by_hour["erlang_a"] = test.erlang.sum(axis=1)
+        return {
+            "sentence": self.sentence,
+            "fit_for": self.fit_for,
+            "verdict": str(self.verdict),
+            "from": str(test.dates[0]),
+            "until": str(test.dates[-1]),
+            "days": len(test.dates),
+            "customers": int(test.came.sum()),
+            **{name: _closeness(Closeness.of(test, which)) for name, which in self.measures.items()},
+            "waited_while_somebody_was_free_fraction": number_or_none(test.free),
+            "service_level": test.service_level,
+            "cause": self.cause,
+            "against_usual_day": None if test.usual is None else asdict(test.usual),
+            "at_own_service_level": own_level,
+            "advice": self.advice,
+            "notes": list(test.notes),
+            "by_hour": self._rows("hour", range(test.came.shape[1]), test.came.sum(axis=(0, 2)), by_hour),
+            "by_need": self._rows("need", test.needs, test.came.sum(axis=(0, 1)), by_need),
+            "worst_hours": list(self.worst_hours),
+            "worst_hours_share_of_error": self.worst_share,
+        }
+
+    def _rows(
+        self, key: str, names: Sequence[Any], came: FloatArray, sums: dict[str, FloatArray]
+    ) -> list[dict[str, Any]]:
+        """Customers of each hour or need, and each measure as observed, simulated and by Erlang A."""
+        means = {
+            name: {source: by_row(totals, which) for source, totals in sums.items()}
+            for name, which in self.measures.items()
+        }
+        return [
+            {key: name, "customers": int(came[at])}
+            | {
+                measure: {source: number_or_none(float(mean[at])) for source, mean in by_source.items()}
+                for measure, by_source in means.items()
+            }
+            for at, name in enumerate(names)
+            if came[at] > 0
+        ]
+
+
+def _closeness(measure: Closeness) -> dict[str, Any]:
+    errors = dict(zip(("map", "erlang_a", "month_before"), measure.errors, strict=True))
+    return {
+        "observed": measure.observed,
+        "simulated": measure.simulated,
+        "off_by": measure.off_by.mean,
+        "low": number_or_none(measure.off_by.low),
+        "high": number_or_none(measure.off_by.high),
+        "error_by_hour": {name: number_or_none(error) for name, error in errors.items()},
+    }

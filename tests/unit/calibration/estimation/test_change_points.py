@@ -1,0 +1,96 @@
+"""What changed in a branch within its records, since when; and nothing where nothing did."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, datetime, time, timedelta
+
+import numpy as np
+import polars as pl
+import pytest
+
+from journeysim.calibration.estimation.change_points import Changed, changes_in, lasting_since
+
+FIRST, SINCE = date(2026, 3, 2), date(2026, 5, 4)
+NEEDS = ["cash", "cards", "advice"]
+Rule = Callable[[pl.DataFrame], pl.Expr]
+
+
+def a_branch(seed: int, days: int = 112) -> pl.DataFrame:
+    """Tickets of a branch that stays as it is; people are ill for a week or on leave for two."""
+    luck = np.random.default_rng(seed)
+    per_hour, people = luck.choice([7, 15, 30]), int(luck.integers(2, 6))
+    away = {
+        (person, FIRST + timedelta(days=int(start) + day))
+        for person in range(people)
+        for start, length in ((luck.integers(0, days), 5), (luck.integers(0, days), 14))
+        for day in range(length)
+    }
+    tables = []
+    for day in (FIRST + timedelta(days=number) for number in range(days)):
+        hours = (8, 8, 8, 8, 8, 3, 0)[day.weekday()]
+        if hours == 0 or luck.random() < 0.02:
+            continue
+        came = luck.poisson(per_hour * hours * luck.lognormal(0, 0.1))
+        there = [person for person in range(people) if (person, day) not in away] or [0]
+        opens = datetime.combine(day, time(9))
+        tables.append(
+            pl.DataFrame(
+                {
+                    "date": [day] * came,
+                    "arrived": [opens + timedelta(hours=at) for at in luck.uniform(0, hours, came).tolist()],
+                    "need": luck.choice(NEEDS, came, p=[0.5, 0.35, 0.15]),
+                    "server": [f"P{one}" for one in luck.choice(there, came)],
+                },
+                schema_overrides={"arrived": pl.Datetime("us")},
+            )
+        )
+    return pl.concat(tables).with_columns(served=pl.lit(value=True)).sort("arrived")
+
+
+def after_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:
+    """Tickets without some that would have come since 4 May."""
+    return tickets.filter(~((pl.col("date") >= SINCE) & gone))
+
+
+hour, on = pl.col("arrived").dt.hour(), pl.col("date").dt.weekday()
+CHANGES = [
+    (hour >= 15, Changed.CLOSING, None, (17 * 60, 15 * 60), "nobody comes after 15:00"),
+    (hour < 10, Changed.OPENING, None, (9 * 60, 10 * 60), "nobody comes before 10:00"),
+    (
+        (hour >= 13) & (on == 3),
+        Changed.CLOSING,
+        2,
+        (17 * 60, 13 * 60),
+        "on Wednesdays nobody comes after 13:00",
+    ),
+    (on == 6, Changed.WEEKDAY, 5, (1, 0), "on Saturdays nobody comes"),
+    (pl.col("need") == "cards", Changed.NEED, None, None, "nobody comes for cards"),
+]
+
+
+@pytest.mark.parametrize(("gone", "what", "weekday", "values", "text"), CHANGES)
+def test_a_change_is_told_with_its_day(gone, what, weekday, values, text):
+    tickets = after_may(a_branch(11), gone)
+    (change,) = changes_in(tickets)
+    assert (change.what, change.weekday, change.text) == (what, weekday, text)
+    assert SINCE <= change.since <= SINCE + timedelta(days=7)
+    assert values is None or (change.before, change.after) == values
+    assert lasting_since([change.since], tickets["date"]) == change.since
+
+
+def test_longer_hours_are_told_as_well():
+    (change,) = changes_in(a_branch(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
+    assert (change.text, change.since) == ("customers come until 17:00", SINCE)
+
+
+@pytest.mark.slow
+def test_a_branch_that_stays_as_it_is_has_no_changes():
+    told = [change for seed in range(40) for change in changes_in(a_branch(seed, 112 + 4 * seed))]
+    assert len(told) <= 1, [change.text for change in told]
+
+
+def test_a_week_since_a_change_is_too_short_for_today():
+    tickets = after_may(a_branch(11), hour >= 15).filter(pl.col("date") < SINCE + timedelta(days=7))
+    (change,) = changes_in(tickets)
+    assert lasting_since([change.since], tickets["date"]) is None

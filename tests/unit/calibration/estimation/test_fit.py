@@ -1,0 +1,282 @@
+"""A branch whose truth is known comes out again, and its map runs."""
+
+from datetime import datetime, timedelta
+
+import numpy as np
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.answer import run
+from journeysim.branch import open_days, simulate_replication
+from journeysim.calibration import fit_branch, maps_from_log, predict_days, read_log, write_map
+from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
+from journeysim.calibration.validation.judgement import trust_in
+from journeysim.calibration.validation.verdict import Verdict
+from journeysim.cli.record_texts import fit_text
+from journeysim.journey import TRUST_TEXTS, journey_from, load_journey, on_recorded_days, read_document
+from journeysim.scenario import scenario_from
+
+ROSTER = ((9, 2), (12, 4), (14, 3))
+
+
+@pytest.fixture(scope="module")
+def log():
+    return tickets(25, 25, ROSTER)
+
+
+@pytest.fixture(scope="module")
+def made(log, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("made")
+    log.select("arrived", "started", "ended", "left", "server").write_csv(folder / "tickets.csv")
+    return maps_from_log([folder / "tickets.csv"], folder / "branch.yaml")
+
+
+def test_the_truth_lies_in_the_intervals(made):
+    fit = made.fit
+    service = fit.places["counter"].service[""][""].fitted
+    assert service.family == "lognormal"
+    assert service.mean_s.holds(360)
+    assert service.shape.holds(0.47**0.5)
+    patience = fit.patience["customer"][""]
+    assert patience.fitted.mean_s.holds(21 * 60)
+    rates = [rate for of_day in fit.days.per_hour.values() for rate in of_day.values()]
+    assert np.mean([rate.holds(25) for rate in rates]) >= 0.85
+    assert fit.days.hours == dict.fromkeys(range(5), (540, 1020))
+    assert fit.presence.typical()[0].tolist() == [2] * 6 + [4] * 4 + [3] * 6
+    assert load_journey(made.path).trust == made.trust == "what-ifs"
+
+
+@pytest.mark.parametrize(
+    ("is_fit", "free_ratio", "wait_s", "trust"),
+    [
+        (True, 0.1, 60, "what-ifs"),
+        (False, 0.1, 60, "today"),
+        (None, 0.1, 60, "too-few-days"),
+        # What people wait for says more than how far off days are that nobody could predict.
+        (False, 0.85, 60, "no-queue"),
+        (False, 0.5, 60, "today"),
+        (None, 0.5, 60, "other-work"),
+        (False, 0.9, 0.1, "nobody-waited"),
+        (True, 0, float("nan"), "what-ifs"),
+    ],
+)
+def test_how_far_to_trust_a_map_is_said_once_the_worst_first(is_fit, free_ratio, wait_s, trust):
+    assert trust_in(is_fit, free_ratio, wait_s) == trust
+
+
+def test_fit_says_how_far_to_trust_the_map_and_how_its_last_days_were_predicted(made):
+    text = " ".join(fit_text(made).split())
+    waits = made.again.wait
+    recorded, simulated = f"{waits.observed / 60:.1f} min", f"{waits.simulated / 60:.1f} min"
+    assert f"How far to trust it {TRUST_TEXTS[made.trust]} its last 10 days" in text
+    assert f"have a mean wait of {simulated}, recorded {recorded}; " in text
+
+
+def test_waits_that_no_roster_explains_are_no_queue(tmp_path):
+    # Everybody could be served at once, and is called after a while all the same.
+    log = tickets(20, 25, ((9, 12),))
+    later = pl.duration(seconds=pl.Series(np.random.default_rng(1).exponential(600, log.height)).round())
+    log = log.with_columns(pl.col("started", "ended") + later)
+    log.select("arrived", "started", "ended").write_csv(tmp_path / "tickets.csv")
+    maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
+    assert load_journey(tmp_path / "branch.yaml").trust == "no-queue"
+
+
+def test_where_nobody_ever_waited_there_were_at_least_so_many_people(tmp_path):
+    log = tickets(20, 10, ((9, 12),)).select("arrived", "started", "ended", "server")
+    log.write_csv(tmp_path / "tickets.csv")
+    path = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml").path
+    assert load_journey(path).trust == "nobody-waited"
+    verdict = Verdict(predict_days(path, [tmp_path / "tickets.csv"], replications=2))
+    assert (verdict.verdict, verdict.trust) == ("what-ifs", "nobody-waited")
+    assert verdict.sentence == "Hardly anybody waits, neither on these days nor in the map."
+
+
+def test_who_was_never_called_had_gone_by_his_turn(log, tmp_path):
+    log.select("arrived", "started", "ended", "server").write_csv(tmp_path / "tickets.csv")
+    made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
+    assert made.fit.gave_up[""].value == pytest.approx(1 - log["served"].mean(), abs=0.01)
+    assert made.fit.patience["customer"][""].fitted.mean_s.value == pytest.approx(21 * 60, rel=0.15)
+    assert abs(made.again.wait.off_by.mean) < 0.15
+
+
+def test_the_last_days_are_predicted_from_the_days_before(tmp_path):
+    # Services take longer from the third week on, which nobody can know in the second.
+    weeks = (tickets(20, 25, ROSTER), tickets(20, 25, ROSTER, service_min=7.5))
+    third = pl.col("date") >= pl.date(2027, 3, 15)
+    log = pl.concat([weeks[0].filter(~third), weeks[1].filter(third)])
+    log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "tickets.csv")
+    made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
+    assert made.again.wait.off_by.mean < -0.3
+    assert load_journey(made.path).trust == "today"
+
+
+def test_the_recorded_days_run_with_everybody_who_came(made, log):
+    journey = load_journey(made.recorded_days)
+    days = open_days(journey, log["date"][0])
+    assert len(days) == 25
+    result = simulate_replication(journey, days, seed=1, replication=0, target_wait_min=5)
+    come = {(metric.scope, metric.metric): metric.value for metric in result.metrics}
+    assert come["all", "visits_per_day"] * 25 == log.height
+
+
+def test_a_night_counts_under_the_evening_on_which_it_began(tmp_path):
+    by_day = tickets(5, 25, ((9, 2),))
+    times = pl.col("arrived", "started", "ended", "left")
+    by_day.select(times + pl.duration(hours=13), "server").write_csv(tmp_path / "calls.csv")
+    fit = fit_branch(read_log(tmp_path / "calls.csv").tickets)
+    assert fit.customers == by_day.height
+    path = write_map(tmp_path / "line.yaml", fit, ["calls"], recorded=(fit.steps, fit.presence))
+    assert "mon-fri: 22:00-06:00" in path.read_text()
+    journey = journey_from(on_recorded_days(read_document(path)))
+    assert list(journey.arrivals.recorded.dates) == by_day["date"].unique().sort().to_list()
+    for day in journey.arrivals.recorded.dates:
+        assert max(count for _, count in journey.roster_on("people", day)) == 2
+
+
+def test_a_weekday_has_hours_of_its_own_only_beyond_chance():
+    """Two come in each half hour; on two Thursdays nobody in the last one, on Fridays nobody after 13:00."""
+    last = {3: 990, 4: 780}
+    came = [
+        datetime(2027, 3, 1 + 7 * week + day) + timedelta(minutes=minute)  # noqa: DTZ001
+        for week in range(2)
+        for day in range(5)
+        for minute in range(540, last.get(day, 1020), 15)
+    ]
+    table = pl.DataFrame({"came": came}).with_columns(date=pl.col("came").dt.date())
+    assert arrivals_by_day(table).hours == {**dict.fromkeys(range(4), (540, 1020)), 4: (540, 780)}
+
+
+def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
+    log = tickets(10, 25, ((9, 2),)).filter(~pl.col("arrived").dt.hour().is_between(13, 14))
+    log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
+    path = maps_from_log([tmp_path / "log.csv"], tmp_path / "branch.yaml").path
+    assert "mon-fri: 09:00-13:00, 15:00-17:00" in path.read_text()
+    paid = load_journey(path).patched({"staff.people.cost_per_hour": 10})
+    cost = run(scenario_from(paid), replications=1, jobs=1).baseline.metrics["staff_cost_per_day"].mean
+    assert cost < 2 * 7 * 10  # two people for six hours, and a little longer until the last has gone
+    # A quiet half hour, or a small branch, is not shut.
+    few = log.filter(pl.int_range(pl.len()) % 20 == 0).with_columns(came="arrived")
+    assert len(arrivals_by_day(few).opened(0)) == 1
+
+
+def test_services_that_end_at_once_are_told_apart_only_where_there_are_some():
+    quiet = tickets(10, 60, ((9, 9),))
+    assert fit_branch(quiet).places["counter"].service[""][""].short is None
+    at_once = pl.int_range(pl.len()) % 20 == 0
+    some = quiet.with_columns(service_s=pl.when(at_once).then(4.0).otherwise("service_s"))
+    found = fit_branch(some).places["counter"].service[""][""]
+    assert found.short.holds(0.05)
+    assert found.short_s == 4
+    assert found.fitted.mean_s.holds(360)
+
+
+def test_needs_whose_names_no_map_can_have_get_the_nearest(tmp_path):
+    log = tickets(6, 25, ROSTER)
+    given = [
+        "other",
+        "Registration of vehicles, exchange of papers, tow bars, gas, and whoever owns them with you",
+    ]
+    needs = pl.Series("need", given * log.height).head(log.height)
+    path = tmp_path / "tickets.csv"
+    log.select("arrived", "started", "ended", "left", "server", needs).write_csv(path)
+    made = maps_from_log([path], tmp_path / "branch.yaml")
+    other, long = sorted(load_journey(made.usual_day).needs, key=len)
+    assert other == "Other"
+    assert long.startswith("Registration of vehicles")
+    assert long.endswith("owns them with you")
+    assert predict_days(made.usual_day, [path], replications=1).came.sum() > 100
+
+
+def two_kinds(column, first, second):
+    """Tickets of two kinds, each served by people of its own."""
+    one, other = tickets(5, 20, ((9, 2),)), tickets(5, 20, ((9, 2),), seed=2)
+    other = other.with_columns(server=pl.lit("other ") + pl.col("server"))
+    both = pl.concat(
+        [one.with_columns(pl.lit(first).alias(column)), other.with_columns(pl.lit(second).alias(column))]
+    )
+    return both.sort("arrived")
+
+
+def test_needs_wait_in_one_line_where_the_same_people_take_them():
+    apart = fit_branch(two_kinds("need", "cash", "advice"))
+    assert sorted(apart.groups.values()) == [("advice line",), ("cash line",)]
+    turns = pl.Series(["cash", "advice", "cash"] * 1000)
+    together = tickets(5, 20, ((9, 2),))
+    assert fit_branch(together.with_columns(need=turns[: together.height])).lines == ("line",)
+
+
+def test_who_serves_is_on_duty_though_the_end_was_not_written_down(log):
+    noted = np.random.default_rng(1).random(log.height) < 0.7
+    some = log.with_columns(pl.when(pl.Series(noted)).then(pl.col("ended", "service_s")).name.keep())
+    assert fit_branch(some).presence.typical()[0].tolist() == [2] * 6 + [4] * 4 + [3] * 6
+
+
+def test_few_who_gave_up_do_not_make_all_others_wait_for_ever():
+    one_day = tickets(1, 25, ((9, 3),))
+    assert 5 < (~one_day["served"]).sum() < 30
+    patience = fit_branch(one_day).patience["customer"][""]
+    assert patience.fitted.family == "exponential"
+    assert patience.fitted.mean_s.holds(21 * 60)
+
+
+def test_where_nobody_gives_up_though_others_would_have_patience_has_no_end(tmp_path):
+    both = two_kinds("need", "cash", "advice")
+    patient = fit_branch(both.filter(pl.col("served") | (pl.col("need") == "cash")))
+    assert fit_branch(both).never_reneges == frozenset()
+    journey = load_journey(write_map(tmp_path / "map.yaml", patient, ["log"]))
+    assert {name: queue.never_reneges for name, queue in journey.queues.items()} == {
+        "cash line": False,
+        "advice line": True,
+    }
+
+
+def test_more_needs_than_a_map_can_have_are_taken_together(tmp_path):
+    luck = np.random.default_rng(1)
+    log = tickets(10, 25, ((9, 2),))
+    services = pl.Series("service", [f"service {number:.0f}" for number in luck.exponential(20, log.height)])
+    assert services.n_unique() > 70
+    log = log.select("arrived", "started", "ended", "left", "server", services)
+    log.write_csv(tmp_path / "tickets.csv")
+    made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
+    needs = load_journey(made.usual_day).needs
+    assert len(needs) == 50
+    assert [found.done for found in made.log.quality] == ["taken as Other"]
+    # In some of the days others are the rarest.
+    log.tail(600).write_csv(tmp_path / "last.csv")
+    test = predict_days(made.usual_day, [tmp_path / "last.csv"], replications=1)
+    assert not any("does not have" in note for note in test.notes)
+
+
+@pytest.mark.parametrize("of", ["segment", "need"])
+def test_who_jumps_the_queue_has_priority(of, tmp_path):
+    log = tickets(10, 25, ((9, 2),)).with_columns(pl.lit("regular").alias(of))
+    assert fit_branch(log).priorities.lines == frozenset()
+    # Those who are served while somebody else has waited longer are told to go first.
+    urgent = np.random.default_rng(1).random(log.height) < 0.2
+    waits = np.where(urgent, 1.0, log["wait_s"].to_numpy())
+    kinds = pl.Series(of, np.where(urgent, "urgent", "regular"))
+    fit = fit_branch(log.with_columns(kinds, wait_s=pl.Series(waits)))
+    assert fit.priorities.ranks == {"regular": 2, "urgent": 1}
+    journey = load_journey(write_map(tmp_path / "map.yaml", fit, ["log"]))
+    assert journey.queues["line"].discipline == "priority"
+    assert {name: one.priority for name, one in getattr(journey, f"{of}s").items()} == fit.priorities.ranks
+
+
+def test_customers_without_a_segment_get_one_as_others_of_their_need():
+    log = tickets(10, 25, ((9, 3),))
+    number = pl.int_range(pl.len())
+    segment = pl.when(number % 2 == 0).then(pl.when(number % 8 == 0).then(pl.lit("a")).otherwise(pl.lit("b")))
+    found = fit_branch(log.with_columns(segment=segment)).segments
+    assert found["a"].value == pytest.approx(0.25, abs=0.002)
+    assert found["b"].value == pytest.approx(0.75, abs=0.002)
+
+
+def test_a_data_frame_becomes_a_map_without_a_file(log):
+    """The branch is called what its column says."""
+    days = log.filter(pl.col("arrived").dt.date() < pl.col("arrived").dt.date().min() + timedelta(days=8))
+    table = days.select("arrived", "started", "ended", "left", "server", branch=pl.lit("城南支行"))
+    journey = maps_from_log(table.to_pandas()).journey
+    assert journey.name == "城南支行"
+    assert journey.patched({"staff.people.count": "+1"}).staff  # its data files are still there

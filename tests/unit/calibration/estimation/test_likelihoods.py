@@ -1,0 +1,52 @@
+"""Distributions and shares are estimated right; each through a whole log would take a fit."""
+
+import numpy as np
+import pytest
+
+from journeysim.calibration.estimation.likelihoods import fit_durations, fit_patience, kaplan_meier, share
+
+
+@pytest.mark.parametrize(
+    ("family", "drawn"),
+    [
+        ("exponential", lambda luck: luck.exponential(300, 4000)),
+        ("lognormal", lambda luck: luck.lognormal(5, 0.6, 4000)),
+        ("gamma", lambda luck: luck.gamma(2, 150, 4000)),
+        ("weibull", lambda luck: 300 * luck.weibull(3, 4000)),
+    ],
+)
+def test_the_family_that_was_drawn_is_found(family, drawn):
+    found = fit_durations(drawn(np.random.default_rng(3)))
+    assert found.family == family
+    shape = {"lognormal": 0.6, "gamma": 2, "weibull": 3}.get(family)
+    assert found.shape is None if shape is None else found.shape.holds(shape)
+
+
+def test_patience_is_found_behind_the_waits_that_service_ended():
+    luck = np.random.default_rng(2)
+    patience, offered = luck.weibull(1.5, 6000) * 600, luck.exponential(300, 6000)
+    found = fit_patience(np.minimum(patience, offered), patience < offered)
+    assert found.fitted.family == "weibull"
+    assert found.fitted.shape.holds(1.5)
+    assert found.fitted.mean_s.holds(600 * 0.902745)
+
+
+def test_a_curve_that_no_family_follows_is_taken_itself():
+    luck = np.random.default_rng(5)
+    patience = np.where(luck.random(6000) < 0.4, luck.normal(60, 3, 6000), 600.0)
+    found = fit_patience(patience, np.ones(6000, bool))
+    assert found.fitted is None
+    assert np.mean(found.curve_s < 100) == pytest.approx(0.4, abs=0.03)
+
+
+def test_kaplan_meier_of_the_textbook():
+    # Kaplan & Meier (1958), section 1.4: deaths at 0.8, 3.1, 5.4, 9.2, losses at 1.0, 2.7, 7.0, 12.1.
+    died = np.array([1, 0, 0, 1, 1, 0, 1, 0])
+    left = kaplan_meier(died, 1 - died)
+    assert left == pytest.approx([7 / 8, 7 / 8, 7 / 8, 7 / 10, 21 / 40, 21 / 40, 21 / 80, 21 / 80])
+
+
+def test_a_share_never_leaves_its_bounds():
+    assert share(0, 10).low == 0
+    assert 0.2 < share(0, 10).high < 0.35
+    assert share(10, 10).high == 1

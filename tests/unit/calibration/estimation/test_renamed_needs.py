@@ -1,0 +1,89 @@
+"""A ticket machine that calls the same services otherwise changes nothing in the branch."""
+
+from datetime import date, timedelta
+
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.calibration import maps_from_log, predict_days
+from journeysim.calibration.estimation.change_points import renamed_needs
+from journeysim.journey import load_journey
+
+SINCE = date(2027, 3, 15)
+is_new = pl.col("date") >= SINCE
+
+
+@pytest.fixture(scope="module")
+def branch():
+    """Twenty days with cash at the counters and long advice, under new names since the third week."""
+    counters = tickets(20, 25, ((9, 2), (12, 4), (14, 3))).with_columns(
+        need=pl.when(is_new).then(pl.lit("Money")).otherwise(pl.lit("Cash"))
+    )
+    advisers = tickets(20, 3, ((9, 2),), service_min=25, seed=2).with_columns(
+        need=pl.when(is_new).then(pl.lit("Talks")).otherwise(pl.lit("Advice")),
+        server=pl.format("adviser {}", pl.col("server").str.slice(-1)),
+    )
+    return pl.concat([counters, advisers]).sort("arrived")
+
+
+def test_a_need_is_known_by_who_serves_it_when_and_how_long(branch):
+    assert renamed_needs(branch) == {"Cash": "Money", "Advice": "Talks"}
+    # A test of the new machine on the day before, and new numbers for everybody.
+    tested = pl.when(pl.int_range(pl.len()).over("date") == 5, pl.col("date") == SINCE - timedelta(days=3))
+    by_number = pl.when(is_new).then("no. " + pl.col("server")).otherwise("server")
+    odd = branch.with_columns(need=tested.then(pl.lit("Money")).otherwise("need"), server=by_number)
+    assert renamed_needs(odd) == {"Cash": "Money", "Advice": "Talks"}
+
+
+def test_another_need_is_no_new_name(branch):
+    new_advice = branch.with_columns(
+        need=pl.when(pl.col("need") != "Money").then("need").otherwise(pl.lit("Cash"))
+    )
+    assert renamed_needs(new_advice) == {"Advice": "Talks"}
+    # Advice ends, and as many others come for coins, which take no time.
+    coins = new_advice.with_columns(service_s=pl.when(need="Talks").then(20.0).otherwise("service_s"))
+    assert renamed_needs(coins) == {}
+    # Both are there.
+    assert renamed_needs(branch.with_columns(date=pl.col("date") - pl.duration(days=14 * is_new))) == {}
+
+
+def test_the_last_of_several_names_is_told(branch):
+    last = pl.col("date") >= SINCE + timedelta(days=7)
+    thrice = branch.with_columns(need=pl.when(last, need="Money").then(pl.lit("Notes")).otherwise("need"))
+    assert renamed_needs(thrice) == {"Cash": "Notes", "Money": "Notes", "Advice": "Talks"}
+
+
+def test_what_was_typed_moves_to_the_new_names(branch, tmp_path):
+    columns = ("arrived", "started", "ended", "left", "server", "need")
+    before, both = tmp_path / "before.csv", tmp_path / "both.csv"
+    branch.filter(~is_new).select(columns).write_csv(before)
+    branch.select(columns).write_csv(both)
+    path = maps_from_log(before, tmp_path / "branch.yaml").path
+    typed = path.read_text().replace(
+        "    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 22", 1
+    )
+    path.write_text(typed.replace("    start: Advice\n", "    start: Advice\n    priority: 2\n"))
+    assert predict_days(path, both, first=SINCE, replications=1).seen == 0  # the old map knows the new names
+
+    made = maps_from_log(both, path)
+    journey = load_journey(path)
+    assert list(journey.needs) == ["Money", "Talks"]
+    assert journey.needs["Talks"].priority == 2
+    assert journey.staff["Cash"].cost_per_hour == 22  # questions about the group go on working
+    assert made.log.changes == ()
+    assert made.since is None
+
+
+def test_a_map_knows_the_new_names_where_the_records_before_are_gone(branch, tmp_path):
+    columns = ("arrived", "started", "ended", "left", "server", "need")
+    for name, rows in (("before", ~is_new), ("now", is_new)):
+        branch.filter(rows).select(columns).write_csv(tmp_path / f"{name}.csv")
+    path = maps_from_log(tmp_path / "before.csv", tmp_path / "branch.yaml").path
+    typed = path.read_text().replace(
+        "    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 22", 1
+    )
+    path.write_text(typed)
+    journey = maps_from_log(tmp_path / "now.csv", path).journey
+    assert list(journey.needs) == ["Money", "Talks"]
+    assert {name: group.cost_per_hour for name, group in journey.staff.items()} == {"Cash": 22, "Advice": 0}

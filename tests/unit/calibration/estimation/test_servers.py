@@ -1,0 +1,85 @@
+"""How people who serve differ, and the group of their own that slower ones can have."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+import numpy as np
+import polars as pl
+import pytest
+
+from journeysim.calibration import fit_branch, predict_days, read_log, write_map
+from journeysim.calibration.estimation.skills import servers_apart
+from journeysim.journey import load_journey
+
+SLOWER = 1.4
+
+
+@pytest.fixture(scope="module")
+def tickets() -> pl.DataFrame:
+    """Twenty days at three desks in turn; the one at C takes 40% longer."""
+    luck, rows = np.random.default_rng(7), []
+    for number in range(20):
+        opening = datetime(2027, 3, 1, 9) + timedelta(days=number // 5 * 7 + number % 5)  # noqa: DTZ001
+        arrived, free = 0.0, dict.fromkeys("ABC", 0.0)
+        while (arrived := arrived + luck.exponential(150)) < 8 * 3600:
+            server = min(free, key=free.__getitem__)
+            started = max(arrived, free[server])
+            free[server] = started + luck.gamma(4, 75) * (SLOWER if server == "C" else 1)
+            moments = [opening + timedelta(seconds=round(at)) for at in (arrived, started, free[server])]
+            rows.append([*moments, server])
+    return pl.DataFrame(rows, schema=["arrived", "started", "ended", "counter"], orient="row")
+
+
+@pytest.fixture(scope="module")
+def log(tickets, tmp_path_factory):
+    path = tmp_path_factory.mktemp("log") / "log.csv"
+    tickets.write_csv(path, datetime_format="%Y-%m-%d %H:%M:%S")
+    return path
+
+
+def test_slower_people_get_a_group_of_their_own_only_when_asked(log, tmp_path):
+    read = read_log(log).tickets
+    assert set(fit_branch(read).groups) == {"people"}
+    fit = fit_branch(read, by_speed=True)
+    assert fit.servers.slower == {"C"}
+    assert fit.time_factor == {"slower people": pytest.approx(SLOWER, rel=0.08)}
+    (service,) = fit.places["counter"].service[""].values()
+    assert service.fitted.mean_s.value == pytest.approx(300, rel=0.04)
+    path = write_map(tmp_path / "map.yaml", fit, ["log"], recorded=(fit.steps, fit.presence))
+    staff = load_journey(path).staff
+    assert staff["slower people"].time_factor == pytest.approx(SLOWER, rel=0.08)
+    assert staff["slower people"].serves == staff["people"].serves
+    test = predict_days(path, log, replications=5)
+    waits = [float(sums[1].sum()) for sums in (test.observed, test.simulated)]
+    assert waits[1] == pytest.approx(waits[0], rel=0.25)
+
+
+def test_people_who_differ_by_chance_alone_are_not_told_apart(tickets):
+    luck = np.random.default_rng(1)
+    steps = tickets.select(
+        date=pl.col("arrived").dt.date(),
+        need=pl.lit("any"),
+        server="counter",
+        service_s=pl.Series(luck.gamma(4, 75, tickets.height)),
+    )
+    assert not servers_apart(steps).slower
+
+
+@pytest.mark.parametrize(("slow", "factor"), [(set(), 1.0), ({"teller 2"}, 1.5), ({"adviser 2"}, 1.5)])
+def test_nobody_is_slow_for_doing_another_step(slow, factor):
+    """Advisers take twice as long as tellers for the same need, as they do another part of it."""
+    luck, count = np.random.default_rng(3), 4000
+    place = pl.Series(luck.choice(["counter", "desk"], count, p=[0.8, 0.2]))
+    steps = pl.DataFrame({"place": place, "number": luck.integers(1, 3, count)}).with_columns(
+        date=pl.lit(datetime(2027, 3, 1).date()),  # noqa: DTZ001
+        need=pl.lit("cash"),
+        server=pl.format(
+            "{} {}", pl.col("place").replace({"counter": "teller", "desk": "adviser"}), "number"
+        ),
+        service_s=pl.Series(luck.gamma(4, 75, count)) * pl.when(place == "desk").then(2.0).otherwise(1.0),
+    )
+    of_slow = pl.when(pl.col("server").is_in(list(slow))).then(factor).otherwise(1.0)
+    found = servers_apart(steps.with_columns(pl.col("service_s") * of_slow))
+    assert found.slower == slow
+    assert found.time_factor == pytest.approx(factor, rel=0.1)

@@ -1,0 +1,56 @@
+"""A bank's folder in its first week, and branch names that cannot be file names."""
+
+from __future__ import annotations
+
+from pathlib import PureWindowsPath
+
+import polars as pl
+import pytest
+from tests.commands import journeysim
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.calibration.maps.bank_folder import map_of, settings_of
+from journeysim.journey import load_journey
+
+AWKWARD = [
+    "Bank",
+    "BANK ",
+    "Behaviour",
+    "journeysim columns",
+    "CON",
+    "nul",
+    "Com1",
+    "LPT²",
+    "***",
+    "支行" * 60,
+]
+
+
+@pytest.mark.parametrize("name", AWKWARD, ids=range(len(AWKWARD)))
+def test_a_branch_map_is_never_one_of_the_programs_files(name, tmp_path):
+    path = map_of(tmp_path, name)
+    assert path.name.casefold() not in ("bank.yaml", "behaviour.yaml", "journeysim-columns.yaml", ".yaml")
+    assert not PureWindowsPath(path.name).is_reserved()
+    assert len(path.name.encode()) < 200
+    assert path != map_of(tmp_path, path.stem)
+    assert path != map_of(tmp_path, f"{name} 2")
+
+
+def test_ordinary_names_and_existing_maps_keep_their_files(tmp_path):
+    assert map_of(tmp_path, "Bank Street") == tmp_path / "bank-street.yaml"
+    (tmp_path / "bank.yaml").write_text("journey: Bank\ntouchpoints: {}\n", encoding="utf-8")
+    assert map_of(tmp_path, "Bank") == tmp_path / "bank.yaml"
+    assert settings_of(tmp_path).wages == {}
+
+
+def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
+    (tmp_path / "records").mkdir()
+    (tmp_path / "bank.yaml").write_text("wages: {people: 20}\n", encoding="utf-8")
+    times = pl.col("arrived", "started", "ended", "left") + pl.duration(days=28)
+    week = tickets(5, 5, [(9, 2)]).select(times, "server", branch=pl.lit("Bank"))
+    week.write_csv(tmp_path / "records" / "week.csv")
+    done = journeysim("fit", str(tmp_path))
+    assert done.returncode == 0, done.stderr
+    assert f"29 March to 2 April 2027: {week.height} customers came" in " ".join(done.stdout.split())
+    assert load_journey(tmp_path / "bank--branch.yaml").staff["people"].cost_per_hour == 20
+    assert settings_of(tmp_path).wages == {"people": 20}

@@ -1,0 +1,80 @@
+"""Shifts that people work, made of how many were on duty in each half hour."""
+
+# ruff: noqa: E501 (one day and its shifts a line read best)
+
+from __future__ import annotations
+
+from datetime import date
+
+import numpy as np
+import pytest
+
+from journeysim.calibration.estimation.presence import Presence
+from journeysim.calibration.maps.merge_edits import renewed_map
+from journeysim.calibration.maps.usual_rosters import as_shifts, usual_rosters
+
+NINE_TO_FIVE = 16
+
+
+def told(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, int]]]:
+    return [(shift.people, shift.span, shift.length, shift.away) for shift in as_shifts(np.array(counts))]
+
+
+@pytest.mark.parametrize(
+    ("counts", "shifts"),
+    [
+        # Four people, one after the other at lunch for half an hour each.
+        ([4] * 6 + [3] * 4 + [4] * 6, [(4, (0, 16), 1, (6, 10))]),
+        # Rounding hid one of three lunches, which still are taken in turn.
+        ([3] * 6 + [2] * 2 + [3] * 8, [(3, (0, 16), 1, (6, 9))]),
+        ([3] * 4 + [1] * 4 + [3] * 8, [(3, (0, 16), 3, (4, 10))]),
+        # Somebody helps out at midday.
+        ([1] * 4 + [2] * 6 + [1] * 6, [(1, (0, 16), 0, (0, 0)), (1, (4, 10), 0, (0, 0))]),
+        # Two come in the morning and again in the evening: that is no break.
+        ([3] * 5 + [1] * 7 + [3] * 4, [(2, (0, 5), 0, (0, 0)), (1, (0, 16), 0, (0, 0)), (2, (12, 16), 0, (0, 0))]),
+        # Nobody works all day and all night.
+        ([1] * 48, [(1, (0, 16), 0, (0, 0)), (1, (16, 32), 0, (0, 0)), (1, (32, 48), 0, (0, 0))]),
+    ],
+)  # fmt: skip
+def test_counts_become_the_fewest_shifts_that_people_can_work(counts, shifts):
+    assert told(counts) == shifts
+
+
+def test_who_is_missing_on_single_dates_is_absent():
+    dates = tuple(date(2027, 3, day) for day in range(1, 20) if day % 7 not in (6, 0))
+    people = np.full((1, len(dates), 96), 4.0)
+    people[0, 3:6] = 3
+    presence = Presence(("Cash",), dates, 9 * 3600, people)
+    rosters = usual_rosters(presence, {"Cash": ["line"]}, dict.fromkeys(range(5), (540, 1020)))
+    assert rosters["Cash"] == {
+        "shifts": "\n  full day: {people: 4, on: mon-fri}",
+        "absent": "\n  2027-03-04..2027-03-08: 1",
+    }
+
+
+WRITTEN = """\
+journey: Branch
+staff:
+  Cash:
+    {roster}
+    serves: [Cash line]
+recorded:
+  staff:
+    Cash:
+      count: {{file: roster.csv}}
+      {usual}
+"""
+OLD = WRITTEN.format(roster="count: {09:00: 4, 12:00: 3}", usual="usual: {09:00: 4, 12:00: 3}")
+SHIFTS = "shifts:\n{0}  full day: {{people: 4, on: mon-fri, break: 30 min, between: 12:00-14:00}}"
+NEW = WRITTEN.format(roster=SHIFTS.format("    "), usual=SHIFTS.format("      "))
+
+
+def test_nobody_is_counted_twice_where_people_typed_a_roster_of_another_form():
+    assert renewed_map(OLD, OLD, NEW).text == NEW
+    again = renewed_map(OLD, OLD.replace("count: {09:00: 4, 12:00: 3}", "count: 5"), NEW)
+    assert again.text == NEW.replace(SHIFTS.format("    "), "count: 5")
+    assert again.kept == ["staff.Cash.count"]
+    own = "early: {people: 2, on: mon-fri, hours: 09:00-13:00}"
+    typed = NEW.replace("full day: {people: 4, on: mon-fri, break: 30 min, between: 12:00-14:00}", own, 1)
+    other = NEW.replace("full day", "long day")
+    assert renewed_map(NEW, typed, other).text == typed.replace("full day", "long day")

@@ -1,0 +1,125 @@
+"""Why a branch got worse in a month, and what that costs, where the truth is known."""
+
+from __future__ import annotations
+
+from datetime import date
+from functools import cache
+
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.calibration import Diagnosis, Kind, Month
+from journeysim.calibration.monitoring.attribution import diagnosed
+from journeysim.calibration.monitoring.month_causes import in_minutes
+
+APRIL = Month(date(2027, 4, 1), date(2027, 4, 30))
+SINCE, OVER = date(2027, 4, 8), date(2027, 4, 21)
+LATER = pl.col("date") >= SINCE
+
+
+@cache
+def a_branch(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
+    """Tickets in minutes, by default of March and April."""
+    log = tickets(days, per_hour, ((9, people),), seed=seed)
+    return in_minutes(log.with_columns(called=pl.coalesce("started", "left")))
+
+
+def changed(other: pl.DataFrame, until: date = date.max) -> pl.DataFrame:
+    """A branch that is another from 8 April on."""
+    is_other = LATER & (pl.col("date") <= until)
+    return pl.concat([a_branch().filter(~is_other), other.filter(is_other)]).sort("date", "arrived")
+
+
+def lost_a_day(other: pl.DataFrame) -> float:
+    """Customers a day who are no longer served within 10 minutes, by all days of both branches."""
+    in_time = pl.col("served") & (pl.col("wait") <= 10)
+    shares = [log.select(in_time.mean()).item() for log in (a_branch(), other)]
+    return (shares[0] - shares[1]) * other.height / other["date"].n_unique()
+
+
+def diagnosis(log: pl.DataFrame, month: Month = APRIL, since: date = date.min) -> Diagnosis:
+    told = diagnosed(log, month, since=since)
+    assert told is not None
+    return told
+
+
+@pytest.mark.parametrize(
+    ("other", "kind", "size"),
+    [
+        (a_branch(people=2), Kind.PEOPLE, (-1, -1)),
+        (a_branch(per_hour=34), Kind.CUSTOMERS, (0.25, 0.6)),
+    ],
+)
+def test_the_cause_is_named_with_its_price(other, kind, size):
+    told = diagnosis(changed(other))
+    cost = told.main_cost()
+    assert cost is not None
+    assert cost.cause.kind is kind
+    assert abs((cost.cause.since - SINCE).days) <= 4
+    assert size[0] <= cost.cause.size <= size[1]
+    truth = lost_a_day(other)
+    assert truth > 10
+    assert cost.a_day == pytest.approx(truth, abs=max(2.5 * cost.error, 8))
+    assert told.lasting_since == [cost.cause.since]
+
+
+def test_one_more_person_undoes_a_loss():
+    told = diagnosis(changed(a_branch(people=2)))
+    cost = told.main_cost()
+    assert cost is not None
+    assert told.one_more == pytest.approx(cost.a_day, rel=0.2)
+    assert len(cost.cause.who) == 1
+
+
+def test_leave_is_told_and_changes_no_map():
+    told = diagnosis(changed(a_branch(people=2), until=OVER))
+    cost = told.main_cost()
+    assert cost is not None
+    assert (cost.cause.kind, cost.is_over) == (Kind.PEOPLE, True)
+    assert not told.lasting_since
+
+
+def test_a_quiet_month_names_nobody():
+    for seed in range(2, 8):
+        told = diagnosis(a_branch(seed=seed))
+        assert (told.main_cost(), told.main_cost(-1)) == (None, None), seed
+
+
+def test_who_got_better_is_known_by_the_same_thresholds():
+    told = diagnosis(changed(a_branch(people=4)))
+    gain = told.main_cost(-1)
+    assert told.main_cost() is None
+    assert gain is not None
+    assert gain.cause.kind is Kind.PEOPLE
+    assert gain.cause.size == 1
+
+
+def test_a_change_that_was_told_is_how_the_branch_is_now():
+    may, middle = Month(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
+    log = pl.concat([a_branch(days=65).filter(middle), a_branch(people=2, days=65).filter(~middle)])
+    told = diagnosis(log, may).main_cost()
+    assert told is not None
+    assert told.cause.since == date(2027, 4, 15)
+    assert diagnosis(log, may, since=told.cause.since).main_cost() is None
+
+
+def test_in_time_is_what_the_bank_says():
+    strict = Month(APRIL.first, APRIL.last, target_min=3)
+    log = changed(a_branch(people=2))
+    shares = [diagnosis(log, month).in_time.share for month in (strict, APRIL)]
+    assert shares[0] < shares[1] - 0.1
+
+
+def test_a_new_colleague_is_held_to_whom_he_replaces():
+    slow = a_branch().with_columns(
+        service=pl.when(pl.col("server") == "desk 0").then(1.6 * pl.col("service")).otherwise("service")
+    )
+    told = diagnosis(changed(slow.with_columns(pl.col("server").replace({"desk 0": "new"}))))
+    (cause,) = [cost.cause for cost in told.costs]
+    assert (cause.kind, cause.who, cause.is_new) == (Kind.PACE, ("new",), True)
+    assert 0.4 < cause.size < 0.8
+
+
+def test_too_few_days_are_compared_with_nothing():
+    assert diagnosed(a_branch().filter(pl.col("date") >= APRIL.first), APRIL) is None

@@ -1,0 +1,40 @@
+"""Who has the customers of a branch that closed."""
+
+from datetime import date, timedelta
+
+import numpy as np
+
+from journeysim.calibration.monitoring.other_branches import heirs
+
+CLOSED = date(2027, 4, 1)
+
+
+def a_bank(to_others, seed=1):
+    """Five branches, of which one closes in April; ``to_others``: the share of its customers that goes on."""
+    luck = np.random.default_rng(seed)
+    came = {name: {} for name in ("Sants", "Gràcia", "León", "Elche", "Vigo")}
+    for day in (date(2027, 3, 1) + timedelta(days=number) for number in range(61)):
+        for name, days in came.items():
+            usual = 60 if name == "Sants" else 120
+            if day.weekday() < 5 and (name != "Sants" or day < CLOSED):
+                more = 60 * to_others if name == "Gràcia" and day >= CLOSED else 0
+                season = 1.2 if day >= CLOSED else 1
+                days[day] = int(luck.poisson(season * usual + more))
+    return came
+
+
+def test_the_neighbour_of_a_closed_branch_is_told():
+    (heir,) = heirs(a_bank(to_others=0.7))
+    assert (heir.branch, heir.closed) == ("Gràcia", "Sants")
+    assert heir.since == CLOSED
+    assert 30 < heir.more < 54
+
+
+def test_a_season_makes_no_heirs():
+    assert [heir for seed in range(20) for heir in heirs(a_bank(to_others=0, seed=seed))] == []
+
+
+def test_where_none_closed_nobody_inherits():
+    came = a_bank(to_others=0.7)
+    del came["Sants"]
+    assert [*heirs(came)] == []

@@ -1,0 +1,67 @@
+"""Branches beside each other: what is busy everywhere, and which branch alone lost its customers."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import numpy as np
+import pytest
+
+from journeysim.calibration.estimation.change_points import Change, Changed
+from journeysim.calibration.monitoring.other_branches import beside_others
+
+DAYS = [day for n in range(88) if (day := date(2026, 11, 2) + timedelta(n)).weekday() < 5]
+JANUARY = date(2027, 1, 4)
+PAY_DAY = date(2027, 1, 25)
+
+
+def customers(seed=1, branches=6, **factors):
+    """Customers by branch and date, busier on Mondays and a pay day; ``factors`` since January."""
+    rng, came = np.random.default_rng(seed), {}
+    busy = np.array([(1.3 if day.weekday() == 0 else 1.0) * (1.5 if day == PAY_DAY else 1.0) for day in DAYS])
+    since = np.array([day >= JANUARY for day in DAYS])
+    for number, name in enumerate("abcdef"[:branches], 2):
+        usual = 40 * number * busy * np.where(since, factors.get(name, 1.0), 1.0)
+        by_day = rng.poisson(usual * rng.lognormal(0, 0.08, len(DAYS)))
+        came[name] = dict(zip(DAYS, by_day.tolist(), strict=True))
+    return came
+
+
+def test_a_branch_that_lost_its_customers_is_told_from_a_busy_month():
+    bank = beside_others(customers(c=0.75), {})
+    assert [*bank.alone] == ["c"]
+    assert abs(bank.alone["c"].since - JANUARY) < timedelta(days=5)
+    assert bank.alone["c"].after / bank.alone["c"].before == pytest.approx(0.75, abs=0.06)
+    assert bank.everywhere is None
+
+    busy = beside_others(customers(**dict.fromkeys("abcdef", 1.25)), {})
+    assert not busy.alone
+    assert busy.everywhere is not None
+    assert busy.everywhere.after / busy.everywhere.before == pytest.approx(1.25, abs=0.05)
+
+
+def test_a_day_that_was_busy_everywhere_is_told():
+    bank = beside_others(customers(), {})
+    assert [*bank.days] == [PAY_DAY]
+    assert bank.days[PAY_DAY] == pytest.approx(0.5, abs=0.1)
+
+
+def test_nothing_is_told_of_branches_in_which_nothing_changed():
+    for seed in range(20):
+        bank = beside_others(customers(seed, branches=3), {})
+        assert (bank.alone, bank.everywhere) == ({}, None)
+
+
+def test_of_two_branches_nobody_can_tell_which_has_changed():
+    assert not beside_others(customers(branches=2, a=0.5), {}).alone
+
+
+def test_in_a_small_bank_the_others_do_not_seem_to_gain_what_one_has_lost():
+    assert [*beside_others(customers(branches=3, a=0.5), {}).alone] == ["a"]
+
+
+def test_other_hours_say_why_fewer_come():
+    earlier = Change(Changed.CLOSING, JANUARY, 1020, 900)
+    assert not beside_others(customers(c=0.75), {"c": [earlier]}).alone
+    people = Change(Changed.PEOPLE, JANUARY, 2, 3)
+    assert [*beside_others(customers(c=0.75), {"c": [people]}).alone] == ["c"]

@@ -1,0 +1,72 @@
+"""What a change did, told from records of before and since, against what it does in the long run."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.calibration import fit_branch, write_map
+from journeysim.calibration.monitoring.realised_effects import _Days, effect_of_change
+from journeysim.journey import load_journey
+
+TARGET_MIN = 5.0
+
+
+def served_in_time(log) -> float:
+    return log.select((pl.col("served") & (pl.col("wait_s") <= 60 * TARGET_MIN)).mean()).item()
+
+
+def later(log, days):
+    moved = [pl.col(name) + timedelta(days) for name in ("date", "arrived", "started", "ended", "left")]
+    return log.with_columns(moved)
+
+
+@pytest.fixture(scope="module")
+def maps(tmp_path_factory):
+    """Maps of three weeks with two people, and of three weeks with a third one."""
+    folder, made = tmp_path_factory.mktemp("maps"), []
+    for name, log in (
+        ("before", tickets(15, 25, ((9, 2),))),
+        ("now", later(tickets(15, 25, ((9, 3),), seed=2), 21)),
+    ):
+        fit = fit_branch(log)
+        made.append(
+            load_journey(write_map(folder / f"{name}.yaml", fit, [], recorded=(fit.steps, fit.presence)))
+        )
+    return made
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("count", ["+1", 3])
+def test_the_effect_of_one_more_person_is_that_of_the_long_run(maps, count):
+    before, now = maps
+    truth = served_in_time(tickets(100, 25, ((9, 3),), seed=3)) - served_in_time(
+        tickets(100, 25, ((9, 2),), seed=3)
+    )
+    effect = effect_of_change(now, before, {"staff.people.count": count}, TARGET_MIN)
+    assert truth > 0.15
+    assert effect.low - 0.03 < truth < effect.high + 0.03
+    assert effect.recorded == pytest.approx(
+        served_in_time(later(tickets(15, 25, ((9, 3),), seed=2), 21)), abs=0.002
+    )
+
+
+def test_what_changed_nothing_has_no_effect(maps):
+    before, _ = maps
+    dates = before.arrivals.recorded.dates if before.arrivals.recorded else ()
+    busy = dict.fromkeys(dates, 200) | {date(2027, 3, 22) + timedelta(day): 200 for day in range(21)}
+    effect = effect_of_change(before, before, {"hours": {"mon-fri": "09:00-17:00"}}, TARGET_MIN, busy)
+    assert effect.low < 0 < effect.high
+
+
+def test_a_short_day_holds_no_customers_of_a_whole_one(maps):
+    days = _Days.of(maps[0], TARGET_MIN)
+    eve = days.customers["date"].max()
+    until_noon = days.customers.filter((pl.col("date") != eve) | (pl.col("minute") < 12 * 60))
+    whole = replace(days, customers=until_noon).whole
+    assert {*until_noon["date"]} - {*whole.customers["date"]} == {eve}
+    assert days.whole.count == days.count

@@ -1,0 +1,64 @@
+"""Recorded days simulated again with a map."""
+
+from __future__ import annotations
+
+import re
+
+import numpy as np
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.calibration import maps_from_log, predict_days
+from journeysim.calibration.validation import prediction
+from journeysim.cli.record_commands import validate
+from journeysim.journey import load_journey
+
+
+@pytest.fixture(scope="module")
+def branch(tmp_path_factory):
+    """A map and the log from which it was made."""
+    folder = tmp_path_factory.mktemp("branch")
+    log = tickets(6, 20, ((9, 3),)).select("arrived", "started", "ended", "left", "server")
+    log.write_csv(folder / "tickets.csv")
+    maps_from_log([folder / "tickets.csv"], folder / "branch.yaml")
+    return folder / "branch.yaml", folder / "tickets.csv"
+
+
+def test_a_map_that_was_read_predicts_like_its_file(branch):
+    path, log = branch
+    by_file, by_map = (predict_days(map_, [log], replications=1) for map_ in (path, load_journey(path)))
+    assert by_map.seen == by_file.seen > 0
+    np.testing.assert_array_equal(by_map.simulated, by_file.simulated)
+
+
+@pytest.mark.slow
+def test_validate_writes_into_the_map_how_far_to_trust_it_where_the_days_are_new(tmp_path, capsys):
+    log = tickets(40, 20, ((9, 3),)).select("date", "arrived", "started", "ended", "left", "server")
+    later = pl.col("date") >= pl.date(2027, 3, 29)
+    for name, rows in (("march", log.filter(~later)), ("april", log.filter(later))):
+        rows.drop("date").write_csv(tmp_path / f"{name}.csv")
+    path = maps_from_log([tmp_path / "march.csv"], tmp_path / "branch.yaml").path
+    written = path.read_bytes()
+    for before in (
+        re.sub(rb"(?m)^trust: .*$", b"trust: no-queue  # says Ann", written),
+        re.sub(rb"(?m)^trust: .*\n", b"", written),
+        re.sub(rb"(?m)^trust: .*\n", b"", written).replace(b"\n", b"\r\n"),
+    ):
+        path.write_bytes(before)
+        validate(path, [tmp_path / "march.csv"], replications=1, write=True)
+        assert path.read_bytes() == before
+        assert "Nothing is written" in capsys.readouterr().out
+        validate(path, [tmp_path / "april.csv"], replications=5)
+        assert path.read_bytes() == before
+        validate(path, [tmp_path / "april.csv"], replications=5, write=True)
+        assert load_journey(path).trust == "what-ifs"
+        lines = set(path.read_bytes().split(b"\n")) - set(before.split(b"\n"))
+        assert [line.split(b"#")[0].strip() for line in lines] == [b"trust: what-ifs"]
+
+
+def test_validate_reads_its_map_once(branch, monkeypatch, capsys):
+    path, log = branch
+    monkeypatch.setattr(prediction, "load_journey", lambda _: pytest.fail("the map is read a second time"))
+    validate(path, [log], replications=1)
+    assert "customers" in capsys.readouterr().out

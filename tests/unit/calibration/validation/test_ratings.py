@@ -1,0 +1,84 @@
+"""Ratings of customers: which of them satisfy, and how they are held against the model."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import polars as pl
+import pytest
+
+from journeysim.answer import essentials, run
+from journeysim.branch import open_days
+from journeysim.calibration import maps_from_log
+from journeysim.calibration.validation.ratings import satisfying
+from journeysim.experience import SATISFIED, score_replication
+from journeysim.journey import journey_from, parse_document
+from journeysim.market import default_behaviour
+
+COUNTER = """
+journey: One counter
+hours: {mon-fri: 09:00-17:00}
+segments: {all: {share: 1}}
+needs: {cash: {share: 1, start: counter}}
+arrivals: {per_hour: 50}
+staff: {tellers: {count: 4, serves: [line]}}
+queues: {line: {}}
+touchpoints: {counter: {stage: Serve, queue: line, service: {exponential: {mean: 4.5 min}}}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("ratings", "satisfied", "others"),
+    [
+        (
+            {"非常满意": 9, "满意": 3, "一般": 2, "不满意": 1, "未评价": 20},
+            {"非常满意", "满意"},
+            {"一般", "不满意"},
+        ),
+        ({"5": 9, "4": 3, "3": 2, "2": 1, "1": 1}, {"5", "4"}, {"3", "2", "1"}),
+        # Codes of ticket machines: 0 for none, 1 for the best.
+        ({"0": 20, "1": 9, "2": 3, "3": 2, "4": 1}, {"1", "2"}, {"3", "4"}),
+        ({"good": 5, "bad": 2}, {"good"}, {"bad"}),
+        ({"yes": 5}, set(), set()),
+    ],
+)
+def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
+    is_satisfied = satisfying(pl.Series("rating", [text for text, n in ratings.items() for _ in range(n)]))
+    assert {text for text, one in is_satisfied.items() if one} == satisfied
+    assert {text for text, one in is_satisfied.items() if not one} == others
+
+
+def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
+    journey = journey_from(parse_document(COUNTER, "counter.yaml"))
+    days = open_days(journey, journey.open_dates[0], 20)
+    scored = score_replication(
+        journey, days, default_behaviour(), seed=3, replication=0, target_wait_min=10, keep_steps=True
+    )
+
+    def at(minutes: str) -> pl.Expr:
+        moment = pl.col("date").cast(pl.Datetime("ms")) + pl.duration(milliseconds=pl.col(minutes) * 60_000)
+        return moment.dt.to_string("%Y-%m-%d %H:%M:%S")
+
+    log = scored.steps.select(
+        arrived=at("joined_min"),
+        started=at("started_min"),
+        ended=at("ended_min"),
+        counter="server",
+        # Every third customer rates.
+        评价=pl.when(pl.col("visit_id") % 3 == 0).then(
+            pl.when(pl.col("visit_score") >= SATISFIED).then(pl.lit("满意")).otherwise(pl.lit("不满意"))
+        ),
+    )
+    log.write_csv(tmp_path / "log.csv")
+    made = maps_from_log(tmp_path / "log.csv", tmp_path / "map.yaml")
+    ratings = made.ratings
+    assert ratings.rated == pytest.approx(ratings.served / 3, rel=0.1)
+    everybody, *by_wait = ratings.shares
+    assert everybody.recorded.low - 0.03 < everybody.simulated < everybody.recorded.high + 0.03
+    assert len(by_wait) >= 2
+    assert by_wait[0].simulated > by_wait[-1].simulated
+    # An answer says what both count.
+    own = everybody.recorded.value
+    assert made.journey.rating == pytest.approx(own, abs=1e-4)
+    said = [line for line in essentials(run(made.journey, replications=1, jobs=1)) if "who gave up" in line]
+    assert said[0].endswith(f"{own:.0%} of those who were served and then rated, by the branch's own ratings")

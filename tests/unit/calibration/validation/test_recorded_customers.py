@@ -1,0 +1,106 @@
+"""The recorded days keep how long everybody was served, whatever an option makes of services."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import numpy as np
+import polars as pl
+import pytest
+from tests.unit.calibration.a_branch import tickets
+
+from journeysim.branch import open_days, simulate_replication
+from journeysim.calibration import fit_branch, write_map
+from journeysim.calibration.validation.backtest import Counters, known_tickets, recorded_arrivals
+from journeysim.errors import InputError
+from journeysim.journey import Journey, journey_from, on_recorded_days, read_document
+
+ROSTER = ((9, 2), (12, 3))
+
+
+@pytest.fixture(scope="module")
+def log() -> pl.DataFrame:
+    """Five days on which some give up; one service in ten takes only two seconds."""
+    found, luck = tickets(5, 22, ROSTER), np.random.default_rng(1)
+    at_once = pl.Series(luck.random(found.height) < 0.1) & found["served"]
+    ended = pl.when(at_once).then(pl.col("started") + pl.duration(seconds=2)).otherwise("ended")
+    seconds = pl.when(at_once).then(2.0).otherwise("service_s")
+    return found.with_columns(ended=ended, service_s=seconds)
+
+
+@pytest.fixture(scope="module")
+def days(log, tmp_path_factory) -> Journey:
+    """Its recorded days, as a map."""
+    fit = fit_branch(log)
+    path = tmp_path_factory.mktemp("map") / "map.yaml"
+    write_map(path, fit, [], recorded=(fit.steps, fit.presence))
+    return journey_from(on_recorded_days(read_document(path)))
+
+
+def services(journey: Journey, replication: int = 0) -> pl.DataFrame:
+    """Simulated services in minutes, by the row of the customer in the log."""
+    steps = simulate_replication(
+        journey,
+        open_days(journey, journey.arrivals.recorded.dates[0]),
+        seed=1,
+        replication=replication,
+        target_wait_min=10,
+        keep_steps=True,
+    ).steps
+    return steps.filter(pl.col("started_min").is_not_null()).select(
+        "visit_id", service_min=pl.col("ended_min") - pl.col("started_min")
+    )
+
+
+def both(one: Journey, other: Journey) -> tuple[np.ndarray, np.ndarray]:
+    """Lengths of the services that took place on the days of two maps."""
+    lengths = services(one).join(services(other), on="visit_id")
+    assert lengths.height > 500
+    return lengths["service_min"].to_numpy(), lengths["service_min_right"].to_numpy()
+
+
+def test_today_repeats_the_lengths_of_the_log(log, days):
+    recorded = log.with_row_index("row").filter("served")
+    found = services(days).with_columns(row=(pl.col("visit_id") % (1 << 42)).cast(pl.UInt32))
+    of_log = found.join(recorded, on="row")
+    assert of_log.height > 0.85 * recorded.height
+    seconds = 60 * of_log["service_min"].to_numpy(), of_log["service_s"].to_numpy()
+    np.testing.assert_allclose(*seconds, rtol=2e-3, atol=0.1)
+
+
+def test_who_gave_up_on_record_is_served_by_luck(log, days):
+    gave_up = log.with_row_index("row").filter(~pl.col("served"))["row"].to_list()
+    row = pl.col("visit_id") % (1 << 42)
+    one, other = (services(days, number).with_columns(row.alias("row")) for number in (0, 1))
+    drawn = one.join(other, on="row").with_columns(same=pl.col("service_min") == pl.col("service_min_right"))
+    known = drawn.filter(~pl.col("row").is_in(gave_up))
+    assert known["same"].all()
+    assert not drawn.filter(pl.col("row").is_in(gave_up))["same"].all()
+
+
+def test_an_option_changes_each_length_as_it_says(days):
+    (mixture,) = days.document.data["touchpoints"]["counter"]["service"].values()
+    ((family, numbers),) = mixture[0]["of"].items()
+    usual = {"touchpoints.counter.service": {family: numbers}}
+    before = days.patched(usual)
+    mean_min = before.touchpoints["counter"].service.mean_min("customer", "any")
+    shorter: dict[str, Any] = {family: numbers | {"mean": f"{0.9 * mean_min} min"}}
+    one, other = both(before, days.patched({"touchpoints.counter.service": shorter}))
+    np.testing.assert_allclose(other, 0.9 * one, rtol=1e-3)
+    # Another form holds as well.
+    _one, constant = both(days, days.patched({"touchpoints.counter.service": {"constant": "4 min"}}))
+    np.testing.assert_allclose(constant, 4)
+    one, slower = both(days, days.patched({"staff.people.time_factor": 1.5}))
+    np.testing.assert_allclose(slower, 1.5 * one, rtol=1e-4)
+
+
+def test_a_back_test_needs_a_map_in_which_people_serve(days):
+    with pytest.raises(InputError, match="somebody who serves a queue is required"):
+        Counters.of(days.patched({"staff.people.kind": "machine"}))
+
+
+def test_a_back_test_draws_all_lengths(log, days):
+    """Days that repeat themselves would tell nothing of the map."""
+    known, _ = known_tickets(days, log, Counters.of(days))
+    dates = tuple(known["date"].unique().sort().to_list())
+    assert not recorded_arrivals(days, known, dates).service
