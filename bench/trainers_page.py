@@ -17,7 +17,7 @@ from typing import Any
 import journeysim
 from journeysim.branch import open_days
 from journeysim.demo.lesson_page import PageDocument, drawn_map
-from journeysim.demo.watched_day import pack, shown_day
+from journeysim.demo.playback import pack, shown_day
 from journeysim.journey import load_journey
 from journeysim.market.parameters.presets import default_behaviour
 

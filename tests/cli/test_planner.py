@@ -12,7 +12,7 @@ from tests.commands import Terminal, journeysim
 
 from journeysim.answer import open_run, recommendation
 from journeysim.cli.new_branch import new
-from journeysim.cli.own_branch import _ask, _number
+from journeysim.cli.starter_map import _ask, _number
 from journeysim.journey import load_journey
 from journeysim.journey.calendar.days import value_at
 from journeysim.language import speaking

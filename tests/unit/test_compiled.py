@@ -32,7 +32,7 @@ from journeysim.compiled import build, market_loops
 from journeysim.compiled.binding import _start_of, fields_of
 from journeysim.examples import KINDS, shipped_names
 from journeysim.experience import CAUSES, KANO, SCORE_STEPS, ExperienceRules, ScoreSum
-from journeysim.experience.feeling import Speaks
+from journeysim.experience.perception import Speaks
 from journeysim.market.customers.satisfaction import RUNGS, Temper
 from journeysim.market.dynamics.churn import ALL_REASONS, REASONS
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE

@@ -8,13 +8,13 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from journeysim.answer.break_even import find_break_even
+from journeysim.answer.comparable_metrics import PAYBACK_YEARS
+from journeysim.answer.comparison import CUSTOMERS, IN_TIME, SUCCESS_RATE, SUCCESSES, TAUGHT, WORTH, signed
 from journeysim.answer.descriptions import Describer
 from journeysim.answer.effects import Effect, Size
-from journeysim.answer.equal_terms import PAYBACK_YEARS
 from journeysim.answer.metric_columns import as_sentence, listed
 from journeysim.answer.results import OptionResult
-from journeysim.answer.weighing import CUSTOMERS, IN_TIME, SUCCESS_RATE, SUCCESSES, TAUGHT, WORTH, signed
-from journeysim.answer.worlds import NOBODY, Verdict, learnable
+from journeysim.answer.uncertainty import NOBODY, Verdict, learnable
 from journeysim.language import _, marked, plural
 from journeysim.market import WITH_OWN_COUNTS
 from journeysim.statistics import FEWEST_ALIKE

@@ -11,11 +11,8 @@ from dataclasses import replace
 from functools import cached_property
 
 from journeysim.answer.adviser import Adviser, Recommendation
-from journeysim.answer.descriptions import importance
-from journeysim.answer.effects import MEAN_WAIT, Effect, Size
-from journeysim.answer.equal_terms import NET, PAYBACK_YEARS
-from journeysim.answer.results import OptionResult
-from journeysim.answer.weighing import (
+from journeysim.answer.comparable_metrics import NET, PAYBACK_YEARS
+from journeysim.answer.comparison import (
     CONTACTS,
     DAYS,
     DAYS_TO_SUCCESS,
@@ -27,6 +24,9 @@ from journeysim.answer.weighing import (
     SUCCESSES,
     VALUE,
 )
+from journeysim.answer.descriptions import importance
+from journeysim.answer.effects import MEAN_WAIT, Effect, Size
+from journeysim.answer.results import OptionResult
 from journeysim.language import _
 
 _OF_VISITS = (IN_TIME, GOOD_VISITS)

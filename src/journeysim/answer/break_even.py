@@ -15,10 +15,10 @@ from typing import Any
 import numpy as np
 import polars as pl
 
+from journeysim.answer.comparison import WORTH, OptionComparer
 from journeysim.answer.results import MetricKey, OptionResult, values_by_metric
 from journeysim.answer.scorecard import Spread
-from journeysim.answer.weighing import WORTH, OptionComparer
-from journeysim.answer.worlds import InWorlds
+from journeysim.answer.uncertainty import InWorlds
 from journeysim.language import _, marked
 from journeysim.market.parameters.word_of_mouth_schema import NO_EFFECT, Programme
 from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_own_programmes

@@ -12,15 +12,15 @@ from datetime import date, timedelta
 import numpy as np
 
 from journeysim.answer.adviser import Adviser
+from journeysim.answer.comparable_metrics import counts_all
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.equal_terms import counts_all
+from journeysim.answer.comparison import CUSTOMERS, GAVE_UP, GOOD_VISITS, IN_TIME, LEAST_CUSTOMERS, Reader
 from journeysim.answer.metric_columns import listed
 from journeysim.answer.npv_notes import list_long_options
 from journeysim.answer.remarks import effect_shown, measured_lines
 from journeysim.answer.results import OptionResult
 from journeysim.answer.side_effects import format_percent
-from journeysim.answer.weighing import CUSTOMERS, GAVE_UP, GOOD_VISITS, IN_TIME, LEAST_CUSTOMERS, Reader
-from journeysim.answer.worlds import ENOUGH_TO_LEARN, LEARNABLE
+from journeysim.answer.uncertainty import ENOUGH_TO_LEARN, LEARNABLE
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Journey, day_text, least_break, unplanned_hours
 from journeysim.language import _, marked, plural
 from journeysim.market import MONTHS_AHEAD, UNKNOWN, WITH_OWN_COUNTS

@@ -16,7 +16,7 @@ from typing import Any, Self
 import numpy as np
 import polars as pl
 
-from journeysim.answer.equal_terms import on_equal_terms
+from journeysim.answer.comparable_metrics import on_equal_terms
 from journeysim.answer.results import (
     ContrastResult,
     MetricKey,

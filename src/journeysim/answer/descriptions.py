@@ -8,14 +8,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from journeysim.answer.effects import MEAN_WAIT, Effect, Size
-from journeysim.answer.equal_terms import NET
-from journeysim.answer.metric_columns import as_sentence, currency_text, few, listed
-from journeysim.answer.remarks import name_days
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Exclusion
-from journeysim.answer.side_effects import SideEffects
-from journeysim.answer.weighing import (
+from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparison import (
     CONTACTS,
     DAYS,
     DAYS_TO_SUCCESS,
@@ -29,6 +23,12 @@ from journeysim.answer.weighing import (
     VALUE,
     signed,
 )
+from journeysim.answer.effects import MEAN_WAIT, Effect, Size
+from journeysim.answer.metric_columns import as_sentence, currency_text, few, listed
+from journeysim.answer.remarks import name_days
+from journeysim.answer.results import OptionResult
+from journeysim.answer.scorecard import Exclusion
+from journeysim.answer.side_effects import SideEffects
 from journeysim.language import _, plural, translated
 from journeysim.scenario import find_effect
 

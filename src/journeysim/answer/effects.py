@@ -11,9 +11,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
 
-from journeysim.answer.equal_terms import NET
-from journeysim.answer.results import Comparison, MetricKey, OptionResult
-from journeysim.answer.weighing import (
+from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparison import (
     CONTACTS,
     CUSTOMERS,
     DAYS,
@@ -29,6 +28,7 @@ from journeysim.answer.weighing import (
     VALUE,
     signed,
 )
+from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.language import _, marked
 
 MEAN_WAIT, LONG_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"

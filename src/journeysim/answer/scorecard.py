@@ -7,11 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
-from journeysim.answer.effects import Effect, Size, compare_options
-from journeysim.answer.equal_terms import NET
-from journeysim.answer.metric_columns import currency_text
-from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.answer.weighing import (
+from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparison import (
     IN_TIME,
     MOST_MEASURED_RISE,
     SUCCESS_RATE,
@@ -20,6 +17,9 @@ from journeysim.answer.weighing import (
     OptionComparer,
     signed,
 )
+from journeysim.answer.effects import Effect, Size, compare_options
+from journeysim.answer.metric_columns import currency_text
+from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.branch import ShortLog, short_log
 from journeysim.journey import changed_unnamed_exits
 from journeysim.language import _

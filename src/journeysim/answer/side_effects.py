@@ -11,22 +11,22 @@ from datetime import date, timedelta
 from functools import lru_cache
 from itertools import pairwise
 
-from journeysim.answer.metric_columns import few, listed
-from journeysim.answer.results import OptionResult
-from journeysim.answer.scorecard import Scorecard, Spread
-from journeysim.answer.weighing import (
+from journeysim.answer.comparison import (
     CUSTOMERS,
     LEAST_CUSTOMERS,
     LEAST_SHARE,
     MOST_MEASURED_RISE,
     signed,
 )
-from journeysim.answer.worlds import FEWEST_FOR_PERCENTILES
+from journeysim.answer.metric_columns import few, listed
+from journeysim.answer.results import OptionResult
+from journeysim.answer.scorecard import Scorecard, Spread
+from journeysim.answer.uncertainty import FEWEST_FOR_PERCENTILES
 from journeysim.branch import pay_on, slots_beside
+from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.language import _, plural
 from journeysim.market import MONTHS_PER_YEAR, OURS, Branch, months_later
-from journeysim.same import Same
 from journeysim.scenario import Option
 
 _HEARD = "customers_by_word_of_mouth"

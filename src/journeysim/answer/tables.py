@@ -7,6 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from journeysim.answer.compared_run import ComparedRun
+from journeysim.answer.comparison import OptionComparer
 from journeysim.answer.metric_columns import (
     ACQUIRED,
     COST,
@@ -37,7 +38,6 @@ from journeysim.answer.metric_columns import (
 from journeysim.answer.remarks import REAL, UNADJUSTED, cost_texts
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
-from journeysim.answer.weighing import OptionComparer
 from journeysim.journey import day_text
 from journeysim.language import _, marked, plural, spoken_language
 from journeysim.statistics import CONFIDENCE, Estimate

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any
 import polars as pl
 
 from journeysim.answer.caveats import trust_lines
-from journeysim.answer.equal_terms import NET
+from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparison import VALUE
 from journeysim.answer.metric_columns import (
     MISSING,
     Column,
@@ -27,7 +28,6 @@ from journeysim.answer.remarks import REAL, sampling_text
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
 from journeysim.answer.variant_verdict import Choice, Verdict, find_choice, judge_choices
-from journeysim.answer.weighing import VALUE
 from journeysim.errors import nearest
 from journeysim.files import json_text
 from journeysim.journey import Journey

@@ -18,8 +18,8 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, expected_arrivals, open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
+from journeysim.identity_key import Same
 from journeysim.journey import Distribution, Journey, scaled_distribution
-from journeysim.same import Same
 from journeysim.units import A_MONDAY
 
 _IN_TIME, _SERVICE = "wait_within_target_fraction", "service_mean_min"

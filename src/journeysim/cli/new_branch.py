@@ -76,7 +76,7 @@ def new(
     if shipped is not None:
         _copy(shipped, folder, lang)
         return
-    from journeysim.cli.own_branch import write_branch  # an example needs none of it
+    from journeysim.cli.starter_map import write_branch  # an example needs none of it
 
     write_branch(folder, from_, lang, market=market)
 

@@ -24,9 +24,9 @@ from journeysim.demo.lesson_numbers import (
     with_numbers,
 )
 from journeysim.demo.lesson_page import FIRST_LESSON, LessonPage, lessons_in, with_translations
+from journeysim.demo.playback import ShownDay, pack, shown_day
 from journeysim.demo.server import USUAL_PORT, PageServer
-from journeysim.demo.watched_day import ShownDay, pack, shown_day
-from journeysim.demo.year_later import ratio_text
+from journeysim.demo.year_projection import ratio_text
 
 __all__ = [
     "FIRST_LESSON", "USUAL_PORT", "Begin", "Lesson", "LessonPage", "PageServer", "ShownDay", "doubts",

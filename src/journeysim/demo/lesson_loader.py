@@ -15,7 +15,7 @@ from typing import Any
 from pydantic import ValidationError
 
 from journeysim.demo.lesson import GAME, GameFile, LessonFile, ShowFile
-from journeysim.demo.watched_day import CASE_COUNTS, DAY_COUNTS, TOLD_BAD
+from journeysim.demo.playback import CASE_COUNTS, DAY_COUNTS, TOLD_BAD
 from journeysim.errors import InputError, Problem, nearest
 from journeysim.examples import found_file
 from journeysim.journey import (

@@ -16,8 +16,8 @@ import numpy as np
 from journeysim.answer import run
 from journeysim.branch import Luck, OpenDay, SimulatedDays, days_before, simulated_days
 from journeysim.demo.lesson_loader import Lesson, with_options
-from journeysim.demo.watched_day import LEFT_THE_LINE, REPLICATION, ShownDay, shown_day
-from journeysim.demo.year_later import customers_before, keep_year, kept_year
+from journeysim.demo.playback import LEFT_THE_LINE, REPLICATION, ShownDay, shown_day
+from journeysim.demo.year_projection import customers_before, keep_year, kept_year
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Steps, path_of, value_at
 from journeysim.language import filled

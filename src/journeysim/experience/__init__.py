@@ -5,7 +5,8 @@ their sums over visits. Must not know customers beyond the one visit, other bank
 anything is printed.
 """
 
-from journeysim.experience.feeling import (
+from journeysim.experience.parameters import ExperienceRules, Score
+from journeysim.experience.perception import (
     KANO,
     SELF_SERVICE,
     ExperiencePlan,
@@ -16,7 +17,6 @@ from journeysim.experience.feeling import (
     perceived_wait_min,
     wait_score,
 )
-from journeysim.experience.rules import ExperienceRules, Score
 from journeysim.experience.score_metrics import (
     DETRACTOR,
     PROMOTER,

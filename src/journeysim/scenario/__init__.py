@@ -17,7 +17,6 @@ Must not know how a scenario is run, nor what comes of it.
 from __future__ import annotations
 
 from journeysim.files import to_yaml
-from journeysim.scenario.drawn_numbers import DrawnNumber, drawn_numbers
 from journeysim.scenario.effects import allow_custom_spread, describe_changes_for_all_banks, find_effect
 from journeysim.scenario.file_format import DEFAULT_FIRST_DAY, Patches, PatchPath
 from journeysim.scenario.options import extended
@@ -32,6 +31,7 @@ from journeysim.scenario.resolved import (
     run_id,
 )
 from journeysim.scenario.revisions import add_variants, apply_arguments
+from journeysim.scenario.sampled_parameters import DrawnNumber, drawn_numbers
 from journeysim.scenario.scenario import (
     ONLY_OPTION,
     VARIANTS_IGNORED,

@@ -15,10 +15,10 @@ from pydantic import BaseModel
 
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
+from journeysim.identity_key import Same
 from journeysim.journey import Document, Journey, Loc, Patch, dotted, look_up, problem_at
 from journeysim.language import _, and_listed, filled, marked, says, translated
 from journeysim.market import MONTHS_AHEAD, OURS, Market, months_later
-from journeysim.same import Same
 from journeysim.scenario.key_uses import DESCRIPTIVE, NO_STORIES, Change, Requirement, find_unmet_requirement
 from journeysim.scenario.options import is_grid_name
 from journeysim.scenario.scenario import Option, Scenario

@@ -34,8 +34,8 @@ from journeysim.market import MONTHS_AHEAD, MONTHS_PER_YEAR
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, fresh_seed
 from journeysim.search.golden_point import refused_period
-from journeysim.search.moves import cost_per_year, notch_costs, notches_of, staff_costs
 from journeysim.search.parameters import Kind
+from journeysim.search.perturbations import cost_per_year, notch_costs, notches_of, staff_costs
 from journeysim.search.ranking import (
     confirmed_on,
     folder_document,

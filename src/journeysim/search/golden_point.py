@@ -29,7 +29,7 @@ from journeysim.language import Language, _, one_after_another, plural, speaking
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, fresh_seed
 from journeysim.search.compatibility import takes_found
-from journeysim.search.moves import Costs, Notch, cost_per_year, notch_costs, notches_of, staff_costs
+from journeysim.search.perturbations import Costs, Notch, cost_per_year, notch_costs, notches_of, staff_costs
 from journeysim.search.ranking import (
     change_document,
     changes,

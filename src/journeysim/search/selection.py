@@ -56,7 +56,7 @@ from journeysim.running import (
 )
 from journeysim.scenario import OWN_RULES, Option, Scenario, all_journeys, fresh_seed, rules_text
 from journeysim.search.kim_nelson import Selection, SelectionRule
-from journeysim.search.moves import staff_costs
+from journeysim.search.perturbations import staff_costs
 from journeysim.search.ranking import confirmed_on, folder_document, name_in_messages
 from journeysim.statistics import Estimate, estimate
 from journeysim.units import FloatArray

@@ -26,7 +26,7 @@ from journeysim.answer import (
     listed,
     run_scenario,
 )
-from journeysim.answer.worlds import learnable, only_prices
+from journeysim.answer.uncertainty import learnable, only_prices
 from journeysim.errors import InputError, Problem, nearest, refuse
 from journeysim.files import write_parquet
 from journeysim.journey import split_path, touches
@@ -47,7 +47,8 @@ from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import DEFAULT_EXECUTION, Execution, RunFolder
 from journeysim.scenario import Option, Scenario
 from journeysim.search.compatibility import takes_found
-from journeysim.search.moves import (
+from journeysim.search.parameters import CannotMove, How, Kind, Move, Parameter
+from journeysim.search.perturbations import (
     Range,
     behaviour_parameters,
     further_parameters,
@@ -58,7 +59,6 @@ from journeysim.search.moves import (
     share_parameters,
     usual_range,
 )
-from journeysim.search.parameters import CannotMove, How, Kind, Move, Parameter
 from journeysim.search.ranking import (
     changes,
     folder_document,

@@ -26,9 +26,9 @@ from journeysim.tables.cell_roles import (
     overlap_share,
     share,
 )
+from journeysim.tables.column_inference import read_by_numbers, without_unit
 from journeysim.tables.column_names import known_names, plain_name, seconds_per_unit, word_in
 from journeysim.tables.plain_text import NOBODY
-from journeysim.tables.reading_by_numbers import read_by_numbers, without_unit
 from journeysim.tables.timestamps import UNITS
 
 MOMENTS = ("arrived", "called", "started", "ended", "left")

@@ -8,7 +8,7 @@ from tests.conftest import ROOT
 
 from journeysim import what_if
 from journeysim.demo import ShownDay, shown_day
-from journeysim.demo.watched_day import COMPLAINTS, Pile
+from journeysim.demo.playback import COMPLAINTS, Pile
 from journeysim.journey import load_journey
 
 SEEDS = range(1, 21)

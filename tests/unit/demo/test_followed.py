@@ -8,7 +8,7 @@ from tests.conftest import ROOT
 from tests.small_lesson import small_lesson
 
 from journeysim.demo import Lesson, ShownDay, load_lesson, shown_day
-from journeysim.demo.watched_day import PILES, Followed, followed_customer
+from journeysim.demo.playback import PILES, Followed, followed_customer
 from journeysim.units import to_ticks
 
 LESSONS = ("one-teller-ill", "busier", "machine-or-teller", "greeting", "complaints")

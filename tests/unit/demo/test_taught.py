@@ -9,7 +9,7 @@ from tests.small_lesson import small_lesson
 from tests.trainers_page import Open, go_to
 
 from journeysim.demo import Lesson, LessonPage, lesson_numbers, lesson_page
-from journeysim.demo.year_later import YearLater, years_later
+from journeysim.demo.year_projection import YearLater, years_later
 from journeysim.errors import InputError
 from journeysim.market.dynamics.churn import REASONS
 

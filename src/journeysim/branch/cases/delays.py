@@ -20,8 +20,8 @@ from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.arrivals import Arrivals
 from journeysim.branch.sampling.durations import DurationTable, minutes_of
 from journeysim.branch.sampling.streams import Columns, Luck
+from journeysim.identity_key import Same
 from journeysim.journey import Journey
-from journeysim.same import Same
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 DELAY_PARTS = 1 << 20

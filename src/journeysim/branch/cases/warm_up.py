@@ -14,6 +14,7 @@ from journeysim.branch.model.plan import compile_map
 from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.durations import draw_minutes
 from journeysim.branch.sampling.streams import Address, Luck
+from journeysim.identity_key import Same
 from journeysim.journey import (
     Distribution,
     Journey,
@@ -23,7 +24,6 @@ from journeysim.journey import (
     rule_shares,
     steps_per_visit,
 )
-from journeysim.same import Same
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 MAX_DAYS = 3 * 366

@@ -18,8 +18,8 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import dates_alike, plan_day
 from journeysim.branch.model.plan import Plan, compile_map
+from journeysim.identity_key import Same
 from journeysim.journey import Appointments, BookedArrivals, Journey
-from journeysim.same import Same
 from journeysim.units import FloatArray
 
 

@@ -19,8 +19,8 @@ from journeysim.branch.demand.appointments import bookings_beside, shares_of
 from journeysim.branch.demand.paths import share_led_to
 from journeysim.branch.demand.unstaffed import deserted
 from journeysim.branch.model.day_plan import DayPlan, expected_arrivals, known_of_days, plan_day
+from journeysim.identity_key import Same
 from journeysim.journey import Journey, Span
-from journeysim.same import Same
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 _NEAR_DAYS = 14

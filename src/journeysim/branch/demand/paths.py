@@ -11,8 +11,8 @@ from journeysim.branch.model.routing import KEEPS_SERVER, LEAVE
 from journeysim.branch.sampling.arrivals import Arrivals
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import Luck
+from journeysim.identity_key import Same
 from journeysim.journey import Journey
-from journeysim.same import Same
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 

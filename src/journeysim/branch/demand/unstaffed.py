@@ -10,8 +10,8 @@ from functools import lru_cache
 
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.branch.model.plan import compile_map
+from journeysim.identity_key import Same
 from journeysim.journey import Journey
-from journeysim.same import Same
 
 
 def deserted(baseline: Journey, option: Journey, day: date) -> frozenset[str]:

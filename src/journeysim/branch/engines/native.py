@@ -21,8 +21,8 @@ from journeysim.branch.sampling.draws import Draws, durations_of
 from journeysim.branch.sampling.durations import NO_DURATION, DurationTable
 from journeysim.branch.sampling.streams import Luck
 from journeysim.compiled import BranchDays, Rows, Status
+from journeysim.identity_key import Same
 from journeysim.journey import Queue
-from journeysim.same import Same
 from journeysim.units import IntArray
 
 DISCIPLINES = get_args(Queue.model_fields["discipline"].annotation)

@@ -12,8 +12,8 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from journeysim.identity_key import Same
 from journeysim.journey import Journey, Person, Span, Steps, value_at
-from journeysim.same import Same
 from journeysim.units import MINUTES_PER_DAY, BoolArray, FloatArray, IntArray, array_to_ticks, to_ticks
 
 DAY = to_ticks(MINUTES_PER_DAY)

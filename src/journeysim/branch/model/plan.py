@@ -17,6 +17,7 @@ import numpy as np
 from journeysim.branch.model.day_plan import NO_DAY, DayPlan
 from journeysim.branch.model.funnel import possible_exits
 from journeysim.branch.model.routing import LEAVE, FollowUp, Route, compile_route, find_follow_ups
+from journeysim.identity_key import Same
 from journeysim.journey import (
     Appointments,
     BookedArrivals,
@@ -31,7 +32,6 @@ from journeysim.journey import (
     expected_case_visits,
     tracked_needs,
 )
-from journeysim.same import Same
 from journeysim.units import LONGEST, BoolArray, FloatArray, IntArray, to_ticks
 
 

@@ -20,8 +20,8 @@ from journeysim.branch.model.day_plan import DayPlan, OpenDay
 from journeysim.branch.model.plan import Plan, StartingLine
 from journeysim.branch.sampling.durations import gamma, quantiles_of
 from journeysim.branch.sampling.streams import Address, Columns, Luck, name_tag, normal
+from journeysim.identity_key import Same
 from journeysim.journey import Appointments, BookedArrivals, RecordedArrivals
-from journeysim.same import Same
 from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
 _ANY_NEED = -1

@@ -26,8 +26,8 @@ from journeysim.branch.sampling.durations import (
 )
 from journeysim.branch.sampling.streams import Address, Luck, name_tag
 from journeysim.compiled import Rows
+from journeysim.identity_key import Same
 from journeysim.journey import Distribution, Journey
-from journeysim.same import Same
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, array_to_ticks
 
 STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")

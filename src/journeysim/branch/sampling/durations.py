@@ -15,8 +15,8 @@ import numpy as np
 from journeysim import compiled
 from journeysim.branch.sampling.streams import Address, Luck
 from journeysim.compiled import DISTRIBUTION, Family, Rows
+from journeysim.identity_key import Same
 from journeysim.journey import Distribution
-from journeysim.same import Same
 from journeysim.units import FloatArray, IntArray
 
 NO_DURATION = -1

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import yaml
 
+from journeysim.identity_key import Same
 from journeysim.journey.checks.outcomes import named_outcomes, needs_reaching, reachable_rules
 from journeysim.journey.checks.routes import RuleShare, rule_shares, steps_per_visit
 from journeysim.journey.checks.workload import kinds_who_come
@@ -23,7 +24,6 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.patches import path_of
 from journeysim.journey.schema.touchpoints import LEAVE, Rule
 from journeysim.language import _
-from journeysim.same import Same
 from journeysim.units import FloatArray
 
 _TOLERANCE = 1e-6

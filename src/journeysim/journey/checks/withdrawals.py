@@ -7,10 +7,10 @@ from functools import lru_cache
 
 import numpy as np
 
+from journeysim.identity_key import Same
 from journeysim.journey.calendar.public_holidays import days_per_working_day
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.touchpoints import Rule
-from journeysim.same import Same
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 _DAYS = np.arange(1.0, 3 * 366)

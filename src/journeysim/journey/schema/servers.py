@@ -11,6 +11,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PrivateAttr, Strict
 
+from journeysim.identity_key import Same
 from journeysim.journey.calendar.days import (
     Calendar,
     DayKey,
@@ -52,7 +53,6 @@ from journeysim.journey.yaml.scalars import (
     tag,
 )
 from journeysim.language import marked
-from journeysim.same import Same
 from journeysim.tables import Span, stands_for_weekday
 from journeysim.units import MINUTES_PER_DAY
 

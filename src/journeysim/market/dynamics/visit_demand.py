@@ -11,8 +11,8 @@ from itertools import chain
 import numpy as np
 
 from journeysim.branch import ExpectedVisits, ever_deserted, on_days_near, takes_customers
+from journeysim.identity_key import Same
 from journeysim.market.settings import Branch, Month
-from journeysim.same import Same
 from journeysim.units import FloatArray
 
 _LEAST_SHARE = 1e-6

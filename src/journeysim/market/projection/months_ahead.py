@@ -15,6 +15,7 @@ from typing import Any
 import numpy as np
 
 from journeysim.branch import Counts, pay_on, plan_day
+from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.market.projection.money import MONTHS_AHEAD
 from journeysim.market.settings import (
@@ -24,7 +25,6 @@ from journeysim.market.settings import (
     Market,
     months_later,
 )
-from journeysim.same import Same
 from journeysim.units import FloatArray
 
 _BY_DAY = frozenset({"hours", "days", "staff"})

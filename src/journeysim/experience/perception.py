@@ -16,7 +16,7 @@ import numpy as np
 
 from journeysim import compiled
 from journeysim.branch import Plan
-from journeysim.experience.rules import EncounterRules, ExperienceRules, WaitingRules, numbers_of
+from journeysim.experience.parameters import EncounterRules, ExperienceRules, WaitingRules, numbers_of
 from journeysim.journey import Journey
 from journeysim.units import BoolArray, FloatArray, IntArray
 

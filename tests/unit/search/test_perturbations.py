@@ -24,7 +24,8 @@ from journeysim.search.golden_point import (
     priced_notches,
     ranked,
 )
-from journeysim.search.moves import (
+from journeysim.search.parameters import CannotMove, How, Kind, Move
+from journeysim.search.perturbations import (
     Notch,
     behaviour_parameters,
     cost_per_year,
@@ -33,7 +34,6 @@ from journeysim.search.moves import (
     notch_costs,
     notches_of,
 )
-from journeysim.search.parameters import CannotMove, How, Kind, Move
 from journeysim.search.ranking import changes, free_name
 from journeysim.search.sensitivity_analysis import planned, ranges_to_try
 from journeysim.statistics import Difference

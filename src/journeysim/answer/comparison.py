@@ -9,11 +9,11 @@ from typing import Literal
 import numpy as np
 import polars as pl
 
+from journeysim.answer.comparable_metrics import NET, WEEKS_A_YEAR, open_days_a_year
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.equal_terms import NET, WEEKS_A_YEAR, open_days_a_year
 from journeysim.answer.metric_columns import DECIMALS, money, money_scale
 from journeysim.answer.results import Comparison, MetricKey, OptionResult, values_by_metric
-from journeysim.answer.worlds import InWorlds, in_worlds, only_prices
+from journeysim.answer.uncertainty import InWorlds, in_worlds, only_prices
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, marked
 from journeysim.market import WITH_OWN_COUNTS

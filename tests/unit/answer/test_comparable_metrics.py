@@ -10,12 +10,12 @@ import pytest
 from tests.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
 from journeysim.answer.caveats import rests_on, worse_off
+from journeysim.answer.comparison import open_days_a_year
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.headline import headline_table
 from journeysim.answer.metric_columns import headline_columns
 from journeysim.answer.recommendation import main_effects, recommendation
 from journeysim.answer.tables import DataTable, differences_table, options_table
-from journeysim.answer.weighing import open_days_a_year
 from journeysim.language import speaking
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario

@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.answer.worlds import InWorlds, in_worlds
+from journeysim.answer.uncertainty import InWorlds, in_worlds
 from journeysim.statistics import REAL_BELOW, paired_difference, paired_differences
 
 COUNTS = 4, 8, 12, 14, 16, 32
