@@ -16,7 +16,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from tests.commands import journeysim as command
+from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim import calibration, formulas, report, search

@@ -25,7 +25,7 @@ import numpy as np
 ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT))
 
-from tests.theory.network_day import network_day  # noqa: E402
+from tests.support.branch.markov_network import network_day  # noqa: E402
 
 from journeysim.branch.theory.transient import ArrivalWaits, Period, queue_day, single_server_day  # noqa: E402
 
@@ -170,8 +170,8 @@ def selection() -> Rows:
 
 def cascades() -> Rows:
     """Stories on random networks beside branching processes and final sizes."""
-    from tests.networks import random_regular, random_ties
-    from tests.theory.diffusion import cascade_sizes, final_size, mean_cascade_size
+    from tests.support.market.diffusion import cascade_sizes, final_size, mean_cascade_size
+    from tests.support.market.networks import random_regular, random_ties
 
     from journeysim.branch import Luck
     from journeysim.statistics import estimate
@@ -208,7 +208,7 @@ def outbreaks() -> Rows:
     """An event's reach under the well-mixed model beside the Reed-Frost recursion."""
     from journeysim.statistics import estimate
 
-    test = importlib.import_module("tests.theory.viral_story")
+    test = importlib.import_module("tests.support.market.viral_story")
     yield ["share of the town that has heard", "Reed–Frost", "simulated"]
     for reproduction, month in ((2, 3), (2, 5), (2, 7), (2, 9), (2, 36), (1.5, 36), (3, 36)):
         simulated, theory = test.outbreak("well_mixed", reproduction, 16)
@@ -221,7 +221,7 @@ def clustering() -> Rows:
     """A simple and a complex contagion on a clustered and a random network."""
     from journeysim.statistics import estimate
 
-    test = importlib.import_module("tests.theory.viral_story")
+    test = importlib.import_module("tests.support.market.viral_story")
     yield ["share of the town convinced", *(f"{network} network" for network in test.NETWORKS)]
     for contagion, label, month in (("simple", "`cascade`", 3), ("complex", "`threshold`, 3 contacts", 36)):
         found = [estimate(test.centola(contagion, network, 6)[:, month - 1]) for network in test.NETWORKS]
@@ -233,7 +233,7 @@ def training() -> Rows:
     from journeysim.statistics import estimate
 
     test = importlib.import_module("tests.theory.test_service_training")
-    claims = importlib.import_module("tests.claims")
+    claims = importlib.import_module("tests.support.market.claims")
     today = claims.town_of("city-branch.yaml", 5, customers=12000, months=12).today
     kinds = {kind: today.values("complaints", "complaint", kind) for kind in test.KINDS}
     bad = sum(kinds.values())

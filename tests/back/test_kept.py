@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 import yaml
 from python_calamine import CalamineWorkbook
-from tests.commands import journeysim as command
+from tests.support.commands import journeysim as command
 
 import journeysim
 from journeysim.answer.headline import headline_table

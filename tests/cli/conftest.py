@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 MAP = """\
 journey: Small branch

@@ -11,8 +11,8 @@ from datetime import date
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.unit.calibration.a_branch import tickets
+from tests.support.commands import journeysim
+from tests.support.records.known_branch import tickets
 
 from journeysim.cli.app import MODULES
 from journeysim.cli.guard import error_language

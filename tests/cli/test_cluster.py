@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 from polars.testing import assert_frame_equal
-from tests.branch_days import BUSY, journey_of
 from tests.cli.conftest import NO_EFFECT_WARNING
 from tests.conftest import ROOT
-from tests.dask_here import DaskHere, wait_until
-from tests.small_branch import small_scenario
+from tests.support.branch.days import BUSY, journey_of
+from tests.support.local_cluster import DaskHere, wait_until
+from tests.support.small_branch import small_scenario
 
 import journeysim
 from journeysim import InputError, OwnRules, StoppedEarly, VisitSoFar

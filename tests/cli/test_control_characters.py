@@ -6,7 +6,7 @@ import json
 import re
 
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.control_characters import escape_controls
 

@@ -11,9 +11,9 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from tests.commands import journeysim
-from tests.small_branch import SMALL_MAP, small_scenario
-from tests.small_lesson import SMALL_LESSON
+from tests.support.commands import journeysim
+from tests.support.pages.small_lesson import SMALL_LESSON
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.demo import PageServer
 

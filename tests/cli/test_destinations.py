@@ -6,7 +6,7 @@ import signal
 import time
 
 import pytest
-from tests.commands import signals_restored
+from tests.support.commands import signals_restored
 
 from journeysim.answer.finished_run import run
 from journeysim.cli.guard import guarded

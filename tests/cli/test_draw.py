@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from tests.cli.conftest import MAP
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import run
 from journeysim.scenario.scenario_loader import load_scenario

@@ -7,7 +7,7 @@ import shlex
 from pathlib import Path
 
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim import InputError, load_scenario, read_log
 from journeysim.cli.app import translated_paragraphs

@@ -8,7 +8,7 @@ from datetime import date
 
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.cli.record_commands import MEANINGS
 from journeysim.journey import load_journey

@@ -8,7 +8,7 @@ import re
 import pytest
 from tests.cli.conftest import NO_EFFECT_WARNING
 from tests.conftest import ROOT
-from tests.market_maps import write_market
+from tests.support.market.maps import write_market
 
 SEARCH = ("golden", "scenario.yaml", "--replications", "2", "--fresh", "2", "--jobs", "1")
 

@@ -9,7 +9,7 @@ from unittest import mock
 
 import pytest
 import typer
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 from tools.interface import MAP, SCENARIO
 
 from journeysim.cli.app import program

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from polars.testing import assert_frame_equal
-from tests.dask_here import DaskHere
-from tests.small_town import VIDEO, simulate, town
+from tests.support.local_cluster import DaskHere
+from tests.support.market.small_town import VIDEO, simulate, town
 
 import journeysim
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 MAP = """\
 journey: "Town {0} {x}"

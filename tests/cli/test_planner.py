@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import pytest
-from tests.commands import Terminal, journeysim
+from tests.support.commands import Terminal, journeysim
 
 from journeysim.answer import open_run, recommendation
 from journeysim.cli.new_branch import new

@@ -9,8 +9,8 @@ import zipfile
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.market_maps import SCENARIO, write_market
+from tests.support.commands import journeysim
+from tests.support.market.maps import SCENARIO, write_market
 
 VARIANTS = """\
 variants:

@@ -16,9 +16,9 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
-from tests.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
-from tests.docs.quoted_outputs import check_output
-from tests.docs.sandbox import SMALLER_FILES, Sandbox
+from tests.support.docs.blocks import DISPLAYED, NOT_RUN, Block, blocks, commands, displayed, pages
+from tests.support.docs.quoted_outputs import check_output
+from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
 
 from journeysim import examples
 from journeysim.demo import lesson_from
@@ -109,7 +109,7 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
             elif block.language == "yaml":
                 check_yaml(block)
             else:
-                pytest.fail(f"{block.place}: say in tests/docs/blocks.py what this block is")
+                pytest.fail(f"{block.place}: say in tests/support/docs/blocks.py what this block is")
 
 
 def run_commands(block: Block, sandbox: Sandbox) -> str:

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 import yaml
 from tests.conftest import ROOT
-from tests.dask_here import DaskHere, wait_until
-from tests.docs.blocks import blocks, commands
-from tests.market_maps import MAP
+from tests.support.docs.blocks import blocks, commands
+from tests.support.local_cluster import DaskHere, wait_until
+from tests.support.market.maps import MAP
 
 BLOCKS = blocks(ROOT / "docs/how-to/cluster.md")
 COMMANDS = [line for block in BLOCKS if block.language == "sh" for line in commands(block)]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from tests.experience_by_hand import PLAIN, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
 
 from journeysim.experience import DETRACTOR, PROMOTER, SATISFIED
 from journeysim.market import default_behaviour

@@ -9,7 +9,7 @@ from pathlib import Path
 import polars as pl
 import pytest
 from tests.conftest import ROOT
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.report import export

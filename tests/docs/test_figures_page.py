@@ -6,7 +6,7 @@ import re
 
 import pytest
 from tests.conftest import ROOT
-from tests.figure_layout import FIGURES
+from tests.support.pages.figure_layout import FIGURES
 from tools.pictures import GALLERY, MOST_BYTES
 
 PAGE = GALLERY.read_text(encoding="utf-8")

@@ -9,11 +9,11 @@ from pathlib import Path
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
 from tests.conftest import ROOT
-from tests.docs.blocks import blocks, commands
-from tests.docs.quoted_outputs import check_output
-from tests.unit.calibration.a_branch import tickets
+from tests.support.commands import journeysim
+from tests.support.docs.blocks import blocks, commands
+from tests.support.docs.quoted_outputs import check_output
+from tests.support.records.known_branch import tickets
 
 HEADS = {
     "docs/how-to/every-month.md": {

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from tests.conftest import ROOT
-from tests.small_town import simulate, town
+from tests.support.market.small_town import simulate, town
 
 
 def test_every_monthly_metric_is_documented_with_its_scopes():

@@ -6,9 +6,9 @@ import json
 
 import pytest
 from tests.conftest import ROOT
-from tests.docs import quoted_outputs
-from tests.docs.blocks import Block, blocks, pages
-from tests.docs.quoted_outputs import CURRENT, check_output
+from tests.support.docs import quoted_outputs
+from tests.support.docs.blocks import Block, blocks, pages
+from tests.support.docs.quoted_outputs import CURRENT, check_output
 
 from journeysim.scenario import RESULTS
 

@@ -7,9 +7,9 @@ import re
 from pathlib import Path
 
 import pytest
-from tests.commands import journeysim
 from tests.conftest import ROOT
-from tests.docs.blocks import blocks
+from tests.support.commands import journeysim
+from tests.support.docs.blocks import blocks
 
 PAGES = {"en": ROOT / "docs/how-to/what-you-can-ask.md", "zh": ROOT / "docs/zh/what-you-can-ask.md"}
 

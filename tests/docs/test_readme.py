@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from tests.conftest import ROOT
-from tests.docs.blocks import blocks
-from tests.docs.quoted_outputs import check_output
+from tests.support.docs.blocks import blocks
+from tests.support.docs.quoted_outputs import check_output
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.zh.md"])

@@ -11,8 +11,8 @@ import textwrap
 
 import pytest
 from tests.conftest import ROOT
-from tests.docs.blocks import blocks
-from tests.docs.quoted_outputs import check_output
+from tests.support.docs.blocks import blocks
+from tests.support.docs.quoted_outputs import check_output
 
 from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, sensitivity, sensitivity_answer
 

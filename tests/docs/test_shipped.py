@@ -11,8 +11,8 @@ from typing import Any
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
 from tests.conftest import ROOT
+from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.recommendation import recommendation

@@ -7,8 +7,8 @@ import re
 import numpy as np
 import polars as pl
 import pytest
-from tests.commands import journeysim
 from tests.conftest import ROOT
+from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey

@@ -8,7 +8,7 @@ from functools import cache
 
 import numpy as np
 import pytest
-from tests import runs_by_hand
+from tests.support import synthetic_runs
 
 from journeysim.answer import headline_table, main_effects, recommendation
 from journeysim.report.first_page import first_page
@@ -53,7 +53,7 @@ UNITS = {"": 1.0, "thousand": 1e3, "million": 1e6}
 @pytest.fixture(scope="module", autouse=True)
 def scenarios_parsed_once():
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(runs_by_hand, "parse_scenario", cache(runs_by_hand.parse_scenario))
+        patch.setattr(synthetic_runs, "parse_scenario", cache(synthetic_runs.parse_scenario))
         yield
 
 
@@ -71,7 +71,7 @@ def random_run(seed, months, with_outcomes):
             mean = size * random.choice([0, 0.01, 0.2, 0.4, 1, 3]) * random.choice([-1, 1, 1])
             noise = size * random.choice([0, 0.02, 0.5]) * random.normal(size=replications)
             changes[name][metric] = [*(level + mean + noise)]
-    return runs_by_hand.made_run(OPTIONS, changes, months=months, replications=replications)
+    return synthetic_runs.made_run(OPTIONS, changes, months=months, replications=replications)
 
 
 def sentences_by_option(run):

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.branch_days import BUSY, arrivals_of, changed, journey_of
+from tests.support.branch.days import BUSY, arrivals_of, changed, journey_of
 
 from journeysim.branch import Arrivals
 from journeysim.units import TICKS_PER_MINUTE

@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_days import BUSY, EVERYTHING, MONDAY, changed, journey_of
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey_of
 
 from journeysim.branch import ReplicationResult, open_days, simulate, simulate_replication
 from journeysim.branch.engines import native

@@ -9,8 +9,8 @@ import polars as pl
 import pytest
 from hypothesis import given, settings
 from scipy import stats
-from tests.branch_days import EVERYTHING, MONDAY, batches_of, changed, journey_of
-from tests.strategies import FILES, journey_maps
+from tests.support.branch.days import EVERYTHING, MONDAY, batches_of, changed, journey_of
+from tests.support.strategies import FILES, journey_maps
 
 from journeysim.branch import OUTCOMES, Sum, Totals, open_days, simulate_replication, visits_from_steps
 from journeysim.errors import InputError

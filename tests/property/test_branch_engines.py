@@ -11,9 +11,9 @@ from zlib import crc32
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, MONDAY, batches_of, changed, differences, journey_of, tied
-from tests.branch_maps import branch_maps
-from tests.strategies import FILES, journey_maps
+from tests.support.branch.days import BUSY, MONDAY, batches_of, changed, differences, journey_of, tied
+from tests.support.branch.random_maps import branch_maps
+from tests.support.strategies import FILES, journey_maps
 
 from journeysim.branch import ENGINES, OpenDay, Outcome, OwnRules, VisitSoFar, days_before, open_days
 from journeysim.errors import InputError

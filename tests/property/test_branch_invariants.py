@@ -7,9 +7,9 @@ from typing import Any
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, EVERYTHING, batches_of, bounds, changed, journey_of, tied
-from tests.branch_maps import branch_maps
-from tests.strategies import FILES, journey_maps
+from tests.support.branch.days import BUSY, EVERYTHING, batches_of, bounds, changed, journey_of, tied
+from tests.support.branch.random_maps import branch_maps
+from tests.support.strategies import FILES, journey_maps
 
 from journeysim.branch import NONE, Counts, Outcome, Plan, SimulatedDays, StepArrays
 from journeysim.errors import InputError

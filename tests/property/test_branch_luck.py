@@ -9,8 +9,8 @@ import numpy as np
 import polars as pl
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, EVERYTHING, MONDAY, batch_of, changed, journey_of
-from tests.branch_maps import branch_maps
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, batch_of, changed, journey_of
+from tests.support.branch.random_maps import branch_maps
 
 from journeysim.branch import SimulatedDays, StepDraws, open_days, simulate_replication
 

@@ -11,8 +11,8 @@ import numpy as np
 import polars as pl
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, MONDAY, batch_of, changed, journey_of
-from tests.branch_maps import branch_maps
+from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of
+from tests.support.branch.random_maps import branch_maps
 
 from journeysim.branch import OUTCOMES, ReplicationResult, open_days, simulate_replication, visits_from_steps
 from journeysim.journey import Journey

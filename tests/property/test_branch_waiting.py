@@ -8,7 +8,16 @@ from typing import Any
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, batch_of, batches_of, bounds, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import (
+    BUSY,
+    batch_of,
+    batches_of,
+    bounds,
+    changed,
+    journey_of,
+    one_queue,
+    with_log,
+)
 
 from journeysim.branch import NONE, SimulatedDays, StepArrays, metrics_of
 from journeysim.units import TICKS_PER_MINUTE, show_time

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import Phase, given, settings, strategies as st
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from tests.conftest import ROOT
-from tests.drawings import clashes, contents
+from tests.support.pages.drawings import clashes, contents
 
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey

@@ -9,9 +9,9 @@ from typing import Any
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.branch_days import BUSY, EVERYTHING, MONDAY, changed, journey_of
-from tests.branch_maps import branch_maps
-from tests.experience_by_hand import rules
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey_of
+from tests.support.branch.random_maps import branch_maps
+from tests.support.branch.worked_visits import rules
 
 import journeysim
 from journeysim.branch import (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.market_maps import MAP, SCENARIO
+from tests.support.market.maps import MAP, SCENARIO
 
 from journeysim.market.projection.money import MONTHS_AHEAD
 from journeysim.running.execution import Execution

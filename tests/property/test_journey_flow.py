@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 from hypothesis import given, strategies as st
-from tests.strategies import FILES, Data, journey_maps, to_text
+from tests.support.strategies import FILES, Data, journey_maps, to_text
 
 from journeysim.journey import arrival_mix, expected_case_visits, expected_visits, parse_journey
 from journeysim.journey.checks.routes import expected_case_states

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from hypothesis import given, strategies as st
 from tests.conftest import ROOT
-from tests.strategies import FILES, Data, journey_maps, to_text
+from tests.support.strategies import FILES, Data, journey_maps, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey, parse_document, parse_journey

@@ -8,7 +8,7 @@ from typing import Any
 
 from hypothesis import given, strategies as st
 from tests.property.test_journey_mangled import VALUES
-from tests.strategies import Data, journey_maps, to_text
+from tests.support.strategies import Data, journey_maps, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import (

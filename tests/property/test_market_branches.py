@@ -10,8 +10,8 @@ import numpy as np
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.market_by_hand import MARKET, SMALL, changed, scenario_of
-from tests.watching import Month, watched
+from tests.support.market.monthly_trace import Month, watched
+from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import Luck, OwnRules, VisitSoFar

@@ -10,7 +10,8 @@ import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.market_by_hand import (
+from tests.support.market.networks import of_pairs
+from tests.support.market.small_markets import (
     behaviour_with,
     move_model_of,
     others,
@@ -19,7 +20,6 @@ from tests.market_by_hand import (
     told_quantile,
     visits_of,
 )
-from tests.networks import of_pairs
 
 from journeysim.branch import Luck
 from journeysim.market import Alternative, ScoreShape, State

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.market_by_hand import MARKET, SMALL
 from tests.property.test_behaviour_mangled import NUMBERS, well_told
 from tests.property.test_journey_mangled import spots
+from tests.support.market.small_markets import MARKET, SMALL
 
 from journeysim.errors import InputError
 from journeysim.files import to_yaml

@@ -8,7 +8,7 @@ from itertools import pairwise
 import numpy as np
 import polars as pl
 import pytest
-from tests.market_by_hand import behaviour_with, scenario_of
+from tests.support.market.small_markets import behaviour_with, scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.customers.satisfaction import RUNGS

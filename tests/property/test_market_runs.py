@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 from numpy.testing import assert_allclose
 from polars.testing import assert_frame_equal
-from tests.market_by_hand import MARKET, scenario_of
+from tests.support.market.small_markets import MARKET, scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.records import flow_name

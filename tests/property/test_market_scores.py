@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.market_by_hand import behaviour_with, scored_market
+from tests.support.market.small_markets import behaviour_with, scored_market
 
 from journeysim.market import OURS, Alternative, Market, ScoreShape
 from journeysim.market.projection.replication import project

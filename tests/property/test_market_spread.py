@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 from hypothesis import given, strategies as st
-from tests.networks import assert_proper, cascade, of_pairs, random_ties, stories
+from tests.support.market.networks import assert_proper, cascade, of_pairs, random_ties, stories
 
 from journeysim.branch import Luck
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world

@@ -8,7 +8,7 @@ from itertools import groupby
 import numpy as np
 from hypothesis import given, strategies as st
 from numpy.testing import assert_allclose
-from tests.branch_days import journey_of, one_queue
+from tests.support.branch.days import journey_of, one_queue
 
 from journeysim.branch import ExpectedVisits, plan_day
 from journeysim.units import A_MONDAY, to_ticks

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.claims import Town, town_of
+from tests.support.market.claims import Town, town_of
 
 
 @pytest.fixture(scope="session", params=[2, pytest.param(6, marks=pytest.mark.claims)], ids="{} years".format)

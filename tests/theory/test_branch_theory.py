@@ -11,9 +11,9 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy.linalg import expm
-from tests.branch_days import MONDAY, changed, journey_of
 from tests.conftest import ROOT
-from tests.theory.network_day import PriorityClass, network_day, priority_day
+from tests.support.branch.days import MONDAY, changed, journey_of
+from tests.support.branch.markov_network import PriorityClass, network_day, priority_day
 
 from journeysim.branch import open_days, simulate_replication
 from journeysim.branch.theory.transient import Period, QueueDay, queue_day, single_server_day

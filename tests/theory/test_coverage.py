@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.branch_days import MONDAY, journey_of, one_queue
+from tests.support.branch.days import MONDAY, journey_of, one_queue
 
 from journeysim.branch import Luck, Outcome, SimulatedDays, metrics_of, open_days, simulated_days
 from journeysim.branch.theory.transient import Period, queue_day

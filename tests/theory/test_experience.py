@@ -8,9 +8,9 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy.special import stdtrit
-from tests.branch_days import MONDAY, journey_of, one_queue
 from tests.conftest import ROOT
-from tests.experience_by_hand import PLAIN, rules
+from tests.support.branch.days import MONDAY, journey_of, one_queue
+from tests.support.branch.worked_visits import PLAIN, rules
 
 from journeysim.branch import open_days
 from journeysim.experience import ExperienceRules, ScoredReplication, ScoreSum, score_replication

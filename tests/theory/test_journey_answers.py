@@ -3,7 +3,7 @@
 from math import exp
 
 import pytest
-from tests.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
+from tests.support.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
 
 import journeysim
 from journeysim.answer import OptionComparer, recommendation

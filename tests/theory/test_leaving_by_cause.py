@@ -7,9 +7,9 @@ import math
 import numpy as np
 import polars as pl
 import pytest
-from tests.claims import Outcome, Town, assert_share
-from tests.theory.second_market import Pool, second_market
-from tests.watching import Month
+from tests.support.market.claims import Outcome, Town, assert_share
+from tests.support.market.monthly_trace import Month
+from tests.support.market.reference_market import Pool, second_market
 
 from journeysim.market import OURS
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.networks import of_pairs, random_regular, random_ties
-from tests.theory.diffusion import (
+from tests.support.market.diffusion import (
     cascade_sizes,
     final_size,
     independent_cascade,
     mean_cascade_size,
 )
+from tests.support.market.networks import of_pairs, random_regular, random_ties
 
 from journeysim.branch import Luck
 from journeysim.market.network.graph import small_world

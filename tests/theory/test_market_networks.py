@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from scipy import sparse, stats
-from tests.networks import matrix, random_regular, random_ties
+from tests.support.market.networks import matrix, random_regular, random_ties
 
 from journeysim.branch import Luck
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world

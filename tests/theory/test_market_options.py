@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.claims import Town, assert_falls, interval, town_of
+from tests.support.market.claims import Town, assert_falls, interval, town_of
 
 pytestmark = pytest.mark.claims
 

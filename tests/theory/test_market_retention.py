@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 import pytest
-from tests.real_data import find_real_file
-from tests.small_town import simulate, town
+from tests.support.market.small_town import simulate, town
+from tests.support.real_data import find_real_file
 
 from journeysim import MarketRules
 from journeysim.calibration import fit_customers

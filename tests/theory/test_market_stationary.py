@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from scipy import stats
-from tests.claims import town_of
+from tests.support.market.claims import town_of
 
 from journeysim.market.customers.satisfaction import RUNGS
 

@@ -7,8 +7,8 @@ it is one in which a sceptical manager would believe the answer.
 from __future__ import annotations
 
 import pytest
-from tests.claims import Town, town_of
-from tests.market_by_hand import scenario_of
+from tests.support.market.claims import Town, town_of
+from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer.finished_run import run
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_days import MONDAY, arrivals_of, changed, journey_of, with_log
+from tests.support.branch.days import MONDAY, arrivals_of, changed, journey_of, with_log
 
 from journeysim import OwnRules, VisitSoFar, formulas
 from journeysim.branch import open_days, simulate_replication

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.small_town import town
+from tests.support.market.small_town import town
 
 from journeysim.market import OURS, Alternative, project
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.claims import Town, assert_falls, assert_rises, town_of
+from tests.support.market.claims import Town, assert_falls, assert_rises, town_of
 
 pytestmark = pytest.mark.claims
 

@@ -12,7 +12,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.claims import SURE, Town, assert_share
+from tests.support.market.claims import SURE, Town, assert_share
 
 from journeysim.market.customers.satisfaction import RUNGS
 

@@ -13,8 +13,8 @@ from typing import Any
 import numpy as np
 import polars as pl
 import pytest
-from tests.claims import assert_falls, assert_rises
 from tests.conftest import ROOT
+from tests.support.market.claims import assert_falls, assert_rises
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario

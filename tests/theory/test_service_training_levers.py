@@ -6,7 +6,15 @@ import math
 
 import numpy as np
 import pytest
-from tests.claims import SURE, Town, assert_falls, assert_rises, interval, shipped_town, town_of
+from tests.support.market.claims import (
+    SURE,
+    Town,
+    assert_falls,
+    assert_rises,
+    interval,
+    shipped_town,
+    town_of,
+)
 
 from journeysim.market import default_behaviour
 

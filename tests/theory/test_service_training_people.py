@@ -6,8 +6,8 @@ import math
 
 import numpy as np
 import pytest
-from tests.claims import SURE, assert_share
-from tests.market_by_hand import others, sample_choices, state_of, visits_of as by_hand
+from tests.support.market.claims import SURE, assert_share
+from tests.support.market.small_markets import others, sample_choices, state_of, visits_of as by_hand
 
 from journeysim.branch import Luck
 from journeysim.experience import SATISFIED

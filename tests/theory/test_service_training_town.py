@@ -11,8 +11,8 @@ import math
 import numpy as np
 import pytest
 from scipy.special import chdtri
-from tests.claims import SURE, Town, assert_larger
-from tests.watching import Choices, Month
+from tests.support.market.claims import SURE, Town, assert_larger
+from tests.support.market.monthly_trace import Choices, Month
 
 from journeysim.market import OURS, default_behaviour
 from journeysim.market.customers.satisfaction import RUNGS, rungs

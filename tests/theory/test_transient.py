@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from scipy import linalg, sparse
 from scipy.special import iv
-from tests.theory.network_day import PriorityClass, network_day, priority_day, traffic_equations
+from tests.support.branch.markov_network import PriorityClass, network_day, priority_day, traffic_equations
 
 from journeysim import formulas
 from journeysim.branch.theory.transient import Moves, Period, evolve, generator, queue_day, single_server_day

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from scipy import stats
-from tests.theory.viral_story import bass_curve, centola, fit_bass, outbreak, reed_frost
+from tests.support.market.viral_story import bass_curve, centola, fit_bass, outbreak, reed_frost
 
 LIMIT = stats.t.ppf(0.9995, df=7)
 """Half-width of the 99.9% interval of eight replications, in standard errors."""

@@ -7,7 +7,7 @@ import json
 import networkx as nx
 import polars as pl
 import pytest
-from tests.small_town import BRANCH, simulate, town
+from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim.answer import recommendation

@@ -7,7 +7,7 @@ import shutil
 import warnings
 
 import pytest
-from tests.small_town import BRANCH, simulate, town
+from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 from journeysim.cli.printed_answer import printed_answer, run_tables
 from journeysim.language import speaking

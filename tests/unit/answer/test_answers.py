@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from tests.market_by_hand import SMALL
-from tests.runs_by_hand import made_run
+from tests.support.market.small_markets import SMALL
+from tests.support.synthetic_runs import made_run
 from tools.answers import Answer, faults, main
 
 from journeysim.scenario.resolved import to_yaml

@@ -7,7 +7,7 @@ from functools import cache, partial
 
 import numpy as np
 import pytest
-from tests.small_town import BRANCH, simulate
+from tests.support.market.small_town import BRANCH, simulate
 
 from journeysim.answer import Adviser, recommendation
 from journeysim.answer.break_even import BreakEven

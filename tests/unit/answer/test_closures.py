@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.market_by_hand import scenario_of
+from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer import Adviser, run
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import polars as pl
 import pytest
-from tests.small_branch import ADVICE_MAP, ADVISERS, small_scenario
+from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
 from journeysim.answer.caveats import rests_on, worse_off
 from journeysim.answer.comparison import open_days_a_year

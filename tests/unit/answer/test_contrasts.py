@@ -7,7 +7,7 @@ import math
 import numpy as np
 import polars as pl
 import pytest
-from tests.small_branch import SMALL_MAP
+from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.market_by_hand import scenario_of
+from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer.finished_run import run
 from journeysim.answer.recommendation import recommendation

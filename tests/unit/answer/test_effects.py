@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 HALF = 0.7540524
 """Half a 95% interval over ten replications that lie one below and one above the mean in turn."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from tests.commands import journeysim
-from tests.small_branch import small_scenario
+from tests.support.commands import journeysim
+from tests.support.small_branch import small_scenario
 
 
 @pytest.mark.parametrize(("churn", "is_assumed"), [("{}", True), ("{regular: 0.12}", False)])

@@ -6,7 +6,7 @@ import json
 import re
 
 import pytest
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 import journeysim
 from journeysim.answer import detail_tables, headline_table, recommendation, worse_off

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from tests.branch_days import changed, journey_of
-from tests.market_by_hand import SMALL
-from tests.small_branch import small_scenario
+from tests.support.branch.days import changed, journey_of
+from tests.support.market.small_markets import SMALL
+from tests.support.small_branch import small_scenario
 
 from journeysim.answer.remarks import measured_lines
 from journeysim.branch import beside_measured

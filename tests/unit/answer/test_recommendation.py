@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 
 import pytest
-from tests.runs_by_hand import made_run
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.small_branch import SMALL_MAP, small_scenario
+from tests.support.synthetic_runs import made_run
 
 from journeysim.answer.caveats import rests_on, where_it_hurts, worse_off
 from journeysim.answer.finished_run import run

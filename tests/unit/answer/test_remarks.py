@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.market_by_hand import scenario_of
-from tests.small_branch import small_scenario
+from tests.support.market.small_markets import scenario_of
+from tests.support.small_branch import small_scenario
 
 from journeysim.answer.remarks import (
     SET_BY_SCENARIO,

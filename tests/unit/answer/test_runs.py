@@ -8,8 +8,8 @@ import shutil
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.runs_by_hand import made_run
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.small_branch import SMALL_MAP, small_scenario
+from tests.support.synthetic_runs import made_run
 
 from journeysim.answer.finished_run import open_run, run
 from journeysim.errors import InputError, InputWarning, JourneySimError

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.runs_by_hand import MAP
+from tests.support.synthetic_runs import MAP
 
 from journeysim.answer.caveats import worse_terms
 from journeysim.scenario.scenario_loader import parse_scenario

@@ -10,7 +10,7 @@ import numpy as np
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.small_town import BRANCH, VIDEO, simulate, town
+from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
 
 import journeysim
 from journeysim import InputError, report

@@ -6,7 +6,7 @@ from math import isnan
 from typing import Any
 
 import pytest
-from tests.branch_days import BUSY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
 
 from journeysim.branch import GroupSum, Sum, Totals, metrics_of, simulate_replication
 from journeysim.units import to_ticks

@@ -9,8 +9,8 @@ from typing import Any
 import numpy as np
 import pytest
 from numpy.testing import assert_array_equal
-from tests.branch_days import changed, journey_of
-from tests.market_by_hand import SMALL
+from tests.support.branch.days import changed, journey_of
+from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import Luck, Totals, metrics_of, open_days, simulate_replication, simulated_days
 from journeysim.experience import ScoreTotals, compile_experience, score_metrics, score_visits, sum_scores

@@ -8,8 +8,8 @@ from datetime import date, datetime, time, timedelta
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
-from tests.unit.calibration.random_logs import generate_log
+from tests.support.records.known_branch import tickets
+from tests.support.records.random_logs import generate_log
 
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.calibration.estimation.arrival_rates import arrivals_by_day

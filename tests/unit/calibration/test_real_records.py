@@ -6,7 +6,7 @@ from datetime import date
 
 import polars as pl
 import pytest
-from tests.real_data import find_real_file
+from tests.support.real_data import find_real_file
 
 from journeysim.calibration import maps_from_log
 from journeysim.errors import InputError

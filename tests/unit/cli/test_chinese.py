@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 import pytest
 from rich.cells import cell_len
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.answer import run_scenario
 from journeysim.cli.guard import language_for

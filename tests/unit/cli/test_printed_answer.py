@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from rich.cells import cell_len
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 from journeysim.cli.guard import to_copy
 from journeysim.cli.printed_answer import MOST_LINES, printed_answer

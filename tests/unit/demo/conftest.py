@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 from tests.conftest import BROWSER_FLAGS
-from tests.small_lesson import small_lesson
-from tests.trainers_page import Open, ready
+from tests.support.pages.small_lesson import small_lesson
+from tests.support.pages.trainer_page import Open, ready
 
 from journeysim.demo import Lesson, LessonPage
 

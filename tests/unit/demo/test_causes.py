@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
-from tests.small_lesson import small_lesson
-from tests.trainers_page import go_to
+from tests.support.pages.small_lesson import small_lesson
+from tests.support.pages.trainer_page import go_to
 
 from journeysim.demo import LessonPage
 from journeysim.demo.lesson_page import helps_alone, lessons_of

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from tests.conftest import ROOT
-from tests.small_lesson import small_lesson
+from tests.support.pages.small_lesson import small_lesson
 
 from journeysim.demo import Lesson, ShownDay, load_lesson, shown_day
 from journeysim.demo.playback import PILES, Followed, followed_customer

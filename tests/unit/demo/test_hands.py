@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from tests.trainers_page import go_to, ready, step
+from tests.support.pages.trainer_page import go_to, ready, step
 
 pytestmark = pytest.mark.slow
 

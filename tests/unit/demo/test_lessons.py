@@ -7,9 +7,9 @@ from pathlib import Path
 from statistics import median
 
 import pytest
-from tests.commands import journeysim
 from tests.conftest import ROOT
-from tests.small_lesson import SMALL_LESSON, small_lesson
+from tests.support.commands import journeysim
+from tests.support.pages.small_lesson import SMALL_LESSON, small_lesson
 
 from journeysim.answer.finished_run import run
 from journeysim.demo import (

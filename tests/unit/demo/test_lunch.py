@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
-from tests.small_lesson import small_lesson
-from tests.trainers_page import Open, go_to, ready, step
+from tests.support.pages.small_lesson import small_lesson
+from tests.support.pages.trainer_page import Open, go_to, ready, step
 
 from journeysim.demo import Lesson, LessonPage, PageServer, load_lesson, lunch
 from journeysim.demo.lunch import KindOfDay, Lunch, Unplayable, kind_of_day, two_days

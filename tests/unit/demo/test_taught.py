@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from tests.small_lesson import small_lesson
-from tests.trainers_page import Open, go_to
+from tests.support.pages.small_lesson import small_lesson
+from tests.support.pages.trainer_page import Open, go_to
 
 from journeysim.demo import Lesson, LessonPage, lesson_numbers, lesson_page
 from journeysim.demo.year_projection import YearLater, years_later

@@ -7,8 +7,8 @@ import zlib
 
 import numpy as np
 import pytest
-from tests.branch_days import EVERYTHING, MONDAY, journey_of
 from tests.conftest import ROOT
+from tests.support.branch.days import EVERYTHING, MONDAY, journey_of
 
 from journeysim import what_if
 from journeysim.branch import open_days

@@ -5,8 +5,8 @@ from datetime import date
 
 import polars as pl
 import pytest
-from tests.experience_by_hand import PLAIN, rules
-from tests.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
+from tests.support.branch.worked_visits import PLAIN, rules
+from tests.support.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
 
 from journeysim.branch import days_before, open_days
 from journeysim.experience import score_replication

@@ -7,7 +7,7 @@ import math
 import numpy as np
 import pytest
 from scipy import stats
-from tests.experience_by_hand import Step, by_hand, rules
+from tests.support.branch.worked_visits import Step, by_hand, rules
 
 from journeysim.experience import KANO, Kano, encounter_score
 

@@ -6,7 +6,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.experience_by_hand import PLAIN, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
 
 from journeysim.branch import Outcome
 from journeysim.experience import perceived_wait_min, wait_score

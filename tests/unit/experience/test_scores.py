@@ -6,7 +6,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.experience_by_hand import PLAIN, ByHand, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, ByHand, Step, by_hand, rules
 
 from journeysim.branch import Luck, Outcome
 from journeysim.experience import SCORE_STEPS, ScoreSum, ScoreTotals, score_metrics, score_visits, sum_scores

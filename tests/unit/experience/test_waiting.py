@@ -6,7 +6,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.experience_by_hand import rules
+from tests.support.branch.worked_visits import rules
 
 from journeysim.experience import condition_factor, perceived_wait_min, wait_score
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.errors import InputError

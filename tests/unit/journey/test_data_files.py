@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, arrival_mix, load_journey, parse_journey
@@ -452,7 +452,7 @@ def test_reading_a_map_needs_neither_scipy_nor_matplotlib() -> None:
     import sys
 
     code = (
-        "import sys; from tests.example_map import EXAMPLE; from journeysim.journey import parse_journey;"
+        "import sys; from tests.support.example_map import EXAMPLE; from journeysim.journey import parse_journey;"
         "parse_journey(EXAMPLE, 'x');"
         "print([name for name in ('scipy', 'matplotlib') if name in sys.modules])"
     )

@@ -9,7 +9,7 @@ from typing import Any
 
 import polars as pl
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError, Problem
 from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, arrival_mix, load_journey

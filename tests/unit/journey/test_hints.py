@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from tests.example_map import EXAMPLE
-from tests.strategies import to_text
+from tests.support.example_map import EXAMPLE
+from tests.support.strategies import to_text
 from tests.unit.journey.calendar import test_days
 from tests.unit.journey.checks import test_check
 from tests.unit.journey.checks.test_check import changed

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pypdf
 import pytest
-from tests import report_runs
-from tests.branch_days import changed, journey_of, one_queue
 from tests.conftest import BROWSER_FLAGS
-from tests.small_branch import small_scenario
+from tests.support.branch.days import changed, journey_of, one_queue
+from tests.support.pages import report_runs
+from tests.support.small_branch import small_scenario
 
 from journeysim import Journey, run
 from journeysim.report import write_report

@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 import pytest
-from tests.branch_days import BUSY, journey_of
-from tests.figure_tables import TWO, steps_of
+from tests.support.branch.days import BUSY, journey_of
+from tests.support.pages.figure_tables import TWO, steps_of
 
 from journeysim import Run, run
 from journeysim.report import queue_lengths_by_time, utilisation_by_hour, wait_by_time, waits_by_hour

@@ -6,7 +6,7 @@ import math
 from dataclasses import replace
 
 import pytest
-from tests.branch_days import journey_of, one_queue
+from tests.support.branch.days import journey_of, one_queue
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError

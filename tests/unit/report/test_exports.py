@@ -14,8 +14,8 @@ from textwrap import indent
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.commands import journeysim
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import Run, open_run, run
 from journeysim.calibration import read_own_steps

@@ -11,9 +11,10 @@ import pytest
 from matplotlib import font_manager
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
-from tests.branch_days import BUSY, journey_of
-from tests.figure_layout import FIGURES, faults, texts_of
-from tests.figure_tables import (
+from tests.support.branch.days import BUSY, journey_of
+from tests.support.market.small_town import VIDEO, simulate, town
+from tests.support.pages.figure_layout import FIGURES, faults, texts_of
+from tests.support.pages.figure_tables import (
     LONG,
     WALK,
     differences_of,
@@ -23,7 +24,6 @@ from tests.figure_tables import (
     steps_of,
     summary_of,
 )
-from tests.small_town import VIDEO, simulate, town
 
 from journeysim import Run, report, run
 from journeysim.report import sheet

@@ -10,7 +10,7 @@ import html5lib
 import pypdf
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 from journeysim.answer import headline_table, main_effects
 from journeysim.language import speaking, translations

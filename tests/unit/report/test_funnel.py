@@ -5,7 +5,7 @@ import re
 
 import polars as pl
 import pytest
-from tests.mortgage import DROPS, mortgage
+from tests.support.mortgage import DROPS, mortgage
 
 import journeysim
 from journeysim.cli.printed_answer import run_tables

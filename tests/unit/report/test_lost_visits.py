@@ -5,9 +5,9 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 import pytest
-from tests import report_runs
-from tests.branch_days import BUSY, changed, journey_of, one_queue
 from tests.conftest import ROOT
+from tests.support.branch.days import BUSY, changed, journey_of, one_queue
+from tests.support.pages import report_runs
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import OwnRules, deciding_steps

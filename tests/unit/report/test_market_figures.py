@@ -7,8 +7,8 @@ import re
 import numpy as np
 import polars as pl
 import pytest
-from tests.figure_layout import texts_of
-from tests.figure_tables import (
+from tests.support.pages.figure_layout import texts_of
+from tests.support.pages.figure_tables import (
     BANKS,
     REASONS,
     RUNGS,

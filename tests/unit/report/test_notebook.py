@@ -8,7 +8,7 @@ from html.parser import HTMLParser
 
 import numpy as np
 import pytest
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 import journeysim
 from journeysim.journey import parse_journey

@@ -6,7 +6,7 @@ import inspect
 
 import pytest
 from matplotlib.figure import Figure
-from tests.small_town import BRANCH, simulate, town
+from tests.support.market.small_town import BRANCH, simulate, town
 
 from journeysim import report, search
 

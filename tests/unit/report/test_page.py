@@ -12,10 +12,10 @@ from xml.etree.ElementTree import Element
 
 import html5lib
 import pytest
-from tests import report_runs
-from tests.commands import journeysim
-from tests.report_runs import CHINESE, HOSTILE, LONG
-from tests.small_branch import small_scenario
+from tests.support.commands import journeysim
+from tests.support.pages import report_runs
+from tests.support.pages.report_runs import CHINESE, HOSTILE, LONG
+from tests.support.small_branch import small_scenario
 
 from journeysim import Run, load_scenario, open_run, run
 from journeysim.files import to_yaml

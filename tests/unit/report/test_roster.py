@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 from python_calamine import load_workbook
-from tests.small_branch import SMALL_MAP
+from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer import run
 from journeysim.journey import load_journey, usual_duties

@@ -8,8 +8,8 @@ from itertools import groupby, pairwise
 import html5lib
 import pypdf
 import pytest
-from tests.branch_days import journey_of, one_queue
-from tests.drawings import clashes
+from tests.support.branch.days import journey_of, one_queue
+from tests.support.pages.drawings import clashes
 
 from journeysim.answer.finished_run import run
 from journeysim.report import report_html

@@ -7,8 +7,8 @@ import numpy as np
 import polars as pl
 import pytest
 from matplotlib.figure import Figure
-from tests.figure_layout import texts_of
-from tests.small_town import BRANCH, VIDEO, simulate, town
+from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
+from tests.support.pages.figure_layout import texts_of
 
 import journeysim
 from journeysim import report

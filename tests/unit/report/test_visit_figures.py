@@ -6,9 +6,9 @@ import numpy as np
 import polars as pl
 import pytest
 from matplotlib.patches import Rectangle
-from tests.branch_days import BUSY, journey_of
-from tests.figure_layout import texts_of
-from tests.figure_tables import POINTS, TWO, WALK, renamed, summary_of
+from tests.support.branch.days import BUSY, journey_of
+from tests.support.pages.figure_layout import texts_of
+from tests.support.pages.figure_tables import POINTS, TWO, WALK, renamed, summary_of
 
 from journeysim import Run, run
 from journeysim.report import emotion_curve, outcome_flows, wait_against_score

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.runs_by_hand import made_run
+from tests.support.synthetic_runs import made_run
 
 from journeysim import Run
 from journeysim.report import write_workbook

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
-from tests.small_branch import small_scenario
+from tests.support.small_branch import small_scenario
 
 import journeysim
 from journeysim import InputError, StoppedEarly

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.branch_days import BUSY, journey_of
+from tests.support.branch.days import BUSY, journey_of
 
 import journeysim
 from journeysim import JourneySimError, OwnRules, VisitSoFar

@@ -10,7 +10,7 @@ from unittest import mock
 
 import polars as pl
 import pytest
-from tests.small_branch import small_scenario
+from tests.support.small_branch import small_scenario
 
 from journeysim.running import Watchers, execution, processes
 from journeysim.running.execution import Execution, simulate

@@ -8,8 +8,8 @@ import numpy as np
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.market_maps import write_market
-from tests.small_branch import small_scenario
+from tests.support.market.maps import write_market
+from tests.support.small_branch import small_scenario
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError

@@ -10,8 +10,8 @@ from pathlib import Path
 import polars as pl
 import pyarrow.parquet
 import pytest
-from tests.commands import signals_restored
-from tests.small_branch import small_scenario
+from tests.support.commands import signals_restored
+from tests.support.small_branch import small_scenario
 
 from journeysim import files
 from journeysim.answer.finished_run import open_run, run

@@ -8,8 +8,8 @@ import warnings
 import polars as pl
 import pytest
 from pydantic import BaseModel
-from tests.commands import journeysim as command
-from tests.market_maps import MAP, SCENARIO, write_market
+from tests.support.commands import journeysim as command
+from tests.support.market.maps import MAP, SCENARIO, write_market
 
 import journeysim
 from journeysim.errors import InputWarning

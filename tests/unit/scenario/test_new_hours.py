@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.small_branch import ADVICE_MAP, small_scenario
+from tests.support.small_branch import ADVICE_MAP, small_scenario
 
 from journeysim.scenario.scenario_loader import parse_scenario
 

@@ -12,7 +12,7 @@ import polars as pl
 import pytest
 from pydantic import ValidationError
 from scipy import stats
-from tests.small_town import BRANCH, simulate, town
+from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim import InputError, Journey, load_journey, load_scenario, what_if

@@ -11,7 +11,7 @@ import jsonschema
 import polars as pl
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.small_branch import small_scenario
+from tests.support.small_branch import small_scenario
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError

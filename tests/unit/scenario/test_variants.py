@@ -5,7 +5,7 @@ from __future__ import annotations
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.market_maps import MAP, SCENARIO, write_market
+from tests.support.market.maps import MAP, SCENARIO, write_market
 
 import journeysim
 from journeysim.answer.variant_verdict import Choice, judge_choices

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from tests.market_by_hand import scenario_of
-from tests.small_branch import ADVICE_MAP
+from tests.support.market.small_markets import scenario_of
+from tests.support.small_branch import ADVICE_MAP
 
 from journeysim.errors import InputError
 from journeysim.running import Execution

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.small_town import BRANCH
+from tests.support.market.small_town import BRANCH
 
 import journeysim
 from journeysim.running import Execution

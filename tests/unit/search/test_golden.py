@@ -7,7 +7,7 @@ import math
 from dataclasses import replace
 
 import pytest
-from tests.market_maps import MAP, SCENARIO, write_market
+from tests.support.market.maps import MAP, SCENARIO, write_market
 
 from journeysim.answer.results import Comparison
 from journeysim.errors import InputError

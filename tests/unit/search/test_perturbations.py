@@ -10,9 +10,9 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from tests.market_maps import MAP, SCENARIO, write_market
-from tests.runs_by_hand import made_run
-from tests.small_branch import small_scenario
+from tests.support.market.maps import MAP, SCENARIO, write_market
+from tests.support.small_branch import small_scenario
+from tests.support.synthetic_runs import made_run
 
 from journeysim.answer.results import Comparison
 from journeysim.files import to_yaml

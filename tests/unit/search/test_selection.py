@@ -10,8 +10,8 @@ import numpy as np
 import polars as pl
 import pytest
 from tests.cli.conftest import MAP as BIGGER_MAP
-from tests.market_maps import MAP as MARKET_MAP, write_market
-from tests.small_branch import ADVICE_MAP, ADVISERS, small_scenario
+from tests.support.market.maps import MAP as MARKET_MAP, write_market
+from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
 from journeysim import OwnRules
 from journeysim.answer.finished_run import run

@@ -6,8 +6,8 @@ import math
 
 import numpy as np
 import pytest
-from tests.market_maps import SCENARIO, write_market
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.market.maps import SCENARIO, write_market
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError

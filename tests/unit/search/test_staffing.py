@@ -8,7 +8,7 @@ from datetime import date
 from pathlib import Path
 
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.cli.staffing_text import staffing_text
 from journeysim.errors import InputError

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import polars as pl
 import pytest
-from tests.market_maps import SCENARIO, write_market
+from tests.support.market.maps import SCENARIO, write_market
 
 from journeysim.answer.finished_run import run
 from journeysim.cli.search_texts import sensitivity_tables, sensitivity_text

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.roster_check import broken
+from tests.support.commands import journeysim
+from tests.support.roster_check import broken
 
 from journeysim.answer import rests_on, run
 from journeysim.branch import OpenDay

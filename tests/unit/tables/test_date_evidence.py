@@ -7,7 +7,7 @@ from pathlib import Path
 
 import polars as pl
 import pytest
-from tests.unit.tables.visits import read, truth, visits, write
+from tests.support.records.visits import read, truth, visits, write
 
 from journeysim.tables import date_meant, weekday_meant
 from journeysim.tables.date_pieces import in_one_order, with_hours_of_day

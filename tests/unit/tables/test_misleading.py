@@ -10,7 +10,7 @@ from pathlib import Path
 
 import polars as pl
 import pytest
-from tests.unit.tables.visits import Visit, measures, read, truth, visits, write
+from tests.support.records.visits import Visit, measures, read, truth, visits, write
 
 from journeysim.calibration import kind_of_log, read_log, read_step_log
 from journeysim.calibration.validation.log_kinds import LAYOUTS

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from tests.unit.tables.visits import IN_VAIN, Visit, measures, read, truth, visits, write
+from tests.support.records.visits import IN_VAIN, Visit, measures, read, truth, visits, write
 from xlsxwriter import Workbook
 
 from journeysim.calibration import read_log

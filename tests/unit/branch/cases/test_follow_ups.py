@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 import pytest
-from tests.branch_days import MONDAY, batches_of, changed, journey_of
+from tests.support.branch.days import MONDAY, batches_of, changed, journey_of
 
 from journeysim.branch import ReplicationResult, days_before, open_days, simulate_replication
 from journeysim.journey import RecordedArrivals

@@ -6,7 +6,7 @@ from math import exp
 
 import numpy as np
 import pytest
-from tests.mortgage import AFTER, DROPS, MORTGAGE, PATIENCE, mortgage
+from tests.support.mortgage import AFTER, DROPS, MORTGAGE, PATIENCE, mortgage
 
 from journeysim.branch import (
     Luck,

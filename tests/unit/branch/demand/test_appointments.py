@@ -6,8 +6,8 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
-from tests.branch_days import changed, journey_of
-from tests.market_by_hand import SMALL
+from tests.support.branch.days import changed, journey_of
+from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import plan_with_slots_taken, slots_beside
 

@@ -9,8 +9,8 @@ from typing import Any
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose
-from tests.branch_days import changed, journey_of, one_queue
-from tests.market_by_hand import SMALL
+from tests.support.branch.days import changed, journey_of, one_queue
+from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import ExpectedVisits
 

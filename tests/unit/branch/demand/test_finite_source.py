@@ -7,7 +7,7 @@ from typing import Any
 
 import polars as pl
 import pytest
-from tests.branch_days import batches_of, journey_of, one_queue
+from tests.support.branch.days import batches_of, journey_of, one_queue
 
 from journeysim.branch import OwnRules, VisitSoFar, metrics_of
 

@@ -7,8 +7,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_by_hand import counter, rows, times
-from tests.branch_days import batch_of, bounds, changed, journey_of
+from tests.support.branch.days import batch_of, bounds, changed, journey_of
+from tests.support.branch.worked_days import counter, rows, times
 
 from journeysim.branch import NONE, Counts, GroupSum, SimulatedDays, metrics_of
 from journeysim.units import TICKS_PER_MINUTE, to_ticks

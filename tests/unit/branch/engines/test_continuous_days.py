@@ -8,8 +8,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_by_hand import counter
-from tests.branch_days import MONDAY, batches_of, journey_of, with_log
+from tests.support.branch.days import MONDAY, batches_of, journey_of, with_log
+from tests.support.branch.worked_days import counter
 
 from journeysim.branch import Luck, OwnRules, VisitSoFar, metrics_of, open_days, simulated_days
 from journeysim.journey import Journey

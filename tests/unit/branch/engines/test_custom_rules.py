@@ -11,8 +11,8 @@ import numpy as np
 import polars as pl
 import pytest
 from scipy import stats
-from tests.branch_by_hand import OPENS, by_segment, counter, with_desk
-from tests.branch_days import BUSY, MONDAY, changed, journey_of, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_log
+from tests.support.branch.worked_days import OPENS, by_segment, counter, with_desk
 
 from journeysim.branch import (
     OwnRules,

@@ -6,8 +6,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_by_hand import Row, by_segment, counter, rows, times
-from tests.branch_days import MONDAY, batch_of, changed, compile_plan, journey_of, with_log
+from tests.support.branch.days import MONDAY, batch_of, changed, compile_plan, journey_of, with_log
+from tests.support.branch.worked_days import Row, by_segment, counter, rows, times
 
 from journeysim.branch import Rank, open_days, simulate_replication
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_by_hand import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
-from tests.branch_days import batch_of, changed, journey_of, with_log
+from tests.support.branch.days import batch_of, changed, journey_of, with_log
+from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
 from journeysim.branch import LEAVE, NONE, Outcome, compile_map
 from journeysim.errors import RouteError

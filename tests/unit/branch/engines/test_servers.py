@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.branch_by_hand import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
-from tests.branch_days import batch_of, changed, journey_of, with_log
+from tests.support.branch.days import batch_of, changed, journey_of, with_log
+from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
 from journeysim.branch import GroupSum, metrics_of
 from journeysim.units import to_ticks

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import polars as pl
 import pytest
-from tests.branch_days import BUSY, MONDAY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of, one_queue, with_log
 
 from journeysim.branch import OUTCOMES, STEPS_COLUMNS, open_days, simulate_replication, visits_from_steps
 

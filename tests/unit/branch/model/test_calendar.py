@@ -8,7 +8,7 @@ from datetime import date, timedelta
 
 import numpy as np
 import pytest
-from tests.branch_days import BUSY, MONDAY, changed, journey_of, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_log
 
 from journeysim.branch import OpenDay, is_open, open_days
 from journeysim.journey import Journey

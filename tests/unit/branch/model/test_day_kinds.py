@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import open_run
 from journeysim.branch import kinds_of_dates

@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_days import BUSY, MONDAY, changed, compile_plan, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, compile_plan, journey_of, one_queue, with_log
 
 from journeysim.branch import LEAVE, Counts, Rank, open_days, simulate_replication
 from journeysim.branch.model.routing import GAVE_UP

@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_days import MONDAY, changed, compile_plan, journey_of
+from tests.support.branch.days import MONDAY, changed, compile_plan, journey_of
 
 from journeysim.branch import LEAVE
 from journeysim.branch.model.routing import GAVE_UP

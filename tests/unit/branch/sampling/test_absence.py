@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.branch_days import batch_of, changed, journey_of, one_queue
+from tests.support.branch.days import batch_of, changed, journey_of, one_queue
 
 from journeysim.branch import Counts, GroupSum
 from journeysim.errors import InputError

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from tests.branch_days import BUSY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
 
 from journeysim.branch import Arrivals, name_tag
 from journeysim.units import TICKS_PER_MINUTE, to_ticks

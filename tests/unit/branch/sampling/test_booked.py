@@ -8,8 +8,8 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.branch_by_hand import counter
-from tests.branch_days import MONDAY, batch_of, changed, journey_of
+from tests.support.branch.days import MONDAY, batch_of, changed, journey_of
+from tests.support.branch.worked_days import counter
 
 from journeysim.branch import OUTCOMES, SimulatedDays, open_days, simulate_replication
 from journeysim.units import TICKS_PER_MINUTE, to_ticks

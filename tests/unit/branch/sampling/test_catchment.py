@@ -7,8 +7,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.branch_days import MONDAY, changed, journey_of
-from tests.market_by_hand import SMALL
+from tests.support.branch.days import MONDAY, changed, journey_of
+from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import Arrivals, Attendance, Crowd, Luck, open_days
 from journeysim.branch.sampling.catchment import Memo, Prospects

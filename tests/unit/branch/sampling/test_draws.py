@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.branch_days import BUSY, batch_of, changed, journey_of, one_queue
+from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue
 
 from journeysim.branch import LEAVE, Draws, SimulatedDays, StepDraws
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE, to_ticks

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.branch_days import batch_of, journey_of, one_queue
+from tests.support.branch.days import batch_of, journey_of, one_queue
 
 from journeysim.journey import Distribution
 from journeysim.units import TICKS_PER_MINUTE, FloatArray

@@ -8,8 +8,8 @@ from datetime import datetime, timedelta
 import numpy as np
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.unit.calibration.a_branch import tickets
+from tests.support.commands import journeysim
+from tests.support.records.known_branch import tickets
 
 from journeysim.answer import trust_lines
 from journeysim.calibration import fit_branch, maps_from_log, read_step_log

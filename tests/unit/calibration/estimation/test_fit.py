@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.answer import run
 from journeysim.branch import open_days, simulate_replication

@@ -6,7 +6,7 @@ from datetime import date
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import PICKS, tickets
+from tests.support.records.known_branch import PICKS, tickets
 
 from journeysim.calibration import Rule, fit_branch, maps_from_log
 from journeysim.calibration.estimation.fit import as_steps

@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import maps_from_log, predict_days
 from journeysim.calibration.estimation.change_points import renamed_needs

@@ -6,7 +6,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
-from tests.unit.tables.visits import measures, truth, visits, write
+from tests.support.records.visits import measures, truth, visits, write
 
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.errors import InputError, OpenQuestion

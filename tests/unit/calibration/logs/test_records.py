@@ -10,7 +10,7 @@ from typing import Any
 import pandas as pd
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 from xlsxwriter import Workbook
 
 from journeysim.calibration import Log, kind_of_log, maps_from_log, read_log

@@ -6,8 +6,8 @@ from pathlib import PureWindowsPath
 
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.unit.calibration.a_branch import tickets
+from tests.support.commands import journeysim
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration.maps.bank_folder import map_of, settings_of
 from journeysim.journey import load_journey

@@ -4,7 +4,7 @@ import re
 
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import branch_from_log, maps_from_log
 from journeysim.calibration.maps.map_entries import in_words_of_map

@@ -7,7 +7,7 @@ from functools import cache
 
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import Diagnosis, Kind, Month
 from journeysim.calibration.monitoring.attribution import diagnosed

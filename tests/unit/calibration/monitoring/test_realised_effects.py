@@ -7,7 +7,7 @@ from datetime import date, timedelta
 
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import fit_branch, write_map
 from journeysim.calibration.monitoring.realised_effects import _Days, effect_of_change

@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 import yaml
-from tests.market_maps import MAP, write_market
+from tests.support.market.maps import MAP, write_market
 from xlsxwriter import Workbook
 
 from journeysim.answer.finished_run import run

@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import polars as pl
 import pytest
-from tests.small_town import town
+from tests.support.market.small_town import town
 
 from journeysim.calibration import fit_customers, write_behaviour
 from journeysim.errors import InputError

@@ -11,8 +11,8 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 import pytest
-from tests.commands import journeysim
-from tests.unit.calibration.a_branch import tickets
+from tests.support.commands import journeysim
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import (
     CUSTOMERS,

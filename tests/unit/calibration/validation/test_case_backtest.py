@@ -6,7 +6,7 @@ from datetime import date
 import numpy as np
 import polars as pl
 import pytest
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 
 from journeysim.branch import open_days, simulate_replication
 from journeysim.calibration import CaseVerdict, predict_days

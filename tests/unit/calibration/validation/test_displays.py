@@ -5,7 +5,7 @@ from datetime import date
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import Verdict, maps_from_log, predict_days
 from journeysim.errors import InputError

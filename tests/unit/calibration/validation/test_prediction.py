@@ -7,7 +7,7 @@ import re
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import maps_from_log, predict_days
 from journeysim.calibration.validation import prediction

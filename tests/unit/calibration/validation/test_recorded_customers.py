@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 import pytest
-from tests.unit.calibration.a_branch import tickets
+from tests.support.records.known_branch import tickets
 
 from journeysim.branch import open_days, simulate_replication
 from journeysim.calibration import fit_branch, write_map

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, day_text, days_heading, parse_journey, value_at

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 from tests.unit.journey.calendar.test_days import branch
 from xlsxwriter import Workbook
 

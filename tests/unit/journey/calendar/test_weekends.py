@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 import pytest
-from tests.strategies import to_text
+from tests.support.strategies import to_text
 from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.errors import InputError

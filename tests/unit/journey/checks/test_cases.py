@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import (

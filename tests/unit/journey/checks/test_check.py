@@ -7,7 +7,7 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
-from tests.example_map import EXAMPLE
+from tests.support.example_map import EXAMPLE
 
 from journeysim.errors import InputError, Problem
 from journeysim.journey import Journey, load_journey, parse_journey

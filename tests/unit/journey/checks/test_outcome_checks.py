@@ -1,7 +1,7 @@
 """What is refused, doubted and noted about outcomes and delays."""
 
 import pytest
-from tests.mortgage import ACCEPTABLE, AFTER, PATIENCE, mortgage
+from tests.support.mortgage import ACCEPTABLE, AFTER, PATIENCE, mortgage
 
 from journeysim.errors import InputError
 from journeysim.journey import note_free_delays, tracked_needs, valued_needs

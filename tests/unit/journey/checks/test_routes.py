@@ -9,8 +9,8 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.example_map import EXAMPLE
-from tests.strategies import Data, to_text
+from tests.support.example_map import EXAMPLE
+from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import (

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
-from tests.strategies import to_text
+from tests.support.strategies import to_text
 from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.journey import Journey, broken_rules, parse_journey, rules_said

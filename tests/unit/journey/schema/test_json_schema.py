@@ -10,8 +10,8 @@ import jsonschema
 import pytest
 from hypothesis import given
 from tests.conftest import ROOT
-from tests.example_map import EXAMPLE
-from tests.strategies import Data, journey_maps
+from tests.support.example_map import EXAMPLE
+from tests.support.strategies import Data, journey_maps
 
 from journeysim.journey import FAMILIES, Journey, journey_schema, parse_document, parse_journey, read_document
 

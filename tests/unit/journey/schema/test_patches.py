@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 import polars as pl
 import pytest
-from tests.example_map import EXAMPLE
+from tests.support.example_map import EXAMPLE
 
 from journeysim.errors import InputError
 from journeysim.journey import (

@@ -8,7 +8,7 @@ from datetime import date
 from typing import Any
 
 import pytest
-from tests.strategies import Data, to_text
+from tests.support.strategies import Data, to_text
 from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.errors import InputError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.market_maps import MAP
+from tests.support.market.maps import MAP
 
 from journeysim.journey import FAMILIES, Distribution, parse_journey, scaled_distribution, scaled_duration
 

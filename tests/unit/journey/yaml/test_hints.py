@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from tests.conftest import ROOT
-from tests.example_map import EXAMPLE
+from tests.support.example_map import EXAMPLE
 
 from journeysim.errors import InputError
 from journeysim.journey import parse_document, parse_journey, read_document

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 import pytest
-from tests.small_branch import SMALL_MAP
+from tests.support.small_branch import SMALL_MAP
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, parse_journey

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from tests.market_by_hand import behaviour_with, scenario_of, scored_market
+from tests.support.market.small_markets import behaviour_with, scenario_of, scored_market
 
 from journeysim.market import OURS, Alternative, ScoreShape
 from journeysim.market.projection.replication import Projected, project

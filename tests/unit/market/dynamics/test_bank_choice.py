@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.market_by_hand import behaviour_with, move_model_of, sample_choices, state_of
+from tests.support.market.small_markets import behaviour_with, move_model_of, sample_choices, state_of
 
 from journeysim.branch import Luck, name_tag
 from journeysim.compiled.market_loops import find_pull

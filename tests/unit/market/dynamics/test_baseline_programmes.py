@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import numpy as np
 import pytest
-from tests.small_town import town
+from tests.support.market.small_town import town
 
 from journeysim.market import Alternative, project
 from journeysim.market.dynamics.programmes import is_active

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.market_by_hand import behaviour_with, move_model_of, others, state_of
+from tests.support.market.small_markets import behaviour_with, move_model_of, others, state_of
 
 from journeysim.branch import Luck, Memo
 from journeysim.market import State

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose
-from tests.market_by_hand import move_model_of, scenario_of, state_of
+from tests.support.market.small_markets import move_model_of, scenario_of, state_of
 
 from journeysim.branch import Luck, Memo
 from journeysim.market import OURS, Alternative

@@ -6,8 +6,8 @@ import math
 
 import numpy as np
 import pytest
-from tests.networks import random_ties, star
-from tests.theory.diffusion import cascade_sizes
+from tests.support.market.diffusion import cascade_sizes
+from tests.support.market.networks import random_ties, star
 
 from journeysim.branch import Luck
 from journeysim.market.network.graph import Network, scale_free, small_world

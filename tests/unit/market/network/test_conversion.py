@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 import polars as pl
 import pytest
-from tests.small_town import BRANCH, simulate, town
+from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim import InputError
@@ -191,7 +191,7 @@ def test_a_scenario_file_names_a_table_of_nodes(tmp_path):
 def test_networkx_and_pandas_are_optional():
     code = (
         "import sys; sys.modules.update(networkx=None, pandas=None)\n"
-        "import polars as pl; from tests.small_town import simulate, town; from journeysim import report\n"
+        "import polars as pl; from tests.support.market.small_town import simulate, town; from journeysim import report\n"
         "run = simulate(town(network=pl.DataFrame({'source': ['a'], 'target': ['b']})))\n"
         "assert run.network.height == 1"
     )

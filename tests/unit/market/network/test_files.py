@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 import pytest
-from tests.networks import assert_proper
+from tests.support.market.networks import assert_proper
 
 from journeysim.journey import parse_document
 from journeysim.market import NetworkForm

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.networks import assert_proper, complete, digest, of_pairs, random_regular, random_ties, star
+from tests.support.market.networks import (
+    assert_proper,
+    complete,
+    digest,
+    of_pairs,
+    random_regular,
+    random_ties,
+    star,
+)
 
 from journeysim.branch import Luck
 from journeysim.compiled import market_loops

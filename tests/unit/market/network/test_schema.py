@@ -9,7 +9,7 @@ import jsonschema
 import numpy as np
 import pytest
 from pydantic import ValidationError
-from tests.market_by_hand import scenario_of
+from tests.support.market.small_markets import scenario_of
 
 from journeysim.branch import Luck
 from journeysim.journey import to_schema

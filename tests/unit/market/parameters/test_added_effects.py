@@ -6,7 +6,7 @@ import re
 from importlib import resources
 
 import pytest
-from tests.small_town import simulate, town
+from tests.support.market.small_town import simulate, town
 
 import journeysim
 from journeysim.market import PRESETS, is_changed, load_behaviour, load_preset, sources

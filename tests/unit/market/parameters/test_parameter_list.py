@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from rich.cells import cell_len
-from tests.commands import journeysim
+from tests.support.commands import journeysim
 from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.answer.remarks import assumptions_of

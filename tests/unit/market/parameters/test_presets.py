@@ -7,7 +7,7 @@ from typing import Any
 
 import jsonschema
 import pytest
-from tests.small_branch import SMALL_MAP
+from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.market_by_hand import SMALL, scenario_of
+from tests.support.market.small_markets import SMALL, scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError

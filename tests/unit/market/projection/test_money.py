@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.market_by_hand import scenario_of
+from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.money import rates_ahead, remembered

@@ -9,9 +9,9 @@ import numpy as np
 import polars as pl
 import pytest
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.branch_days import changed
-from tests.market_by_hand import SMALL, others, scenario_of
-from tests.market_maps import SCENARIO, write_market
+from tests.support.branch.days import changed
+from tests.support.market.maps import SCENARIO, write_market
+from tests.support.market.small_markets import SMALL, others, scenario_of
 
 from journeysim import load_scenario, run
 from journeysim.branch import Luck

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.market_by_hand import MARKET, SMALL, changed, scenario_of
+from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
 
 from journeysim.branch import Luck
 from journeysim.market import OURS, Branch, Market, Period, Timeline, months_later

@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 from numpy.testing import assert_array_equal
 from scipy import stats
-from tests.market_by_hand import behaviour_with, visits_of
-from tests.networks import cascade, complete, digest, of_pairs, star, stories
+from tests.support.market.networks import cascade, complete, digest, of_pairs, star, stories
+from tests.support.market.small_markets import behaviour_with, visits_of
 
 from journeysim.branch import Luck
 from journeysim.market.customers.satisfaction import Temper

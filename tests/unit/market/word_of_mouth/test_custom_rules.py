@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from polars.testing import assert_frame_equal
-from tests.small_town import simulate, town
+from tests.support.market.small_town import simulate, town
 
 import journeysim
 from journeysim import Exposures, MarketRules

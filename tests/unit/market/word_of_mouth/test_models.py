@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from tests.market_by_hand import behaviour_with, state_of, visits_of
-from tests.networks import of_pairs, star
+from tests.support.market.networks import of_pairs, star
+from tests.support.market.small_markets import behaviour_with, state_of, visits_of
 
 from journeysim.branch import Address, Luck
 from journeysim.market.dynamics.churn import contagion

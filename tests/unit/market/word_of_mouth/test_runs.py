@@ -6,7 +6,7 @@ import json
 
 import numpy as np
 import pytest
-from tests.small_town import BRANCH, VIDEO, simulate, town
+from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
 
 import journeysim
 from journeysim.market import Alternative, in_world

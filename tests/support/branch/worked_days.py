@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from journeysim.branch import NONE, Outcome
 from journeysim.units import TICKS_PER_MINUTE
-from tests.branch_days import batch_of, changed, journey_of, with_log
+from tests.support.branch.days import batch_of, changed, journey_of, with_log
 
 OPENS = 540
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import numpy as np
-from tests.networks import cascade
 
 from journeysim.branch import Address, Luck
 from journeysim.compiled.binding import PersonArray
 from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth import Hearings
 from journeysim.units import IntArray
+from tests.support.market.networks import cascade
 
 
 def independent_cascade(

@@ -30,7 +30,7 @@ BALKS: tuple[Data, ...] = (
     {"expected_wait": True},
     {"expected_wait": True, "at_length": 3, "probability": 0.8},
 )
-FILES = Path(__file__).resolve().parent / "data"
+FILES = Path(__file__).resolve().parents[1] / "data"
 """Folder of the data files that maps name: arrivals, bookings and rosters, with and without dates."""
 
 BOOKED: tuple[Data, ...] = (

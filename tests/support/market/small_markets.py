@@ -22,7 +22,7 @@ from journeysim.market.word_of_mouth import told_at_most
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.units import FloatArray, IntArray
-from tests.branch_days import changed
+from tests.support.branch.days import changed
 
 SMALL: dict[str, Any] = {
     "journey": "Small branch",

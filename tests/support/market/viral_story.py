@@ -6,7 +6,8 @@ from functools import cache
 
 import numpy as np
 from scipy.optimize import curve_fit
-from tests.small_town import simulate, town
+
+from tests.support.market.small_town import simulate, town
 
 PEOPLE = 4000
 MONTHS = 36

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from journeysim import Run, load_scenario, run
 from journeysim.scenario.scenario_loader import parse_scenario
-from tests.market_maps import write_market
-from tests.small_branch import SMALL_MAP, small_scenario
+from tests.support.market.maps import write_market
+from tests.support.small_branch import SMALL_MAP, small_scenario
 
 HOSTILE = "<script>alert(1)</script> & --> ]]> {{ 7*7 }} $x$"
 CHINESE = "午间加开一个窗口"

@@ -23,6 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from markdown_it import MarkdownIt
+
 from tests.conftest import ROOT
 
 DISPLAYED = {

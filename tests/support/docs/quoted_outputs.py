@@ -12,10 +12,9 @@ import os
 import re
 from collections.abc import Callable
 
-from tests.conftest import ROOT
-from tests.docs.blocks import Block
-
 from journeysim.scenario import RESULTS
+from tests.conftest import ROOT
+from tests.support.docs.blocks import Block
 
 CURRENT = f"results={RESULTS}"
 

@@ -18,7 +18,7 @@ from journeysim.experience import (
 )
 from journeysim.market import default_behaviour
 from journeysim.units import FloatArray, to_ticks
-from tests.branch_days import changed, journey_of
+from tests.support.branch.days import changed, journey_of
 
 BRANCH: dict[str, Any] = {
     "journey": "Branch",

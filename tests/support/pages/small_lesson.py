@@ -6,7 +6,7 @@ from textwrap import indent
 
 from journeysim.demo import Lesson, lesson_from
 from journeysim.journey import parse_leniently
-from tests.small_branch import SMALL_MAP
+from tests.support.small_branch import SMALL_MAP
 
 _PATIENT = "regular: {share: 1}", "regular: {share: 1, patience: {exponential: {mean: 10 min}}}"
 

@@ -19,13 +19,13 @@ from unittest import mock
 
 import polars as pl
 import xlsxwriter
-from tests.commands import journeysim
-from tests.conftest import ROOT
-from tests.market_maps import write_market
-from tests.real_data import find_real_file
 
 from journeysim import examples
 from journeysim.cli import new_branch
+from tests.conftest import ROOT
+from tests.support.commands import journeysim
+from tests.support.market.maps import write_market
+from tests.support.real_data import find_real_file
 
 SMALLER_FILES = {
     "scenarios/*.yaml": (

@@ -20,7 +20,7 @@ from journeysim.market.projection.replication import Projected, project
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from tests.conftest import ROOT
-from tests.watching import Month, watched
+from tests.support.market.monthly_trace import Month, watched
 
 SURE = 3.29
 """Standard errors that a sum of independent luck leaves once in a thousand times."""

@@ -9,7 +9,7 @@ import polars as pl
 
 from journeysim.branch import open_days, simulate_replication
 from journeysim.market.projection.records import flow_name
-from tests.branch_days import journey_of, one_queue
+from tests.support.branch.days import journey_of, one_queue
 
 TWO = ("Today", "More")
 LONG = (

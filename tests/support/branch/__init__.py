@@ -1,0 +1,1 @@
+"""Small maps, days and visits for tests of the branch and of experience scores."""

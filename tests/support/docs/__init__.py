@@ -1,0 +1,1 @@
+"""Helpers that run the examples in the documentation and check their output."""

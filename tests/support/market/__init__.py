@@ -1,0 +1,1 @@
+"""Small markets, networks and independent reference models for tests of the market."""

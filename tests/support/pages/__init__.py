@@ -1,0 +1,1 @@
+"""Inputs and checks for tests of figures, reports and the trainer's page."""

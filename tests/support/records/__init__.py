@@ -1,0 +1,1 @@
+"""Synthetic ticket logs for tests of calibration and table reading."""
