@@ -53,8 +53,8 @@ class CompiledLibrary(BuildHookInterface[Any]):
         """A compiler from the package index where the system has none."""
         build = compiler()
         try:
-            build.compilers()
-        except build.CannotCompile:
+            build.find_compilers()
+        except build.CompileError:
             return ["ziglang"]
         return []
 
@@ -65,13 +65,13 @@ class CompiledLibrary(BuildHookInterface[Any]):
         build = compiler()
         here = sysconfig.get_platform().replace("-", "_").replace(".", "_")
         # A universal Python on macOS names both processors, but the library is compiled for only one.
-        here = re.sub(r"universal2?$", build.HERE_AND_NOW.machine, here)
+        here = re.sub(r"universal2?$", build.HOST_PLATFORM.machine, here)
         # `make wheels` names other platforms than this one.
         tag = os.environ.get("JOURNEYSIM_PLATFORM", here)
-        platform = build.HERE_AND_NOW if tag == here else build.PLATFORMS[tag]
-        library = build.library(platform)
+        platform = build.HOST_PLATFORM if tag == here else build.PLATFORMS[tag]
+        library = build.get_library_path(platform)
         if platform.target or not library.exists():
-            build.compile_library(library, of=platform)
+            build.compile_library(library, target_platform=platform)
         build_data["tag"] = f"py3-none-{tag if platform.target else tag_of(library, here)}"
         build_data["pure_python"] = False
         build_data["artifacts"].append(f"src/journeysim/compiled/{library.name}")

@@ -174,7 +174,7 @@ def _timed(clock: _Clock) -> Iterator[None]:
 
         return inner
 
-    simulate, branch_out = banks.simulated_days, World.branch_out
+    simulate, branch_out = banks.simulate_batches, World.branch_out
 
     def days(*args: Any, **kwargs: Any) -> Iterator[Any]:
         batches = simulate(*args, **kwargs)
@@ -187,7 +187,7 @@ def _timed(clock: _Clock) -> Iterator[None]:
         return branch_out(*args, **kwargs)
 
     changes: list[tuple[Any, str, Any]] = [
-        (banks, "simulated_days", days),
+        (banks, "simulate_batches", days),
         (World, "branch_out", begin),
         *((banks, name, timed("engine", getattr(banks, name))) for name in ("score_visits", "sum_scores")),
         *(

@@ -9,7 +9,7 @@ from datetime import date
 
 from bench.models import Bank
 from bench.own import TARGET_WAIT_MIN
-from journeysim.branch import OwnRules, VisitSoFar, open_days, simulate_replication
+from journeysim.branch import OwnRules, VisitSoFar, list_open_days, simulate_replication
 
 DAYS = 60
 
@@ -58,7 +58,7 @@ def print_rules(measured: list[Ruled]) -> None:
 
 
 def _seconds(bank: Bank, rules: OwnRules | None) -> float:
-    days = open_days(bank.journey, date(2027, 1, 4), DAYS)
+    days = list_open_days(bank.journey, date(2027, 1, 4), DAYS)
     start = time.process_time()
     simulate_replication(
         bank.journey, days, seed=1, replication=0, target_wait_min=TARGET_WAIT_MIN, rules=rules

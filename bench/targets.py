@@ -21,7 +21,7 @@ import journeysim
 from bench import own, textbook_simpy
 from bench.models import FOLDER, Bank, read_bank
 from bench.own import TARGET_WAIT_MIN
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 
 DAYS = 100
 DAYS_A_REPLICATION = 20
@@ -215,7 +215,7 @@ def _fastest(run: Callable[[], object], customers: float, repeats: int = 3) -> f
 
 def engine_customers_per_s(bank: Bank, repeats: int = 3) -> float:
     """Customers a second of luck, engine and totals; as in a run, replications share the open days."""
-    days = open_days(bank.journey, date(2027, 1, 4), DAYS)
+    days = list_open_days(bank.journey, date(2027, 1, 4), DAYS)
 
     def replication() -> object:
         return simulate_replication(

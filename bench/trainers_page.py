@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import journeysim
-from journeysim.branch import open_days
+from journeysim.branch import list_open_days
 from journeysim.demo.lesson_page import PageDocument, drawn_map
 from journeysim.demo.playback import pack, shown_day
 from journeysim.journey import load_journey
@@ -94,7 +94,9 @@ def _page() -> tuple[str, int]:
     fewer = {**FULL, "staff.tellers.count": 7}
     scenario = journeysim.what_if(load_journey(CITY), {"Full": FULL, "Fewer": fewer})
     days = [
-        shown_day(option.journey, default_behaviour(), open_days(option.journey, date(2027, 1, 4), 1)[0], 1)
+        shown_day(
+            option.journey, default_behaviour(), list_open_days(option.journey, date(2027, 1, 4), 1)[0], 1
+        )
         for option in scenario.options
     ]
     sides: list[dict[str, Any]] = [{"name": name, "helps": (), "cases": ()} for name in ("Full", "Fewer")]

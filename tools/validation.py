@@ -122,7 +122,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
 
 def queues() -> Rows:
     """Exact formulas of a day that opens empty, beside the simulation of such days."""
-    from journeysim.branch import open_days, simulate_replication
+    from journeysim.branch import list_open_days, simulate_replication
     from journeysim.journey import parse_journey
     from journeysim.statistics import estimate
 
@@ -130,7 +130,7 @@ def queues() -> Rows:
     yield ["queue", "wait, min: theory", "simulated", "waited, %: theory", "simulated"]
     for name, (parts, days, exact_day) in QUEUES.items():
         journey = parse_journey(json.dumps(test.eight_hours(**parts)), name)
-        opened, exact = open_days(journey, date(2027, 1, 4), days), exact_day()
+        opened, exact = list_open_days(journey, date(2027, 1, 4), days), exact_day()
         found: dict[str, list[float]] = {"wait_mean_min": [], "waited_fraction": []}
         for replication in range(REPLICATIONS):
             done = simulate_replication(journey, opened, seed=5, replication=replication, target_wait_min=10)
@@ -173,16 +173,16 @@ def cascades() -> Rows:
     from tests.support.market.diffusion import cascade_sizes, final_size, mean_cascade_size
     from tests.support.market.networks import random_regular, random_ties
 
-    from journeysim.branch import Luck
+    from journeysim.branch import RandomStreams
     from journeysim.statistics import estimate
 
     yield ["each hearer passes it on to", "theory", "simulated"]
     for chance in (0.05, 0.1):
         means = []
         for world in range(6):
-            network = random_regular(60_000, 10, Luck(13, world))
+            network = random_regular(60_000, 10, RandomStreams(13, world))
             seeds = np.arange(0, 60_000, 4)
-            means.append(cascade_sizes(network, seeds, chance, Luck(13, world)).mean())
+            means.append(cascade_sizes(network, seeds, chance, RandomStreams(13, world)).mean())
         found = estimate(np.array(means))
         yield [
             f"{9 * chance:g} more: mean size",
@@ -192,8 +192,10 @@ def cascades() -> Rows:
     for reproduction in (1.2, 1.5, 2.0, 3.0):
         sizes = []
         for world in range(12):
-            network = random_ties(20_000, 8, Luck(14, world))
-            reached = cascade_sizes(network, np.arange(10), reproduction / 8, Luck(14, world)) / 20_000
+            network = random_ties(20_000, 8, RandomStreams(14, world))
+            reached = (
+                cascade_sizes(network, np.arange(10), reproduction / 8, RandomStreams(14, world)) / 20_000
+            )
             if (reached > 0.05).any():
                 sizes.append(reached[reached > 0.05].mean())
         found = estimate(np.array(sizes))

@@ -9,7 +9,7 @@ import pytest
 from scipy import stats
 from tests.support.branch.days import BUSY, arrivals_of, changed, journey_of
 
-from journeysim.branch import Arrivals
+from journeysim.branch import ArrivalArrays
 from journeysim.units import TICKS_PER_MINUTE
 
 DAYS = 4000
@@ -38,7 +38,7 @@ PROFILES = {
 
 
 @pytest.fixture(scope="module", params=PROFILES)
-def profile(request: pytest.FixtureRequest) -> tuple[Arrivals, dict[int, float]]:
+def profile(request: pytest.FixtureRequest) -> tuple[ArrivalArrays, dict[int, float]]:
     data, rates = PROFILES[request.param]
     every_day_monday = changed(data, {"hours": {"mon": data["hours"]}})
     return arrivals_of(journey_of(every_day_monday), DAYS, seed=11), rates
@@ -52,7 +52,9 @@ def expected_by_slot(rates: dict[int, float]) -> tuple[np.ndarray, np.ndarray]:
     return edges, rate_of_slot * SLOT_MIN / 60
 
 
-def test_each_stretch_of_the_day_has_its_cumulated_rate(profile: tuple[Arrivals, dict[int, float]]) -> None:
+def test_each_stretch_of_the_day_has_its_cumulated_rate(
+    profile: tuple[ArrivalArrays, dict[int, float]],
+) -> None:
     arrivals, rates = profile
     edges, expected = expected_by_slot(rates)
     counts = np.histogram(arrivals.tick / TICKS_PER_MINUTE, edges)[0]
@@ -64,7 +66,7 @@ def test_each_stretch_of_the_day_has_its_cumulated_rate(profile: tuple[Arrivals,
     assert abs(z).max() < 4
 
 
-def test_counts_of_a_day_vary_as_poisson(profile: tuple[Arrivals, dict[int, float]]) -> None:
+def test_counts_of_a_day_vary_as_poisson(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, rates = profile
     mean = expected_by_slot(rates)[1].sum()
     counts = np.bincount(arrivals.day, minlength=DAYS)
@@ -73,7 +75,7 @@ def test_counts_of_a_day_vary_as_poisson(profile: tuple[Arrivals, dict[int, floa
     assert 0.001 < stats.chi2.sf(dispersion, DAYS - 1) < 0.999
 
 
-def test_stretches_of_a_day_are_independent(profile: tuple[Arrivals, dict[int, float]]) -> None:
+def test_stretches_of_a_day_are_independent(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     """Within an hour, where layers share their number of points, as well as between hours and days."""
     arrivals, rates = profile
     edges, expected = expected_by_slot(rates)
@@ -85,7 +87,7 @@ def test_stretches_of_a_day_are_independent(profile: tuple[Arrivals, dict[int, f
     assert abs(np.corrcoef(counts[:-1].sum(axis=1), counts[1:].sum(axis=1))[0, 1]) < 4 / np.sqrt(DAYS)
 
 
-def test_gaps_are_exponential_in_operational_time(profile: tuple[Arrivals, dict[int, float]]) -> None:
+def test_gaps_are_exponential_in_operational_time(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, rates = profile
     edges, expected = expected_by_slot(rates)
     per_day = expected.sum()
@@ -94,7 +96,7 @@ def test_gaps_are_exponential_in_operational_time(profile: tuple[Arrivals, dict[
     assert stats.kstest(np.diff(passed), "expon").pvalue > 0.001
 
 
-def test_segments_and_needs_have_their_shares(profile: tuple[Arrivals, dict[int, float]]) -> None:
+def test_segments_and_needs_have_their_shares(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, _ = profile
     table = np.bincount(arrivals.segment * 2 + arrivals.need, minlength=4)
     shares: Any = np.array([0.8 * 0.7, 0.8 * 0.3, 0.2 * 0.4, 0.2 * 0.6])

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey_of
 
-from journeysim.branch import ReplicationResult, open_days, simulate, simulate_replication
+from journeysim.branch import ReplicationResult, list_open_days, simulate, simulate_replication
 from journeysim.branch.engines import native
 
 # Kinds of days that take turns, closed days between them, and many returns to the counter.
@@ -41,7 +41,12 @@ every_kind = pytest.mark.parametrize("data", EVERY.values(), ids=EVERY)
 def run(data: dict[str, Any], days: int = 9) -> ReplicationResult:
     journey = journey_of(data)
     return simulate_replication(
-        journey, open_days(journey, MONDAY, days), seed=4, replication=2, target_wait_min=5, keep_steps=True
+        journey,
+        list_open_days(journey, MONDAY, days),
+        seed=4,
+        replication=2,
+        target_wait_min=5,
+        keep_steps=True,
     )
 
 
@@ -61,8 +66,8 @@ def test_the_keys_and_the_room_at_first_do_not_matter(monkeypatch: pytest.Monkey
     # More than there are keys at first, so the usual run asked for more as well.
     assert most is not None
     assert most > 4  # type: ignore[operator]
-    monkeypatch.setattr(native, "_TIMES", times)
-    monkeypatch.setattr(native, "_ROOM", 1 / times)
+    monkeypatch.setattr(native, "_INITIAL_OCCURRENCES", times)
+    monkeypatch.setattr(native, "_STEP_BUFFER_FACTOR", 1 / times)
     assert_equal(usual, run(RETURNS))
 
 
@@ -79,7 +84,7 @@ def test_days_that_lead_to_others_come_one_by_one_and_others_together() -> None:
     sizes = {}
     for name, data in EVERY.items():
         journey = journey_of(data)
-        batches = simulate.day_batches(journey, open_days(journey, MONDAY, 15))
+        batches = simulate.split_into_batches(journey, list_open_days(journey, MONDAY, 15))
         sizes[name] = [len(batch) for _, batch in batches]
     assert sizes["every rule"] == [1] * 15
     assert sizes["returns"] == sizes["every rule but later contacts"] == [10, 3, 2]
@@ -96,7 +101,7 @@ def test_what_comes_later_changes_no_day_before(data: dict[str, Any]) -> None:
 @pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
 def test_a_day_is_the_same_whatever_days_are_simulated_with_it(data: dict[str, Any]) -> None:
     journey = journey_of(data)
-    days = open_days(journey, MONDAY, 9)
+    days = list_open_days(journey, MONDAY, 9)
 
     def steps(some: Any) -> Any:
         result = simulate_replication(
@@ -114,7 +119,7 @@ def test_a_day_is_the_same_whatever_days_are_simulated_with_it(data: dict[str, A
 @pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
 def test_the_order_of_days_does_not_matter_to_metrics(data: dict[str, Any]) -> None:
     journey = journey_of(data)
-    days = list(open_days(journey, MONDAY, 9))
+    days = list(list_open_days(journey, MONDAY, 9))
     results = [
         simulate_replication(journey, order, seed=4, replication=2, target_wait_min=5)
         for order in (days, days[::-1], days[1::2] + days[::2])

@@ -12,7 +12,14 @@ from scipy import stats
 from tests.support.branch.days import EVERYTHING, MONDAY, batches_of, changed, journey_of
 from tests.support.strategies import FILES, journey_maps
 
-from journeysim.branch import OUTCOMES, Sum, Totals, open_days, simulate_replication, visits_from_steps
+from journeysim.branch import (
+    OUTCOMES,
+    BranchTotals,
+    VisitSum,
+    list_open_days,
+    simulate_replication,
+    visits_from_steps,
+)
 from journeysim.errors import InputError
 from journeysim.journey import Journey
 
@@ -20,8 +27,8 @@ LATER_DAYS = 40
 """Long enough for nearly every contact that random maps put off; those that take longer stay open."""
 
 
-def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[Totals, pl.DataFrame]:
-    found = open_days(journey, MONDAY, days)
+def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[BranchTotals, pl.DataFrame]:
+    found = list_open_days(journey, MONDAY, days)
     result = simulate_replication(
         journey, found, seed=seed, replication=0, target_wait_min=5, keep_steps=True
     )
@@ -39,13 +46,13 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
     first, later = visits.filter(is_first), visits.filter(~is_first)
 
     # A day by itself has first contacts only.
-    came = [batches_of(journey, [day])[0].arrivals.visit_id for day in open_days(journey, MONDAY, days)]
+    came = [batches_of(journey, [day])[0].arrivals.visit_id for day in list_open_days(journey, MONDAY, days)]
     assert first["visit_id"].to_list() == np.concatenate(came).tolist()
     assert visits["visit_id"].n_unique() == visits.height
     for keys in (["day"], ["segment"], ["need"], ["outcome"], ["segment", "need", "day"]):
         both = pl.concat([first, later]).group_by(keys).len().sort(keys)
         assert both.equals(visits.group_by(keys).len().sort(keys))
-    assert totals.sums[0, Sum.COUNT] == visits.height == totals.sums[0, : len(OUTCOMES)].sum()
+    assert totals.sums[0, VisitSum.COUNT] == visits.height == totals.sums[0, : len(OUTCOMES)].sum()
 
     whose = ["case_id", "segment", "need"]
     assert later.join(first.select(whose), on=whose, how="semi").height == later.height
@@ -55,14 +62,14 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
     beyond = visits_from_steps(longer).filter(pl.col("day") > steps["day"].max())  # type: ignore[operator]
     is_open = by_case["case_id"].is_in(beyond["case_id"].to_list())
     closed = by_case.filter(~is_open)
-    assert totals.sums[0, Sum.CASES] == closed.height
-    assert totals.sums[0, Sum.CONTACTS] == closed["contacts"].sum()
+    assert totals.sums[0, VisitSum.CASES] == closed.height
+    assert totals.sums[0, VisitSum.CONTACTS] == closed["contacts"].sum()
     took = closed["days"].list.max() - closed["days"].list.min()
-    assert totals.sums[0, Sum.CASE_DAYS] == took.sum()
+    assert totals.sums[0, VisitSum.CASE_DAYS] == took.sum()
     for number, name in enumerate(totals.segments):
         mine = closed.filter(pl.col("segment") == name)
-        assert totals.sums[1 + number, Sum.CASES] == mine.height
-        assert totals.sums[1 + number, Sum.CONTACTS] == mine["contacts"].sum()
+        assert totals.sums[1 + number, VisitSum.CASES] == mine.height
+        assert totals.sums[1 + number, VisitSum.CONTACTS] == mine["contacts"].sum()
     return later.height, int(is_open.sum())
 
 
@@ -80,7 +87,7 @@ def test_no_contact_is_lost(data: dict[str, Any]) -> None:
     except InputError:
         return
     # Recorded days have none after them on which anybody could come back.
-    if journey.arrivals.recorded is None and open_days(journey, MONDAY, 5):
+    if journey.arrivals.recorded is None and list_open_days(journey, MONDAY, 5):
         steps = simulated(journey, 5)[1]
         if steps.height:
             assert_no_contact_is_lost(journey, 5)
@@ -111,7 +118,7 @@ def test_contacts_of_a_case_are_geometric(probability: float, delay: int) -> Non
     again = {"to": "call", "after": f"{delay} days", "probability": probability}
     journey = journey_of(changed(RETURNS, {"touchpoints.call.next": [again, {"to": "leave"}]}))
     totals, steps = simulated(journey, 500)
-    cases, contacts, days = totals.sums[0, [Sum.CASES, Sum.CONTACTS, Sum.CASE_DAYS]].tolist()
+    cases, contacts, days = totals.sums[0, [VisitSum.CASES, VisitSum.CONTACTS, VisitSum.CASE_DAYS]].tolist()
     error = np.sqrt(probability / (1 - probability) ** 2 / cases)
     assert abs(contacts / cases - 1 / (1 - probability)) < 3.5 * error
     # Open every day, so that each contact comes exactly the delay after the one before.

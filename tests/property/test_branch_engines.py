@@ -15,7 +15,15 @@ from tests.support.branch.days import BUSY, MONDAY, batches_of, changed, differe
 from tests.support.branch.random_maps import branch_maps
 from tests.support.strategies import FILES, journey_maps
 
-from journeysim.branch import ENGINES, OpenDay, Outcome, OwnRules, VisitSoFar, days_before, open_days
+from journeysim.branch import (
+    ENGINES,
+    OpenDay,
+    OwnRules,
+    StepOutcome,
+    VisitSoFar,
+    list_open_days,
+    list_warm_up_days,
+)
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey
 
@@ -31,8 +39,8 @@ def assert_agree(journey: Journey, days: int | Sequence[OpenDay] = 2, *, at_once
     for one, other in zip(compiled, reference, strict=True):
         assert one.steps.visit.size >= one.arrivals.tick.size
         assert differences(one.steps, other.steps) == []
-        assert one.totals(10).cases == other.totals(10).cases
-        seen |= {Outcome(outcome).name for outcome in one.steps.outcome}
+        assert one.compute_totals(10).cases == other.compute_totals(10).cases
+        seen |= {StepOutcome(outcome).name for outcome in one.steps.outcome}
     return seen
 
 
@@ -182,8 +190,8 @@ def test_engines_agree_on_a_month_of_shipped_maps(path: Path) -> None:
 
 def test_engines_agree_on_contacts_that_began_before_the_run() -> None:
     journey = load_journey(SHIPPED[0].with_name("six-calls.yaml"))
-    days = open_days(journey, MONDAY, 5)
-    before = days_before(journey, days[0])
+    days = list_open_days(journey, MONDAY, 5)
+    before = list_warm_up_days(journey, days[0])
     assert before
     assert_agree(journey, (*before[-10:], *days))
 

@@ -11,16 +11,16 @@ from tests.support.branch.days import BUSY, EVERYTHING, batches_of, bounds, chan
 from tests.support.branch.random_maps import branch_maps
 from tests.support.strategies import FILES, journey_maps
 
-from journeysim.branch import NONE, Counts, Outcome, Plan, SimulatedDays, StepArrays
+from journeysim.branch import NONE, BranchPlan, ServerSchedule, SimulatedDays, StepArrays, StepOutcome
 from journeysim.errors import InputError
 from journeysim.journey import Journey
 
 
-def count_at(counts: Counts, tick: int) -> int:
+def count_at(counts: ServerSchedule, tick: int) -> int:
     return counts.counts[int(np.searchsorted(counts.ticks, tick, side="right")) - 1]
 
 
-def down_at(counts: Counts, tick: int) -> frozenset[int]:
+def down_at(counts: ServerSchedule, tick: int) -> frozenset[int]:
     place = int(np.searchsorted(counts.ticks, tick, side="right")) - 1
     return counts.down[place] if counts.down else frozenset()
 
@@ -40,7 +40,7 @@ def assert_rules_hold_on(batch: SimulatedDays) -> None:
     for capacity, (first, last) in zip(batch.draws.capacity, bounds(batch), strict=True):
         mine = (steps.visit >= first) & (steps.visit < last)
         day = StepArrays(*(getattr(steps, name)[mine] for name in StepArrays.__dataclass_fields__))
-        if not batch.arrivals.early.any():
+        if not batch.arrivals.early_ticks.any():
             assert_lines_are_kept(batch, day)
         assert_staff_works(batch.plan, capacity, day)
         assert_servers_serve_one_at_a_time(capacity, day)
@@ -53,7 +53,7 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
     assert np.array_equal(steps.visit[first], np.arange(arrivals.tick.size))
     came = np.where(first, arrivals.tick[steps.visit], np.roll(steps.ended, 1))
     # Who waits before an appointment joins at its time, or when served.
-    early = (came < steps.joined) & (steps.joined <= arrivals.expected[steps.visit])
+    early = (came < steps.joined) & (steps.joined <= arrivals.wait_start[steps.visit])
     # Who passes a courtesy by, perhaps after waiting for it, has no step there.
     courtesy = np.array([touchpoint.is_courtesy for touchpoint in batch.plan.touchpoint_plans])
     passed_by = courtesy.any() & (came < steps.joined)
@@ -64,10 +64,10 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
     started = steps.started != NONE
     assert (steps.ended >= steps.joined).all()
     assert (steps.started[started] >= steps.joined[started]).all()
-    served = (steps.outcome == Outcome.SERVED) | (steps.outcome == Outcome.FAILED)
+    served = (steps.outcome == StepOutcome.SERVED) | (steps.outcome == StepOutcome.FAILED)
     assert np.array_equal(started, served)
-    assert (steps.outcome != Outcome.IN_PROGRESS).all()
-    at_once = (steps.outcome == Outcome.BALKED) | (steps.outcome == Outcome.REJECTED)
+    assert (steps.outcome != StepOutcome.IN_PROGRESS).all()
+    at_once = (steps.outcome == StepOutcome.BALKED) | (steps.outcome == StepOutcome.REJECTED)
     assert np.array_equal(steps.ended[at_once], steps.joined[at_once])
     queue = steps.queue
     assert np.array_equal(steps.group == NONE, (queue == NONE) | ~started)
@@ -76,7 +76,7 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
     assert np.array_equal(steps.released[steps.group == NONE], steps.ended[steps.group == NONE])
     last = np.append(first[1:], True)
     assert (last | (steps.follow_up == NONE)).all()
-    assert (steps.outcome[steps.follow_up != NONE] == Outcome.SERVED).all()
+    assert (steps.outcome[steps.follow_up != NONE] == StepOutcome.SERVED).all()
     assert (steps.queue_length_seen[queue == NONE] == NONE).all()
     for group, plan in enumerate(batch.plan.group_plans):
         assert set(queue[steps.group == group]) <= set(plan.serves)
@@ -92,7 +92,7 @@ def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
     plan = batch.plan
     wait_end = np.where(day.started != NONE, day.started, day.ended)
     queue = np.where(day.joined_queue, day.queue, NONE)
-    of_class = batch.draws.class_of[day.visit]
+    of_class = batch.draws.customer_class[day.visit]
     for number, rules in enumerate(plan.queue_plans):
         if rules.line_group != NONE:
             continue
@@ -108,7 +108,7 @@ def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
                 assert (wait_end[ahead] <= day.started[row]).all()
 
 
-def assert_staff_works(plan: Plan, capacity: tuple[Counts, ...], day: StepArrays) -> None:
+def assert_staff_works(plan: BranchPlan, capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
     """Nobody waits while somebody who serves them is free; nobody starts beyond the roster."""
     waiting = day.joined_queue
     wait_end = np.where(day.started != NONE, day.started, day.ended)
@@ -138,7 +138,7 @@ def assert_staff_works(plan: Plan, capacity: tuple[Counts, ...], day: StepArrays
             assert busy[group] <= max(on_duty[group], has_gone)
 
 
-def assert_servers_serve_one_at_a_time(capacity: tuple[Counts, ...], day: StepArrays) -> None:
+def assert_servers_serve_one_at_a_time(capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
     """Nobody is at two services at once; who begins one, unless kept, is among the first that are up."""
     assert np.array_equal(day.server == NONE, day.group == NONE)
     for group, server in set(zip(day.group.tolist(), day.server.tolist(), strict=True)) - {(NONE, NONE)}:

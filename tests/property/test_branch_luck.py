@@ -12,7 +12,7 @@ from hypothesis import given, settings, strategies as st
 from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, batch_of, changed, journey_of
 from tests.support.branch.random_maps import branch_maps
 
-from journeysim.branch import SimulatedDays, StepDraws, open_days, simulate_replication
+from journeysim.branch import SimulatedDays, StepDraws, list_open_days, simulate_replication
 
 DAYS = 6
 NEW_PLACE = {"stage": "New", "service": {"exponential": {"mean": "3 min"}}}
@@ -22,7 +22,12 @@ NEW_STAFF = {"count": 1, "serves": ["new_line"]}
 def table(data: dict[str, Any], days: int = DAYS) -> pl.DataFrame:
     journey = journey_of(data)
     result = simulate_replication(
-        journey, open_days(journey, MONDAY, days), seed=3, replication=1, target_wait_min=5, keep_steps=True
+        journey,
+        list_open_days(journey, MONDAY, days),
+        seed=3,
+        replication=1,
+        target_wait_min=5,
+        keep_steps=True,
     )
     assert result.steps is not None
     return result.steps
@@ -112,7 +117,7 @@ def draws_of(data: dict[str, Any]) -> list[StepDraws]:
 
 def first_draws(batch: SimulatedDays) -> list[StepDraws]:
     draws = batch.draws
-    return [draws.step(touchpoint, 0) for touchpoint in range(len(batch.plan.touchpoints))]
+    return [draws.get_step_draws(touchpoint, 0) for touchpoint in range(len(batch.plan.touchpoints))]
 
 
 CHANGES = {
@@ -158,7 +163,7 @@ def test_further_rules_leave_everybodys_luck(change: str) -> None:
     assert after.arrivals.tick.size - rows.size == (3 if change == "people at opening" else 0)
     assert np.array_equal(before.draws.acceptable_wait, after.draws.acceptable_wait[rows])
     for name, a, b in zip(BUSY["touchpoints"], first_draws(before), first_draws(after), strict=True):
-        unlike = {"wrap_up"} | ({"goes_to"} if f"touchpoints.{name}.next" in FURTHER[change] else set())
+        unlike = {"wrap_up"} | ({"destination"} if f"touchpoints.{name}.next" in FURTHER[change] else set())
         for column in {f.name for f in fields(StepDraws)} - unlike:
             assert np.array_equal(getattr(a, column), getattr(b, column)[..., rows]), (name, column)
     assert not table(BUSY).equals(table(other_data))
@@ -186,14 +191,14 @@ def test_arrivals_and_services_stay_when_something_else_changes(change: str) -> 
         if not (change == "another service" and name == "machine"):
             assert np.array_equal(one.service, other.service)
         assert np.array_equal(one.fails, other.fails)
-        assert np.array_equal(one.goes_to, other.goes_to)
+        assert np.array_equal(one.destination, other.destination)
     # A change that did nothing would make this test say nothing.
     assert not table(BUSY).equals(table(other_data))
 
 
 def assert_same_arrivals(one: SimulatedDays, other: SimulatedDays) -> None:
     for f in fields(one.arrivals):
-        if f.name != "luck_address":
+        if f.name != "draw_id":
             assert np.array_equal(getattr(one.arrivals, f.name), getattr(other.arrivals, f.name)), f.name
 
 

@@ -14,7 +14,13 @@ from hypothesis import given, settings, strategies as st
 from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of
 from tests.support.branch.random_maps import branch_maps
 
-from journeysim.branch import OUTCOMES, ReplicationResult, open_days, simulate_replication, visits_from_steps
+from journeysim.branch import (
+    OUTCOMES,
+    ReplicationResult,
+    list_open_days,
+    simulate_replication,
+    visits_from_steps,
+)
 from journeysim.journey import Journey
 
 TARGET_MIN = 4.0
@@ -34,7 +40,7 @@ waited_min = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
 
 def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[ReplicationResult, pl.DataFrame]:
     """A replication, and its steps with the waits worked out."""
-    found = open_days(journey, MONDAY, days)
+    found = list_open_days(journey, MONDAY, days)
     result = simulate_replication(
         journey, found, seed=seed, replication=0, target_wait_min=TARGET_MIN, keep_steps=True
     )
@@ -217,7 +223,7 @@ def assert_metrics_agree(
 ) -> Values:
     journey = journey_of(data)
     result, steps = simulated(journey, days, seed)
-    dates = [day.date for day in open_days(journey, MONDAY, days)]
+    dates = [day.date for day in list_open_days(journey, MONDAY, days)]
     told = {(m.scope, m.name, m.metric): m.value for m in result.metrics}
     quantiles = {key: value for key, value in told.items() if key[2].endswith("_p90_min")}
     expected = metrics_again(journey, steps, dates, still_open)

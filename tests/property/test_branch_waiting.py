@@ -19,7 +19,7 @@ from tests.support.branch.days import (
     with_log,
 )
 
-from journeysim.branch import NONE, SimulatedDays, StepArrays, metrics_of
+from journeysim.branch import NONE, SimulatedDays, StepArrays, compute_metrics
 from journeysim.units import TICKS_PER_MINUTE, show_time
 
 SERVICES: list[dict[str, Any]] = [
@@ -60,7 +60,11 @@ def test_littles_law_with_the_queue_counted_at_moments(changes: dict[str, Any]) 
             for day in (steps_of(steps, first, last) for first, last in bounds(batch))
         ]
     )
-    metrics = {metric.metric: metric.value for metric in metrics_of(batch.totals(5)) if metric.scope == "all"}
+    metrics = {
+        metric.metric: metric.value
+        for metric in compute_metrics(batch.compute_totals(5))
+        if metric.scope == "all"
+    }
     turned_away = metrics["balked_fraction"] + metrics["rejected_fraction"]
     joined_per_min = metrics["visits_per_day"] * (1 - turned_away) / 120
     assert counted.mean() == pytest.approx(joined_per_min * metrics["wait_mean_min"], rel=0.01)
@@ -165,7 +169,7 @@ def test_a_server_who_wraps_up_or_is_kept_makes_people_wait_like_a_longer_servic
         steps = batch.steps
         at_counter = steps_where(steps, steps.touchpoint == 0)
         found.append((at_counter.started, at_counter.released, at_counter.queue_length_seen))
-        found[-1] += (batch.totals(5).staff,)
+        found[-1] += (batch.compute_totals(5).staff,)
     for other in found[1:]:
         for one, two in zip(found[0], other, strict=True):
             assert np.array_equal(one, two)

@@ -16,13 +16,13 @@ from tests.support.branch.worked_visits import rules
 import journeysim
 from journeysim.branch import (
     NONE,
-    Luck,
     OpenDay,
-    Outcome,
+    RandomStreams,
     SimulatedDays,
+    StepOutcome,
     compile_map,
-    open_days,
-    simulated_days,
+    list_open_days,
+    simulate_batches,
     visits_from_steps,
 )
 from journeysim.experience import (
@@ -38,7 +38,7 @@ from journeysim.experience import (
 )
 from journeysim.units import NEVER, TICKS_PER_MINUTE
 
-LUCK = Luck(4, 2)
+LUCK = RandomStreams(4, 2)
 RULES = rules()
 SENT_HOME = changed(EVERYTHING, {"hours.at_close": "leave"})
 
@@ -46,7 +46,7 @@ SENT_HOME = changed(EVERYTHING, {"hours.at_close": "leave"})
 def batches_of(data: dict[str, Any], days: int = 3) -> Iterator[tuple[SimulatedDays, ExperiencePlan]]:
     journey = journey_of(data)
     plan = compile_experience(journey, compile_map(journey), RULES)
-    for batch in simulated_days(journey, open_days(journey, MONDAY, days), LUCK):
+    for batch in simulate_batches(journey, list_open_days(journey, MONDAY, days), LUCK):
         if batch.arrivals.tick.size:
             yield batch, plan
 
@@ -78,7 +78,9 @@ def test_whoever_gave_up_or_was_turned_away_felt_it(data: dict[str, Any]) -> Non
     for batch, plan in batches_of(data):
         scores = scored(batch, plan)
         outcome = batch.steps.outcome
-        lost = np.isin(outcome, [Outcome.BALKED, Outcome.RENEGED, Outcome.REJECTED, Outcome.CLOSED])
+        lost = np.isin(
+            outcome, [StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED]
+        )
         # (Of a contact that begins in the back office the customer knows nothing yet.)
         begins = np.flatnonzero(batch.steps.step == 1)
         absent = plan.is_back[batch.steps.touchpoint[begins]][batch.steps.visit]
@@ -89,12 +91,18 @@ def test_whoever_gave_up_or_was_turned_away_felt_it(data: dict[str, Any]) -> Non
 def test_all_ways_to_be_lost_come_up() -> None:
     """Otherwise the test above would say little."""
     seen = {
-        Outcome(outcome)
+        StepOutcome(outcome)
         for data in (BUSY, SENT_HOME)
         for batch, _ in batches_of(data)
         for outcome in np.unique(batch.steps.outcome)
     }
-    assert seen >= {Outcome.BALKED, Outcome.RENEGED, Outcome.REJECTED, Outcome.CLOSED, Outcome.FAILED}
+    assert seen >= {
+        StepOutcome.BALKED,
+        StepOutcome.RENEGED,
+        StepOutcome.REJECTED,
+        StepOutcome.CLOSED,
+        StepOutcome.FAILED,
+    }
 
 
 @settings(max_examples=25)
@@ -145,7 +153,7 @@ def assert_same(one: ScoreTotals, other: ScoreTotals) -> None:
 
 
 def test_totals_of_days_add_up() -> None:
-    days = open_days(journey_of(BUSY), MONDAY, 5)
+    days = list_open_days(journey_of(BUSY), MONDAY, 5)
     one, two = totals_of(BUSY, days[:2]), totals_of(BUSY, days[2:])
     assert_same(one + two, totals_of(BUSY, days))
     assert_same(two + one, totals_of(BUSY, days))
@@ -169,7 +177,7 @@ def test_counts_and_sums_are_those_of_visits_and_steps(data: dict[str, Any]) -> 
 
 def test_a_visit_scores_the_same_whatever_days_are_simulated_with_it() -> None:
     journey = journey_of(BUSY)
-    days = open_days(journey, MONDAY, 6)
+    days = list_open_days(journey, MONDAY, 6)
     every, some = (
         score_replication(
             journey, part, RULES, seed=4, replication=2, target_wait_min=5, keep_steps=True
@@ -206,7 +214,7 @@ def test_scores_of_steps_and_visits_come_out_in_the_tables_of_a_run() -> None:
 def test_rules_reach_the_scores_and_change_nothing_else() -> None:
     def metrics(experience: ExperienceRules) -> dict[tuple[str, str, str], float]:
         journey = journey_of(BUSY)
-        days = open_days(journey, MONDAY, 2)
+        days = list_open_days(journey, MONDAY, 2)
         result = score_replication(journey, days, experience, seed=1, replication=0, target_wait_min=5)
         return {(m.scope, m.name, m.metric): m.value for m in result.metrics}
 

@@ -14,7 +14,7 @@ from tests.support.market.monthly_trace import Month, watched
 from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.branch import Luck, OwnRules, VisitSoFar
+from journeysim.branch import OwnRules, RandomStreams, VisitSoFar
 from journeysim.market import OURS, Alternative
 from journeysim.market.dynamics.people import settle_in
 from journeysim.market.projection.replication import Projected, project
@@ -71,7 +71,7 @@ def test_each_customer_comes_to_the_branch_that_is_near(two_branches: Run) -> No
     market = two_branches.scenario.options[0].market
     assert market is not None
     for replication in (0, 1):
-        places = settle_in(market, Luck(two_branches.scenario.seed, replication))
+        places = settle_in(market, RandomStreams(two_branches.scenario.seed, replication))
         steps = of(two_branches, "Today").filter(pl.col("replication") == replication)
         near = np.array([branch.name for branch in market.banks[OURS].branches])[places.near]
         assert set(steps["branch"]) == {"Centre", "Station"}

@@ -21,7 +21,7 @@ from tests.support.market.small_markets import (
     visits_of,
 )
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market import Alternative, ScoreShape, State
 from journeysim.market.customers.satisfaction import live_through
 from journeysim.market.dynamics.bank_choice import Banks, attraction, balanced, images, preferred
@@ -30,7 +30,7 @@ from journeysim.market.projection.replication import project
 from journeysim.market.word_of_mouth import Heard, take_in
 
 PEOPLE, BANKS = 60, 3
-LUCK = Luck(3, 0)
+LUCK = RandomStreams(3, 0)
 UNIT = st.floats(-1, 1)
 BANK_FIELDS = ("heard", "known", "memory")
 

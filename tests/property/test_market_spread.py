@@ -6,7 +6,7 @@ import numpy as np
 from hypothesis import given, strategies as st
 from tests.support.market.networks import assert_proper, cascade, of_pairs, random_ties, stories
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 from journeysim.market.word_of_mouth import Hearings, listeners
 
@@ -18,7 +18,7 @@ shares = st.floats(0, 1)
 def networks(draw: st.DrawFn) -> Network:
     half = draw(st.integers(1, 6))
     people = draw(st.integers(2 * half + 1, 60))
-    luck, weak = Luck(draw(seeds), 0), draw(shares)
+    luck, weak = RandomStreams(draw(seeds), 0), draw(shares)
     kind = draw(st.sampled_from(["small world", "scale free", "blocks", "random", "none"]))
     if kind == "small world":
         return small_world(people, 2 * half, draw(shares), luck, weak_share=weak)
@@ -40,7 +40,7 @@ def test_every_network_is_a_proper_one(network):
 @given(st.integers(1, 6), st.integers(0, 60), shares, seeds)
 def test_rewiring_keeps_the_number_of_ties(half, more, rewire, seed):
     people = 2 * half + 1 + more
-    network = small_world(people, 2 * half, rewire, Luck(seed, 0))
+    network = small_world(people, 2 * half, rewire, RandomStreams(seed, 0))
     assert network.tie.size == people * 2 * half
     # Everybody keeps the near end of their own ties.
     assert network.ties.min() >= half
@@ -49,7 +49,7 @@ def test_rewiring_keeps_the_number_of_ties(half, more, rewire, seed):
 @given(st.integers(1, 6), st.integers(0, 60), seeds)
 def test_scale_free_networks_have_the_ties_that_their_growth_gives(half, more, seed):
     people = 2 * half + 1 + more
-    network = scale_free(people, 2 * half, Luck(seed, 0))
+    network = scale_free(people, 2 * half, RandomStreams(seed, 0))
     assert network.tie.size // 2 == half * (half + 1) // 2 + (people - half - 1) * half
     assert network.ties.min() >= half
 
@@ -73,7 +73,7 @@ def test_relabelling_and_reordering_ties_change_nothing_else(network, data):
 def test_everybody_told_is_somebody_else_and_ties_come_first(network, told, seed):
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
-    heard = listeners(network, teller, number, stories(len(told)), Luck(seed, 0).key("told"))
+    heard = listeners(network, teller, number, stories(len(told)), RandomStreams(seed, 0).key("told"))
     for story in range(len(told)):
         mine = heard.listener[heard.story == story].tolist()
         assert len(mine) == max(0, min(number[story], network.people - 1))
@@ -90,7 +90,7 @@ def test_everybody_told_is_somebody_else_and_ties_come_first(network, told, seed
 def test_stories_are_passed_on_along_ties_to_who_has_not_heard_them(network, told, one, other, seed):
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
-    luck, address = Luck(seed, 0), stories(len(told))
+    luck, address = RandomStreams(seed, 0), stories(len(told))
     begun = listeners(network, teller, number, address, luck.key("told"))
 
     def passed(probability: float) -> Hearings:

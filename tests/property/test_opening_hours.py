@@ -60,5 +60,5 @@ def test_a_day_is_as_long_as_its_hours(opening: tuple[list[bool], str]) -> None:
     is_open, hours = opening
     plan = plan_day(journey_of(open_every_day(hours)), A_MONDAY)
     assert plan is not None
-    assert plan.paid_ticks(0) == 2 * to_ticks(60) * sum(is_open)
-    assert_allclose(plan.cumulated_rate[1][-1], RATES[is_open].sum())
+    assert plan.sum_paid_ticks(0) == 2 * to_ticks(60) * sum(is_open)
+    assert_allclose(plan.cumulative_arrivals[1][-1], RATES[is_open].sum())

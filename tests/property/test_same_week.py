@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from journeysim.branch import paid_hours_per_week
+from journeysim.branch import compute_weekly_paid_hours
 from journeysim.journey import Journey, parse_journey, value_at
 from journeysim.search.staffing import kinds_of_days
 from journeysim.units import WEEKDAYS, show_time
@@ -103,7 +103,7 @@ def meaning(journey: Journey) -> Any:
     steps = [(journey.per_hour_on(day), journey.roster_on("tellers", day)) for day in dates]
     days = [[round(value_at(which, minute), 9) for minute in minutes for which in both] for both in steps]
     kinds = [(kind.dates, kind.spans, kind.beside) for kind in kinds_of_days(journey, dates)]
-    return days, paid_hours_per_week(journey, dates), kinds
+    return days, compute_weekly_paid_hours(journey, dates), kinds
 
 
 @pytest.mark.parametrize("seed", range(2))

@@ -9,7 +9,7 @@ import pytest
 from scipy import stats
 from tests.support.branch.days import arrivals_of, batch_of, changed, journey_of, one_queue
 
-from journeysim.branch import Arrivals
+from journeysim.branch import ArrivalArrays
 from journeysim.units import TICKS_PER_MINUTE
 
 DAYS = 4000
@@ -17,7 +17,7 @@ MEAN = 60
 """Arrivals expected in two hours at 30 an hour."""
 
 
-def counts(cv: float, **changes: Any) -> tuple[np.ndarray, Arrivals]:
+def counts(cv: float, **changes: Any) -> tuple[np.ndarray, ArrivalArrays]:
     """How many come on each day, and who."""
     data = one_queue(**{"arrivals": {"per_hour": 30, "day_cv": cv}} | changes)
     arrivals = arrivals_of(journey_of(data), DAYS, seed=3)

@@ -15,7 +15,7 @@ from tests.conftest import ROOT
 from tests.support.branch.days import MONDAY, changed, journey_of
 from tests.support.branch.markov_network import PriorityClass, network_day, priority_day
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.branch.theory.transient import Period, QueueDay, queue_day, single_server_day
 from journeysim.journey import load_journey
 
@@ -48,7 +48,11 @@ def assert_agrees(data: dict[str, Any], days: int, truth: Truth, precision: floa
     found: dict[tuple[str, str, str], list[float]] = {key: [] for key in truth}
     for replication in range(REPLICATIONS):
         result = simulate_replication(
-            journey, open_days(journey, MONDAY, days), seed=5, replication=replication, target_wait_min=10
+            journey,
+            list_open_days(journey, MONDAY, days),
+            seed=5,
+            replication=replication,
+            target_wait_min=10,
         )
         for metric in result.metrics:
             key = (metric.scope, metric.name, metric.metric)

@@ -12,7 +12,14 @@ import numpy as np
 import pytest
 from tests.support.branch.days import MONDAY, journey_of, one_queue
 
-from journeysim.branch import Luck, Outcome, SimulatedDays, metrics_of, open_days, simulated_days
+from journeysim.branch import (
+    RandomStreams,
+    SimulatedDays,
+    StepOutcome,
+    compute_metrics,
+    list_open_days,
+    simulate_batches,
+)
 from journeysim.branch.theory.transient import Period, queue_day
 from journeysim.statistics import estimate
 from journeysim.units import TICKS_PER_MINUTE
@@ -33,12 +40,14 @@ def sums_by_day(batch: SimulatedDays) -> np.ndarray:
     """Visits, minutes waited, visits that waited and that gave up, by day: shape (days, 4)."""
     steps, days = batch.steps, len(batch.days)
     day = batch.arrivals.day[steps.visit]
-    until = np.where(steps.outcome == Outcome.RENEGED, steps.ended, steps.started)
+    until = np.where(steps.outcome == StepOutcome.RENEGED, steps.ended, steps.started)
     wait = (until - steps.joined) / TICKS_PER_MINUTE
-    weights = (np.ones_like(wait), wait, wait > 0, steps.outcome == Outcome.RENEGED)
+    weights = (np.ones_like(wait), wait, wait > 0, steps.outcome == StepOutcome.RENEGED)
     sums = np.column_stack([np.bincount(day, weight, minlength=days) for weight in weights])
     # What is counted here is what a run counts.
-    found = {one.metric: one.value for one in metrics_of(batch.totals(10.0)) if one.scope == "all"}
+    found = {
+        one.metric: one.value for one in compute_metrics(batch.compute_totals(10.0)) if one.scope == "all"
+    }
     total = sums.sum(axis=0)
     assert total[1:] / total[0] == pytest.approx([found[metric] for metric in METRICS], rel=1e-12)
     return sums
@@ -47,10 +56,12 @@ def sums_by_day(batch: SimulatedDays) -> np.ndarray:
 def values_by_experiment() -> np.ndarray:
     """Values by experiment, replication and metric; experiment d is day d of each replication."""
     journey = journey_of(MAP)
-    days = open_days(journey, MONDAY, EXPERIMENTS, ())
+    days = list_open_days(journey, MONDAY, EXPERIMENTS, ())
     values = []
     for replication in range(REPLICATIONS):
-        parts = [sums_by_day(batch) for batch in simulated_days(journey, days, Luck(17, replication))]
+        parts = [
+            sums_by_day(batch) for batch in simulate_batches(journey, days, RandomStreams(17, replication))
+        ]
         sums = np.concatenate(parts)
         values.append(sums[:, 1:] / sums[:, :1])
     return np.stack(values, axis=1)

@@ -12,7 +12,7 @@ from tests.conftest import ROOT
 from tests.support.branch.days import MONDAY, journey_of, one_queue
 from tests.support.branch.worked_visits import PLAIN, rules
 
-from journeysim.branch import open_days
+from journeysim.branch import list_open_days
 from journeysim.experience import ExperienceRules, ScoredReplication, ScoreSum, score_replication
 from journeysim.journey import Journey, load_journey
 from journeysim.market import default_behaviour
@@ -22,7 +22,7 @@ ATTENTIVE, INDIFFERENT = (0.6, 1.0), (0.05, 0.6)
 
 
 def replications(journey: Journey, experience: ExperienceRules, days: int) -> list[ScoredReplication]:
-    opened = open_days(journey, MONDAY, days)
+    opened = list_open_days(journey, MONDAY, days)
     return [
         score_replication(journey, opened, experience, seed=8, replication=number, target_wait_min=10)
         for number in range(REPLICATIONS)
@@ -112,7 +112,7 @@ def test_attentive_encounters_come_as_often_as_the_map_says() -> None:
 def test_the_measured_branch_feels_as_in_its_model() -> None:
     """Visits bad, neutral and good were .117, .158 and .725 of all in the prototype of the whole model."""
     journey = load_journey(ROOT / "journeys" / "measured-branch.yaml")
-    opened = open_days(journey, MONDAY, 60)
+    opened = list_open_days(journey, MONDAY, 60)
     result = score_replication(
         journey, opened, default_behaviour(), seed=1, replication=0, target_wait_min=10, keep_steps=True
     )

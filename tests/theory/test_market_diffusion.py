@@ -12,7 +12,7 @@ from tests.support.market.diffusion import (
 )
 from tests.support.market.networks import of_pairs, random_regular, random_ties
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import small_world
 
 
@@ -23,8 +23,10 @@ def test_independent_cascade_on_a_random_10_regular_graph(probability, expected)
     people, worlds = 60_000, 6
     means = []
     for world in range(worlds):
-        network = random_regular(people, 10, Luck(13, world))
-        means.append(cascade_sizes(network, np.arange(0, people, 4), probability, Luck(13, world)).mean())
+        network = random_regular(people, 10, RandomStreams(13, world))
+        means.append(
+            cascade_sizes(network, np.arange(0, people, 4), probability, RandomStreams(13, world)).mean()
+        )
     error = np.std(means, ddof=1) / np.sqrt(worlds)
     assert abs(np.mean(means) - expected) < 3.5 * error
     assert error < 0.02 * expected
@@ -44,8 +46,10 @@ def test_final_size_on_poisson_graphs(reproduction, share):
     people, worlds, ties = 20_000, 12, 8
     sizes, starts = [], []
     for world in range(worlds):
-        network = random_ties(people, ties, Luck(14, world))
-        reached = cascade_sizes(network, np.arange(10), reproduction / ties, Luck(14, world)) / people
+        network = random_ties(people, ties, RandomStreams(14, world))
+        reached = (
+            cascade_sizes(network, np.arange(10), reproduction / ties, RandomStreams(14, world)) / people
+        )
         large = reached > 0.05
         starts.append(large.mean())
         if large.any():
@@ -68,22 +72,22 @@ def test_final_size_below_and_near_the_threshold():
 
 def test_relabelling_people_leaves_cascades_as_large():
     """Luck moves with the numbers of people, sizes of cascades do not."""
-    network = random_ties(2000, 6, Luck(15, 0))
+    network = random_ties(2000, 6, RandomStreams(15, 0))
     owner = np.repeat(np.arange(2000), network.ties)
     once = owner < network.tie
     label = np.random.default_rng(5).permutation(2000)
     renamed = of_pairs(2000, label[owner[once]], label[network.tie[once]])
     seeds = np.repeat(np.arange(2000), 10)
-    here = cascade_sizes(network, seeds, 0.12, Luck(15, 1)).reshape(2000, 10).mean(axis=1)
-    there = cascade_sizes(renamed, label[seeds], 0.12, Luck(15, 1)).reshape(2000, 10).mean(axis=1)
+    here = cascade_sizes(network, seeds, 0.12, RandomStreams(15, 1)).reshape(2000, 10).mean(axis=1)
+    there = cascade_sizes(renamed, label[seeds], 0.12, RandomStreams(15, 1)).reshape(2000, 10).mean(axis=1)
     difference = here - there
     assert difference.std() > 0
     assert abs(difference.mean()) < 3.5 * difference.std() / np.sqrt(2000)
 
 
 def test_what_is_no_seed_is_refused():
-    network = small_world(100, 4, 0.1, Luck(1, 0))
+    network = small_world(100, 4, 0.1, RandomStreams(1, 0))
     for seeds in ([100], [-1]):
         with pytest.raises(ValueError, match="numbers of people, 0 to 99"):
-            independent_cascade(network, np.array(seeds), 0.1, Luck(1, 0))
-    assert cascade_sizes(network, np.array([1, 2]), 0, Luck(1, 0)).tolist() == [1, 1]
+            independent_cascade(network, np.array(seeds), 0.1, RandomStreams(1, 0))
+    assert cascade_sizes(network, np.array([1, 2]), 0, RandomStreams(1, 0)).tolist() == [1, 1]

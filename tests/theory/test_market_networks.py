@@ -7,7 +7,7 @@ import pytest
 from scipy import sparse, stats
 from tests.support.market.networks import matrix, random_regular, random_ties
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 
 PEOPLE = 100_000
@@ -36,7 +36,7 @@ def goodness(seen: np.ndarray, chance: np.ndarray, count: int) -> float:
 @pytest.mark.parametrize("ties", [4, 8, 16])
 def test_a_ring_clusters_as_watts_and_strogatz_say(ties):
     """3 (k - 2) / (4 (k - 1)) (Barrat & Weigt 2000)."""
-    assert clustering(small_world(2000, ties, 0, Luck(1, 0))) == pytest.approx(
+    assert clustering(small_world(2000, ties, 0, RandomStreams(1, 0))) == pytest.approx(
         3 * (ties - 2) / (4 * (ties - 1))
     )
 
@@ -44,7 +44,7 @@ def test_a_ring_clusters_as_watts_and_strogatz_say(ties):
 @pytest.mark.parametrize("rewire", [0.05, 0.25])
 def test_clustering_falls_with_the_cube_of_what_is_not_rewired(rewire):
     """A triangle lasts if none of its ties is rewired (Barrat & Weigt 2000)."""
-    found = [clustering(small_world(5000, 16, rewire, Luck(1, world))) for world in range(6)]
+    found = [clustering(small_world(5000, 16, rewire, RandomStreams(1, world))) for world in range(6)]
     ring = 3 * 14 / (4 * 15)
     error = np.std(found, ddof=1) / np.sqrt(len(found))
     # Both are means over people of unequal numbers of ties, which the cube leaves out: 1% at most here.
@@ -54,7 +54,7 @@ def test_clustering_falls_with_the_cube_of_what_is_not_rewired(rewire):
 @pytest.mark.parametrize("rewire", [0.1, 0.25, 1.0])
 def test_numbers_of_ties_in_a_small_world_are_as_barrat_and_weigt_say(rewire):
     """k / 2 of one's own, binomial ones that were not rewired away, Poisson ones that were rewired here."""
-    network = small_world(PEOPLE, 16, rewire, Luck(2, 0))
+    network = small_world(PEOPLE, 16, rewire, RandomStreams(2, 0))
     numbers = np.arange(60)
     kept = stats.binom.pmf(numbers, 8, 1 - rewire)
     chance = np.convolve(kept, stats.poisson.pmf(numbers, 8 * rewire))[:52]
@@ -65,7 +65,7 @@ def test_numbers_of_ties_in_a_small_world_are_as_barrat_and_weigt_say(rewire):
 
 
 def test_a_share_of_ties_is_rewired():
-    network = small_world(PEOPLE, 16, 0.25, Luck(2, 1))
+    network = small_world(PEOPLE, 16, 0.25, RandomStreams(2, 1))
     owner = np.repeat(np.arange(PEOPLE), network.ties)
     away = np.minimum((owner - network.tie) % PEOPLE, (network.tie - owner) % PEOPLE)
     ties = PEOPLE * 8
@@ -77,13 +77,13 @@ def test_a_share_of_ties_is_rewired():
 
 def test_small_worlds_hang_together():
     for rewire in (0, 0.25, 1.0):
-        assert pieces(small_world(PEOPLE, 16, rewire, Luck(3, 0))) == 1
-    assert pieces(small_world(1000, 2, 0, Luck(3, 0))) == 1
+        assert pieces(small_world(PEOPLE, 16, rewire, RandomStreams(3, 0))) == 1
+    assert pieces(small_world(1000, 2, 0, RandomStreams(3, 0))) == 1
 
 
 def test_numbers_of_ties_of_a_scale_free_network_fall_as_theory_says():
     """P(k) = 2 m (m + 1) / (k (k + 1) (k + 2)) (Bollobás, Riordan, Spencer & Tusnády 2001)."""
-    network = scale_free(PEOPLE, 16, Luck(4, 0))
+    network = scale_free(PEOPLE, 16, RandomStreams(4, 0))
     m = 8
     for number in (8, 9, 10, 12, 16, 20, 30, 50):
         chance = m * (m + 1) / (number * (number + 1))
@@ -95,7 +95,7 @@ def test_numbers_of_ties_of_a_scale_free_network_fall_as_theory_says():
 
 def test_the_tail_of_a_scale_free_network_has_exponent_3():
     """Barabási & Albert (1999); maximum likelihood by Clauset, Shalizi & Newman (2009)."""
-    network = scale_free(PEOPLE, 16, Luck(4, 1))
+    network = scale_free(PEOPLE, 16, RandomStreams(4, 1))
     lowest = 40
     tail = network.ties[network.ties >= lowest]
     # k (k + 1) (k + 2) is (k + 1)^3 all but exactly.
@@ -107,7 +107,7 @@ def test_the_tail_of_a_scale_free_network_has_exponent_3():
 def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
     """within + (1 - within) * s of the ties of a segment of share s lie in it (Coleman 1958)."""
     segment = np.repeat([0, 1, 2], [70_000, 20_000, 10_000])
-    network = blocks(segment, 16, 0.6, Luck(5, 0))
+    network = blocks(segment, 16, 0.6, RandomStreams(5, 0))
     owner = np.repeat(segment, network.ties)
     for kind, share in enumerate((0.7, 0.2, 0.1)):
         mine = owner == kind
@@ -126,7 +126,7 @@ def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
 
 def test_blocks_without_homophily_are_a_random_network_and_with_all_of_it_fall_apart():
     segment = np.arange(20_000) % 4
-    mixed, apart = blocks(segment, 16, 0, Luck(5, 1)), blocks(segment, 16, 1, Luck(5, 1))
+    mixed, apart = blocks(segment, 16, 0, RandomStreams(5, 1)), blocks(segment, 16, 1, RandomStreams(5, 1))
     owner = np.repeat(segment, mixed.ties)
     assert abs((segment[mixed.tie] == owner).mean() - 0.25) < 4 * np.sqrt(2 * 0.25 * 0.75 / owner.size)
     assert pieces(mixed) == 1
@@ -135,7 +135,7 @@ def test_blocks_without_homophily_are_a_random_network_and_with_all_of_it_fall_a
 
 
 def test_random_networks_have_poisson_numbers_of_ties():
-    network = random_ties(PEOPLE, 8, Luck(6, 0))
+    network = random_ties(PEOPLE, 8, RandomStreams(6, 0))
     assert (
         goodness(np.bincount(network.ties, minlength=40)[:40], stats.poisson.pmf(np.arange(40), 8), PEOPLE)
         > 1e-3
@@ -148,7 +148,7 @@ def test_regular_networks_are_drawn_alike_among_all():
     seen = np.zeros((30, 30))
     count = 400
     for world in range(count):
-        seen += matrix(random_regular(30, 3, Luck(7, world))).toarray()
+        seen += matrix(random_regular(30, 3, RandomStreams(7, world))).toarray()
     pairs = seen[np.triu_indices(30, 1)]
     spread = (pairs - count * 3 / 29) / np.sqrt(count * 3 / 29 * 26 / 29)
     assert np.abs(spread).max() < 4.5
@@ -157,5 +157,5 @@ def test_regular_networks_are_drawn_alike_among_all():
 
 def test_neighbours_on_the_ring_are_not_who_comes_early_in_a_file():
     """People keep their neighbours whatever the size of the market: a person's ties do not move with it."""
-    small, large = small_world(1000, 4, 0, Luck(8, 0)), small_world(2000, 4, 0, Luck(8, 0))
+    small, large = small_world(1000, 4, 0, RandomStreams(8, 0)), small_world(2000, 4, 0, RandomStreams(8, 0))
     assert small.of(500).tolist() == large.of(500).tolist() == [498, 499, 501, 502]

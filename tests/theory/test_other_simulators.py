@@ -12,7 +12,7 @@ import pytest
 from tests.support.branch.days import MONDAY, arrivals_of, changed, journey_of, with_log
 
 from journeysim import OwnRules, VisitSoFar, formulas
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.journey import Journey
 
 SERVICES_MIN = (0.313, 0.103, 0.699, 0.015, 0.154, 0.012, 1.478, 2.593, 0.297, 0.052)
@@ -45,7 +45,7 @@ def waits_min(
         for replication in range(replications)
         for metric in simulate_replication(
             journey,
-            open_days(journey, MONDAY, days),
+            list_open_days(journey, MONDAY, days),
             seed=1,
             replication=replication,
             target_wait_min=10,

@@ -8,7 +8,7 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import Replay, Verdict, back_test
 from journeysim.calibration.validation.judgement import Fitness
 from journeysim.journey import parse_journey
@@ -33,7 +33,7 @@ touchpoints:
 def tickets(text, number, folder=None):
     """Tickets of twenty days, as `read_log` returns them."""
     journey = parse_journey(text, folder=folder)
-    days = open_days(journey, date(2027, 3, 1), DAYS)
+    days = list_open_days(journey, date(2027, 3, 1), DAYS)
     steps = simulate_replication(
         journey, days, seed=number, replication=0, target_wait_min=10, keep_steps=True
     ).steps

@@ -11,7 +11,7 @@ import polars as pl
 import pytest
 from scipy import stats
 
-from journeysim.branch import LEAVE, compile_map, open_days, simulate_replication
+from journeysim.branch import LEAVE, compile_map, list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, read_own_steps
 from journeysim.journey import load_journey
 
@@ -23,7 +23,7 @@ MAPS = ("measured-branch", "classic-bank")
 def fitted_back(journey, replication, days, path):
     result = simulate_replication(
         journey,
-        open_days(journey, MONDAY, days),
+        list_open_days(journey, MONDAY, days),
         seed=1,
         replication=replication,
         target_wait_min=10,

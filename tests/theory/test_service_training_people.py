@@ -9,7 +9,7 @@ import pytest
 from tests.support.market.claims import SURE, assert_share
 from tests.support.market.small_markets import others, sample_choices, state_of, visits_of as by_hand
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.experience import SATISFIED
 from journeysim.market import State, default_behaviour
 from journeysim.market.customers.satisfaction import RUNGS, Visits, live_through, rungs
@@ -19,7 +19,7 @@ from journeysim.market.network.graph import small_world
 from journeysim.market.word_of_mouth import spread, stories_of, take_in
 
 RULES = default_behaviour()
-LUCK = Luck(11, 0)
+LUCK = RandomStreams(11, 0)
 
 
 def people(number: int, banks: int = 1, **others: np.ndarray) -> State:

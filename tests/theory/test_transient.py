@@ -14,7 +14,14 @@ from scipy.special import iv
 from tests.support.branch.markov_network import PriorityClass, network_day, priority_day, traffic_equations
 
 from journeysim import formulas
-from journeysim.branch.theory.transient import Moves, Period, evolve, generator, queue_day, single_server_day
+from journeysim.branch.theory.transient import (
+    ChainTransitions,
+    Period,
+    build_generator,
+    evolve,
+    queue_day,
+    single_server_day,
+)
 
 
 @pytest.mark.parametrize(
@@ -39,11 +46,11 @@ def test_mm1_opens_empty_as_in_the_textbook():
     """P(empty at t) of M/M/1 by its Bessel series, for a queue watched for half an hour."""
     up, down, minutes, places = 0.1, 0.15, 30.0, 80
     states = np.arange(places)
-    chain = generator(
+    chain = build_generator(
         places,
         [
-            Moves(states[:-1], states[1:], np.full(places - 1, up)),
-            Moves(states[1:], states[:-1], np.full(places - 1, down)),
+            ChainTransitions(states[:-1], states[1:], np.full(places - 1, up)),
+            ChainTransitions(states[1:], states[:-1], np.full(places - 1, down)),
         ],
     )
     chance = evolve(sparse.csr_array(chain.T), np.eye(1, places)[0], minutes).end
@@ -60,7 +67,7 @@ def test_evolve_is_the_matrix_exponential(seed, minutes):
     rates = luck.exponential(size=(6, 6)) * (luck.random((6, 6)) < 0.5)
     np.fill_diagonal(rates, 0)
     source, target = np.nonzero(rates)
-    chain = generator(6, [Moves(source, target, rates[source, target])])
+    chain = build_generator(6, [ChainTransitions(source, target, rates[source, target])])
     start = luck.random(6)
     result = evolve(chain, start, minutes)
     augmented = np.zeros((7, 7))

@@ -21,15 +21,15 @@ from scipy.special import stdtr
 from tests.conftest import ROOT
 
 from journeysim import compiled
-from journeysim.branch import LEAVE, Outcome, StepArrays
+from journeysim.branch import LEAVE, StepArrays, StepOutcome
 from journeysim.branch.engines import reference
-from journeysim.branch.engines.custom_rules import RULES
+from journeysim.branch.engines.custom_rules import RULE_NAMES
 from journeysim.branch.engines.native import DISCIPLINES
-from journeysim.branch.metrics import HALF_HOURS, Sum
-from journeysim.branch.model.routing import KEEPS_SERVER
-from journeysim.branch.sampling.draws import STREAMS
+from journeysim.branch.metrics import HALF_HOURS, VisitSum
+from journeysim.branch.model.routing import HOLDS_SERVER
+from journeysim.branch.sampling.draws import STEP_STREAMS
 from journeysim.compiled import build, market_loops
-from journeysim.compiled.binding import _start_of, fields_of
+from journeysim.compiled.binding import _get_data_pointer, parse_struct_fields
 from journeysim.examples import KINDS, shipped_names
 from journeysim.experience import CAUSES, KANO, SCORE_STEPS, ExperienceRules, ScoreSum
 from journeysim.experience.perception import Speaks
@@ -37,7 +37,7 @@ from journeysim.market.customers.satisfaction import RUNGS, Temper
 from journeysim.market.dynamics.churn import ALL_REASONS, REASONS
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE
 
-HEADERS = "\n".join(path.read_text() for path in sorted(build.HERE.glob("*.[ch]")))
+HEADERS = "\n".join(path.read_text() for path in sorted(build.SOURCE_DIR.glob("*.[ch]")))
 
 
 def enumeration(name: str) -> list[str]:
@@ -48,7 +48,7 @@ def enumeration(name: str) -> list[str]:
 def test_arrays_are_passed_by_the_address_that_numpy_reports():
     table = np.arange(12.0).reshape(3, 4)
     for array in (table, table[1], table[2, 1:], table[:0], np.frombuffer(b"read only", dtype=np.uint8)):
-        assert _start_of(array) == array.ctypes.data
+        assert _get_data_pointer(array) == array.ctypes.data
 
 
 def experience_models() -> list[type[BaseModel]]:
@@ -63,7 +63,7 @@ def experience_models() -> list[type[BaseModel]]:
 def test_ctrl_c_during_a_call_stays_a_ctrl_c():
     """Python raises it where a function in Python begins, also one that ctypes would call."""
     people, zero = np.arange(3, dtype=np.uint32), np.zeros(3, dtype=np.uint32)
-    compiled.uniforms(people, people, zero, 0, (1, 2))
+    compiled.draw_uniforms(people, people, zero, 0, (1, 2))
     for moment in itertools.count():
         functions = itertools.count()
 
@@ -73,7 +73,7 @@ def test_ctrl_c_during_a_call_stays_a_ctrl_c():
 
         sys.setprofile(press)
         try:
-            compiled.uniforms(people, people, zero, 0, (1, 2))
+            compiled.draw_uniforms(people, people, zero, 0, (1, 2))
             break
         except KeyboardInterrupt:
             pass
@@ -83,33 +83,35 @@ def test_ctrl_c_during_a_call_stays_a_ctrl_c():
 
 
 def test_a_library_that_aborts_leaves_last_words_and_the_exit_code():
-    code = "import os; from journeysim import compiled; compiled.leave_on_abort('没有内存\\n', 3); os.abort()"
+    code = "import os; from journeysim import compiled; compiled.exit_on_abort('没有内存\\n', 3); os.abort()"
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, check=False)
     assert (done.returncode, done.stderr.decode()) == (3, "没有内存\n")
 
 
 def test_a_struct_takes_the_fields_that_c_declares_and_no_others():
     address = {name: np.zeros(3, dtype=np.uint32) for name in ("low", "high", "day")}
-    people = {name: np.zeros(3, dtype=np.int32) for name in ("teller", "told")}
-    assert market_loops.Told(**address, **people, stories=3).stories == 3
+    people = {name: np.zeros(3, dtype=np.int32) for name in ("sender", "audience")}
+    assert market_loops.StoryKeys(**address, **people, stories=3).stories == 3
     for wrong in ({}, {"stories": 3, "people": 9}, {"stories": 3, "low": np.zeros(3)}):
         with pytest.raises(AssertionError):
-            market_loops.Told(**address | people | wrong)
+            market_loops.StoryKeys(**address | people | wrong)
 
 
 def test_both_engines_have_the_same_constants():
     assert enumeration("Family") == [family.name for family in compiled.Family]
-    assert enumeration("Status") == [status.name for status in compiled.Status]
-    assert enumeration("Outcome") == [outcome.name for outcome in Outcome if outcome != Outcome.IN_PROGRESS]
-    assert enumeration("Temper") == [temper.name for temper in Temper]
-    assert enumeration("Stream") == [stream.upper().replace("-", "_") for stream in STREAMS]
+    assert enumeration("EngineStatus") == [status.name for status in compiled.EngineStatus]
+    assert enumeration("StepOutcome") == [
+        outcome.name for outcome in StepOutcome if outcome != StepOutcome.IN_PROGRESS
+    ]
+    assert enumeration("VisitReaction") == [temper.name for temper in Temper]
+    assert enumeration("Stream") == [stream.upper().replace("-", "_") for stream in STEP_STREAMS]
     assert enumeration("Discipline") == [word.upper() for word in DISCIPLINES]
-    assert enumeration("Rule") == [f"OWN_{name.upper()}" for name in RULES]
+    assert enumeration("Rule") == [f"CUSTOM_{name.upper()}" for name in RULE_NAMES]
     assert enumeration("Column") == [*(field.name.upper() for field in fields(StepArrays)), "COLUMNS"]
-    assert len(fields(StepArrays)) == compiled.COLUMNS
-    assert f"LEAVE = {LEAVE}, KEEPS_SERVER = 1 << 20, MOST_STEPS = {reference.MOST_STEPS}," in HEADERS
-    assert f"STEPS_NAMED = {compiled.STEPS_NAMED} " in HEADERS
-    assert KEEPS_SERVER == 1 << 20
+    assert len(fields(StepArrays)) == compiled.STEP_COLUMN_COUNT
+    assert f"LEAVE = {LEAVE}, HOLDS_SERVER = 1 << 20, MAX_STEPS = {reference.MAX_STEPS}," in HEADERS
+    assert f"REPORTED_STEPS = {compiled.REPORTED_STEPS} " in HEADERS
+    assert HOLDS_SERVER == 1 << 20
     assert "#define NEVER ((int64_t)1 << 62)" in HEADERS
     assert NEVER == 1 << 62
     assert f"#define TICKS_PER_MINUTE {TICKS_PER_MINUTE}.0" in HEADERS
@@ -119,19 +121,19 @@ def test_both_engines_have_the_same_constants():
 def test_sums_have_the_same_columns():
     # C has a JOINED of its own, a column of steps.
     names = [
-        member.name.replace("JOINED", "JOINED_COUNT") if member == Sum.JOINED else member.name
-        for member in Sum
+        member.name.replace("JOINED", "JOINED_COUNT") if member == VisitSum.JOINED else member.name
+        for member in VisitSum
     ]
-    assert enumeration("Sum") == [f"COUNT = {Sum.COUNT}", *names[Sum.COUNT + 1 :], "SUMS"]
+    assert enumeration("VisitSum") == [f"COUNT = {VisitSum.COUNT}", *names[VisitSum.COUNT + 1 :], "SUMS"]
     assert enumeration("ScoreSum") == [*(member.name for member in ScoreSum), "SCORE_SUMS"]
     assert f"#define HALF_HOURS {HALF_HOURS}\n" in HEADERS
-    assert "#define PARTS 0x1p20\n" in HEADERS
+    assert "#define SCORE_SCALE 0x1p20\n" in HEADERS
     assert SCORE_STEPS == 1 << 20
 
 
 @pytest.mark.parametrize("model", experience_models())
 def test_constants_of_experience_are_handed_over_in_the_order_of_their_structs(model):
-    assert list(model.model_fields) == list(fields_of(model.__name__))
+    assert list(model.model_fields) == list(parse_struct_fields(model.__name__))
 
 
 def test_scores_know_the_same_kinds():
@@ -141,35 +143,35 @@ def test_scores_know_the_same_kinds():
     assert enumeration("Reason") == [*(reason.upper() for reason in REASONS), "REASONS"]
     assert enumeration("OptionReason")[1:] == [ALL_REASONS[-1].upper(), "ALL_REASONS"]
     assert f"#define BLOCK {market_loops.BLOCK} " in HEADERS
-    assert enumeration("Rung") == [rung.upper() for rung in RUNGS]
+    assert enumeration("LoyaltyTier") == [rung.upper() for rung in RUNGS]
 
 
 @pytest.fixture
 def sources(tmp_path, monkeypatch):
     """A copy of the sources without a library."""
-    for path in build.HERE.glob("*.[ch]"):
+    for path in build.SOURCE_DIR.glob("*.[ch]"):
         shutil.copy(path, tmp_path)
-    monkeypatch.setattr(build, "HERE", tmp_path)
+    monkeypatch.setattr(build, "SOURCE_DIR", tmp_path)
     return tmp_path
 
 
 @pytest.mark.slow
 def test_a_changed_source_has_another_library(sources):
-    before = build.library()
+    before = build.get_library_path()
     build.compile_library(before)
     assert [path.name for path in sources.iterdir() if path.suffix not in (".c", ".h")] == [before.name]
     assert hasattr(ctypes.CDLL(str(before)), "simulate_days")
     with (sources / "philox.c").open("a") as source:
         source.write("\n")
-    assert build.library() != before
-    assert not build.library().exists()
+    assert build.get_library_path() != before
+    assert not build.get_library_path().exists()
 
 
 @pytest.mark.slow
 def test_what_cannot_be_compiled_says_why_and_leaves_nothing(sources):
     (sources / "broken.c").write_text("int main(\n")
-    with pytest.raises(build.CannotCompile, match=r"compiler failed \(.*broken\.c.*pip install ziglang"):
-        build.compile_library(build.library())
+    with pytest.raises(build.CompileError, match=r"compiler failed \(.*broken\.c.*pip install ziglang"):
+        build.compile_library(build.get_library_path())
     assert {path.suffix for path in sources.iterdir()} == {".c", ".h"}
 
 
@@ -185,19 +187,19 @@ def test_without_a_compiler_one_line_says_what_to_install(monkeypatch):
     monkeypatch.delenv("CC", raising=False)
     monkeypatch.setattr(build.shutil, "which", lambda name: None)
     monkeypatch.setattr(build, "find_spec", lambda name: None)
-    with pytest.raises(build.CannotCompile, match="pip install ziglang") as caught:
-        build.compilers()
+    with pytest.raises(build.CompileError, match="pip install ziglang") as caught:
+        build.find_compilers()
     assert "\n" not in str(caught.value)
     monkeypatch.setattr(build, "find_spec", lambda name: object())
-    assert build.compilers() == [[sys.executable, "-m", "ziglang", "cc", "-mcpu=baseline"]]
+    assert build.find_compilers() == [[sys.executable, "-m", "ziglang", "cc", "-mcpu=baseline"]]
 
 
 def test_other_platforms_are_compiled_for_by_zig_alone(monkeypatch):
     monkeypatch.setattr(build, "find_spec", lambda name: object())
     arm = build.PLATFORMS["manylinux_2_17_aarch64"]
-    (command,) = build.compilers(arm)
+    (command,) = build.find_compilers(arm)
     assert command[-2:] == ["-target", "aarch64-linux-gnu.2.17"]
-    assert build.library(arm).name.endswith("-aarch64.so")
+    assert build.get_library_path(arm).name.endswith("-aarch64.so")
 
 
 def test_the_tag_of_a_linux_wheel_names_the_newest_glibc_that_is_needed(tmp_path, monkeypatch):

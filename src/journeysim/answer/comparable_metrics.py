@@ -18,7 +18,7 @@ from datetime import timedelta
 
 import polars as pl
 
-from journeysim.branch import OpenDay, is_open, open_days, share_who_queue
+from journeysim.branch import OpenDay, compute_queueing_share, is_open, list_open_days
 from journeysim.market import MONTHS_AHEAD, MONTHS_PER_YEAR, OURS
 from journeysim.scenario import Option, Scenario
 
@@ -57,8 +57,8 @@ def counts_all(scenario: Scenario) -> bool:
 def _shares_who_queue(option: Option) -> list[float]:
     """Share of the visits to each of our branches that come to a queue."""
     if option.market is None:
-        return [share_who_queue(option.journey)]
-    return [share_who_queue(branch.journey) for branch in option.market.banks[OURS].branches]
+        return [compute_queueing_share(option.journey)]
+    return [compute_queueing_share(branch.journey) for branch in option.market.banks[OURS].branches]
 
 
 def metric_weighed(metric: str, scenario: Scenario) -> str:
@@ -71,7 +71,7 @@ def days_for_a_year(option: Option) -> Sequence[OpenDay]:
     days = option.days
     if days[-1].number >= 6 or option.journey.arrivals.recorded is not None:
         return days
-    return open_days(option.journey, days[0].date)
+    return list_open_days(option.journey, days[0].date)
 
 
 def open_days_a_year(option: Option) -> float:

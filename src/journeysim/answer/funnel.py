@@ -11,7 +11,7 @@ from unicodedata import east_asian_width
 from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
-from journeysim.branch import exit_name, unserved_cause
+from journeysim.branch import format_exit_name, format_unserved_cause
 from journeysim.language import _, marked
 
 Kind = Literal["reached", "success", "loss", "unnamed"]
@@ -20,12 +20,12 @@ _OPTIONS_PER_TABLE = 4
 _HEADING_WIDTH = 15
 _CASES = "cases_per_day"
 _BUILT_IN_LOSSES = {
-    unserved_cause("balked"): marked("lost: did not join the queue"),
-    unserved_cause("rejected"): marked("lost: no room in the queue"),
-    unserved_cause("reneged"): marked("lost: abandoned the queue"),
-    unserved_cause("closed"): marked("lost: sent home at closing"),
-    unserved_cause("in_progress"): marked("lost: unfinished at closing"),
-    unserved_cause("failed"): marked("lost: the service failed"),
+    format_unserved_cause("balked"): marked("lost: did not join the queue"),
+    format_unserved_cause("rejected"): marked("lost: no room in the queue"),
+    format_unserved_cause("reneged"): marked("lost: abandoned the queue"),
+    format_unserved_cause("closed"): marked("lost: sent home at closing"),
+    format_unserved_cause("in_progress"): marked("lost: unfinished at closing"),
+    format_unserved_cause("failed"): marked("lost: the service failed"),
     "withdrawn": marked("lost: withdrew while waiting"),
 }
 
@@ -98,7 +98,7 @@ def _rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[FunnelR
     causes = list(_causes(run))
     for step in steps:
         parts: list[tuple[str, Kind, str]] = [(step, "reached", step)]
-        parts += [(label, kind, exit_name(step, cause)) for cause, label, kind in causes]
+        parts += [(label, kind, format_exit_name(step, cause)) for cause, label, kind in causes]
         for label, kind, name in parts:
             estimates = reached if kind == "reached" else ended
             cases = [each[name][_CASES].mean if name in each else 0.0 for each in estimates]

@@ -14,7 +14,13 @@ import numpy as np
 from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.metric_columns import currency_text, listed
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.branch import BesideMeasured, Explanation, MeasuredNumber, Quantity, beside_measured
+from journeysim.branch import (
+    GapExplanation,
+    MeasuredQuantity,
+    MeasurementComparison,
+    TouchpointMeasurement,
+    compare_with_measurements,
+)
 from journeysim.errors import show
 from journeysim.journey import Journey, days_heading, look_up
 from journeysim.language import _, filled, marked, plural, says, spoken_language, translated
@@ -360,24 +366,26 @@ def _changes(scenario: Scenario, common: tuple[Constant, ...]) -> tuple[Changed,
 
 def measured_lines(journey: Journey) -> tuple[str, ...]:
     """Lines without a full stop on every measured number of a map; none where nothing was measured."""
-    return tuple(map(_line, beside_measured(journey)))
+    return tuple(map(_line, compare_with_measurements(journey)))
 
 
-def _line(beside: BesideMeasured) -> str:
+def _line(beside: MeasurementComparison) -> str:
     """How far the map is from a number, and what would explain it."""
-    number = beside.number
+    number = beside.measurement
     texts = {
         "place": number.touchpoint.replace("_", " "),
         "measured": _value(number, number.value),
-        "found": _value(number, beside.found),
+        "found": _value(number, beside.simulated),
         "target": duration_text(number.within_min),
     }
     line = {
-        Quantity.WAIT: _("{place}: the mean wait was {measured}, but the map gives {found}"),
-        Quantity.LATE: _("{place}: {measured} were served within {target}, but the map gives {found}"),
-        Quantity.GAVE_UP: _("{place}: {measured} gave up, but the map gives {found}"),
+        MeasuredQuantity.WAIT: _("{place}: the mean wait was {measured}, but the map gives {found}"),
+        MeasuredQuantity.LATE: _(
+            "{place}: {measured} were served within {target}, but the map gives {found}"
+        ),
+        MeasuredQuantity.ABANDONED: _("{place}: {measured} gave up, but the map gives {found}"),
     }[number.quantity].format(**texts)
-    if beside.may_be_chance:
+    if beside.is_consistent:
         return _("{line}, which may be chance").format(line=line)
     if not beside.explanations:
         more = _(
@@ -389,11 +397,11 @@ def _line(beside: BesideMeasured) -> str:
     return more.format(line=line, reasons=listed(reasons, _("or")), **texts)
 
 
-def _reason(beside: BesideMeasured, explanation: Explanation) -> str:
-    if explanation.what == "service":
+def _reason(beside: MeasurementComparison, explanation: GapExplanation) -> str:
+    if explanation.parameter == "service":
         before, after = map(_mean_text, (explanation.before, explanation.after))
         return _("if a service took {after} instead of {before}").format(after=after, before=before)
-    if explanation.what == "customers":
+    if explanation.parameter == "customers":
         text = (
             _("if {share} more customers came")
             if explanation.after > 1
@@ -405,15 +413,15 @@ def _reason(beside: BesideMeasured, explanation: Explanation) -> str:
         if explanation.after > 0
         else _("with {n} fewer on duty in {group} ({value})")
     )
-    group, value = explanation.group.replace("_", " "), _value(beside.number, explanation.value)
+    group, value = explanation.group.replace("_", " "), _value(beside.measurement, explanation.value)
     return text.format(n=f"{abs(explanation.after):.0f}", group=group, value=value)
 
 
-def _value(number: MeasuredNumber, value: float) -> str:
+def _value(number: TouchpointMeasurement, value: float) -> str:
     """A value of the measured number in the words in which it is known."""
-    if number.quantity == Quantity.WAIT:
+    if number.quantity == MeasuredQuantity.WAIT:
         return _mean_text(value)
-    return f"{1 - value if number.quantity == Quantity.LATE else value:.0%}"
+    return f"{1 - value if number.quantity == MeasuredQuantity.LATE else value:.0%}"
 
 
 def _mean_text(minutes: float) -> str:

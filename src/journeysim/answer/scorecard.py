@@ -20,7 +20,7 @@ from journeysim.answer.comparison import (
 from journeysim.answer.effects import Effect, Size, compare_options
 from journeysim.answer.metric_columns import currency_text
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.branch import ShortLog, short_log
+from journeysim.branch import ShortLog, detect_short_log
 from journeysim.journey import changed_unnamed_exits
 from journeysim.language import _
 from journeysim.market import MONTHS_PER_YEAR
@@ -175,7 +175,7 @@ class Scorecard(OptionComparer):
         """The lengths of the recorded log and of the warm-up, if the log is too short to count outcomes."""
         if self.in_market or not self.has_outcomes:
             return None
-        logs = (short_log(option.journey, option.days) for option in self.run.scenario.options)
+        logs = (detect_short_log(option.journey, option.days) for option in self.run.scenario.options)
         return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
 
     def changed_exits(self, option: OptionResult) -> tuple[str, ...]:

@@ -22,7 +22,7 @@ from journeysim.answer.metric_columns import few, listed
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Scorecard, Spread
 from journeysim.answer.uncertainty import FEWEST_FOR_PERCENTILES
-from journeysim.branch import pay_on, slots_beside
+from journeysim.branch import compare_slots, compute_daily_staff_cost
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.language import _, plural
@@ -159,16 +159,16 @@ class SideEffects(Scorecard):
             )
             texts = {"n": f"{n:,}", "lacking": f"{n - round(kept):,}", "later": f"{later:,}"}
             return [sentence.format(**texts, share=f"{share:.0%}")]
-        slots = slots_beside(before.journey, after.journey, before.weeks)
+        slots = compare_slots(before.journey, after.journey, before.weeks)
         if (
             slots is not None
-            and all(each.taken for each in slots)
-            and sum(slots[1].there) < sum(slots[0].there)
+            and all(each.booked_share for each in slots)
+            and sum(slots[1].supply) < sum(slots[0].supply)
         ):
             usual, now = slots
             waits = [
                 plural("{n} day", "{n} days", round(days)).format(n=round(days))
-                for days in (each.days_until_free() for each in slots)
+                for days in (each.compute_lead_days() for each in slots)
             ]
             sentence = (
                 _(
@@ -181,7 +181,7 @@ class SideEffects(Scorecard):
                     "one is {now} away, not {usual}."
                 )
             )
-            shares = {"taken": f"{now.taken:.0%}", "before": f"{usual.taken:.0%}"}
+            shares = {"taken": f"{now.booked_share:.0%}", "before": f"{usual.booked_share:.0%}"}
             return [sentence.format(usual=waits[0], now=waits[1], **shares)]
         fewer = float(expected.booked.sum()) - kept
         if after.journey.arrivals.booked is None or fewer < LEAST_CUSTOMERS:
@@ -322,4 +322,8 @@ def _open_as(maps: Same) -> Journey:
 
 def _wages(journey: Journey, day: date) -> float:
     """Cost of people on a date."""
-    return sum(cost for group, cost in pay_on(journey, day).items() if journey.staff[group].kind == "person")
+    return sum(
+        cost
+        for group, cost in compute_daily_staff_cost(journey, day).items()
+        if journey.staff[group].kind == "person"
+    )

@@ -356,10 +356,10 @@ def _save_memory(way_on: str) -> None:
     os.environ |= {"MALLOC_ARENA_MAX": "1", "POLARS_MAX_THREADS": "1"}
     with contextlib.suppress(AttributeError):  # of another C library than GNU's
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
-    from journeysim.compiled import leave_on_abort
+    from journeysim.compiled import exit_on_abort
 
     words = said_in(error_language(sys.argv[1:]), _with_way_on(OUT_OF_MEMORY, way_on))
-    leave_on_abort(f"{words}\n", STOPPED_EARLY)
+    exit_on_abort(f"{words}\n", STOPPED_EARLY)
 
 
 def _interrupt(_signal: int, _frame: FrameType | None) -> NoReturn:

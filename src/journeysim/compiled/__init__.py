@@ -13,23 +13,25 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.compiled.binding import (
-    KEY as KEY,
-    Ask as Ask,
+    KEY_DTYPE as KEY_DTYPE,
     Key as Key,
     PersonArray as PersonArray,
-    Rows as Rows,
+    RuleCallback as RuleCallback,
     SignArray as SignArray,
     Struct,
+    StructArray as StructArray,
     WordArray as WordArray,
     call,
-    loaded_library as loaded_library,
-    rows_of,
+    load_library as load_library,
+    make_struct_dtype,
 )
-from journeysim.compiled.market_loops import Attraction as Attraction
+from journeysim.compiled.market_loops import BankAttraction as BankAttraction
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-DISTRIBUTION, RANK = rows_of("Distribution"), rows_of("Rank")
-TOUCHPOINT, QUEUE, GROUP = map(rows_of, ("TouchpointRules", "QueueRules", "GroupRules"))
+DISTRIBUTION_DTYPE, RANK_DTYPE = make_struct_dtype("Distribution"), make_struct_dtype("Rank")
+TOUCHPOINT_DTYPE, QUEUE_DTYPE, GROUP_DTYPE = map(
+    make_struct_dtype, ("TouchpointRules", "QueueRules", "GroupRules")
+)
 
 
 class Family(IntEnum):
@@ -47,42 +49,42 @@ class Family(IntEnum):
     MIXTURE = 9
 
 
-class Status(IntEnum):
+class EngineStatus(IntEnum):
     """Why `simulate_days` came back."""
 
     DONE = 0
-    NEEDS_ROOM = 1
+    BUFFER_FULL = 1
     NEEDS_KEYS = 2
     ENDLESS_ROUTE = 3
     NO_MEMORY = 4
     RULE_FAILED = 5
 
 
-class BranchDays(Struct):
+class EngineInputs(Struct):
     """All that branch days depend on; see branch_day.h."""
 
 
-COLUMNS = 13
+STEP_COLUMN_COUNT = 13
 """Numbers of a step; their order is that of `enum Column` in branch_day.h."""
 
 
-class Strips(Struct):
+class ArrivalStrips(Struct):
     """Everything that arrivals depend on; see arrivals.c."""
 
 
-class Totals(Struct):
+class TotalsArgs(Struct):
     """Steps, and the arrays to which their sums are added; see totals.c."""
 
 
-class ServedAgain(Struct):
-    """Customers of recorded days, who is on duty, and the array that `serve_again` fills; see again.c."""
+class ReplayArgs(Struct):
+    """Customers of recorded days, who is on duty, and the array that `replay_queue` fills; see again.c."""
 
 
-class Scoring(Struct):
+class ScoringArgs(Struct):
     """Visits, all that their scores depend on, and the arrays that `score_visits` fills; see scoring.c."""
 
 
-def uniforms(
+def draw_uniforms(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> FloatArray:
     """Numbers of one stream, uniform on (0, 1), by address."""
@@ -91,7 +93,7 @@ def uniforms(
     return out
 
 
-def pairs(
+def draw_uniform_pairs(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> tuple[FloatArray, FloatArray]:
     """Two independent numbers of one stream for each address."""
@@ -100,7 +102,7 @@ def pairs(
     return first, second
 
 
-def words(
+def draw_words(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> WordArray:
     """The four words of Philox for each address, shape (4, addresses)."""
@@ -109,26 +111,28 @@ def words(
     return out
 
 
-def minutes(
-    distributions: Rows,
+def draw_minutes(
+    distributions: StructArray,
     values: FloatArray,
-    keys: Rows,
+    keys: StructArray,
     number: IntArray,
-    who: tuple[WordArray, WordArray, WordArray],
+    draw_id: tuple[WordArray, WordArray, WordArray],
     replication: int,
 ) -> FloatArray:
     """Duration in minutes of each address, from its distribution by ``number``; NaN where that is -1."""
     out = np.empty(number.size)
-    of_each = np.ascontiguousarray(number, dtype=np.int64)
-    call("fill_minutes", out, distributions, values, keys, of_each, *who, replication, number.size)
+    indices = np.ascontiguousarray(number, dtype=np.int64)
+    call("fill_minutes", out, distributions, values, keys, indices, *draw_id, replication, number.size)
     return out
 
 
-def minutes_at(u: FloatArray, distributions: Rows, values: FloatArray, number: IntArray) -> FloatArray:
+def look_up_minutes(
+    u: FloatArray, distributions: StructArray, values: FloatArray, number: IntArray
+) -> FloatArray:
     """Durations in minutes than which a share ``u`` is shorter, each of its distribution by ``number``."""
     out = np.empty(u.size)
-    at, of_each = np.ascontiguousarray(u, np.float64), np.ascontiguousarray(number, np.int64)
-    call("fill_minutes_at", out, at, distributions, values, of_each, u.size)
+    quantile_levels, indices = np.ascontiguousarray(u, np.float64), np.ascontiguousarray(number, np.int64)
+    call("fill_quantile_minutes", out, quantile_levels, distributions, values, indices, u.size)
     return out
 
 
@@ -139,7 +143,7 @@ def normal_deviates(p: FloatArray) -> FloatArray:
     return out
 
 
-def gamma_table(shape: float, pieces: int, low: float, width: float) -> FloatArray:
+def tabulate_gamma(shape: float, pieces: int, low: float, width: float) -> FloatArray:
     """Logarithms of the gamma distribution's quantiles at scale 1, as cubic pieces over the normal deviate.
 
     Parameters
@@ -163,54 +167,54 @@ def two_sided_p(t: float, degrees: int) -> float:
     return float(p[0])
 
 
-STEPS_NAMED = 8
+REPORTED_STEPS = 8
 """Latest steps of an endless route that are named."""
 
 
-class Simulated(NamedTuple):
+class EngineProgress(NamedTuple):
     """How far `simulate_days` came."""
 
-    status: Status  # why it stopped
+    status: EngineStatus  # why it stopped
     day: int  # the first day that is not simulated
     steps: IntArray  # those of the days before it, shape (COLUMNS, steps)
-    answers: int  # how many an analyst's rules gave on the days before it
+    rule_calls: int  # how many an analyst's rules gave on the days before it
     route: list[int]  # the latest touchpoints of an endless route
 
 
-def simulate_days(plan: BranchDays, first: int, room: int) -> Simulated:
+def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EngineProgress:
     """Simulate branch days from ``first`` on, until all are done or something is missing.
 
     Parameters
     ----------
-    room : steps that there is room for.
+    buffer_size : steps that there is room for.
     """
-    out = np.empty((COLUMNS, room), dtype=np.int64)
-    progress = np.array([first, 0, 0, *[0] * STEPS_NAMED])
-    status = call("simulate_days", plan, out, room, progress, calls_back=bool(plan.ask))
-    day, steps, answers, *route = progress.tolist()
-    return Simulated(Status(status), day, out[:, :steps], answers, route)
+    out = np.empty((STEP_COLUMN_COUNT, buffer_size), dtype=np.int64)
+    progress = np.array([first, 0, 0, *[0] * REPORTED_STEPS])
+    status = call("simulate_days", plan, out, buffer_size, progress, calls_back=bool(plan.call_rule))
+    day, steps, rule_calls, *route = progress.tolist()
+    return EngineProgress(EngineStatus(status), day, out[:, :steps], rule_calls, route)
 
 
-def draw_arrivals(strips: Strips, room: int) -> tuple[IntArray, WordArray]:
+def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, WordArray]:
     """Arrivals of days, in order.
 
     Parameters
     ----------
-    room : number of all points.
+    buffer_size : number of all points.
 
     Returns
     -------
     Position of the day, tick, segment with place among its points, and segment alone, shape (4, arrivals);
     and the words of their addresses, shape (3, arrivals).
     """
-    out, address = np.empty((4, room), dtype=np.int64), np.empty((3, room), dtype=np.uint32)
-    arrivals = call("draw_arrivals", strips, out, address, room)
+    out, id_words = np.empty((4, buffer_size), dtype=np.int64), np.empty((3, buffer_size), dtype=np.uint32)
+    arrivals = call("draw_arrivals", strips, out, id_words, buffer_size)
     if arrivals < 0:
-        raise MemoryError(f"no memory for {room} arrivals")
-    return out[:, :arrivals], address[:, :arrivals]
+        raise MemoryError(f"no memory for {buffer_size} arrivals")
+    return out[:, :arrivals], id_words[:, :arrivals]
 
 
-def pick(u: FloatArray, shares: FloatArray, row: IntArray) -> IntArray:
+def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntArray:
     """Number of the share into which each ``u`` falls.
 
     Parameters
@@ -219,11 +223,11 @@ def pick(u: FloatArray, shares: FloatArray, row: IntArray) -> IntArray:
     row : by ``u``.
     """
     number = np.empty(u.size, dtype=np.int64)
-    call("pick", number, u, shares, row, shares.shape[1], u.size)
+    call("sample_categories", number, u, shares, row, shares.shape[1], u.size)
     return number
 
 
-def name_people(u: FloatArray, segment: IntArray, members: IntArray, begin: IntArray) -> IntArray:
+def sample_members(u: FloatArray, segment: IntArray, members: IntArray, begin: IntArray) -> IntArray:
     """A member of each ``segment``, all equally likely; -1 where it has none.
 
     Parameters
@@ -231,31 +235,31 @@ def name_people(u: FloatArray, segment: IntArray, members: IntArray, begin: IntA
     members, begin : people by segment, and where each segment begins.
     """
     person = np.empty(u.size, dtype=np.int64)
-    call("name_people", person, u, segment, members, begin, u.size)
+    call("sample_members", person, u, segment, members, begin, u.size)
     return person
 
 
 def find_bookers(
     bookings: tuple[IntArray, WordArray, WordArray, WordArray],
-    crowd: tuple[IntArray, IntArray, FloatArray],
+    catchment: tuple[IntArray, IntArray, FloatArray],
     is_customer: BoolArray,
     replication: int,
-    keys: Rows,
+    keys: StructArray,
 ) -> IntArray:
     """Who takes each booking: the first customer among the people whom it names, or -1.
 
     Parameters
     ----------
     bookings : the segment and the address of each.
-    crowd : people by segment, where each segment begins, and how many of it there are per customer at the
+    catchment : people by segment, where each segment begins, and how many of it there are per customer at the
         start: of so many bookings as there are fewer customers now, nobody takes any.
     is_customer : by person.
     keys : of whether a booking is taken, and of each person whom it names.
     """
-    size, segments = bookings[0].size, crowd[2].size
-    person, room = np.empty(size, dtype=np.int64), np.empty(segments)
-    crowd_now = (*crowd, is_customer, room, segments)
-    call("find_bookers", person, *bookings, *crowd_now, replication, keys, keys.size - 1, size)
+    size, segments = bookings[0].size, catchment[2].size
+    person, scratch = np.empty(size, dtype=np.int64), np.empty(segments)
+    catchment_args = (*catchment, is_customer, scratch, segments)
+    call("find_bookers", person, *bookings, *catchment_args, replication, keys, keys.size - 1, size)
     return person
 
 
@@ -265,15 +269,15 @@ def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) ->
     return customers[: call("find_customers", customers, place, person, is_customer, place.size)]
 
 
-def sum_steps(totals: Totals) -> None:
+def sum_steps(totals: TotalsArgs) -> None:
     """Add the steps of some days to the sums."""
-    are_summed = call("sum_steps", totals)
-    assert are_summed, "Sum in branch/metrics.py and in compiled/totals.c differ"
+    is_summed = call("sum_steps", totals)
+    assert is_summed, "Sum in branch/metrics.py and in compiled/totals.c differ"
 
 
-def serve_again(days: ServedAgain) -> None:
+def replay_queue(days: ReplayArgs) -> None:
     """Serve customers of recorded days again, first come, first served; fills ``in_time``."""
-    call("serve_again", days)
+    call("replay_queue", days)
 
 
 def score_waits(perceived_min: FloatArray, acceptable_min: FloatArray, rules: FloatArray) -> FloatArray:
@@ -290,7 +294,7 @@ def score_encounters(quality: FloatArray, kano: int, rules: FloatArray) -> Float
     return score
 
 
-def score_visits(scoring: Scoring) -> None:
+def score_visits(scoring: ScoringArgs) -> None:
     """Score visits whose steps stand together; fills the arrays from ``score`` on."""
     call("score_visits", scoring)
 
@@ -299,7 +303,7 @@ def sum_scores(
     sums: IntArray,
     visits: tuple[FloatArray, IntArray],
     steps: tuple[IntArray, IntArray, FloatArray, FloatArray, FloatArray],
-    lines: tuple[float, float, float],
+    thresholds: tuple[float, float, float],
     segments: int,
 ) -> None:
     """Add scores to ``sums``: a row for all, which stays as it is, the segments, then the touchpoints.
@@ -308,12 +312,12 @@ def sum_scores(
     ----------
     visits : score and segment of each.
     steps : of each its visit, its touchpoint, its score and those of its wait and its encounter.
-    lines : scores from which on a visit satisfies and makes promoters, and below which detractors.
+    thresholds : scores from which on a visit satisfies and makes promoters, and below which detractors.
     """
-    call("sum_scores", sums, *visits, *steps, *lines, visits[0].size, steps[0].size, segments)
+    call("sum_scores", sums, *visits, *steps, *thresholds, visits[0].size, steps[0].size, segments)
 
 
-def leave_on_abort(words: str, exit_code: int) -> None:
+def exit_on_abort(message: str, exit_code: int) -> None:
     """Let the program say something and leave where a library aborts it, as polars does without memory."""
-    text = np.frombuffer(words.encode(), dtype=np.uint8)
-    call("leave_on_abort", text, text.size, exit_code)
+    text = np.frombuffer(message.encode(), dtype=np.uint8)
+    call("exit_on_abort", text, text.size, exit_code)

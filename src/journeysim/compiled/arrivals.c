@@ -5,10 +5,10 @@
 #include "durations.h"
 #include "export.h"
 
-#define HOUR ((int64_t)60 << 20)
+#define TICKS_PER_HOUR ((int64_t)60 << 20)
 #define LAYER_HEIGHT 10.0
 #define INDEX_BITS 30 /* of a point among those of its day; above them stands its time */
-#define PARTS 2       /* of a day for each point, so that few share one */
+#define BUCKETS_PER_POINT 2       /* of a day for each point, so that few share one */
 
 /* Everything that arrivals depend on. A strip is a segment's layer of ten arrivals an hour. */
 typedef struct {
@@ -24,7 +24,7 @@ typedef struct {
     int64_t opens, closes;       /* ticks between which somebody can arrive */
     int64_t replication;
     const Key *keys; /* of the time and the mark of a point */
-} Strips;
+} ArrivalStrips;
 
 /* The points of a day: their addresses, when in the hour they are, and those that arrive. */
 typedef struct {
@@ -32,66 +32,66 @@ typedef struct {
     double *time;
     uint32_t *low, *high, *day;
     int32_t *first;
-} Points;
+} DayPoints;
 
-static double rate_at(const Strips *in, int64_t tick) {
+static double get_rate(const ArrivalStrips *in, int64_t tick) {
     int64_t i = 0;
     while (i < in->rates && in->rate_tick[i] <= tick) i++;
     return i ? in->rate[i - 1] : 0.0;
 }
 
 /* The lowest rate in the hour that begins at a tick. */
-static double lowest_rate(const Strips *in, int64_t start) {
-    double lowest = rate_at(in, start);
+static double find_lowest_rate(const ArrivalStrips *in, int64_t start) {
+    double lowest = get_rate(in, start);
     for (int64_t i = 0; i < in->rates; i++)
-        if (in->rate_tick[i] > start && in->rate_tick[i] < start + HOUR && in->rate[i] < lowest)
+        if (in->rate_tick[i] > start && in->rate_tick[i] < start + TICKS_PER_HOUR && in->rate[i] < lowest)
             lowest = in->rate[i];
     return lowest;
 }
 
-static void list_points(const Strips *in, int64_t day, Points at) {
+static void list_points(const ArrivalStrips *in, int64_t day, DayPoints buffer) {
     int64_t size = 0;
     for (int64_t strip = 0; strip < in->strips; strip++) {
         int64_t segment = in->segment[strip], end = size + in->points[day * in->strips + strip];
         int64_t order = segment << 32 | in->hour[strip] << 27 | in->layer[strip] << 6;
         for (; size < end; size++, order++) {
-            at.order[size] = order;
-            at.low[size] = (uint32_t)order;
-            at.high[size] = in->tag[segment];
-            at.day[size] = (uint32_t)in->day_number[day];
+            buffer.order[size] = order;
+            buffer.low[size] = (uint32_t)order;
+            buffer.high[size] = in->tag[segment];
+            buffer.day[size] = (uint32_t)in->day_number[day];
         }
     }
 }
 
 /* Finds the points that arrive, each as its ticks after opening and its index; returns how many. */
-static int64_t find_arriving(const Strips *in, int64_t day, Points at) {
+static int64_t thin_points(const ArrivalStrips *in, int64_t day, DayPoints buffer) {
     int64_t i = 0, arriving = 0;
     for (int64_t strip = 0; strip < in->strips; strip++) {
         double layer = (double)in->layer[strip], share = in->share[in->segment[strip]];
-        int64_t start = in->hour[strip] * HOUR, end = i + in->points[day * in->strips + strip];
+        int64_t start = in->hour[strip] * TICKS_PER_HOUR, end = i + in->points[day * in->strips + strip];
         /* Where the whole strip lies under the rate, nobody need look at marks. */
-        int all = LAYER_HEIGHT * (layer + 1.0) < lowest_rate(in, start) * share * in->day_factor[day];
+        int all = LAYER_HEIGHT * (layer + 1.0) < find_lowest_rate(in, start) * share * in->day_factor[day];
         for (; i < end; i++) {
-            int64_t tick = start + llrint(at.time[i] * (double)HOUR);
-            if (!all || tick == start + HOUR) {
-                Address who = {at.low[i], at.high[i], at.day[i], (uint32_t)in->replication};
-                double mark = LAYER_HEIGHT * (layer + uniform(in->keys[1], who));
-                if (mark >= rate_at(in, tick) * share * in->day_factor[day]) continue;
+            int64_t tick = start + llrint(buffer.time[i] * (double)TICKS_PER_HOUR);
+            if (!all || tick == start + TICKS_PER_HOUR) {
+                DrawId draw_id = {buffer.low[i], buffer.high[i], buffer.day[i], (uint32_t)in->replication};
+                double mark = LAYER_HEIGHT * (layer + uniform(in->keys[1], draw_id));
+                if (mark >= get_rate(in, tick) * share * in->day_factor[day]) continue;
             }
             if (tick >= in->opens && tick < in->closes)
-                at.arriving[arriving++] = (tick - in->opens) << INDEX_BITS | i;
+                buffer.arriving[arriving++] = (tick - in->opens) << INDEX_BITS | i;
         }
     }
     return arriving;
 }
 
 /* Sorts numbers that are spread over a range: each into its part of it, then past its neighbours. */
-static void sort_spread(int64_t *numbers, int64_t size, int64_t end, int64_t *room, int32_t *first) {
+static void bucket_sort(int64_t *numbers, int64_t size, int64_t end, int64_t *room, int32_t *first) {
     int shift = 0;
-    while (end >> shift > PARTS * size) shift++;
-    memset(first, 0, (size_t)(PARTS * size + 3) * sizeof *first);
+    while (end >> shift > BUCKETS_PER_POINT * size) shift++;
+    memset(first, 0, (size_t)(BUCKETS_PER_POINT * size + 3) * sizeof *first);
     for (int64_t i = 0; i < size; i++) first[(numbers[i] >> shift) + 2]++;
-    for (int64_t i = 2; i < PARTS * size + 2; i++) first[i] += first[i - 1];
+    for (int64_t i = 2; i < BUCKETS_PER_POINT * size + 2; i++) first[i] += first[i - 1];
     for (int64_t i = 0; i < size; i++) room[first[(numbers[i] >> shift) + 1]++] = numbers[i];
     for (int64_t i = 0; i < size; i++) {
         int64_t place = i;
@@ -100,7 +100,7 @@ static void sort_spread(int64_t *numbers, int64_t size, int64_t end, int64_t *ro
     }
 }
 
-static int64_t points_of(const Strips *in, int64_t day) {
+static int64_t count_points(const ArrivalStrips *in, int64_t day) {
     int64_t points = 0;
     for (int64_t strip = 0; strip < in->strips; strip++) points += in->points[day * in->strips + strip];
     return points;
@@ -108,33 +108,33 @@ static int64_t points_of(const Strips *in, int64_t day) {
 
 /* Arrivals by day, tick and order: four rows of `out` and three of `address`, with room for all points. Returns
    how many come, or -1 where memory is short. */
-EXPORT int64_t draw_arrivals(const Strips *in, int64_t *out, uint32_t *address, int64_t room) {
-    int64_t total = 0, most = 0;
+EXPORT int64_t draw_arrivals(const ArrivalStrips *in, int64_t *out, uint32_t *id_words, int64_t room) {
+    int64_t total = 0, max_points = 0;
     for (int64_t day = 0; day < in->days; day++)
-        if (points_of(in, day) > most) most = points_of(in, day);
-    most += 2;
-    int64_t *all = malloc((size_t)most * (4 * sizeof(int64_t) + (3 + PARTS) * sizeof(int32_t)));
+        if (count_points(in, day) > max_points) max_points = count_points(in, day);
+    max_points += 2;
+    int64_t *all = malloc((size_t)max_points * (4 * sizeof(int64_t) + (3 + BUCKETS_PER_POINT) * sizeof(int32_t)));
     if (!all) return -1;
-    uint32_t *words = (uint32_t *)(all + 4 * most);
-    Points at = {
-        .order = all, .arriving = all + most, .sorted = all + 2 * most, .time = (double *)(all + 3 * most),
-        .low = words, .high = words + most, .day = words + 2 * most, .first = (int32_t *)(words + 3 * most)};
+    uint32_t *words = (uint32_t *)(all + 4 * max_points);
+    DayPoints buffer = {
+        .order = all, .arriving = all + max_points, .sorted = all + 2 * max_points, .time = (double *)(all + 3 * max_points),
+        .low = words, .high = words + max_points, .day = words + 2 * max_points, .first = (int32_t *)(words + 3 * max_points)};
     for (int64_t day = 0; day < in->days; day++) {
-        list_points(in, day, at);
+        list_points(in, day, buffer);
         fill_uniforms(
-            at.time, at.low, at.high, at.day, in->replication, in->keys->first, in->keys->second,
-            points_of(in, day));
-        int64_t size = find_arriving(in, day, at);
-        sort_spread(at.arriving, size, in->closes - in->opens << INDEX_BITS, at.sorted, at.first);
+            buffer.time, buffer.low, buffer.high, buffer.day, in->replication, in->keys->first, in->keys->second,
+            count_points(in, day));
+        int64_t size = thin_points(in, day, buffer);
+        bucket_sort(buffer.arriving, size, in->closes - in->opens << INDEX_BITS, buffer.sorted, buffer.first);
         for (int64_t i = 0; i < size; i++, total++) {
-            int64_t point = at.arriving[i] & (((int64_t)1 << INDEX_BITS) - 1);
+            int64_t point = buffer.arriving[i] & (((int64_t)1 << INDEX_BITS) - 1);
             out[total] = day;
-            out[room + total] = in->opens + (at.arriving[i] >> INDEX_BITS);
-            out[2 * room + total] = at.order[point];
-            out[3 * room + total] = at.order[point] >> 32;
-            address[total] = at.low[point];
-            address[room + total] = at.high[point];
-            address[2 * room + total] = at.day[point];
+            out[room + total] = in->opens + (buffer.arriving[i] >> INDEX_BITS);
+            out[2 * room + total] = buffer.order[point];
+            out[3 * room + total] = buffer.order[point] >> 32;
+            id_words[total] = buffer.low[point];
+            id_words[room + total] = buffer.high[point];
+            id_words[2 * room + total] = buffer.day[point];
         }
     }
     free(all);
@@ -145,64 +145,64 @@ EXPORT int64_t draw_arrivals(const Strips *in, int64_t *out, uint32_t *address, 
 
 /* The share into which each number falls, by the cumulative shares in its row. They may sum to 1 within 1e-6
    only, so the last is taken as the whole. */
-EXPORT void pick(
+EXPORT void sample_categories(
     int64_t *out, const double *u, const double *shares, const int64_t *row, int64_t choices, int64_t size) {
     for (int64_t i = 0; i < size; i++) {
-        const double *of_row = shares + row[i] * choices;
-        double scaled = u[i] * of_row[choices - 1];
+        const double *row_shares = shares + row[i] * choices;
+        double scaled = u[i] * row_shares[choices - 1];
         int64_t number = 0;
-        for (int64_t k = 0; k < choices - 1; k++) number += scaled >= of_row[k];
+        for (int64_t k = 0; k < choices - 1; k++) number += scaled >= row_shares[k];
         out[i] = number;
     }
 }
 
 /* A member of a segment, all equally likely; NONE where it has none. */
-static int64_t member(const int64_t *members, const int64_t *begin, int64_t segment, double u) {
+static int64_t sample_member(const int64_t *members, const int64_t *begin, int64_t segment, double u) {
     int64_t first = begin[segment], size = begin[segment + 1] - first;
     return size ? members[first + (int64_t)(u * (double)size)] : NONE;
 }
 
-EXPORT void name_people(
+EXPORT void sample_members(
     int64_t *person, const double *u, const int64_t *segment, const int64_t *members, const int64_t *begin,
     int64_t size) {
-    for (int64_t i = 0; i < size; i++) person[i] = member(members, begin, segment[i], u[i]);
+    for (int64_t i = 0; i < size; i++) person[i] = sample_member(members, begin, segment[i], u[i]);
 }
 
 /* Share of a segment's bookings that are taken: its customers now per customer at the start. */
-static double taken_share(
-    const int64_t *members, int64_t first, int64_t end, const uint8_t *is_customer, double excess) {
+static double compute_booked_share(
+    const int64_t *members, int64_t first, int64_t end, const uint8_t *is_customer, double members_per_customer) {
     int64_t customers = 0;
     for (int64_t i = first; i < end; i++) customers += is_customer[members[i]];
-    return end > first ? (double)customers * excess / (double)(end - first) : 0.0;
+    return end > first ? (double)customers * members_per_customer / (double)(end - first) : 0.0;
 }
 
 /* Who takes each booking: the first customer whom it names, or NONE. `taken` is room for a number by segment;
    keys: of whether a booking is taken, and of those whom it names in turn. */
 EXPORT void find_bookers(
     int64_t *person, const int64_t *segment, const uint32_t *low, const uint32_t *high, const uint32_t *day,
-    const int64_t *members, const int64_t *begin, const double *excess, const uint8_t *is_customer,
-    double *taken, int64_t segments, int64_t replication, const Key *keys, int64_t named, int64_t size) {
+    const int64_t *members, const int64_t *begin, const double *members_per_customer, const uint8_t *is_customer,
+    double *booked_share, int64_t segments, int64_t replication, const Key *keys, int64_t attempts, int64_t size) {
     for (int64_t i = 0; i < segments; i++)
-        taken[i] = taken_share(members, begin[i], begin[i + 1], is_customer, excess[i]);
+        booked_share[i] = compute_booked_share(members, begin[i], begin[i + 1], is_customer, members_per_customer[i]);
     for (int64_t i = 0; i < size; i++) {
-        Address who = {low[i], high[i], day[i], (uint32_t)replication};
+        DrawId draw_id = {low[i], high[i], day[i], (uint32_t)replication};
         person[i] = NONE;
-        if (uniform(keys[0], who) >= taken[segment[i]]) continue;
-        for (int64_t nth = 1; nth <= named && person[i] == NONE; nth++) {
-            int64_t one = member(members, begin, segment[i], uniform(keys[nth], who));
-            if (one != NONE && is_customer[one]) person[i] = one;
+        if (uniform(keys[0], draw_id) >= booked_share[segment[i]]) continue;
+        for (int64_t nth = 1; nth <= attempts && person[i] == NONE; nth++) {
+            int64_t candidate = sample_member(members, begin, segment[i], uniform(keys[nth], draw_id));
+            if (candidate != NONE && is_customer[candidate]) person[i] = candidate;
         }
     }
 }
 
 /* Those of `place` where a customer stands; returns how many. */
 EXPORT int64_t find_customers(
-    int64_t *found, const int64_t *place, const int64_t *person, const uint8_t *is_customer, int64_t size) {
+    int64_t *selected, const int64_t *place, const int64_t *person, const uint8_t *is_customer, int64_t size) {
     int64_t customers = 0;
     for (int64_t i = 0; i < size; i++) {
-        int64_t one = person[place[i]];
-        found[customers] = place[i];
-        customers += one != NONE && is_customer[one];
+        int64_t candidate = person[place[i]];
+        selected[customers] = place[i];
+        customers += candidate != NONE && is_customer[candidate];
     }
     return customers;
 }

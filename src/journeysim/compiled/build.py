@@ -35,7 +35,7 @@ class Platform(NamedTuple):
 
     target: str
     machine: str
-    ending: str
+    extension: str
 
 
 PLATFORMS = {
@@ -47,25 +47,27 @@ PLATFORMS = {
 }
 """For which `make wheels` compiles, by their tags in a wheel's name."""
 
-_ENDING = {"win32": "dll", "darwin": "dylib"}.get(sys.platform, "so")
-HERE_AND_NOW = Platform("", platform.machine().lower(), _ENDING)
+_EXTENSION = {"win32": "dll", "darwin": "dylib"}.get(sys.platform, "so")
+HOST_PLATFORM = Platform("", platform.machine().lower(), _EXTENSION)
 
-HERE = Path(__file__).parent
+SOURCE_DIR = Path(__file__).parent
 
 
-class CannotCompile(Exception):
+class CompileError(Exception):
     """No C compiler was found, or the one that was found failed."""
 
 
-def library(of: Platform = HERE_AND_NOW) -> Path:
+def get_library_path(target_platform: Platform = HOST_PLATFORM) -> Path:
     """Where the library of the present sources is, or will be."""
     digest = blake2b(" ".join(FLAGS).encode(), digest_size=6)
-    for source in sorted(HERE.glob("*.[ch]")):
+    for source in sorted(SOURCE_DIR.glob("*.[ch]")):
         digest.update(source.read_bytes())
-    return HERE / f"library-{digest.hexdigest()}-{of.machine}.{of.ending}"
+    return SOURCE_DIR / f"library-{digest.hexdigest()}-{target_platform.machine}.{target_platform.extension}"
 
 
-def compile_library(target: Path, *, flags: tuple[str, ...] = (), of: Platform = HERE_AND_NOW) -> None:
+def compile_library(
+    target: Path, *, flags: tuple[str, ...] = (), target_platform: Platform = HOST_PLATFORM
+) -> None:
     """Compile the sources into a file, which appears when it is complete.
 
     Parameters
@@ -77,8 +79,8 @@ def compile_library(target: Path, *, flags: tuple[str, ...] = (), of: Platform =
     CannotCompile
         with what to do about it.
     """
-    sources = [str(source) for source in sorted(HERE.glob("*.c"))]
-    usual = [] if of.ending == "dll" else ["-fPIC", "-lm"]
+    sources = [str(source) for source in sorted(SOURCE_DIR.glob("*.c"))]
+    link_flags = [] if target_platform.extension == "dll" else ["-fPIC", "-lm"]
     messages = []
     try:
         # For Windows there are files beside the library, which nobody needs.
@@ -86,33 +88,33 @@ def compile_library(target: Path, *, flags: tuple[str, ...] = (), of: Platform =
             unfinished = Path(folder) / target.name
             # zig keeps files in the home folder, which a service or a container may lack.
             environment = {"ZIG_GLOBAL_CACHE_DIR": folder, **os.environ}
-            for compiler in compilers(of):
-                command = [*compiler, *FLAGS, *flags, *sources, "-o", str(unfinished), *usual]
-                done = subprocess.run(  # noqa: S603
+            for compiler in find_compilers(target_platform):
+                command = [*compiler, *FLAGS, *flags, *sources, "-o", str(unfinished), *link_flags]
+                result = subprocess.run(  # noqa: S603
                     command, env=environment, capture_output=True, text=True, check=False
                 )
-                if done.returncode == 0:
+                if result.returncode == 0:
                     unfinished.replace(target)
                     return
-                messages += [line for line in done.stderr.splitlines() if "error" in line][:1]
+                messages += [line for line in result.stderr.splitlines() if "error" in line][:1]
     except OSError as error:
-        raise CannotCompile(f"the library cannot be written or compiled: {error}") from error
-    why = "; ".join(messages) or "it gave no reason"
-    raise CannotCompile(f"the C compiler failed ({why}); `pip install ziglang` brings another")
+        raise CompileError(f"the library cannot be written or compiled: {error}") from error
+    reason = "; ".join(messages) or "it gave no reason"
+    raise CompileError(f"the C compiler failed ({reason}); `pip install ziglang` brings another")
 
 
-def compilers(of: Platform = HERE_AND_NOW) -> list[list[str]]:
+def find_compilers(target_platform: Platform = HOST_PLATFORM) -> list[list[str]]:
     """Installed compilers: the one that CC names or the system's, then that of the package ziglang.
 
     For other platforms than this one there is only the last.
     """
-    named = "" if of.target else os.environ.get("CC") or shutil.which("cc")
+    named = "" if target_platform.target else os.environ.get("CC") or shutil.which("cc")
     available = [named.split()] if named else []
     if find_spec("ziglang") is not None:
-        target = ["-target", of.target] if of.target else []
+        target = ["-target", target_platform.target] if target_platform.target else []
         available.append([sys.executable, "-m", "ziglang", "cc", "-mcpu=baseline", *target])
     if not available:
-        raise CannotCompile(
+        raise CompileError(
             "no C compiler was found; run `pip install ziglang` (or install gcc or clang) and try again"
         )
     return available

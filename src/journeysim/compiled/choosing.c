@@ -6,19 +6,19 @@
 #include "export.h"
 
 /* What was heard of a bank, or its mean with what was lived through there; NAN where that is nothing. */
-static inline double thought_of(double heard, double known) {
-    return isnan(known) ? heard : (heard + known) / 2.0;
+static inline double blend_opinion(double reputation, double experience) {
+    return isnan(experience) ? reputation : (reputation + experience) / 2.0;
 }
 
-EXPORT SEVERAL_AT_ONCE void find_thoughts(
-    double *restrict thought, const double *restrict heard, const double *restrict known, int64_t size) {
-    for (int64_t i = 0; i < size; i++) thought[i] = thought_of(heard[i], known[i]);
+EXPORT VECTORISED void compute_opinions(
+    double *restrict opinion, const double *restrict reputation, const double *restrict experience, int64_t size) {
+    for (int64_t i = 0; i < size; i++) opinion[i] = blend_opinion(reputation[i], experience[i]);
 }
 
 #define BLOCK 512
 
 /* Sum of up to BLOCK numbers, behind which zeros stand: four sums at once, as each waits for what it has. */
-static inline double sum_of(const double *numbers, int64_t size) {
+static inline double sum_block(const double *numbers, int64_t size) {
     double sums[4] = {0.0};
     for (int64_t i = 0; i < size; i += 4)
         for (int k = 0; k < 4; k++) sums[k] += numbers[i + k];
@@ -27,82 +27,82 @@ static inline double sum_of(const double *numbers, int64_t size) {
 
 /* Adds the probabilities with which some people, who are `size` of all `people`, think that each bank serves
    best: a logit of reputation among those that are there and none of them, whose utility is 0. */
-SEVERAL_AT_ONCE static void add_preferred(
-    double *restrict preferred, const double *restrict thought, const double *restrict image,
-    const uint8_t *restrict is_there, double reputation, int64_t size, int64_t people, int64_t banks) {
-    double largest[BLOCK] = {0.0}, all[BLOCK], part[BLOCK] = {0.0};
+VECTORISED static void add_preferences(
+    double *restrict preferred, const double *restrict opinion, const double *restrict image,
+    const uint8_t *restrict is_available, double reputation_weight, int64_t size, int64_t people, int64_t banks) {
+    double largest[BLOCK] = {0.0}, total[BLOCK], part[BLOCK] = {0.0};
     for (int64_t bank = 0; bank < banks; bank++)
-        for (int64_t i = 0; i < size && is_there[bank]; i++) {
-            double utility = reputation * (thought[bank * people + i] + image[bank]);
+        for (int64_t i = 0; i < size && is_available[bank]; i++) {
+            double utility = reputation_weight * (opinion[bank * people + i] + image[bank]);
             largest[i] = utility > largest[i] ? utility : largest[i];
         }
-    for (int64_t i = 0; i < size; i++) all[i] = exponential(-largest[i]);
+    for (int64_t i = 0; i < size; i++) total[i] = exponential(-largest[i]);
     for (int64_t bank = 0; bank < banks; bank++)
-        for (int64_t i = 0; i < size && is_there[bank]; i++)
-            all[i] += exponential(reputation * (thought[bank * people + i] + image[bank]) - largest[i]);
+        for (int64_t i = 0; i < size && is_available[bank]; i++)
+            total[i] += exponential(reputation_weight * (opinion[bank * people + i] + image[bank]) - largest[i]);
     for (int64_t bank = 0; bank < banks; bank++) {
-        if (!is_there[bank]) continue;
+        if (!is_available[bank]) continue;
         for (int64_t i = 0; i < size; i++) {
-            double utility = reputation * (thought[bank * people + i] + image[bank]);
-            part[i] = exponential(utility - largest[i]) / all[i];
+            double utility = reputation_weight * (opinion[bank * people + i] + image[bank]);
+            part[i] = exponential(utility - largest[i]) / total[i];
         }
-        preferred[bank] += sum_of(part, size);
+        preferred[bank] += sum_block(part, size);
     }
 }
 
-EXPORT void find_preferred(
-    double *preferred, const double *thought, const double *image, const uint8_t *is_there, double reputation,
+EXPORT void compute_preference_shares(
+    double *preferred, const double *opinion, const double *image, const uint8_t *is_available, double reputation_weight,
     int64_t people, int64_t banks) {
     for (int64_t bank = 0; bank < banks; bank++) preferred[bank] = 0.0;
     for (int64_t begin = 0; begin < people; begin += BLOCK) {
         int64_t size = people - begin < BLOCK ? people - begin : BLOCK;
-        add_preferred(preferred, thought + begin, image, is_there, reputation, size, people, banks);
+        add_preferences(preferred, opinion + begin, image, is_available, reputation_weight, size, people, banks);
     }
     for (int64_t bank = 0; bank < banks; bank++) preferred[bank] /= (double)people;
 }
 
 /* Choosers of one segment who stand in a row; by bank, then chooser, with `choosers` in all. */
 typedef struct {
-    const double *weight, *leaves, *goes;
-    const int64_t *own;
+    const double *weight, *switches, *is_replaced;
+    const int64_t *current_bank;
     int64_t size, choosers, banks;
-} Group;
+} ChooserBlock;
 
 /* Adds those of a group who are expected to come to each bank, having left another one or being new. A bank's
    numbers stand `segments` apart in `come` and `factor`. */
-SEVERAL_AT_ONCE static void add_expected(
-    double *restrict come, const double *factor, const Group *in, int64_t segments) {
-    double as_new[BLOCK], as_leaver[BLOCK], all[BLOCK] = {0.0}, mine[BLOCK] = {0.0}, comes[BLOCK] = {0.0};
+VECTORISED static void add_expected_choices(
+    double *restrict inflow, const double *factor, const ChooserBlock *in, int64_t segments) {
+    double as_new[BLOCK], as_leaver[BLOCK], total[BLOCK] = {0.0}, own_weight[BLOCK] = {0.0}, person_inflow[BLOCK] = {0.0};
     for (int64_t bank = 0; bank < in->banks; bank++) {
-        const double *weight = in->weight + bank * in->choosers, of_bank = factor[bank * segments];
+        const double *weight = in->weight + bank * in->choosers, bank_factor = factor[bank * segments];
         for (int64_t i = 0; i < in->size; i++) {
-            all[i] += weight[i] * of_bank;
-            mine[i] += in->own[i] == bank ? weight[i] * of_bank : 0.0;
+            total[i] += weight[i] * bank_factor;
+            own_weight[i] += in->current_bank[i] == bank ? weight[i] * bank_factor : 0.0;
         }
     }
     for (int64_t i = 0; i < in->size; i++) {
-        double others = all[i] - mine[i];
-        as_new[i] = in->goes[i] / all[i];
-        as_leaver[i] = in->leaves[i] / (others > 0.0 ? others : INFINITY);
+        double others = total[i] - own_weight[i];
+        as_new[i] = in->is_replaced[i] / total[i];
+        as_leaver[i] = in->switches[i] / (others > 0.0 ? others : INFINITY);
     }
     for (int64_t bank = 0; bank < in->banks; bank++) {
-        const double *weight = in->weight + bank * in->choosers, of_bank = factor[bank * segments];
+        const double *weight = in->weight + bank * in->choosers, bank_factor = factor[bank * segments];
         for (int64_t i = 0; i < in->size; i++)
-            comes[i] = weight[i] * of_bank * (as_new[i] + (in->own[i] == bank ? 0.0 : as_leaver[i]));
-        come[bank * segments] += sum_of(comes, in->size);
+            person_inflow[i] = weight[i] * bank_factor * (as_new[i] + (in->current_bank[i] == bank ? 0.0 : as_leaver[i]));
+        inflow[bank * segments] += sum_block(person_inflow, in->size);
     }
 }
 
 /* People who are expected to come to each bank, by bank and segment as `factor` is. The choosers of a segment
    are those from `begin` on. */
-EXPORT void expect_choices(
-    double *come, const double *weight, const double *factor, const int64_t *own, const int64_t *begin,
-    const double *leaves, const double *goes, int64_t banks, int64_t segments) {
+EXPORT void compute_expected_choices(
+    double *inflow, const double *weight, const double *factor, const int64_t *current_bank, const int64_t *begin,
+    const double *switches, const double *is_replaced, int64_t banks, int64_t segments) {
     for (int64_t segment = 0; segment < segments; segment++)
         for (int64_t from = begin[segment]; from < begin[segment + 1]; from += BLOCK) {
             int64_t left = begin[segment + 1] - from, size = left < BLOCK ? left : BLOCK;
-            Group group = {
-                weight + from, leaves + from, goes + from, own + from, size, begin[segments], banks};
-            add_expected(come + segment, factor + segment, &group, segments);
+            ChooserBlock group = {
+                weight + from, switches + from, is_replaced + from, current_bank + from, size, begin[segments], banks};
+            add_expected_choices(inflow + segment, factor + segment, &group, segments);
         }
 }

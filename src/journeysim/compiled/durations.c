@@ -7,9 +7,9 @@
 
 int64_t to_ticks(double minutes) {
     double scaled = minutes * TICKS_PER_MINUTE;
-    if (!(scaled < (double)LONGEST + 1.0)) return NEVER;
+    if (!(scaled < (double)MAX_DURATION_TICKS + 1.0)) return NEVER;
     int64_t ticks = llrint(scaled);
-    return ticks <= LONGEST ? ticks : NEVER;
+    return ticks <= MAX_DURATION_TICKS ? ticks : NEVER;
 }
 
 static inline double polynomial(double x, const double *coefficients, int degree) {
@@ -24,34 +24,34 @@ static const double tail = 0.13533528323661269189;
 
 static inline double central_deviate(double p) {
     static const double
-        above[] = {-5.99633501014107895267E1, 9.80010754185999661536E1, -5.66762857469070293439E1,
+        numerator[] = {-5.99633501014107895267E1, 9.80010754185999661536E1, -5.66762857469070293439E1,
                    1.39312609387279679503E1, -1.23916583867381258016E0},
-        below[] = {1.0, 1.95448858338141759834E0, 4.67627912898881538453E0, 8.63602421390890590575E1,
+        denominator[] = {1.0, 1.95448858338141759834E0, 4.67627912898881538453E0, 8.63602421390890590575E1,
                    -2.25462687854119370527E2, 2.00260212380060660359E2, -8.20372256168333339912E1,
                    1.59056225126211695515E1, -1.18331621121330003142E0};
     const double root_of_two_pi = 2.50662827463100050242E0;
     double y = p - 0.5, square = y * y;
-    return (y + y * (square * polynomial(square, above, 4) / polynomial(square, below, 8))) * root_of_two_pi;
+    return (y + y * (square * polynomial(square, numerator, 4) / polynomial(square, denominator, 8))) * root_of_two_pi;
 }
 
 /* For x = sqrt(-2 log(p)), where `p` is the share below, if it is small, or that above. */
-static inline double deviate_of_tail(double x, double log_of_x) {
+static inline double tail_deviate(double x, double log_of_x) {
     static const double
-        above[] = {4.05544892305962419923E0, 3.15251094599893866154E1, 5.71628192246421288162E1,
+        numerator[] = {4.05544892305962419923E0, 3.15251094599893866154E1, 5.71628192246421288162E1,
                    4.40805073893200834700E1, 1.46849561928858024014E1, 2.18663306850790267539E0,
                    -1.40256079171354495875E-1, -3.50424626827848203418E-2, -8.57456785154685413611E-4},
-        below[] = {1.0, 1.57799883256466749731E1, 4.53907635128879210584E1, 4.13172038254672030440E1,
+        denominator[] = {1.0, 1.57799883256466749731E1, 4.53907635128879210584E1, 4.13172038254672030440E1,
                    1.50425385692907503408E1, 2.50464946208309415979E0, -1.42182922854787788574E-1,
                    -3.80806407691578277194E-2, -9.33259480895457427372E-4},
-        above_far[] = {3.23774891776946035970E0, 6.91522889068984211695E0, 3.93881025292474443415E0,
+        far_numerator[] = {3.23774891776946035970E0, 6.91522889068984211695E0, 3.93881025292474443415E0,
                        1.33303460815807542389E0, 2.01485389549179081538E-1, 1.23716634817820021358E-2,
                        3.01581553508235416007E-4, 2.65806974686737550832E-6, 6.23974539184983293730E-9},
-        below_far[] = {1.0, 6.02427039364742014255E0, 3.67983563856160859403E0, 1.37702099489081330271E0,
+        far_denominator[] = {1.0, 6.02427039364742014255E0, 3.67983563856160859403E0, 1.37702099489081330271E0,
                        2.16236993594496635890E-1, 1.34204006088543189037E-2, 3.28014464682127739104E-4,
                        2.89247864745380683936E-6, 6.79019408009981274425E-9};
     double z = 1.0 / x;
-    double correction = x < 8.0 ? z * polynomial(z, above, 8) / polynomial(z, below, 8)
-                                : z * polynomial(z, above_far, 8) / polynomial(z, below_far, 8);
+    double correction = x < 8.0 ? z * polynomial(z, numerator, 8) / polynomial(z, denominator, 8)
+                                : z * polynomial(z, far_numerator, 8) / polynomial(z, far_denominator, 8);
     return x - log_of_x / x - correction;
 }
 
@@ -59,7 +59,7 @@ static inline double deviate_of_tail(double x, double log_of_x) {
 static double normal_deviate(double p) {
     double near = p > 1.0 - tail ? 1.0 - p : p;
     if (near > tail) return central_deviate(p);
-    double x = sqrt(-2.0 * log(near)), deviate = deviate_of_tail(x, log(x));
+    double x = sqrt(-2.0 * log(near)), deviate = tail_deviate(x, log(x));
     return p > 1.0 - tail ? deviate : -deviate;
 }
 
@@ -99,19 +99,19 @@ static double quantile(const Distribution *d, const double *values, double u) {
 }
 
 /* Which part of a mixture by a number of its own, so that a person keeps theirs within each part. */
-static const Distribution *part_of(const Durations *all, const Distribution *mixture, Key key, Address who) {
-    const double *ends = all->values + mixture->values;
-    double u = uniform(key, who) * ends[mixture->size - 1];
+static const Distribution *draw_mixture_part(const Durations *table, const Distribution *mixture, Key key, DrawId draw_id) {
+    const double *ends = table->values + mixture->values;
+    double u = uniform(key, draw_id) * ends[mixture->size - 1];
     int64_t part = 0;
     while (part < mixture->size - 1 && ends[part] <= u) part++;
-    return all->distributions + mixture->parts + part;
+    return table->distributions + mixture->parts + part;
 }
 
-double draw_minutes(const Durations *all, int64_t number, const Key *keys, Address who) {
-    const Distribution *d = all->distributions + number;
-    while (d->family == MIXTURE) d = part_of(all, d, keys[d->stream], who);
+double draw_minutes(const Durations *table, int64_t number, const Key *keys, DrawId draw_id) {
+    const Distribution *d = table->distributions + number;
+    while (d->family == MIXTURE) d = draw_mixture_part(table, d, keys[d->stream], draw_id);
     if (d->family == CONSTANT) return d->a;
-    return quantile(d, all->values + d->values, uniform(keys[d->stream], who));
+    return quantile(d, table->values + d->values, uniform(keys[d->stream], draw_id));
 }
 
 EXPORT void fill_normal_deviates(double *restrict out, const double *restrict p, int64_t size);
@@ -132,9 +132,9 @@ EXPORT void fill_minutes(
     int64_t replication, int64_t size) {
     if (are_lognormal(distributions, number, size)) { /* as acceptable waits usually are: the same, in bulk */
         Key key = keys[distributions[number[0]].stream];
-        double u[MOST_DRAWS];
-        for (int64_t i = 0; i < size; i += MOST_DRAWS) {
-            int64_t count = size - i < MOST_DRAWS ? size - i : MOST_DRAWS;
+        double u[MAX_DRAWS];
+        for (int64_t i = 0; i < size; i += MAX_DRAWS) {
+            int64_t count = size - i < MAX_DRAWS ? size - i : MAX_DRAWS;
             fill_uniforms(u, low + i, high + i, day + i, replication, key.first, key.second, count);
             fill_normal_deviates(out + i, u, count);
         }
@@ -142,52 +142,52 @@ EXPORT void fill_minutes(
             out[i] = distributions[number[i]].a * exp(distributions[number[i]].b * out[i]);
         return;
     }
-    Durations all = {distributions, values};
+    Durations table = {distributions, values};
     for (int64_t i = 0; i < size; i++) {
-        Address who = {low[i], high[i], day[i], (uint32_t)replication};
-        out[i] = number[i] == NONE ? NAN : draw_minutes(&all, number[i], keys, who);
+        DrawId draw_id = {low[i], high[i], day[i], (uint32_t)replication};
+        out[i] = number[i] == NONE ? NAN : draw_minutes(&table, number[i], keys, draw_id);
     }
 }
 
 /* The duration than which a share `u` is shorter; in a mixture the parts lie one after the other. */
-double minutes_at(const Durations *all, int64_t number, double u) {
-    const Distribution *d = all->distributions + number;
+double look_up_minutes(const Durations *table, int64_t number, double u) {
+    const Distribution *d = table->distributions + number;
     while (d->family == MIXTURE) {
-        const double *ends = all->values + d->values;
+        const double *ends = table->values + d->values;
         int64_t part = 0;
         u *= ends[d->size - 1];
         while (part < d->size - 1 && ends[part] <= u) part++;
         double begin = part ? ends[part - 1] : 0.0;
         u = fmin(fmax((u - begin) / (ends[part] - begin), 0x1p-53), 1.0 - 0x1p-53); /* as luck has it */
-        d = all->distributions + d->parts + part;
+        d = table->distributions + d->parts + part;
     }
-    return d->family == CONSTANT ? d->a : quantile(d, all->values + d->values, u);
+    return d->family == CONSTANT ? d->a : quantile(d, table->values + d->values, u);
 }
 
 /* The same of many people; `number` is the distribution of each. */
-EXPORT void fill_minutes_at(
+EXPORT void fill_quantile_minutes(
     double *out, const double *u, const Distribution *distributions, const double *values,
     const int64_t *number, int64_t size) {
-    Durations all = {distributions, values};
-    for (int64_t i = 0; i < size; i++) out[i] = minutes_at(&all, number[i], u[i]);
+    Durations table = {distributions, values};
+    for (int64_t i = 0; i < size; i++) out[i] = look_up_minutes(&table, number[i], u[i]);
 }
 
 /* The same of several shares at once: first as if none lay in a tail, then of those that do. */
-EXPORT SEVERAL_AT_ONCE void fill_normal_deviates(
+EXPORT VECTORISED void fill_normal_deviates(
     double *restrict out, const double *restrict p, int64_t size) {
-    enum { MOST = 256 };
-    double x[MOST], log_of_x[MOST];
-    int64_t which[MOST];
+    enum { BATCH_SIZE = 256 };
+    double x[BATCH_SIZE], log_of_x[BATCH_SIZE];
+    int64_t which[BATCH_SIZE];
     for (int64_t i = 0; i < size; i++) out[i] = central_deviate(p[i]);
     for (int64_t i = 0, count; i < size;) {
-        for (count = 0; i < size && count < MOST; i++) {
+        for (count = 0; i < size && count < BATCH_SIZE; i++) {
             which[count] = i;
             count += (p[i] <= tail) | (p[i] > 1.0 - tail);
         }
         for (int64_t k = 0; k < count; k++) x[k] = log(p[which[k]] < 0.5 ? p[which[k]] : 1.0 - p[which[k]]);
         for (int64_t k = 0; k < count; k++) x[k] = sqrt(-2.0 * x[k]);
         for (int64_t k = 0; k < count; k++) log_of_x[k] = log(x[k]);
-        for (int64_t k = 0; k < count; k++) x[k] = deviate_of_tail(x[k], log_of_x[k]);
+        for (int64_t k = 0; k < count; k++) x[k] = tail_deviate(x[k], log_of_x[k]);
         for (int64_t k = 0; k < count; k++) out[which[k]] = p[which[k]] < 0.5 ? -x[k] : x[k];
     }
 }

@@ -7,34 +7,34 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-__extension__ typedef unsigned __int128 Moment; /* a tick, and below it the order at that tick */
+__extension__ typedef unsigned __int128 EventKey; /* a tick, and below it the order at that tick */
 
 typedef struct {
-    Moment moment;
+    EventKey key;
     int32_t visit, step; /* `step` is that of a wrap-up that ends, else below 0 */
 } Event;
 
 typedef struct {
     Event *heap;
-    int64_t size, room;
-} Events;
+    int64_t size, capacity;
+} EventHeap;
 
-static inline int64_t first_tick(const Events *events) {
-    return events->size ? (int64_t)(events->heap[0].moment >> 64) : INT64_MAX;
+static inline int64_t peek_tick(const EventHeap *events) {
+    return events->size ? (int64_t)(events->heap[0].key >> 64) : INT64_MAX;
 }
 
 /* Returns 0 where memory is short. */
-static inline int schedule(Events *events, int64_t tick, uint64_t order, int32_t visit, int32_t step) {
-    if (events->size == events->room) {
-        int64_t room = events->room ? 2 * events->room : 256;
-        Event *heap = realloc(events->heap, (size_t)room * sizeof(Event));
+static inline int schedule(EventHeap *events, int64_t tick, uint64_t order, int32_t visit, int32_t step) {
+    if (events->size == events->capacity) {
+        int64_t capacity = events->capacity ? 2 * events->capacity : 256;
+        Event *heap = realloc(events->heap, (size_t)capacity * sizeof(Event));
         if (!heap) return 0;
         events->heap = heap;
-        events->room = room;
+        events->capacity = capacity;
     }
-    Event event = {(Moment)tick << 64 | order, visit, step};
+    Event event = {(EventKey)tick << 64 | order, visit, step};
     uint64_t place = (uint64_t)events->size++;
-    while (place > 0 && event.moment < events->heap[(place - 1) / 4].moment) {
+    while (place > 0 && event.key < events->heap[(place - 1) / 4].key) {
         events->heap[place] = events->heap[(place - 1) / 4];
         place = (place - 1) / 4;
     }
@@ -42,18 +42,18 @@ static inline int schedule(Events *events, int64_t tick, uint64_t order, int32_t
     return 1;
 }
 
-static inline Event take_first(Events *events) {
+static inline Event pop_event(EventHeap *events) {
     Event *heap = events->heap, first = heap[0], last = heap[--events->size];
     int64_t place = 0, size = events->size;
     for (int64_t child = 1; child < size; child = 4 * place + 1) {
         int64_t best = child, end = child + 4 < size ? child + 4 : size;
-        Moment earliest = heap[child].moment;
+        EventKey earliest = heap[child].key;
         while (++child < end) {
             /* Without a branch, as nobody can predict which of them is first. */
-            best = heap[child].moment < earliest ? child : best;
-            earliest = heap[child].moment < earliest ? heap[child].moment : earliest;
+            best = heap[child].key < earliest ? child : best;
+            earliest = heap[child].key < earliest ? heap[child].key : earliest;
         }
-        if (last.moment < earliest) break;
+        if (last.key < earliest) break;
         heap[place] = heap[best];
         place = best;
     }

@@ -6,48 +6,48 @@
 #include <stdint.h>
 #include <string.h>
 
-#define LN_2 6.93147180369123816490E-1 /* but for its last digits, so that whole multiples are exact */
-#define REST_OF_LN_2 1.90821492927058770002E-10
-#define TO_WHOLE 0x1.8p52 /* added and taken off again it rounds; in between, the last bits are the number */
+#define LN_2_HIGH 6.93147180369123816490E-1 /* but for its last digits, so that whole multiples are exact */
+#define LN_2_LOW 1.90821492927058770002E-10
+#define ROUNDING_BIAS 0x1.8p52 /* added and taken off again it rounds; in between, the last bits are the number */
 
-static inline uint64_t bits_of(double x) {
+static inline uint64_t double_to_bits(double x) {
     uint64_t bits;
     memcpy(&bits, &x, sizeof bits);
     return bits;
 }
 
-static inline double double_of(uint64_t bits) {
+static inline double bits_to_double(uint64_t bits) {
     double x;
     memcpy(&x, &bits, sizeof x);
     return x;
 }
 
 /* e^x, for x within -700 and 700 (Moshier 1989, Cephes). */
-static inline double exponential_within(double within) {
-    double halvings = within * 1.44269504088896338700 + TO_WHOLE, whole = halvings - TO_WHOLE;
-    double r = within - whole * LN_2 - whole * REST_OF_LN_2, s = r * r;
+static inline double exponential_unclamped(double x_in_range) {
+    double biased = x_in_range * 1.44269504088896338700 + ROUNDING_BIAS, exponent = biased - ROUNDING_BIAS;
+    double r = x_in_range - exponent * LN_2_HIGH - exponent * LN_2_LOW, s = r * r;
     double p = r * (1.0 + s * (3.02994407707441961300E-2 + s * 1.26177193074810590878E-4));
     double q = 2.0 + s * (2.27265548208155028766E-1 +
                           s * (2.52448340349684104192E-3 + s * 3.00198505138664455042E-6));
-    return (1.0 + 2.0 * (p / (q - p))) * double_of((bits_of(halvings) << 52) + bits_of(1.0));
+    return (1.0 + 2.0 * (p / (q - p))) * bits_to_double((double_to_bits(biased) << 52) + double_to_bits(1.0));
 }
 
 /* e^x; beyond -700 and 700 it stays the same. */
 static inline double exponential(double x) {
-    return exponential_within(x < -700.0 ? -700.0 : x > 700.0 ? 700.0 : x);
+    return exponential_unclamped(x < -700.0 ? -700.0 : x > 700.0 ? 700.0 : x);
 }
 
 /* Natural logarithm of x > 0; of 0 it is -709 (Sun Microsystems 1993, fdlibm). */
 static inline double logarithm(double x) {
     /* x is 2^whole (1 + f), with 1 + f from the root of a half to that of 2. */
-    uint64_t above = bits_of(x) - bits_of(0.70710678118654752440) + ((uint64_t)1024 << 52);
-    double whole = double_of(above >> 52 | bits_of(0x1p52)) - (0x1p52 + 1024.0);
-    double f = double_of(bits_of(x) - (above & (uint64_t)0xFFF << 52) + ((uint64_t)1024 << 52)) - 1.0;
+    uint64_t above = double_to_bits(x) - double_to_bits(0.70710678118654752440) + ((uint64_t)1024 << 52);
+    double exponent = bits_to_double(above >> 52 | double_to_bits(0x1p52)) - (0x1p52 + 1024.0);
+    double f = bits_to_double(double_to_bits(x) - (above & (uint64_t)0xFFF << 52) + ((uint64_t)1024 << 52)) - 1.0;
     double s = f / (2.0 + f), z = s * s, half = 0.5 * f * f;
     double r = 1.531383769920937332E-1 + z * 1.479819860511658591E-1;
     r = 2.222219843214978396E-1 + z * (1.818357216161805012E-1 + z * r);
     r = z * (6.666666666666735130E-1 + z * (3.999999999940941908E-1 + z * (2.857142874366239149E-1 + z * r)));
-    return whole * LN_2 - (half - (s * (half + r) + whole * REST_OF_LN_2) - f);
+    return exponent * LN_2_HIGH - (half - (s * (half + r) + exponent * LN_2_LOW) - f);
 }
 
 #endif

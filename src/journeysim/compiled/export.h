@@ -9,10 +9,10 @@
 #endif
 
 #if defined(__GNUC__) && !defined(__clang__) && defined(__x86_64__) && defined(__gnu_linux__)
-#define SEVERAL_AT_ONCE __attribute__((target_clones("avx2", "default"), optimize("O3")))
-#define HAS_FOUR_LANES /* where the processor has AVX2 */
+#define VECTORISED __attribute__((target_clones("avx2", "default"), optimize("O3")))
+#define HAS_AVX2 /* where the processor has AVX2 */
 #else
-#define SEVERAL_AT_ONCE
+#define VECTORISED
 #endif
 
 #endif

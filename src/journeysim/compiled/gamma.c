@@ -7,45 +7,45 @@
 
 /* The sum of x^n / ((shape + 1) ... (shape + n)), and the continued fraction that serves where x is large
    (Press et al. 2007, Numerical Recipes, 6.2). */
-static double series(double shape, double x) {
+static double gamma_series(double shape, double x) {
     double sum = 1.0, term = 1.0;
     for (double n = 1.0; term > 1e-17 * sum; n++) sum += term *= x / (shape + n);
     return sum;
 }
 
-static double fraction(double shape, double x) {
-    double b = x + 1.0 - shape, above = 1e300, below = 1.0 / b, product = below, factor = 0.0;
+static double gamma_continued_fraction(double shape, double x) {
+    double b = x + 1.0 - shape, lentz_c = 1e300, lentz_d = 1.0 / b, product = lentz_d, factor = 0.0;
     for (double n = 1.0; fabs(factor - 1.0) > 1e-16 && n < 10000.0; n++) {
         b += 2.0;
-        below = 1.0 / (b - n * (n - shape) * below);
-        above = b - n * (n - shape) / above;
-        factor = below * above;
+        lentz_d = 1.0 / (b - n * (n - shape) * lentz_d);
+        lentz_c = b - n * (n - shape) / lentz_c;
+        factor = lentz_d * lentz_c;
         product *= factor;
     }
     return product;
 }
 
 /* Logarithm of the share below exp(at) of a gamma distribution of scale 1, or of the share above it. */
-static double log_share(double shape, double at, double log_density, int is_above) {
-    double x = exp(at);
-    if (x >= shape + 1.0) return log_density + log(fraction(shape, x));
-    double log_below = log_density + log(series(shape, x) / shape);
+static double log_tail_probability(double shape, double log_x, double log_density, int is_above) {
+    double x = exp(log_x);
+    if (x >= shape + 1.0) return log_density + log(gamma_continued_fraction(shape, x));
+    double log_below = log_density + log(gamma_series(shape, x) / shape);
     return is_above ? log1p(-exp(log_below)) : log_below;
 }
 
 /* By Newton's method from a smaller quantile: as both shares are log-concave, its steps get smaller until only
    rounding is left. Each tail is found from its own end, as 1 - p has no digits left in the other. */
-static double log_quantile(double shape, double deviate, double at) {
+static double log_quantile(double shape, double deviate, double log_x) {
     int is_above = deviate > 0.0;
-    double wanted = log(erfc(fabs(deviate) / sqrt(2.0)) / 2.0), step = INFINITY, last;
+    double target = log(erfc(fabs(deviate) / sqrt(2.0)) / 2.0), step = INFINITY, last;
     do {
-        double log_density = shape * at - exp(at) - lgamma(shape);
-        double share = log_share(shape, at, log_density, is_above);
+        double log_density = shape * log_x - exp(log_x) - lgamma(shape);
+        double share = log_tail_probability(shape, log_x, log_density, is_above);
         last = fabs(step);
-        step = (wanted - share) * exp(share - log_density);
-        at += is_above ? -step : step;
+        step = (target - share) * exp(share - log_density);
+        log_x += is_above ? -step : step;
     } while (fabs(step) < last);
-    return at;
+    return log_x;
 }
 
 /* Fills `pieces` (at least 3) with four coefficients each, the highest power first, from `low` on, `width`

@@ -12,78 +12,78 @@
 /* Adds the weight of each leaving, which goes by the months since, to what friends feel who are with the bank
    that was left; what lies further back than there are weights is forgotten. `by_strength` has the factors for
    a weak and a strong tie. -1 where memory is short. */
-EXPORT int64_t feel_leavings(
-    double *restrict felt, const int64_t *first, const int32_t *tie, const uint8_t *strong,
+EXPORT int64_t compute_churn_contagion(
+    double *restrict contagion, const int64_t *first, const int32_t *tie, const uint8_t *strong,
     const double *by_strength, const int64_t *bank, const int64_t *left_bank, const int64_t *left_month,
     const double *weight, int64_t weights, int64_t month, int64_t people) {
-    int32_t *leaver = malloc((size_t)(people + 1) * sizeof *leaver);
-    int64_t leavers = 0, is_weighted = by_strength[0] != by_strength[1];
-    if (!leaver) return -1;
+    int32_t *churned = malloc((size_t)(people + 1) * sizeof *churned);
+    int64_t churned_count = 0, is_weighted = by_strength[0] != by_strength[1];
+    if (!churned) return -1;
     for (int64_t i = 0; i < people; i++) {
-        leaver[leavers] = (int32_t)i;
-        leavers += (left_bank[i] >= 0) & (month - left_month[i] < weights);
+        churned[churned_count] = (int32_t)i;
+        churned_count += (left_bank[i] >= 0) & (month - left_month[i] < weights);
     }
-    for (int64_t i = 0; i < leavers; i++) {
-        int64_t who = leaver[i], since = month - left_month[who], left = left_bank[who];
-        double felt_now = weight[since > 0 ? since : 0];
+    for (int64_t i = 0; i < churned_count; i++) {
+        int64_t person = churned[i], since = month - left_month[person], left = left_bank[person];
+        double current_weight = weight[since > 0 ? since : 0];
         /* A table instead of a branch, which the processor could not predict. */
-        double added[2][2] = {{0.0, 0.0}, {felt_now * by_strength[0], felt_now * by_strength[1]}};
+        double added[2][2] = {{0.0, 0.0}, {current_weight * by_strength[0], current_weight * by_strength[1]}};
         /* Ties lie far apart in memory: those of later leavers are fetched meanwhile. */
-        if (i + 16 < leavers) __builtin_prefetch(&first[leaver[i + 16]]);
-        if (i + 8 < leavers) {
-            __builtin_prefetch(&tie[first[leaver[i + 8]]]);
-            __builtin_prefetch(&tie[first[leaver[i + 8] + 1]]);
+        if (i + 16 < churned_count) __builtin_prefetch(&first[churned[i + 16]]);
+        if (i + 8 < churned_count) {
+            __builtin_prefetch(&tie[first[churned[i + 8]]]);
+            __builtin_prefetch(&tie[first[churned[i + 8] + 1]]);
         }
-        for (int64_t half = first[who], end = first[who + 1]; half < end; half++)
-            felt[tie[half]] += added[bank[tie[half]] == left][is_weighted && strong[half]];
+        for (int64_t edge = first[person], end = first[person + 1]; edge < end; edge++)
+            contagion[tie[edge]] += added[bank[tie[edge]] == left][is_weighted && strong[edge]];
     }
-    free(leaver);
+    free(churned);
     return 0;
 }
 
-SEVERAL_AT_ONCE void weigh_bank(
-    double *restrict weight, const double *restrict thought, const Attraction *in, int64_t bank, int64_t size) {
-    const double reputation = in->reputation, image = in->image[bank], most = in->most;
-    for (int64_t i = 0; i < size; i++) weight[i] = bounded(reputation * (thought[i] + image), most);
-    for (int64_t i = 0; i < size; i++) weight[i] = exponential_within(weight[i]);
+VECTORISED void compute_bank_weights(
+    double *restrict weight, const double *restrict opinion, const BankAttraction *in, int64_t bank, int64_t size) {
+    const double reputation_weight = in->reputation_weight, image = in->image[bank], limit = in->limit;
+    for (int64_t i = 0; i < size; i++) weight[i] = clamp(reputation_weight * (opinion[i] + image), limit);
+    for (int64_t i = 0; i < size; i++) weight[i] = exponential_unclamped(weight[i]);
 }
 
 /* How much the banks that take customers draw each of some people away from their own: the logarithm of the
    sum of their weights, which are also set; -INFINITY without any. */
-SEVERAL_AT_ONCE static void find_pull_on(
-    double *restrict drawn, Row *restrict weight, const Attraction *in, const int64_t *restrict own,
+VECTORISED static void compute_block_pull(
+    double *restrict rival_pull, Row *restrict weight, const BankAttraction *in, const int64_t *restrict current_bank,
     int64_t begin, int64_t size) {
     Row total = {0.0};
     for (int64_t bank = 0; bank < in->banks; bank++) {
-        weigh_bank(weight[bank], in->heard + bank * in->people + begin, in, bank, size);
+        compute_bank_weights(weight[bank], in->reputation + bank * in->people + begin, in, bank, size);
         if (!in->is_open[bank]) continue;
         for (int64_t i = 0; i < size; i++) {
-            double of_bank = weight[bank][i];
-            total[i] += own[begin + i] == bank ? 0.0 : of_bank;
+            double bank_weight = weight[bank][i];
+            total[i] += current_bank[begin + i] == bank ? 0.0 : bank_weight;
         }
     }
-    for (int64_t i = 0; i < size; i++) drawn[i] = total[i] > 0.0 ? logarithm(total[i]) : -INFINITY;
+    for (int64_t i = 0; i < size; i++) rival_pull[i] = total[i] > 0.0 ? logarithm(total[i]) : -INFINITY;
 }
 
 /* `weight` has room for a row of each bank. */
-EXPORT void find_pull(double *drawn, Row *weight, const Attraction *in, const int64_t *own) {
+EXPORT void compute_rival_pull(double *rival_pull, Row *weight, const BankAttraction *in, const int64_t *current_bank) {
     for (int64_t begin = 0; begin < in->people; begin += BLOCK) {
         int64_t left = in->people - begin;
-        find_pull_on(drawn + begin, weight, in, own, begin, left < BLOCK ? left : BLOCK);
+        compute_block_pull(rival_pull + begin, weight, in, current_bank, begin, left < BLOCK ? left : BLOCK);
     }
 }
 
 /* Takes the usual pull off each person's `pull`, and looks up what they have `heard` of their own bank and the
    `factor` on their voluntary hazards. */
 static void look_up_banks(
-    double *restrict pull, double *restrict heard, double *restrict factor, const Leanings *leanings,
-    const Attraction *banks, int64_t begin, int64_t size) {
-    const Leanings in = *leanings;
+    double *restrict pull, double *restrict reputation, double *restrict factor, const HazardInputs *hazard_inputs,
+    const BankAttraction *banks, int64_t begin, int64_t size) {
+    const HazardInputs in = *hazard_inputs;
     const double by_tenure[] = {1.0, in.newcomer};
     for (int64_t i = 0; i < size; i++) {
         int64_t person = begin + i, bank = in.bank[person];
-        pull[i] -= in.usual_pull[bank];
-        heard[i] = banks->heard[bank * banks->people + person];
+        pull[i] -= in.typical_pull[bank];
+        reputation[i] = banks->reputation[bank * banks->people + person];
         factor[i] = in.scale[bank * in.segments + in.segment[person]];
         factor[i] *= by_tenure[in.tenure[person] < in.newcomer_months];
     }
@@ -91,36 +91,36 @@ static void look_up_banks(
         for (int64_t i = 0; i < size; i++) factor[i] *= in.propensity[begin + i];
 }
 
-SEVERAL_AT_ONCE void find_hazards_of(
-    Row *restrict hazard, Row *restrict weight, const Leanings *leanings, const Attraction *banks,
+VECTORISED void compute_block_hazards(
+    Row *restrict hazard, Row *restrict weight, const HazardInputs *hazard_inputs, const BankAttraction *banks,
     int64_t begin, int64_t size) {
-    const Leanings in = *leanings;
-    const double *satisfaction = in.satisfaction + begin, *felt = in.felt + begin, *memory = in.memory + begin;
-    Row pull, heard, factor, leaning, won_over;
-    prefetch_numbers(satisfaction, size);
-    prefetch_numbers(in.tenure + begin, size);
-    prefetch_numbers(in.segment + begin, size);
-    find_pull_on(pull, weight, banks, in.bank, begin, size);
-    look_up_banks(pull, heard, factor, leanings, banks, begin, size);
+    const HazardInputs in = *hazard_inputs;
+    const double *satisfaction = in.satisfaction + begin, *contagion = in.contagion + begin, *memory = in.memory + begin;
+    Row pull, reputation, factor, log_factor, rival_factor;
+    prefetch_block(satisfaction, size);
+    prefetch_block(in.tenure + begin, size);
+    prefetch_block(in.segment + begin, size);
+    compute_block_pull(pull, weight, banks, in.bank, begin, size);
+    look_up_banks(pull, reputation, factor, hazard_inputs, banks, begin, size);
     for (int64_t i = 0; i < size; i++) {
-        int is_free = pull[i] > -INFINITY; /* there is a bank to go to */
-        double praise = in.praise * (heard[i] - in.usual_heard);
-        double content = in.satisfied * (satisfaction[i] - in.usual_satisfied);
-        double eager = in.pull * larger(1.0 + in.pull_if_satisfied * satisfaction[i], 0.0);
-        leaning[i] = bounded(felt[i] - praise - content, in.most);
-        won_over[i] = is_free ? bounded(eager * pull[i], in.most) : 0.0;
-        factor[i] = is_free ? factor[i] / 12.0 : 0.0;
+        int has_alternative = pull[i] > -INFINITY; /* there is a bank to go to */
+        double praise = in.praise * (reputation[i] - in.typical_reputation);
+        double satisfaction_term = in.satisfied * (satisfaction[i] - in.typical_satisfaction);
+        double pull_weight = in.pull * max_value(1.0 + in.pull_if_satisfied * satisfaction[i], 0.0);
+        log_factor[i] = clamp(contagion[i] - praise - satisfaction_term, in.limit);
+        rival_factor[i] = has_alternative ? clamp(pull_weight * pull[i], in.limit) : 0.0;
+        factor[i] = has_alternative ? factor[i] / 12.0 : 0.0;
     }
-    for (int cause = 0; cause < CAUSES; cause++) prefetch_numbers(memory + cause * banks->people, size);
-    for (int64_t i = 0; i < size; i++) factor[i] *= exponential_within(leaning[i]);
-    for (int64_t i = 0; i < size; i++) won_over[i] = exponential_within(won_over[i]);
+    for (int cause = 0; cause < CAUSES; cause++) prefetch_block(memory + cause * banks->people, size);
+    for (int64_t i = 0; i < size; i++) factor[i] *= exponential_unclamped(log_factor[i]);
+    for (int64_t i = 0; i < size; i++) rival_factor[i] = exponential_unclamped(rival_factor[i]);
     double yearly[REASONS];
     memcpy(yearly, in.yearly, sizeof yearly);
     for (int64_t i = 0; i < size; i++) {
         hazard[DIED][i] = yearly[DIED] / 12.0;
         hazard[MOVED][i] = yearly[MOVED] / 12.0;
         hazard[OTHER_RELATIONSHIPS][i] = factor[i] * yearly[OTHER_RELATIONSHIPS];
-        hazard[RIVAL][i] = factor[i] * yearly[RIVAL] * won_over[i];
+        hazard[RIVAL][i] = factor[i] * yearly[RIVAL] * rival_factor[i];
         hazard[PRODUCT][i] = factor[i] * yearly[PRODUCT] * memory[BY_PRODUCT * banks->people + i];
         hazard[INDIFFERENT_STAFF][i] =
             factor[i] * yearly[INDIFFERENT_STAFF] * memory[BY_INDIFFERENT_STAFF * banks->people + i];
@@ -129,12 +129,12 @@ SEVERAL_AT_ONCE void find_hazards_of(
 }
 
 /* Everybody's hazards, by reason, then person. `weight` has room for a row of each bank. */
-EXPORT void find_hazards(double *hazard, Row *weight, const Leanings *in, const Attraction *banks) {
+EXPORT void compute_hazards(double *hazard, Row *weight, const HazardInputs *in, const BankAttraction *banks) {
     for (int64_t begin = 0; begin < banks->people; begin += BLOCK) {
         int64_t size = banks->people - begin < BLOCK ? banks->people - begin : BLOCK;
-        Row found[REASONS];
-        find_hazards_of(found, weight, in, banks, begin, size);
+        Row block_hazard[REASONS];
+        compute_block_hazards(block_hazard, weight, in, banks, begin, size);
         for (int64_t r = 0; r < REASONS; r++)
-            memcpy(hazard + r * banks->people + begin, found[r], (size_t)size * sizeof(double));
+            memcpy(hazard + r * banks->people + begin, block_hazard[r], (size_t)size * sizeof(double));
     }
 }

@@ -29,7 +29,7 @@ static void advise_huge_pages(void) {
 #endif
 }
 
-__attribute__((constructor)) static void keep_memory(void) {
+__attribute__((constructor)) static void configure_allocator(void) {
     mallopt(M_MMAP_THRESHOLD, 32 << 20);
     mallopt(M_TRIM_THRESHOLD, 128 << 20);
     advise_huge_pages();
@@ -37,20 +37,20 @@ __attribute__((constructor)) static void keep_memory(void) {
 #endif
 
 /* What is said when a library aborts for lack of memory, of which no code in Python hears. */
-static char last_words[4096];
+static char abort_message[4096];
 static size_t length;
 static int exit_code;
 
-static void leave(int signal) {
+static void handle_abort(int signal) {
     (void)signal;
-    int64_t written = write(2, last_words, length);
+    int64_t written = write(2, abort_message, length);
     (void)written; /* somebody may have closed it */
     _exit(exit_code);
 }
 
-EXPORT void leave_on_abort(const char *words, int64_t size, int64_t code) {
-    length = (size_t)size < sizeof last_words ? (size_t)size : sizeof last_words;
-    memcpy(last_words, words, length);
+EXPORT void exit_on_abort(const char *message, int64_t size, int64_t code) {
+    length = (size_t)size < sizeof abort_message ? (size_t)size : sizeof abort_message;
+    memcpy(abort_message, message, length);
     exit_code = (int)code;
-    signal(SIGABRT, leave);
+    signal(SIGABRT, handle_abort);
 }

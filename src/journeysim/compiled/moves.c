@@ -13,17 +13,17 @@
 #define OURS 0
 
 enum OptionReason { PRICE = REASONS, BRANCH, ALL_REASONS };
-enum Reach { AS_USUAL, NEARER, FURTHER };
+enum Reach { UNCHANGED, NEARER, FURTHER };
 
 /* What decides the choice of bank, beside `Attraction`. The two tables are by reach, then by the bank that the
    chooser leaves (newcomers first), by segment, and by the bank that is chosen. */
 typedef struct {
-    const double *known;     /* by bank, then person: satisfaction with a former bank, else NAN */
+    const double *experience;     /* by bank, then person: satisfaction with a former bank, else NAN */
     const double *distance;  /* by person, or NULL: its sign says how an option changes the way to us */
     const double *factor;    /* table: factor on the weights of those who choose by reputation */
-    const double *otherwise; /* table: probability of choosing the bank by another criterion */
+    const double *other_criteria; /* table: probability of choosing the bank by another criterion */
     double by_reputation;    /* share of people who choose by it */
-} Choosing;
+} ChoiceInputs;
 
 /* What options, programmes and an analyst's own hazard change; by person, and NULL where nothing. */
 typedef struct {
@@ -44,17 +44,17 @@ typedef struct {
 } Probabilities;
 
 /* Competing risks: converts the hazards in `churn` to the probabilities of leaving for each reason. */
-SEVERAL_AT_ONCE static void convert_hazards(
+VECTORISED static void convert_hazards(
     Row *restrict churn, double *restrict switches, double *restrict is_replaced, int64_t size) {
     Row total, factor;
     for (int64_t i = 0; i < size; i++) {
         switches[i] = 0.0;
         for (int r = OTHER_RELATIONSHIPS; r < REASONS; r++) switches[i] += churn[r][i];
         is_replaced[i] = churn[DIED][i] + churn[MOVED][i];
-        total[i] = bounded(switches[i] + is_replaced[i], 700.0);
+        total[i] = clamp(switches[i] + is_replaced[i], 700.0);
     }
     for (int64_t i = 0; i < size; i++)
-        factor[i] = (1.0 - exponential_within(-total[i])) / larger(switches[i] + is_replaced[i], 1e-300);
+        factor[i] = (1.0 - exponential_unclamped(-total[i])) / max_value(switches[i] + is_replaced[i], 1e-300);
     for (int64_t i = 0; i < size; i++) {
         for (int r = 0; r < REASONS; r++) churn[r][i] *= factor[i];
         churn[PRICE][i] = churn[BRANCH][i] = 0.0;
@@ -66,7 +66,7 @@ SEVERAL_AT_ONCE static void convert_hazards(
 /* Gives an option's own reasons to as many leavers as its burdens have added. */
 static void attribute_burdens(Probabilities *p, const double *burdens, int64_t people) {
     for (int64_t i = 0; i < p->size; i++) {
-        double price = larger(burdens[p->begin + i], 0.0), branch = larger(burdens[people + p->begin + i], 0.0);
+        double price = max_value(burdens[p->begin + i], 0.0), branch = max_value(burdens[people + p->begin + i], 0.0);
         if (price + branch == 0.0) continue;
         double remaining = exponential(-(price + branch)), added = p->switches[i] * (1.0 - remaining);
         for (int r = OTHER_RELATIONSHIPS; r < REASONS; r++) p->churn[r][i] *= remaining;
@@ -76,24 +76,24 @@ static void attribute_burdens(Probabilities *p, const double *burdens, int64_t p
 }
 
 /* Sets a bank's weights for leavers, a few of whom also know it from experience. */
-static void weigh_experience(Probabilities *p, const Attraction *banks, const double *known, int64_t bank) {
+static void weigh_experience(Probabilities *p, const BankAttraction *banks, const double *experience, int64_t bank) {
     const int64_t first = bank * banks->people + p->begin, size = p->size;
-    int64_t who[BLOCK], count = 0;
-    Row thought, corrected;
+    int64_t index[BLOCK], count = 0;
+    Row opinion, corrected;
     memcpy(p->as_leaver[bank], p->weight[bank], sizeof(Row));
     for (int64_t i = 0; i < size; i++) {
-        who[count] = i;
-        count += !isnan(known[first + i]);
+        index[count] = i;
+        count += !isnan(experience[first + i]);
     }
-    for (int64_t k = 0; k < count; k++) thought[k] = (banks->heard[first + who[k]] + known[first + who[k]]) / 2.0;
-    weigh_bank(corrected, thought, banks, bank, count);
-    for (int64_t k = 0; k < count; k++) p->as_leaver[bank][who[k]] = corrected[k];
+    for (int64_t k = 0; k < count; k++) opinion[k] = (banks->reputation[first + index[k]] + experience[first + index[k]]) / 2.0;
+    compute_bank_weights(corrected, opinion, banks, bank, count);
+    for (int64_t k = 0; k < count; k++) p->as_leaver[bank][index[k]] = corrected[k];
 }
 
 /* A mixture of logits: turns weights by bank into probabilities, by each person's `row` of the tables. */
-SEVERAL_AT_ONCE static void normalise_weights(
-    Row *restrict choice, const Choosing *in, const int64_t *restrict row, int64_t banks, int64_t size) {
-    const double *restrict factor = in->factor, *restrict otherwise = in->otherwise;
+VECTORISED static void normalise_weights(
+    Row *restrict choice, const ChoiceInputs *in, const int64_t *restrict row, int64_t banks, int64_t size) {
+    const double *restrict factor = in->factor, *restrict other_criteria = in->other_criteria;
     Row total = {0.0};
     for (int64_t bank = 0; bank < banks; bank++)
         for (int64_t i = 0; i < size; i++) {
@@ -102,19 +102,19 @@ SEVERAL_AT_ONCE static void normalise_weights(
         }
     for (int64_t i = 0; i < size; i++) total[i] = in->by_reputation / total[i];
     for (int64_t bank = 0; bank < banks; bank++)
-        for (int64_t i = 0; i < size; i++) choice[bank][i] = choice[bank][i] * total[i] + otherwise[row[i] + bank];
+        for (int64_t i = 0; i < size; i++) choice[bank][i] = choice[bank][i] * total[i] + other_criteria[row[i] + bank];
 }
 
-static void find_choices(Probabilities *p, const Leanings *people, const Attraction *banks, const Choosing *in) {
-    const int64_t count = banks->banks, of_origin = people->segments * count, size = p->size;
+static void compute_choices(Probabilities *p, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *in) {
+    const int64_t count = banks->banks, origin_stride = people->segments * count, size = p->size;
     int64_t as_newcomer[BLOCK], as_leaver[BLOCK];
     for (int64_t i = 0; i < size; i++) {
         double distance = in->distance ? in->distance[p->begin + i] : 0.0;
-        enum Reach reach = distance < 0.0 ? NEARER : distance > 0.0 ? FURTHER : AS_USUAL;
-        as_newcomer[i] = reach * (count + 1) * of_origin + people->segment[p->begin + i] * count;
-        as_leaver[i] = as_newcomer[i] + (people->bank[p->begin + i] + 1) * of_origin;
+        enum Reach reach = distance < 0.0 ? NEARER : distance > 0.0 ? FURTHER : UNCHANGED;
+        as_newcomer[i] = reach * (count + 1) * origin_stride + people->segment[p->begin + i] * count;
+        as_leaver[i] = as_newcomer[i] + (people->bank[p->begin + i] + 1) * origin_stride;
     }
-    for (int64_t bank = 0; bank < count; bank++) weigh_experience(p, banks, in->known, bank);
+    for (int64_t bank = 0; bank < count; bank++) weigh_experience(p, banks, in->experience, bank);
     memcpy(p->as_newcomer, p->weight, (size_t)count * sizeof(Row));
     normalise_weights(p->as_leaver, in, as_leaver, count, size);
     normalise_weights(p->as_newcomer, in, as_newcomer, count, size);
@@ -138,18 +138,18 @@ static void apply_programmes(Probabilities *p, const Interventions *in, int64_t 
     }
 }
 
-static void find_probabilities(
-    Probabilities *p, const Leanings *people, const Attraction *banks, const Choosing *choosing,
-    const Interventions *changes) {
-    find_hazards_of(p->churn, p->weight, people, banks, p->begin, p->size);
-    for (int r = OTHER_RELATIONSHIPS; changes->factor && r < REASONS; r++)
-        for (int64_t i = 0; i < p->size; i++) p->churn[r][i] *= changes->factor[p->begin + i];
+static void compute_probabilities(
+    Probabilities *p, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *choice_inputs,
+    const Interventions *interventions) {
+    compute_block_hazards(p->churn, p->weight, people, banks, p->begin, p->size);
+    for (int r = OTHER_RELATIONSHIPS; interventions->factor && r < REASONS; r++)
+        for (int64_t i = 0; i < p->size; i++) p->churn[r][i] *= interventions->factor[p->begin + i];
     for (int64_t bank = 0; bank < banks->banks; bank++)
-        prefetch_numbers(choosing->known + bank * banks->people + p->begin, p->size);
+        prefetch_block(choice_inputs->experience + bank * banks->people + p->begin, p->size);
     convert_hazards(p->churn, p->switches, p->is_replaced, p->size);
-    if (changes->burdens) attribute_burdens(p, changes->burdens, banks->people);
-    find_choices(p, people, banks, choosing);
-    if (changes->stays) apply_programmes(p, changes, banks->banks);
+    if (interventions->burdens) attribute_burdens(p, interventions->burdens, banks->people);
+    compute_choices(p, people, banks, choice_inputs);
+    if (interventions->stays) apply_programmes(p, interventions, banks->banks);
 }
 
 /* What evaluate_moves() fills. The cells are cohorts by segments, as in market/dynamics/flows.py. */
@@ -160,49 +160,49 @@ typedef struct {
     double *by_reason;          /* by cell, then reason: expected leavers, in our cohorts only */
     double *to_bank;            /* by cell, then bank: expected moves */
     int64_t *mover;             /* the people who move */
-    double *of_mover;           /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
-} Evaluation;
+    double *mover_probabilities;           /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
+} MoveOutputs;
 
 static void add_expected_moves(
-    const Evaluation *out, const Probabilities *p, const Leanings *people, int64_t banks) {
-    const int64_t *own = people->bank + p->begin, size = p->size, segments = people->segments;
+    const MoveOutputs *out, const Probabilities *p, const HazardInputs *people, int64_t banks) {
+    const int64_t *current_bank = people->bank + p->begin, size = p->size, segments = people->segments;
     int64_t cell[BLOCK], ours[BLOCK], count = 0;
     for (int64_t i = 0; i < size; i++) {
-        cell[i] = (own[i] + out->is_retained[p->begin + i] * banks) * segments + people->segment[p->begin + i];
+        cell[i] = (current_bank[i] + out->is_retained[p->begin + i] * banks) * segments + people->segment[p->begin + i];
         ours[count] = i;
-        count += own[i] == OURS;
+        count += current_bank[i] == OURS;
         out->size[cell[i]] += 1.0;
     }
     for (int64_t i = 0; i < size; i++) {
-        double *restrict of_cell = out->to_bank + cell[i] * banks;
+        double *restrict cell_sums = out->to_bank + cell[i] * banks;
         const double switches = p->switches[i], is_replaced = p->is_replaced[i];
         for (int64_t bank = 0; bank < banks; bank++)
-            of_cell[bank] += switches * p->as_leaver[bank][i] + is_replaced * p->as_newcomer[bank][i];
+            cell_sums[bank] += switches * p->as_leaver[bank][i] + is_replaced * p->as_newcomer[bank][i];
     }
     for (int64_t k = 0; k < count; k++) {
-        double *restrict of_cell = out->by_reason + cell[ours[k]] * ALL_REASONS;
-        _Pragma("GCC unroll 9") for (int r = 0; r < ALL_REASONS; r++) of_cell[r] += p->churn[r][ours[k]];
+        double *restrict cell_sums = out->by_reason + cell[ours[k]] * ALL_REASONS;
+        _Pragma("GCC unroll 9") for (int r = 0; r < ALL_REASONS; r++) cell_sums[r] += p->churn[r][ours[k]];
     }
 }
 
 /* Sums everybody's probabilities and lists those of the people who move; returns how many do. `room` holds
    ALL_REASONS + 3 * banks + 2 rows. */
 EXPORT int64_t evaluate_moves(
-    const Evaluation *out, Row *room, const Leanings *people, const Attraction *banks, const Choosing *choosing,
-    const Interventions *changes) {
+    const MoveOutputs *out, Row *scratch, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *choice_inputs,
+    const Interventions *interventions) {
     const int64_t count = banks->banks, columns = ALL_REASONS + 2 * count;
-    Probabilities p = {.churn = room, .as_leaver = room + ALL_REASONS, .as_newcomer = room + ALL_REASONS + count};
-    p.weight = room + columns;
-    p.switches = room[columns + count];
-    p.is_replaced = room[columns + count + 1];
+    Probabilities p = {.churn = scratch, .as_leaver = scratch + ALL_REASONS, .as_newcomer = scratch + ALL_REASONS + count};
+    p.weight = scratch + columns;
+    p.switches = scratch[columns + count];
+    p.is_replaced = scratch[columns + count + 1];
     int64_t movers = 0;
     for (p.begin = 0; p.begin < banks->people; p.begin += BLOCK) {
         p.size = banks->people - p.begin < BLOCK ? banks->people - p.begin : BLOCK;
-        find_probabilities(&p, people, banks, choosing, changes);
+        compute_probabilities(&p, people, banks, choice_inputs, interventions);
         add_expected_moves(out, &p, people, count);
         for (int64_t i = 0; out->u && i < p.size; i++) {
             if (out->u[p.begin + i] >= p.switches[i] + p.is_replaced[i]) continue;
-            for (int64_t k = 0; k < columns; k++) out->of_mover[movers * columns + k] = room[k][i];
+            for (int64_t k = 0; k < columns; k++) out->mover_probabilities[movers * columns + k] = scratch[k][i];
             out->mover[movers++] = p.begin + i;
         }
     }

@@ -6,24 +6,24 @@
 #include "export.h"
 #include "philox.h"
 
-#define TRIES 100 /* before a tie is given up: enough unless nearly all are tied already */
+#define MAX_ATTEMPTS 100 /* before a tie is given up: enough unless nearly all are tied already */
 
 typedef struct { uint32_t replication; Key key; } Stream;
 
-static Words draw_end(const Stream *luck, int64_t person, int64_t tie, int64_t attempt) {
-    Address address = {(uint32_t)person, (uint32_t)tie, (uint32_t)attempt, luck->replication};
-    return philox(address, luck->key);
+static Words draw_tie_words(const Stream *stream, int64_t person, int64_t tie, int64_t attempt) {
+    DrawId draw_id = {(uint32_t)person, (uint32_t)tie, (uint32_t)attempt, stream->replication};
+    return philox(draw_id, stream->key);
 }
 
 /* The same for the first attempts of MOST_DRAWS people from `person` on. */
-static void draw_first_attempts(Draws *draws, const Stream *luck, int64_t person, int64_t tie) {
-    for (int64_t i = 0; i < MOST_DRAWS; i++) {
+static void draw_first_attempts(PhiloxBatch *draws, const Stream *stream, int64_t person, int64_t tie) {
+    for (int64_t i = 0; i < MAX_DRAWS; i++) {
         draws->word[0][i] = (uint64_t)(person + i);
         draws->word[1][i] = (uint64_t)tie;
         draws->word[2][i] = 0;
-        draws->word[3][i] = luck->replication;
+        draws->word[3][i] = stream->replication;
     }
-    draw_all(draws, luck->key, MOST_DRAWS);
+    draw_batch(draws, stream->key, MAX_DRAWS);
 }
 
 static int can_tie(const int32_t *rows, int64_t ties, int64_t one, int64_t other) {
@@ -37,18 +37,18 @@ static int can_tie(const int32_t *rows, int64_t ties, int64_t one, int64_t other
 EXPORT void rewire(
     int32_t *rows, uint8_t *rewired, int64_t people, int64_t ties, int64_t threshold, int64_t replication,
     int64_t first, int64_t second) {
-    Stream luck = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
-    Draws draws;
+    Stream stream = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
+    PhiloxBatch draws;
     for (int64_t j = 0; j < ties; j++) {
         for (int64_t person = 0; person < people; person++) {
-            int64_t at = person % MOST_DRAWS;
-            if (at == 0) draw_first_attempts(&draws, &luck, person, j);
+            int64_t at = person % MAX_DRAWS;
+            if (at == 0) draw_first_attempts(&draws, &stream, person, j);
             if ((int64_t)draws.word[0][at] >= threshold) continue;
-            int64_t other = below(people, draws.word[2][at], draws.word[3][at]);
+            int64_t other = bounded_int(people, draws.word[2][at], draws.word[3][at]);
             int is_found = can_tie(rows, ties, person, other);
-            for (int64_t attempt = 1; attempt < TRIES && !is_found; attempt++) {
-                Words words = draw_end(&luck, person, j, attempt);
-                other = below(people, words.word[2], words.word[3]);
+            for (int64_t attempt = 1; attempt < MAX_ATTEMPTS && !is_found; attempt++) {
+                Words words = draw_tie_words(&stream, person, j, attempt);
+                other = bounded_int(people, words.word[2], words.word[3]);
                 is_found = can_tie(rows, ties, person, other);
             }
             if (!is_found) continue;
@@ -60,21 +60,21 @@ EXPORT void rewire(
 
 /* Ties within the own segment, where the first word lies below `threshold`, and with anybody. `order` has the
    people by segment, and `begin` the place of each segment in it. A tie that is not found stays as it is. */
-EXPORT void tie_within(
+EXPORT void draw_homophily_ties(
     int32_t *rows, const int64_t *segment, const int32_t *order, const int64_t *begin, int64_t people,
     int64_t ties, int64_t threshold, int64_t replication, int64_t first, int64_t second) {
-    Stream luck = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
+    Stream stream = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
     for (int64_t person = 0; person < people; person++) {
-        int64_t start = begin[segment[person]], fellows = begin[segment[person] + 1] - start;
+        int64_t start = begin[segment[person]], segment_size = begin[segment[person] + 1] - start;
         for (int64_t j = 0; j < ties; j++) {
             int inside = 0;
-            for (int64_t attempt = 0; attempt < 2 * TRIES; attempt++) {
-                Words words = draw_end(&luck, person, j, attempt);
+            for (int64_t attempt = 0; attempt < 2 * MAX_ATTEMPTS; attempt++) {
+                Words words = draw_tie_words(&stream, person, j, attempt);
                 if (attempt == 0) inside = (int64_t)words.word[0] < threshold;
                 /* A segment too small for so many ties: the tie is made with anybody. */
-                int with_fellow = inside && attempt < TRIES;
-                int64_t other = below(with_fellow ? fellows : people, words.word[2], words.word[3]);
-                if (with_fellow) other = order[start + other];
+                int in_segment = inside && attempt < MAX_ATTEMPTS;
+                int64_t other = bounded_int(in_segment ? segment_size : people, words.word[2], words.word[3]);
+                if (in_segment) other = order[start + other];
                 if (!can_tie(rows, ties, person, other)) continue;
                 rows[person * ties + j] = (int32_t)other;
                 break;
@@ -111,10 +111,10 @@ EXPORT int64_t list_neighbours(
     /* Each person in turn goes into the lists of all neighbours, which so are in order. */
     memcpy(next, first, (size_t)people * sizeof *next);
     for (int64_t person = 0; person < people; person++) {
-        for (int64_t half = first[person]; half < first[person + 1]; half++) {
-            int64_t place = next[end[half] >> 1]++;
+        for (int64_t edge = first[person]; edge < first[person + 1]; edge++) {
+            int64_t place = next[end[edge] >> 1]++;
             tie[place] = (int32_t)person;
-            strong[place] = end[half] & 1;
+            strong[place] = end[edge] & 1;
         }
     }
     free(next);
@@ -122,7 +122,7 @@ EXPORT int64_t list_neighbours(
     return 0;
 }
 
-static int is_among(const int32_t *people, int64_t size, int32_t person) {
+static int contains_person(const int32_t *people, int64_t size, int32_t person) {
     for (int64_t i = 0; i < size; i++)
         if (people[i] == person) return 1;
     return 0;
@@ -130,21 +130,21 @@ static int is_among(const int32_t *people, int64_t size, int32_t person) {
 
 /* Pairs of people: who comes later makes ties in proportion to those that the others have; the first all know
    each other. */
-EXPORT void grow(
+EXPORT void grow_scale_free(
     int32_t *one, int32_t *other, int64_t people, int64_t ties, int64_t replication, int64_t first,
     int64_t second) {
-    Stream luck = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
+    Stream stream = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
     int64_t made = 0;
     for (int64_t person = 0; person < people; person++) {
         int64_t before = made;
         for (int64_t j = 0; j < (person > ties ? ties : person); j++) {
             int32_t chosen = (int32_t)j;
             for (int64_t attempt = 0; person > ties; attempt++) {
-                Words words = draw_end(&luck, person, j, attempt);
+                Words words = draw_tie_words(&stream, person, j, attempt);
                 /* An end of a tie drawn at random is a person drawn in proportion to their ties. */
-                int64_t end = below(2 * before, words.word[2], words.word[3]);
+                int64_t end = bounded_int(2 * before, words.word[2], words.word[3]);
                 chosen = end & 1 ? one[end >> 1] : other[end >> 1];
-                if (!is_among(other + before, made - before, chosen)) break;
+                if (!contains_person(other + before, made - before, chosen)) break;
             }
             one[made] = (int32_t)person;
             other[made++] = chosen;

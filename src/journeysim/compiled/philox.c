@@ -2,83 +2,83 @@
 #include "export.h"
 #include "philox.h"
 
-#ifdef HAS_FOUR_LANES
+#ifdef HAS_AVX2
 #include <immintrin.h>
 
-typedef uint64_t Four __attribute__((vector_size(32), aligned(8), may_alias));
+typedef uint64_t Lanes4 __attribute__((vector_size(32), aligned(8), may_alias));
 #define TIMES_FOUR(constant, lanes) \
-    ((Four)_mm256_mul_epu32(_mm256_set1_epi64x(constant), (__m256i)(lanes)))
+    ((Lanes4)_mm256_mul_epu32(_mm256_set1_epi64x(constant), (__m256i)(lanes)))
 
 /* Compilers make a long detour where they are left to find the instruction that multiplies four lanes. */
-__attribute__((target("avx2"))) static void draw_by_four(Draws *draws, Key key, int64_t size) {
+__attribute__((target("avx2"))) static void draw_batch_avx2(PhiloxBatch *draws, Key key, int64_t size) {
     for (int64_t i = 0; i < size; i += 4) {
-        Four *low = (Four *)&draws->word[0][i], *high = (Four *)&draws->word[1][i];
-        Four *day = (Four *)&draws->word[2][i], *last = (Four *)&draws->word[3][i];
-        Four c0 = *low, c1 = *high, c2 = *day, c3 = *last;
+        Lanes4 *low = (Lanes4 *)&draws->word[0][i], *high = (Lanes4 *)&draws->word[1][i];
+        Lanes4 *day = (Lanes4 *)&draws->word[2][i], *last = (Lanes4 *)&draws->word[3][i];
+        Lanes4 c0 = *low, c1 = *high, c2 = *day, c3 = *last;
         uint64_t k0 = key.first, k1 = key.second;
-        PHILOX(Four, TIMES_FOUR, c0, c1, c2, c3, k0, k1)
-        *low = c0 & WORD;
-        *high = c1 & WORD;
-        *day = c2 & WORD;
-        *last = c3 & WORD;
+        PHILOX(Lanes4, TIMES_FOUR, c0, c1, c2, c3, k0, k1)
+        *low = c0 & WORD_MASK;
+        *high = c1 & WORD_MASK;
+        *day = c2 & WORD_MASK;
+        *last = c3 & WORD_MASK;
     }
 }
 #endif
 
-void draw_all(Draws *draws, Key key, int64_t size) {
-#ifdef HAS_FOUR_LANES
+void draw_batch(PhiloxBatch *draws, Key key, int64_t size) {
+#ifdef HAS_AVX2
     if (__builtin_cpu_supports("avx2")) {
-        draw_by_four(draws, key, size);
+        draw_batch_avx2(draws, key, size);
         return;
     }
 #endif
-    uint64_t(*word)[MOST_DRAWS] = draws->word;
+    uint64_t(*word)[MAX_DRAWS] = draws->word;
     for (int64_t i = 0; i < size; i++) {
-        Address who = {
+        DrawId draw_id = {
             (uint32_t)word[0][i], (uint32_t)word[1][i], (uint32_t)word[2][i], (uint32_t)word[3][i]};
-        Words words = philox(who, key);
+        Words words = philox(draw_id, key);
         for (int j = 0; j < 4; j++) word[j][i] = words.word[j];
     }
 }
 
 /* Draws for up to MOST_DRAWS people from `begin` on, and says for how many. */
-SEVERAL_AT_ONCE static int64_t draw_people(
-    Draws *draws, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
+VECTORISED static int64_t draw_people(
+    PhiloxBatch *draws, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
     Key key, int64_t begin, int64_t end) {
-    int64_t size = end - begin < MOST_DRAWS ? end - begin : MOST_DRAWS;
+    int64_t size = end - begin < MAX_DRAWS ? end - begin : MAX_DRAWS;
     for (int64_t i = 0; i < size; i++) {
         draws->word[0][i] = low[begin + i];
         draws->word[1][i] = high[begin + i];
         draws->word[2][i] = day[begin + i];
         draws->word[3][i] = (uint32_t)replication;
     }
-    draw_all(draws, key, size);
+    draw_batch(draws, key, size);
     return size;
 }
 
-EXPORT SEVERAL_AT_ONCE void fill_uniforms(
+EXPORT VECTORISED void fill_uniforms(
     double *out, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
     int64_t first, int64_t second, int64_t people) {
     Key key = {(uint32_t)first, (uint32_t)second};
-    Draws draws;
+    PhiloxBatch draws;
     for (int64_t begin = 0, size; begin < people; begin += size) {
         size = draw_people(&draws, low, high, day, replication, key, begin, people);
         for (int64_t i = 0; i < size; i++)
-            out[begin + i] = uniform_of(bits_above_one(draws.word[0][i], draws.word[1][i]));
+            out[begin + i] = bits_to_uniform(pack_mantissa(draws.word[0][i], draws.word[1][i]));
     }
 }
 
 /* Two independent numbers each. */
-EXPORT SEVERAL_AT_ONCE void fill_pairs(
+EXPORT VECTORISED void fill_pairs(
     double *one, double *other, const uint32_t *low, const uint32_t *high, const uint32_t *day,
     int64_t replication, int64_t first, int64_t second, int64_t people) {
     Key key = {(uint32_t)first, (uint32_t)second};
-    Draws draws;
+    PhiloxBatch draws;
     for (int64_t begin = 0, size; begin < people; begin += size) {
         size = draw_people(&draws, low, high, day, replication, key, begin, people);
         for (int64_t i = 0; i < size; i++) {
-            one[begin + i] = uniform_of(bits_above_one(draws.word[0][i], draws.word[1][i]));
-            other[begin + i] = uniform_of(bits_above_one(draws.word[2][i], draws.word[3][i]));
+            one[begin + i] = bits_to_uniform(pack_mantissa(draws.word[0][i], draws.word[1][i]));
+            other[begin + i] = bits_to_uniform(pack_mantissa(draws.word[2][i], draws.word[3][i]));
         }
     }
 }
@@ -89,7 +89,7 @@ EXPORT void fill_words(
     uint32_t *out, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
     int64_t first, int64_t second, int64_t people) {
     Key key = {(uint32_t)first, (uint32_t)second};
-    Draws draws;
+    PhiloxBatch draws;
     for (int64_t begin = 0, size; begin < people; begin += size) {
         size = draw_people(&draws, low, high, day, replication, key, begin, people);
         for (int j = 0; j < 4; j++)

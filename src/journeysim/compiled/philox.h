@@ -8,10 +8,10 @@
 #include <string.h>
 
 typedef struct { uint32_t first, second; } Key; /* of a stream of one seed */
-typedef struct { uint32_t low, high, day, replication; } Address; /* of a person */
+typedef struct { uint32_t low, high, day, replication; } DrawId; /* of a person */
 typedef struct { uint64_t word[4]; } Words; /* of 32 bits each, in 64-bit lanes */
 
-#define WORD 0xFFFFFFFFu
+#define WORD_MASK 0xFFFFFFFFu
 
 /* Makes random words of an address of four. They and the key may be vectors of 64-bit lanes, of which only
    the lower halves count; `TIMES` multiplies those. */
@@ -27,35 +27,35 @@ typedef struct { uint64_t word[4]; } Words; /* of 32 bits each, in 64-bit lanes 
     }
 #define TIMES_ONE(constant, lane) ((uint64_t)(constant) * (uint32_t)(lane))
 
-static inline Words philox(Address who, Key key) {
-    uint64_t c0 = who.low, c1 = who.high, c2 = who.day, c3 = who.replication;
+static inline Words philox(DrawId draw_id, Key key) {
+    uint64_t c0 = draw_id.low, c1 = draw_id.high, c2 = draw_id.day, c3 = draw_id.replication;
     uint32_t k0 = key.first, k1 = key.second;
     PHILOX(uint64_t, TIMES_ONE, c0, c1, c2, c3, k0, k1)
-    return (Words){{c0 & WORD, c1 & WORD, c2 & WORD, c3 & WORD}};
+    return (Words){{c0 & WORD_MASK, c1 & WORD_MASK, c2 & WORD_MASK, c3 & WORD_MASK}};
 }
 
-#define MOST_DRAWS 256
+#define MAX_DRAWS 256
 
 /* Addresses of several people, by word, in whose place `draw_all` puts their random words. */
-typedef struct { uint64_t word[4][MOST_DRAWS]; } Draws;
+typedef struct { uint64_t word[4][MAX_DRAWS]; } PhiloxBatch;
 
-void draw_all(Draws *draws, Key key, int64_t size);
+void draw_batch(PhiloxBatch *draws, Key key, int64_t size);
 
 /* Bits of the float64 from 1 to below 2 whose fraction is the first 52 bits of two words. */
-static inline uint64_t bits_above_one(uint64_t high, uint64_t low) {
+static inline uint64_t pack_mantissa(uint64_t high, uint64_t low) {
     return 0x3FF0000000000000u | (high << 20) | (low >> 12);
 }
 
 /* 52 bits and half a step: strictly inside (0, 1), and exact. */
-static inline double uniform_of(uint64_t bits) {
+static inline double bits_to_uniform(uint64_t bits) {
     double above_one;
     memcpy(&above_one, &bits, sizeof above_one);
     return (above_one - 1.0) + 0x1p-53;
 }
 
-static inline double uniform(Key key, Address who) {
-    Words words = philox(who, key);
-    return uniform_of(bits_above_one(words.word[0], words.word[1]));
+static inline double uniform(Key key, DrawId draw_id) {
+    Words words = philox(draw_id, key);
+    return bits_to_uniform(pack_mantissa(words.word[0], words.word[1]));
 }
 
 /* Numbers of many people from one stream. */
@@ -64,7 +64,7 @@ void fill_uniforms(
     const uint32_t *restrict day, int64_t replication, int64_t first, int64_t second, int64_t size);
 
 /* Whole number below `count` (at most 2**32) from 64 bits in two words, all but equally likely. */
-static inline int64_t below(int64_t count, uint64_t high, uint64_t low) {
+static inline int64_t bounded_int(int64_t count, uint64_t high, uint64_t low) {
     return (int64_t)((high * (uint64_t)count + (low * (uint64_t)count >> 32)) >> 32);
 }
 

@@ -3,7 +3,7 @@
 #include "export.h"
 
 /* Columns of `sums` and `staff`: Sum and GroupSum in branch/metrics.py. */
-enum Sum {
+enum VisitSum {
     COUNT = 7, JOINED_COUNT, WAITED, WAIT_TICKS, WITHIN_TARGET, QUEUED, SERVED_JOINED, SERVED_WAIT_TICKS,
     SERVICES, SERVICE_TICKS, PRESENT_TICKS, QUEUE_TICKS, CASES, CONTACTS, CASE_DAYS, SUMS
 };
@@ -26,7 +26,7 @@ typedef struct {
     int64_t *sums, *longest_wait, *longest_queue, *histogram; /* by unit: all, segments, touchpoints */
     int64_t *busy, *late; /* by staff group: ticks before and after closing */
     int64_t *half_hours; /* by half hour of arrival: visits, of them queued, and served within target */
-} Totals;
+} TotalsArgs;
 
 #define INLINE static inline __attribute__((always_inline)) /* so that a Stay needs no place in memory */
 
@@ -35,28 +35,28 @@ typedef struct {
     int64_t outcome, queued, joined, wait, within_target, served, service, present, in_queue, ends_case,
         contacts, case_days;
     int64_t went_unserved; /* of a visit: whether its last line did not serve it */
-} Stay;
+} Tally;
 
-static int64_t larger(int64_t one, int64_t other) { return one > other ? one : other; }
-static int64_t smaller(int64_t one, int64_t other) { return one < other ? one : other; }
+static int64_t max_value(int64_t one, int64_t other) { return one > other ? one : other; }
+static int64_t min_value(int64_t one, int64_t other) { return one < other ? one : other; }
 
-INLINE Stay stay_of_step(const Totals *in, int64_t i) {
-    Stay stay = {.outcome = in->outcome[i], .queued = in->queue[i] != NONE, .served = in->started[i] != NONE};
-    int turned_away = stay.outcome == BALKED || stay.outcome == REJECTED;
-    stay.joined = stay.queued && in->queue_length_seen[i] != NONE && !turned_away;
-    stay.present = in->ended[i] - in->joined[i];
-    if (stay.served) stay.service = in->ended[i] - in->started[i];
-    if (stay.joined) {
-        stay.wait = (stay.served ? in->started[i] : in->ended[i]) - in->joined[i];
-        stay.within_target = stay.served && stay.wait <= in->target_wait;
-        int64_t until = smaller(in->joined[i] + stay.wait, in->closes);
-        stay.in_queue = larger(until - larger(in->joined[i], in->opens), 0);
+INLINE Tally tally_step(const TotalsArgs *in, int64_t i) {
+    Tally tally = {.outcome = in->outcome[i], .queued = in->queue[i] != NONE, .served = in->started[i] != NONE};
+    int turned_away = tally.outcome == BALKED || tally.outcome == REJECTED;
+    tally.joined = tally.queued && in->queue_length_seen[i] != NONE && !turned_away;
+    tally.present = in->ended[i] - in->joined[i];
+    if (tally.served) tally.service = in->ended[i] - in->started[i];
+    if (tally.joined) {
+        tally.wait = (tally.served ? in->started[i] : in->ended[i]) - in->joined[i];
+        tally.within_target = tally.served && tally.wait <= in->target_wait;
+        int64_t until = min_value(in->joined[i] + tally.wait, in->closes);
+        tally.in_queue = max_value(until - max_value(in->joined[i], in->opens), 0);
     }
-    return stay;
+    return tally;
 }
 
 /* What follows an unserved line makes it good only in another line. */
-INLINE void add_step(Stay *visit, const Stay *step) {
+INLINE void add_step(Tally *visit, const Tally *step) {
     if (step->queued || !visit->went_unserved) visit->outcome = step->outcome;
     if (step->queued) visit->went_unserved = step->outcome != SERVED;
     visit->queued |= step->queued;
@@ -67,7 +67,7 @@ INLINE void add_step(Stay *visit, const Stay *step) {
     visit->in_queue += step->in_queue;
 }
 
-INLINE void end_visit(const Totals *in, Stay *visit, int64_t first, int64_t last) {
+INLINE void end_visit(const TotalsArgs *in, Tally *visit, int64_t first, int64_t last) {
     int64_t number = in->visit[last];
     int got_service = visit->outcome == SERVED || visit->outcome == FAILED;
     visit->present = in->ended[last] - in->joined[first];
@@ -79,45 +79,45 @@ INLINE void end_visit(const Totals *in, Stay *visit, int64_t first, int64_t last
     }
 }
 
-INLINE void add_to_unit(const Totals *in, int64_t unit, const Stay *stay) {
+INLINE void add_to_unit(const TotalsArgs *in, int64_t unit, const Tally *tally) {
     int64_t *sums = in->sums + unit * SUMS;
-    int served_joined = stay->joined && stay->outcome == SERVED;
-    sums[stay->outcome]++;
+    int served_joined = tally->joined && tally->outcome == SERVED;
+    sums[tally->outcome]++;
     sums[COUNT]++;
-    sums[JOINED_COUNT] += stay->joined;
-    sums[WAITED] += stay->wait > 0;
-    sums[WAIT_TICKS] += stay->wait;
-    sums[WITHIN_TARGET] += stay->within_target;
-    sums[QUEUED] += stay->queued;
+    sums[JOINED_COUNT] += tally->joined;
+    sums[WAITED] += tally->wait > 0;
+    sums[WAIT_TICKS] += tally->wait;
+    sums[WITHIN_TARGET] += tally->within_target;
+    sums[QUEUED] += tally->queued;
     sums[SERVED_JOINED] += served_joined;
-    sums[SERVED_WAIT_TICKS] += served_joined ? stay->wait : 0;
-    sums[SERVICES] += stay->served;
-    sums[SERVICE_TICKS] += stay->service;
-    sums[PRESENT_TICKS] += stay->present;
-    sums[QUEUE_TICKS] += stay->in_queue;
-    sums[CASES] += stay->ends_case;
-    sums[CONTACTS] += stay->contacts;
-    sums[CASE_DAYS] += stay->case_days;
-    in->longest_wait[unit] = larger(in->longest_wait[unit], stay->wait);
-    if (stay->wait > 0)
-        in->histogram[unit * (in->bins + 1) + smaller((stay->wait - 1) / in->bin_ticks, in->bins)]++;
+    sums[SERVED_WAIT_TICKS] += served_joined ? tally->wait : 0;
+    sums[SERVICES] += tally->served;
+    sums[SERVICE_TICKS] += tally->service;
+    sums[PRESENT_TICKS] += tally->present;
+    sums[QUEUE_TICKS] += tally->in_queue;
+    sums[CASES] += tally->ends_case;
+    sums[CONTACTS] += tally->contacts;
+    sums[CASE_DAYS] += tally->case_days;
+    in->longest_wait[unit] = max_value(in->longest_wait[unit], tally->wait);
+    if (tally->wait > 0)
+        in->histogram[unit * (in->bins + 1) + min_value((tally->wait - 1) / in->bin_ticks, in->bins)]++;
 }
 
 INLINE void add_queue_length(
-    const Totals *in, int64_t i, int64_t segment_unit, int64_t touchpoint_unit, const Stay *step) {
+    const TotalsArgs *in, int64_t i, int64_t segment_unit, int64_t touchpoint_unit, const Tally *step) {
     int64_t length = in->queue_length_seen[i] + (step->wait > 0);
-    in->longest_queue[segment_unit] = larger(in->longest_queue[segment_unit], length);
-    in->longest_queue[touchpoint_unit] = larger(in->longest_queue[touchpoint_unit], length);
+    in->longest_queue[segment_unit] = max_value(in->longest_queue[segment_unit], length);
+    in->longest_queue[touchpoint_unit] = max_value(in->longest_queue[touchpoint_unit], length);
 }
 
-INLINE void add_work(const Totals *in, int64_t i) {
+INLINE void add_work(const TotalsArgs *in, int64_t i) {
     if (in->group[i] == NONE) return;
-    int64_t late = larger(in->released[i] - larger(in->started[i], in->closes), 0);
+    int64_t late = max_value(in->released[i] - max_value(in->started[i], in->closes), 0);
     in->late[in->group[i]] += late;
     in->busy[in->group[i]] += in->released[i] - in->started[i] - late;
 }
 
-INLINE void add_to_half_hour(const Totals *in, int64_t arrived, const Stay *visit) {
+INLINE void add_to_half_hour(const TotalsArgs *in, int64_t arrived, const Tally *visit) {
     int64_t *sums = in->half_hours + 3 * (arrived / in->half_hour % HALF_HOURS);
     sums[0]++;
     sums[1] += visit->queued;
@@ -125,15 +125,15 @@ INLINE void add_to_half_hour(const Totals *in, int64_t arrived, const Stay *visi
 }
 
 /* Adds all steps, which are by visit, to the arrays of sums; 0 if Python has other sums. */
-EXPORT int64_t sum_steps(const Totals *given) {
-    const Totals here = *given, *in = &here; /* which no sum that is written can change */
+EXPORT int64_t sum_steps(const TotalsArgs *args) {
+    const TotalsArgs local_copy = *args, *in = &local_copy; /* which no sum that is written can change */
     if (in->sum_columns != SUMS) return 0;
-    Stay visit = {0};
+    Tally visit = {0};
     int64_t first = 0;
     for (int64_t i = 0; i < in->steps; i++) {
         int64_t segment_unit = 1 + in->segment[in->visit[i]];
         int64_t touchpoint_unit = 1 + in->segments + in->touchpoint[i];
-        Stay step = stay_of_step(in, i);
+        Tally step = tally_step(in, i);
         add_to_unit(in, touchpoint_unit, &step);
         add_queue_length(in, i, segment_unit, touchpoint_unit, &step);
         add_work(in, i);
@@ -142,7 +142,7 @@ EXPORT int64_t sum_steps(const Totals *given) {
             end_visit(in, &visit, first, i);
             add_to_unit(in, segment_unit, &visit);
             add_to_half_hour(in, in->joined[first], &visit);
-            visit = (Stay){0};
+            visit = (Tally){0};
             first = i + 1;
         }
     }

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.answer import run
-from journeysim.branch import Luck, OpenDay, SimulatedDays, days_before, simulated_days
+from journeysim.branch import OpenDay, RandomStreams, SimulatedDays, list_warm_up_days, simulate_batches
 from journeysim.demo.lesson_loader import Lesson, with_options
 from journeysim.demo.playback import LEFT_THE_LINE, REPLICATION, ShownDay, shown_day
 from journeysim.demo.year_projection import customers_before, keep_year, kept_year
@@ -97,8 +97,8 @@ def kind_of_day(journeys: Sequence[Journey], day: OpenDay, group: str) -> KindOf
     group : staff group that eats.
     """
     days = [OpenDay(number, day.date) for number in range(_CHOSEN_ON + _TESTED_ON)]
-    luck = Luck(SEED, REPLICATION)
-    by_plan = [list(simulated_days(journey, days, luck)) for journey in journeys]
+    luck = RandomStreams(SEED, REPLICATION)
+    by_plan = [list(simulate_batches(journey, days, luck)) for journey in journeys]
     lines = [list(journeys[0].queues).index(queue) for queue in journeys[0].staff[group].serves]
     lost: list[IntArray] = []
     crowds: list[Crowd] = []
@@ -160,7 +160,7 @@ def _crowds(batch: SimulatedDays, gave_up: BoolArray, lines: Sequence[int]) -> I
     in_line = np.isin(steps.queue, lines)
     for point in np.unique(steps.touchpoint[in_line]):
         visits = steps.visit[in_line & (steps.touchpoint == point)]
-        patience[visits] = batch.draws.step(int(point), 0).patience[visits]
+        patience[visits] = batch.draws.get_step_draws(int(point), 0).patience[visits]
     comes = (patience >= 0) & (came >= to_ticks(BEGINS)) & (came < to_ticks(ENDS))
     begins = np.searchsorted(batch.arrivals.day, range(len(batch.days) + 1))
     for begin, end in pairwise(begins.tolist()):
@@ -362,7 +362,7 @@ def _who_eats(option: Option) -> _Eaters:
     hours = journey.hours_on(day.date)
     if hours is None or not any(opens <= BEGINS and shuts >= ENDS for opens, shuts in hours.spans):
         raise _refused(filled("it is not open from {} to {}", show_time(BEGINS), show_time(ENDS)))
-    if days_before(journey, day) or journey.arrivals.population is not None:
+    if list_warm_up_days(journey, day) or journey.arrivals.population is not None:
         raise _refused(filled("customers have to be finished on the day they come"))
     breaks = [
         path_of("staff", name, "shifts", key, "break")

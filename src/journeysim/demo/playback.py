@@ -23,15 +23,15 @@ import numpy as np
 
 from journeysim.branch import (
     NONE,
-    Arrivals,
+    ArrivalArrays,
     GroupSum,
-    Luck,
     OpenDay,
-    Outcome,
+    RandomStreams,
     SimulatedDays,
-    days_before,
-    deciding_steps,
-    simulated_days,
+    StepOutcome,
+    find_deciding_steps,
+    list_warm_up_days,
+    simulate_batches,
 )
 from journeysim.experience import CAUSES, SATISFIED, VisitScores, compile_experience, score_visits
 from journeysim.journey import Journey, Span
@@ -59,7 +59,9 @@ class Evening:
         return int(self.told_bad[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
 
 
-def evening_after(arrivals: Arrivals, scores: VisitScores, behaviour: Behaviour, luck: Luck) -> Evening:
+def evening_after(
+    arrivals: ArrivalArrays, scores: VisitScores, behaviour: Behaviour, luck: RandomStreams
+) -> Evening:
     """Let everybody who came on a day go home and talk."""
     size = arrivals.tick.size
     visits = Visits(
@@ -70,7 +72,7 @@ def evening_after(arrivals: Arrivals, scores: VisitScores, behaviour: Behaviour,
         served=scores.served,
         begins=arrivals.contact == 1,
         time=arrivals.tick,
-        luck_address=arrivals.luck_address,
+        luck_address=arrivals.draw_id,
     )
     temper = live_through(_strangers(size), visits, behaviour, np.ones(1), luck)
     stories = stories_of(visits, behaviour.telling, luck)
@@ -101,7 +103,7 @@ def _strangers(people: int) -> State:
 
 REPLICATION = 0
 """Whose luck is shown: that of the first replication, so that a run of the same seed has the same day."""
-LEFT_THE_LINE = (Outcome.BALKED, Outcome.RENEGED, Outcome.REJECTED, Outcome.CLOSED)
+LEFT_THE_LINE = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
 
 
 class Pile(IntEnum):
@@ -140,7 +142,7 @@ class ShownDay:
     def pile(self) -> IntArray:
         """`Pile` of each visit, shape (visits,): by how it ended, then by its score."""
         steps = self.simulated.steps
-        deciding = deciding_steps(steps.step, steps.queue != NONE, steps.outcome == Outcome.SERVED)
+        deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
         gave_up = np.isin(steps.outcome[deciding], LEFT_THE_LINE)
         served = np.where(self.scores.score >= SATISFIED, Pile.FINE, Pile.UNHAPPY)
         return np.where(gave_up, Pile.GAVE_UP, served)
@@ -169,11 +171,11 @@ class ShownDay:
         steps = self.simulated.steps
         joined = steps.joined_queue & gone[steps.visit]
         visits = np.unique(steps.visit[joined]).size
-        return float(steps.wait()[joined].sum()) / max(visits, 1) / TICKS_PER_MINUTE
+        return float(steps.compute_waits()[joined].sum()) / max(visits, 1) / TICKS_PER_MINUTE
 
     @cached_property
     def _busy(self) -> float:
-        staff = self.simulated.totals(0).staff
+        staff = self.simulated.compute_totals(0).staff
         on_duty = staff[:, GroupSum.ROSTERED_TICKS]
         return float(np.max(staff[:, GroupSum.BUSY_TICKS] / np.maximum(on_duty, 1), initial=0.0))
 
@@ -187,8 +189,8 @@ def shown_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -
     day : an open day of the map.
     seed : seed of all luck; equal seeds bring the same customers, whatever else differs.
     """
-    luck = Luck(seed, REPLICATION)
-    *_, batch = simulated_days(journey, (*days_before(journey, day), day), luck)
+    luck = RandomStreams(seed, REPLICATION)
+    *_, batch = simulate_batches(journey, (*list_warm_up_days(journey, day), day), luck)
     judged = compile_experience(journey, batch.plan, behaviour)
     scores = score_visits(batch.plan, judged, batch.arrivals, batch.acceptable_wait, batch.steps, luck)
     evening = evening_after(batch.arrivals, scores, behaviour, luck)
@@ -252,7 +254,7 @@ def settled_cases(
     """
     in_front = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
     open_cases: dict[int, tuple[Contact, ...]] = {}
-    for batch in simulated_days(journey, days, Luck(seed, REPLICATION)):
+    for batch in simulate_batches(journey, days, RandomStreams(seed, REPLICATION)):
         goes_on = np.zeros(batch.arrivals.tick.size, dtype=bool)
         goes_on[batch.steps.visit[batch.steps.follow_up != NONE]] = True
         contacts = _contacts(batch, fault, in_front)
@@ -309,7 +311,7 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
     changes = [
         (group, *change)
         for group, counts in enumerate(day.simulated.draws.capacity[0])
-        for change in counts.changes()
+        for change in counts.iter_changes()
     ]
     group, tick, on_duty, machine, _ = np.array(changes, dtype=np.int64).reshape(-1, 5).T
     minutes = to_minutes(tick)
@@ -320,7 +322,7 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
     return {
         "visits": {
             "came": np.diff(came, prepend=0),
-            "kind": day.simulated.draws.class_of,
+            "kind": day.simulated.draws.customer_class,
             "pile": day.pile,
             "told": day.evening.told_bad,
             "isAnswered": day.evening.is_answered.astype(np.int64),
@@ -436,5 +438,5 @@ def _at_machine(day: ShownDay) -> BoolArray:
 def _waited_shortly(day: ShownDay) -> BoolArray:
     """Whether each visitor waited, and for no longer than anybody calls short, shape (visits,)."""
     steps = day.simulated.steps
-    wait = np.bincount(steps.visit, steps.wait(), minlength=day.pile.size)
+    wait = np.bincount(steps.visit, steps.compute_waits(), minlength=day.pile.size)
     return (wait >= to_ticks(_SHORT_MIN[0])) & (wait <= to_ticks(_SHORT_MIN[1]))

@@ -15,7 +15,7 @@ from typing import Literal
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch import Plan
+from journeysim.branch import BranchPlan
 from journeysim.experience.parameters import EncounterRules, ExperienceRules, WaitingRules, numbers_of
 from journeysim.journey import Journey
 from journeysim.units import BoolArray, FloatArray, IntArray
@@ -141,7 +141,7 @@ class ExperiencePlan:
     is_machine: BoolArray  # shape (1 + groups,)
 
 
-def compile_experience(journey: Journey, plan: Plan, rules: ExperienceRules) -> ExperiencePlan:
+def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRules) -> ExperiencePlan:
     """Compile the parts of a map on which scores depend.
 
     Parameters

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 import polars as pl
 
-from journeysim.branch import names_as_text, plan_day, visits_from_steps
+from journeysim.branch import cast_names_to_text, plan_day, visits_from_steps
 from journeysim.errors import JourneySimError
 from journeysim.journey import Journey
 from journeysim.language import filled
@@ -77,7 +77,7 @@ def _spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float
     plan = plan_day(journey, day)
     if plan is None:
         return
-    for (name, group), roster in zip(journey.staff.items(), plan.paid, strict=True):
+    for (name, group), roster in zip(journey.staff.items(), plan.paid_rosters, strict=True):
         ends = (*roster.ticks[1:], plan.closes)
         for start, end, count in zip(roster.ticks, ends, roster.counts, strict=True):
             yield name, group.kind, start / TICKS_PER_MINUTE, end / TICKS_PER_MINUTE, count
@@ -174,7 +174,7 @@ class Outcome:
         """
         if self._steps is None:
             raise JourneySimError("steps: the run did not keep them, hint: run(..., steps=True)")
-        return self._add_node_ids(names_as_text(self._steps()).lazy()).collect()
+        return self._add_node_ids(cast_names_to_text(self._steps()).lazy()).collect()
 
     def _add_node_ids(self, steps: pl.LazyFrame) -> pl.LazyFrame:
         """Add the column ``node_id`` to steps or visits if the market has a network of the user's."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, timedelta
 
-from journeysim.branch import expected_arrivals
+from journeysim.branch import compute_expected_arrivals
 from journeysim.errors import Problem
 from journeysim.journey import (
     Document,
@@ -143,7 +143,7 @@ def _visits(scenario: Document, market: Market) -> Iterator[Problem]:
     """Warn of branches whose customers would come nearly every week, or once in years."""
     for branch in market.banks[OURS].branches:
         days = (market.first_day + timedelta(days=day) for day in range(_WEEKS * 7))
-        visits_a_year = sum(expected_arrivals(branch.on(day), day) for day in days) * 52 / _WEEKS
+        visits_a_year = sum(compute_expected_arrivals(branch.on(day), day) for day in days) * 52 / _WEEKS
         a_year = visits_a_year / branch.customers
         if not _SELDOM <= a_year <= _OFTEN:
             problem = "the numbers of customers and visits do not fit together"

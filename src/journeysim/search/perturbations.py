@@ -16,7 +16,7 @@ from typing import Any
 from pydantic_core import PydanticCustomError
 
 from journeysim.answer import assumptions_of, days_for_a_year
-from journeysim.branch import paid_hours_per_week, plan_day
+from journeysim.branch import compute_weekly_paid_hours, plan_day
 from journeysim.errors import InputError, nearest, read_all, show
 from journeysim.experience import SELF_SERVICE, ExperienceRules
 from journeysim.journey import (
@@ -548,7 +548,7 @@ def staff_costs(option: Option) -> dict[str, dict[str, float]]:
     """
     market = option.market
     if market is None:
-        hours = paid_hours_per_week(option.journey, [day.date for day in days_for_a_year(option)])
+        hours = compute_weekly_paid_hours(option.journey, [day.date for day in days_for_a_year(option)])
         staff = option.journey.staff
         return {"": {name: _WEEKS * staff[name].cost_per_hour * paid for name, paid in hours.items()}}
     timeline, years = Timeline.of(market, 0), market.months / MONTHS_PER_YEAR
@@ -557,7 +557,7 @@ def staff_costs(option: Option) -> dict[str, dict[str, float]]:
         plans = [plan_day(branch.journey, day.date) for day in timeline.all_open_days(branch)]
         costs[branch.name] = {
             name: group.cost_per_hour
-            * math.fsum(plan.paid_ticks(place) / to_ticks(60) for plan in plans if plan is not None)
+            * math.fsum(plan.sum_paid_ticks(place) / to_ticks(60) for plan in plans if plan is not None)
             / years
             for place, (name, group) in enumerate(branch.journey.staff.items())
         }

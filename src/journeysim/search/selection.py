@@ -33,7 +33,13 @@ from journeysim.answer import (
     metric_weighed,
     run_scenario,
 )
-from journeysim.branch import ENGINES, OwnRules, expected_arrivals, rules_problems, short_log
+from journeysim.branch import (
+    ENGINES,
+    OwnRules,
+    check_custom_rules,
+    compute_expected_arrivals,
+    detect_short_log,
+)
 from journeysim.errors import InputError, Problem, StoppedEarly, refuse
 from journeysim.journey import has_outcomes
 from journeysim.language import Language, _, filled, speaking, translated
@@ -224,7 +230,7 @@ def select(
     in_market = loaded.baseline_option.market is not None
     problems = metric_problems(metric, file, "--metric", in_market=in_market)
     problems += [Problem(file, 0, 0, "", fault) for fault in rule.faults(len(loaded.options))]
-    problems += [] if rules is None else rules_problems(rules, all_journeys(loaded), in_market=in_market)
+    problems += [] if rules is None else check_custom_rules(rules, all_journeys(loaded), in_market=in_market)
     refuse([*problems, *_short_log_problems(loaded, file)])
     metric = metric_weighed(metric, loaded)
     # The note tells its folder from that of a run.
@@ -302,7 +308,7 @@ def _choose(selection: Selection, kept: KeptReplications, file: str) -> dict[str
 
 def _short_log_problems(scenario: Scenario, file: str) -> list[Problem]:
     """Return a problem if the recorded arrivals end before the slowest cases do."""
-    logs = (short_log(option.journey, option.days) for option in scenario.options)
+    logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
     if log is None:
         return []
@@ -355,7 +361,7 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
     ):
         days = scenario.baseline_option.days
         largest = max(abs(outcome.value) for outcome in journey.outcomes.values())
-        total = float(np.mean([expected_arrivals(journey, day.date) for day in days]))
+        total = float(np.mean([compute_expected_arrivals(journey, day.date) for day in days]))
         total *= 1.0 if metric == SUCCESSES else largest
     elif market is not None and metric == "customers_end":
         total = sum(branch.customers for branch in market.banks[OURS].branches)

@@ -14,17 +14,17 @@ from typing import Any
 import numpy as np
 
 from journeysim.branch import (
-    Arrivals,
-    Luck,
+    ArrivalArrays,
+    BranchPlan,
     OpenDay,
     OwnRules,
-    Plan,
+    RandomStreams,
     SimulatedDays,
     StepArrays,
     compile_map,
-    open_days,
+    list_open_days,
     plan_day,
-    simulated_days,
+    simulate_batches,
 )
 from journeysim.journey import Distribution, Journey, RecordedArrivals, parse_journey
 from journeysim.units import TICKS_PER_MINUTE
@@ -37,10 +37,10 @@ def journey_of(data: dict[str, Any], folder: Path | None = None) -> Journey:
     return parse_journey(json.dumps(data, ensure_ascii=False), "map.yaml", folder)
 
 
-def compile_plan(journey: Journey, day: date) -> Plan | None:
+def compile_plan(journey: Journey, day: date) -> BranchPlan | None:
     """The plan of a date; None where the branch is closed."""
     day_plan = plan_day(journey, day)
-    return None if day_plan is None else compile_map(journey).on(day_plan, journey.booked_on(day))
+    return None if day_plan is None else compile_map(journey).with_day(day_plan, journey.booked_on(day))
 
 
 def one_queue(**changes: Any) -> dict[str, Any]:
@@ -219,13 +219,13 @@ def batches_of(
     seed: int = 1,
     replication: int = 0,
     engine: str = "compiled",
-    of_map: Plan | None = None,
+    of_map: BranchPlan | None = None,
     rules: OwnRules | None = None,
 ) -> list[SimulatedDays]:
     """Simulate days, or so many from a Monday on."""
-    found = open_days(journey, MONDAY, days) if isinstance(days, int) else days
-    luck = Luck(seed, replication)
-    return list(simulated_days(journey, found, luck, engine=engine, of_map=of_map, rules=rules))
+    found = list_open_days(journey, MONDAY, days) if isinstance(days, int) else days
+    luck = RandomStreams(seed, replication)
+    return list(simulate_batches(journey, found, luck, engine=engine, map_plan=of_map, rules=rules))
 
 
 def batch_of(journey: Journey, days: int = 1, **options: Any) -> SimulatedDays:
@@ -234,14 +234,14 @@ def batch_of(journey: Journey, days: int = 1, **options: Any) -> SimulatedDays:
     return batch
 
 
-def arrivals_of(journey: Journey, days: int, seed: int = 1) -> Arrivals:
+def arrivals_of(journey: Journey, days: int, seed: int = 1) -> ArrivalArrays:
     """Everybody who comes on days that are alike; ``day`` counts all of them."""
-    parts: list[Arrivals] = []
+    parts: list[ArrivalArrays] = []
     before = 0
     for batch in batches_of(journey, days, seed):
         parts.append(replace(batch.arrivals, day=batch.arrivals.day + before))
         before += len(batch.days)
-    return Arrivals.merged(parts)
+    return ArrivalArrays.merge(parts)
 
 
 def bounds(batch: SimulatedDays) -> list[tuple[int, int]]:
@@ -250,7 +250,7 @@ def bounds(batch: SimulatedDays) -> list[tuple[int, int]]:
     return list(pairwise(ends))
 
 
-def tied(journey: Journey, days: int = 1) -> tuple[Journey, Plan]:
+def tied(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
     """The map, and its plan, with as much as possible at the same moment.
 
     People come at whole minutes, one a minute on average, and whenever a machine breaks down or is repaired;
@@ -272,7 +272,7 @@ def tied(journey: Journey, days: int = 1) -> tuple[Journey, Plan]:
     return journey, _in_whole_minutes(compile_map(journey))
 
 
-def _in_whole_minutes(plan: Plan) -> Plan:
+def _in_whole_minutes(plan: BranchPlan) -> BranchPlan:
     """The same plan with durations of whole minutes."""
 
     def each(by_class: tuple[Distribution | None, ...]) -> tuple[Any, ...]:

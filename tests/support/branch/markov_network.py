@@ -16,7 +16,7 @@ from numpy.typing import ArrayLike
 from scipy import sparse
 
 from journeysim.branch.theory.formulas import MINUTES_PER_HOUR
-from journeysim.branch.theory.transient import Moves, evolve, generator
+from journeysim.branch.theory.transient import ChainTransitions, build_generator, evolve
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 
@@ -91,7 +91,7 @@ class PriorityChain:
 
     def generator(self, arrivals_per_min: FloatArray) -> sparse.csr_array:
         """Rates while each class arrives so often."""
-        moves: list[Moves] = []
+        moves: list[ChainTransitions] = []
         for fill in self.free:
             here, single = np.array([self.first[fill]]), np.array([0])
             for kind, per_min in enumerate(arrivals_per_min):
@@ -114,9 +114,9 @@ class PriorityChain:
                     moves.append(self._to(here, self._next(fill, cell), self.grid, per_min))
                 else:
                     moves.extend(self._take_next(here, self._moved(fill, out_of=cell), per_min))
-        return generator(self.states, moves)
+        return build_generator(self.states, moves)
 
-    def _take_next(self, here: IntArray, left: tuple[int, ...], per_min: float) -> list[Moves]:
+    def _take_next(self, here: IntArray, left: tuple[int, ...], per_min: float) -> list[ChainTransitions]:
         """The freed server takes the first of the best class that waits, or stays free."""
         better_wait = np.zeros(self.grid.size, dtype=bool)
         moves = []
@@ -130,9 +130,11 @@ class PriorityChain:
 
     def _to(
         self, source: IntArray, fill: tuple[int, ...], line: IntArray, per_min: float | FloatArray
-    ) -> Moves:
+    ) -> ChainTransitions:
         """Moves to servers filled so, with these places in the grid of numbers waiting."""
-        return Moves(source, self.first[fill] + line, np.broadcast_to(np.float64(per_min), source.shape))
+        return ChainTransitions(
+            source, self.first[fill] + line, np.broadcast_to(np.float64(per_min), source.shape)
+        )
 
     def _next(self, fill: tuple[int, ...], cell: tuple[int, int]) -> tuple[int, ...]:
         """Filling after one of a cell has finished a phase and, if it was the last, gone."""
@@ -192,16 +194,16 @@ class NetworkChain:
         for node in range(self.nodes):
             room = np.flatnonzero(self.present[node] < self.places[node])
             coming = np.full(room.size, outside_per_min[node])
-            moves.append(Moves(room, room + self.strides[node], coming))
+            moves.append(ChainTransitions(room, room + self.strides[node], coming))
             some = np.flatnonzero(self.present[node] > 0)
             left, ends = some - self.strides[node], self.ends_per_min[node, some]
-            moves.append(Moves(some, left, ends * (1.0 - self.routing[node].sum())))
+            moves.append(ChainTransitions(some, left, ends * (1.0 - self.routing[node].sum())))
             for after in range(self.nodes):
                 if after != node:
                     fits = self.present[after, some] < self.places[after]
                     target = left + np.where(fits, self.strides[after], 0)
-                    moves.append(Moves(some, target, ends * self.routing[node, after]))
-        return generator(self.states, [move for move in moves if move.per_min.any()])
+                    moves.append(ChainTransitions(some, target, ends * self.routing[node, after]))
+        return build_generator(self.states, [move for move in moves if move.per_min.any()])
 
     def lost(self, outside_per_min: FloatArray, during: FloatArray, after: FloatArray) -> FloatArray:
         """Expected steps that fall off the end of each node, shape (nodes,)."""

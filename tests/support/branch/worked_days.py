@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from journeysim.branch import NONE, Outcome
+from journeysim.branch import NONE, StepOutcome
 from journeysim.units import TICKS_PER_MINUTE
 from tests.support.branch.days import batch_of, changed, journey_of, with_log
 
@@ -89,7 +89,7 @@ def rows(engine: str, data: dict[str, Any], *came: float | tuple[float, str]) ->
             minute(steps.started[i]),
             minute(steps.ended[i]),
             None if steps.group[i] == NONE else plan.groups[steps.group[i]],
-            Outcome(steps.outcome[i]).name.lower(),
+            StepOutcome(steps.outcome[i]).name.lower(),
             None if steps.queue[i] == NONE else plan.queues[steps.queue[i]],
             None if steps.released[i] == steps.ended[i] else minute(steps.released[i]),
         )

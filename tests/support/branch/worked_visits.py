@@ -8,7 +8,16 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.branch import NONE, Address, Arrivals, Luck, Outcome, Plan, StepArrays, compile_map
+from journeysim.branch import (
+    NONE,
+    ArrivalArrays,
+    BranchPlan,
+    DrawId,
+    RandomStreams,
+    StepArrays,
+    StepOutcome,
+    compile_map,
+)
 from journeysim.experience import (
     ExperiencePlan,
     ExperienceRules,
@@ -89,7 +98,7 @@ class Step(NamedTuple):
     touchpoint: str
     wait: float = 0.0
     work: float | None = 1.0
-    outcome: Outcome = Outcome.SERVED
+    outcome: StepOutcome = StepOutcome.SERVED
 
 
 def rules(**changes: Any) -> ExperienceRules:
@@ -111,9 +120,9 @@ PLAIN: dict[str, Any] = {"visits__disposition_sd": 0.0, "visits__mood_sd": 0.0}
 class ByHand:
     """Visits on a map."""
 
-    plan: Plan
+    plan: BranchPlan
     experience: ExperiencePlan
-    arrivals: Arrivals
+    arrivals: ArrivalArrays
     steps: StepArrays
 
     def scores(
@@ -122,7 +131,7 @@ class ByHand:
         """Their scores under one luck."""
         acceptable = np.broadcast_to(np.array(acceptable_min), self.arrivals.tick.shape)
         ticks = np.array([to_ticks(minutes) for minutes in acceptable])
-        luck = Luck(3, 0)
+        luck = RandomStreams(3, 0)
         return score(self.plan, self.experience, self.arrivals, ticks, self.steps, luck, disposition)
 
 
@@ -165,8 +174,8 @@ def by_hand(
             now = ended
     count = np.arange(len(visits))
     zero = np.zeros_like(count)
-    arrivals = Arrivals.first_contacts(
-        plan, zero, zero + to_ticks(600), count % 2, zero, count, Address.of(count, 0, zero)
+    arrivals = ArrivalArrays.from_first_contacts(
+        plan, zero, zero + to_ticks(600), count % 2, zero, count, DrawId.of(count, 0, zero)
     )
     object.__setattr__(arrivals, "contact", zero + contact)
     arrays = StepArrays(**{name: np.array(values, dtype=np.int64) for name, values in columns.items()})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled.binding import PersonArray
 from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth import Hearings
@@ -13,7 +13,7 @@ from tests.support.market.networks import cascade
 
 
 def independent_cascade(
-    network: Network, seeds: PersonArray | IntArray, probability: float, luck: Luck
+    network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
 ) -> Hearings:
     """Cascades, one from each seed: who is reached passes it on along each tie, once, with a probability.
 
@@ -33,12 +33,12 @@ def independent_cascade(
     seeds = _some_of(network, seeds)
     number = np.arange(seeds.size)
     begun = Hearings(np.ones_like(number), seeds, np.ones(seeds.size, dtype=np.bool_))
-    address = Address.of(number, 0, np.zeros(seeds.size, dtype=np.int64))
+    address = DrawId.of(number, 0, np.zeros(seeds.size, dtype=np.int64))
     return cascade(network, begun, seeds, probability, address, luck.key("diffusion/cascade"))
 
 
 def cascade_sizes(
-    network: Network, seeds: PersonArray | IntArray, probability: float, luck: Luck
+    network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
 ) -> IntArray:
     """People in each cascade of `independent_cascade`, the seed counted; shape (cascades,)."""
     reached = independent_cascade(network, seeds, probability, luck)

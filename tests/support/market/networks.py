@@ -9,16 +9,16 @@ import numpy as np
 from scipy import sparse
 
 from journeysim import compiled
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.network.graph import Network, network_of
 from journeysim.market.word_of_mouth import Hearings, relayed
 
 _TRIES = 100
 
 
-def stories(count: int, first: int = 0) -> Address:
+def stories(count: int, first: int = 0) -> DrawId:
     """Addresses of stories ``first`` to ``first + count - 1``."""
-    return Address.of(np.arange(first, first + count), 5, np.full(count, 3))
+    return DrawId.of(np.arange(first, first + count), 5, np.full(count, 3))
 
 
 def matrix(network: Network) -> Any:
@@ -32,7 +32,7 @@ def cascade(
     begun: Hearings,
     teller: np.ndarray[Any, Any],
     probability: float,
-    who: Address,
+    who: DrawId,
     key: Any,
 ) -> Hearings:
     """Who hears stories that every hearer passes on along each tie with a probability."""
@@ -83,7 +83,7 @@ def complete(people: int) -> Network:
     return network_of(people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_))
 
 
-def random_ties(people: int, ties: float, luck: Luck, *, weak_share: float = 0.0) -> Network:
+def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
     """Random network: ``people * ties / 2`` ties between random pairs; a person's number of them is Poisson.
 
     Parameters
@@ -112,7 +112,7 @@ def random_ties(people: int, ties: float, luck: Luck, *, weak_share: float = 0.0
     return network_of(people, one, other, strong)
 
 
-def random_regular(people: int, ties: int, luck: Luck) -> Network:
+def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
     """Random network in which everybody has the same number of ties.
 
     Parameters
@@ -128,7 +128,7 @@ def random_regular(people: int, ties: int, luck: Luck) -> Network:
         raise ValueError("people times ties must be even, and ties at most a tenth of the people")
     ends = np.repeat(np.arange(people), ties)
     for attempt in range(_TRIES):
-        address = Address.of(np.arange(ends.size), 0, np.full(ends.size, attempt))
+        address = DrawId.of(np.arange(ends.size), 0, np.full(ends.size, attempt))
         rank = luck.uniforms("network/regular", address)
         if attempt == 0:
             ends = ends[np.argsort(rank, kind="stable")]
@@ -148,11 +148,11 @@ def random_regular(people: int, ties: int, luck: Luck) -> Network:
     raise ValueError(f"no network of {people} people with {ties} ties each was found")
 
 
-def _pairs(people: int, begin: int, count: int, luck: Luck) -> tuple[np.ndarray, np.ndarray]:
+def _pairs(people: int, begin: int, count: int, luck: RandomStreams) -> tuple[np.ndarray, np.ndarray]:
     """The lower and higher number of pairs drawn at random, from the ``begin``-th draw on."""
     replication, *key = luck.key("network/random")
-    who = Address.of(np.arange(begin, begin + count), 0, np.zeros(count, dtype=np.int64))
-    words = compiled.words(who.low, who.high, who.day, replication, (key[0], key[1])).astype(np.uint64)
+    who = DrawId.of(np.arange(begin, begin + count), 0, np.zeros(count, dtype=np.int64))
+    words = compiled.draw_words(who.low, who.high, who.day, replication, (key[0], key[1])).astype(np.uint64)
     # Whole numbers below the people from the 64 bits of two words.
     ends = words[::2] * np.uint64(people) + (words[1::2] * np.uint64(people) >> np.uint64(32)) >> np.uint64(
         32

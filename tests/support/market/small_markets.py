@@ -9,8 +9,8 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch import Address, Luck, Memo
-from journeysim.compiled.market_loops import Attraction
+from journeysim.branch import DrawCache, DrawId, RandomStreams
+from journeysim.compiled.market_loops import BankAttraction
 from journeysim.files import to_yaml
 from journeysim.market import Behaviour, Market, ScoreShape, State, load_behaviour
 from journeysim.market.customers.satisfaction import Visits
@@ -134,7 +134,7 @@ def state_of(bank: list[int], banks: int = 2, **values: Any) -> State:
     return found
 
 
-def others(state: State) -> Attraction:
+def others(state: State) -> BankAttraction:
     """What the other banks of a state have to draw people, where all are open and as large."""
     count = state.banks
     names, there = tuple(map(str, range(count))), np.ones(count, dtype=bool)
@@ -174,7 +174,13 @@ def move_model_of(
 
 
 def sample_choices(
-    state: State, banks: Banks, constants: FloatArray, rules: ChoosingRules, luck: Luck, *, newcomers: bool
+    state: State,
+    banks: Banks,
+    constants: FloatArray,
+    rules: ChoosingRules,
+    luck: RandomStreams,
+    *,
+    newcomers: bool,
 ) -> IntArray:
     """Draw the bank that each person chooses when everybody leaves theirs, or is replaced by a newcomer."""
     certain = {
@@ -185,7 +191,7 @@ def sample_choices(
     }
     leaving = behaviour_with().leaving.model_copy(update=certain)
     model = move_model_of(state, banks=banks, leaving=leaving, choosing=rules, constants=constants)
-    moves = model.sample(0, luck, Memo()).moves
+    moves = model.sample(0, luck, DrawCache()).moves
     assert moves.person.size == state.people
     return moves.destination
 
@@ -207,7 +213,7 @@ def visits_of(
         served=np.ones(count, dtype=bool),
         begins=np.ones(count, dtype=bool),
         time=np.arange(count),
-        luck_address=Address.of(np.arange(count), 7, np.full(count, day)),
+        luck_address=DrawId.of(np.arange(count), 7, np.full(count, day)),
     )
 
 

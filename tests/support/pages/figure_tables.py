@@ -7,7 +7,7 @@ from datetime import date
 
 import polars as pl
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.market.projection.records import flow_name
 from tests.support.branch.days import journey_of, one_queue
 
@@ -155,7 +155,7 @@ def steps_of(option: str, replication: int, tellers: int = 2, days: int = 5) -> 
     journey = journey_of(one_queue(staff__tellers__count=tellers))
     simulated = simulate_replication(
         journey,
-        open_days(journey, date(2027, 1, 4), days),
+        list_open_days(journey, date(2027, 1, 4), days),
         seed=3,
         replication=replication,
         target_wait_min=10,

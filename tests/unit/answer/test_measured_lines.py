@@ -10,7 +10,7 @@ from tests.support.market.small_markets import SMALL
 from tests.support.small_branch import small_scenario
 
 from journeysim.answer.remarks import measured_lines
-from journeysim.branch import beside_measured
+from journeysim.branch import compare_with_measurements
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.units import duration_text
 
@@ -19,15 +19,15 @@ SERVICE = "touchpoints.counter.service.gamma.mean"
 
 def test_a_wait_is_explained_by_the_number_that_was_wrong():
     truth = journey_of(changed(SMALL, {SERVICE: "7 min", "measured": {"counter": {"wait": "1 min"}}}))
-    (true,) = beside_measured(truth)
-    journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{true.found:.4f} min"}}}))
-    (beside,) = beside_measured(journey)
+    (true,) = compare_with_measurements(truth)
+    journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{true.simulated:.4f} min"}}}))
+    (beside,) = compare_with_measurements(journey)
     service, customers = beside.explanations
-    assert (service.what, customers.what) == ("service", "customers")
+    assert (service.parameter, customers.parameter) == ("service", "customers")
     assert service.after / service.before == pytest.approx(7 / 5, rel=0.03)
     assert customers.after > 1.1
     (line,) = measured_lines(journey)
-    assert line.startswith(f"counter: the mean wait was {true.found:.1f} min, but the map gives ")
+    assert line.startswith(f"counter: the mean wait was {true.simulated:.1f} min, but the map gives ")
     assert f"if a service took {duration_text(round(service.after, 1))} instead of 5 min or if " in line
 
 
@@ -44,12 +44,12 @@ def test_seconds_are_said_in_seconds():
 def test_a_number_within_chance_is_left_in_peace():
     served = {"share": 0.6, "within": "5 min"}
     journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": "2 min", "served": served}}}))
-    wait, late = beside_measured(journey)
+    wait, late = compare_with_measurements(journey)
     # More work makes more people late.
-    assert late.found < 0.3
+    assert late.simulated < 0.3
     assert late.explanations[0].after > late.explanations[0].before
     assert measured_lines(journey)[1].startswith("counter: 60% were served within 5 min, but the map gives ")
-    same = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.found:.3f} min"}}}))
+    same = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.simulated:.3f} min"}}}))
     (line,) = measured_lines(same)
     assert line.endswith(", which may be chance")
 

@@ -8,17 +8,17 @@ from typing import Any
 import pytest
 from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
 
-from journeysim.branch import GroupSum, Sum, Totals, metrics_of, simulate_replication
+from journeysim.branch import BranchTotals, GroupSum, VisitSum, compute_metrics, simulate_replication
 from journeysim.units import to_ticks
 
 
 def minutes_of(
     data: dict[str, Any], *came: float, target_min: float = 5
-) -> tuple[Totals, dict[tuple[str, str], float]]:
+) -> tuple[BranchTotals, dict[tuple[str, str], float]]:
     """Totals of a Monday with arrivals at the given minutes after nine, and metrics by (name, metric)."""
     journey = with_log(journey_of(data), [(540 + minute, "all", "any") for minute in came])
-    totals = batch_of(journey).totals(target_min)
-    return totals, {(metric.name, metric.metric): metric.value for metric in metrics_of(totals)}
+    totals = batch_of(journey).compute_totals(target_min)
+    return totals, {(metric.name, metric.metric): metric.value for metric in compute_metrics(totals)}
 
 
 def five_minutes(**changes: Any) -> dict[str, Any]:
@@ -215,11 +215,11 @@ def test_half_hours_after_midnight_go_by_the_clock() -> None:
 
 
 def test_segments_add_up_to_all() -> None:
-    totals = batch_of(journey_of(BUSY), 5).totals(5)
+    totals = batch_of(journey_of(BUSY), 5).compute_totals(5)
     assert totals.sums[0].tolist() == totals.sums[1:3].sum(axis=0).tolist()
     assert totals.histogram[0].tolist() == totals.histogram[1:3].sum(axis=0).tolist()
     # What queues and services took is the same counted by visit or by step.
-    for column in (Sum.WAIT_TICKS, Sum.SERVICE_TICKS, Sum.QUEUE_TICKS, Sum.PRESENT_TICKS):
+    for column in (VisitSum.WAIT_TICKS, VisitSum.SERVICE_TICKS, VisitSum.QUEUE_TICKS, VisitSum.PRESENT_TICKS):
         assert totals.sums[0, column] == totals.sums[3:, column].sum()
 
 

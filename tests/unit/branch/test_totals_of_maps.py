@@ -12,7 +12,14 @@ from numpy.testing import assert_array_equal
 from tests.support.branch.days import changed, journey_of
 from tests.support.market.small_markets import SMALL
 
-from journeysim.branch import Luck, Totals, metrics_of, open_days, simulate_replication, simulated_days
+from journeysim.branch import (
+    BranchTotals,
+    RandomStreams,
+    compute_metrics,
+    list_open_days,
+    simulate_batches,
+    simulate_replication,
+)
 from journeysim.experience import ScoreTotals, compile_experience, score_metrics, score_visits, sum_scores
 from journeysim.market import default_behaviour
 
@@ -32,25 +39,25 @@ DEARER = changed(
     },
 )
 """Another branch altogether: a desk in place of the machine, tellers who cost more."""
-DAYS = open_days(journey_of(SMALL), date(2027, 1, 4), 8, [])
+DAYS = list_open_days(journey_of(SMALL), date(2027, 1, 4), 8, [])
 
 
-def totals_of(plan: dict[str, Any]) -> Totals:
+def totals_of(plan: dict[str, Any]) -> BranchTotals:
     return simulate_replication(journey_of(plan), DAYS, seed=1, replication=0, target_wait_min=10.0).totals
 
 
 def scores_of(plan: dict[str, Any]) -> ScoreTotals:
-    journey, luck, rules = journey_of(plan), Luck(1, 0), default_behaviour()
+    journey, luck, rules = journey_of(plan), RandomStreams(1, 0), default_behaviour()
     parts = []
-    for batch in simulated_days(journey, DAYS, luck):
+    for batch in simulate_batches(journey, DAYS, luck):
         compiled = compile_experience(journey, batch.plan, rules)
         scores = score_visits(batch.plan, compiled, batch.arrivals, batch.acceptable_wait, batch.steps, luck)
         parts.append(sum_scores(batch.plan, batch.arrivals, batch.steps, scores))
     return sum(parts[1:], start=parts[0])
 
 
-def by_name(totals: Totals) -> dict[tuple[str, str, str], float]:
-    return {(metric.scope, metric.name, metric.metric): metric.value for metric in metrics_of(totals)}
+def by_name(totals: BranchTotals) -> dict[tuple[str, str, str], float]:
+    return {(metric.scope, metric.name, metric.metric): metric.value for metric in compute_metrics(totals)}
 
 
 def test_sums_of_two_maps_are_by_name() -> None:
@@ -58,7 +65,7 @@ def test_sums_of_two_maps_are_by_name() -> None:
     both = small + dearer
     assert both.touchpoints == ("counter", "machine", "desk")
     assert both.groups == ("tellers", "machines", "advisers")
-    assert both.people == (True, False, True)
+    assert both.is_human == (True, False, True)
     first, second, together = by_name(small), by_name(dearer), by_name(both)
     for name, parts in {"counter": (first, second), "machine": (first,), "desk": (second,)}.items():
         key = ("touchpoint", name, "visits_per_day")

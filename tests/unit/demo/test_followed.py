@@ -48,7 +48,7 @@ def doubts_about(lesson: Lesson, days: list[ShownDay], both: tuple[int, int]) ->
                 ignored |= bool(day.scores.indifferent[place]) and is_alike[group]
                 at_machine |= staff[group].kind == "machine"
         if day.pile[visit] == PILES.index("fine"):
-            waits.append(steps.wait()[places].sum())
+            waits.append(steps.compute_waits()[places].sum())
     return ignored, at_machine, stops, not to_ticks(1) <= waits[0] <= to_ticks(5)
 
 

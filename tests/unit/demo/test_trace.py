@@ -11,7 +11,7 @@ from tests.conftest import ROOT
 from tests.support.branch.days import EVERYTHING, MONDAY, journey_of
 
 from journeysim import what_if
-from journeysim.branch import open_days
+from journeysim.branch import list_open_days
 from journeysim.demo import ShownDay, pack, shown_day
 from journeysim.journey import Journey, load_journey
 from journeysim.market import default_behaviour
@@ -21,7 +21,7 @@ CITY = ROOT / "journeys" / "city-branch.yaml"
 
 
 def day_of(journey: Journey, seed: int = 7) -> ShownDay:
-    return shown_day(journey, default_behaviour(), open_days(journey, MONDAY, 1)[0], seed)
+    return shown_day(journey, default_behaviour(), list_open_days(journey, MONDAY, 1)[0], seed)
 
 
 def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:

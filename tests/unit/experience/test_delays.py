@@ -8,7 +8,7 @@ import pytest
 from tests.support.branch.worked_visits import PLAIN, rules
 from tests.support.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
 
-from journeysim.branch import days_before, open_days
+from journeysim.branch import list_open_days, list_warm_up_days
 from journeysim.experience import score_replication
 
 QUALITY = {"low": 0.8, "high": 0.8}
@@ -18,8 +18,8 @@ ENCOUNTER, NO_WAIT = -0.8 + 1.5 * 0.8, math.tanh(1)
 
 def simulate(changes, remove=()):
     journey = mortgage({"staff.advisers.count": 30, DROPS: 0} | changes, remove)
-    days = open_days(journey, date(2027, 1, 4), 2)
-    days = (*days_before(journey, days[0]), *days)
+    days = list_open_days(journey, date(2027, 1, 4), 2)
+    days = (*list_warm_up_days(journey, days[0]), *days)
     return score_replication(journey, days, RULES, seed=1, replication=0, target_wait_min=10, keep_steps=True)
 
 

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
 
-from journeysim.branch import Outcome
+from journeysim.branch import StepOutcome
 from journeysim.experience import perceived_wait_min, wait_score
 
 SURE = rules(
@@ -63,20 +63,20 @@ def test_a_machine_in_place_of_a_greeter_pleases_nobody() -> None:
 
 
 def test_a_service_that_failed() -> None:
-    expect(moments(Step("machine", 2.0, outcome=Outcome.FAILED)), (of_wait(2.0), -0.8))
-    expect(moments(Step("counter", 2.0, outcome=Outcome.FAILED)), (of_wait(2.0, 0.81), -0.8))
+    expect(moments(Step("machine", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0), -0.8))
+    expect(moments(Step("counter", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0, 0.81), -0.8))
 
 
-@pytest.mark.parametrize("outcome", [Outcome.RENEGED, Outcome.CLOSED])
-def test_a_wait_for_nothing(outcome: Outcome) -> None:
+@pytest.mark.parametrize("outcome", [StepOutcome.RENEGED, StepOutcome.CLOSED])
+def test_a_wait_for_nothing(outcome: StepOutcome) -> None:
     expect(moments(Step("counter", 3.0, None, outcome)), (-0.6, None))
     expect(moments(Step("counter", 20.0, None, outcome)), (of_wait(20.0, 0.81), None))
     expect(moments(Step("door", 0.5, None, outcome)), (-0.6, None))
     assert of_wait(20.0, 0.81) < -0.9
 
 
-@pytest.mark.parametrize("outcome", [Outcome.BALKED, Outcome.REJECTED])
-def test_who_never_joined(outcome: Outcome) -> None:
+@pytest.mark.parametrize("outcome", [StepOutcome.BALKED, StepOutcome.REJECTED])
+def test_who_never_joined(outcome: StepOutcome) -> None:
     expect(moments(Step("counter", 0.0, None, outcome)), (-0.6, None))
     expect(moments(Step("machine", 0.0, None, outcome)), (-0.6, None))
 
@@ -88,7 +88,7 @@ def test_nobody_meets_the_back_office_but_the_customer_waits_for_its_work() -> N
         (of_wait(5.0), None),
     )
     expect(
-        moments(Step("counter"), Step("check", 0.0, 2.0, Outcome.FAILED)),
+        moments(Step("counter"), Step("check", 0.0, 2.0, StepOutcome.FAILED)),
         (math.tanh(1.0), LINEAR),
         (of_wait(2.0), -0.8),
     )
@@ -101,7 +101,7 @@ def test_a_contact_that_begins_in_the_back_office_begins_without_the_customer() 
         (None, MUST_BE),
         (of_wait(4.0, 0.81), LINEAR),
     )
-    expect(moments(Step("check", 90.0, None, Outcome.CLOSED)), (None, None))
+    expect(moments(Step("check", 90.0, None, StepOutcome.CLOSED)), (None, None))
 
 
 def test_nobody_serves_where_there_is_no_queue_unless_the_map_says_so() -> None:
@@ -145,7 +145,7 @@ def test_harm_is_what_the_worst_moment_of_each_cause_did() -> None:
         harm: list[float] = by_hand([steps], SURE, changes).scores(10.0).harm[:, 0].round(5).tolist()
         return harm
 
-    failed = {"outcome": Outcome.FAILED}
+    failed = {"outcome": StepOutcome.FAILED}
     assert harm(Step("door"), Step("counter", 2.0)) == [0, 0, 0]
     assert harm(Step("counter", 15.0), Step("adviser", 30.0)) == pytest.approx(
         [-of_wait(30.0), 0, 0], abs=2e-6
@@ -157,7 +157,7 @@ def test_harm_is_what_the_worst_moment_of_each_cause_did() -> None:
     assert harm(Step("counter"), Step("check"), **{"staff.checkers.kind": "machine"}) == [0, 0, 0]
     assert harm(Step("machine", **failed), **{"touchpoints.machine.reason": "staff"}) == [0, 0.8, 0]
     # Who gives up remembers the wait.
-    assert harm(Step("counter", 1.0, None, Outcome.RENEGED)) == [0.6, 0, 0]
+    assert harm(Step("counter", 1.0, None, StepOutcome.RENEGED)) == [0.6, 0, 0]
 
 
 def test_a_moment_of_truth_weighs_more() -> None:

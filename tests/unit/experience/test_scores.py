@@ -8,14 +8,14 @@ import numpy as np
 import pytest
 from tests.support.branch.worked_visits import PLAIN, ByHand, Step, by_hand, rules
 
-from journeysim.branch import Luck, Outcome
+from journeysim.branch import RandomStreams, StepOutcome
 from journeysim.experience import SCORE_STEPS, ScoreSum, ScoreTotals, score_metrics, score_visits, sum_scores
 from journeysim.units import NEVER
 
 VISITS = [
     [Step("door", 3.0), Step("counter", 6.0), Step("adviser", 12.0)],
-    [Step("machine", outcome=Outcome.FAILED), Step("counter", 15.0)],
-    [Step("counter", 9.0, None, Outcome.RENEGED)],
+    [Step("machine", outcome=StepOutcome.FAILED), Step("counter", 15.0)],
+    [Step("counter", 9.0, None, StepOutcome.RENEGED)],
     [Step("menu")],
     [Step("counter", 0.0), Step("check", 2.0, 1.0)],
 ] * 40
@@ -24,7 +24,7 @@ VISITS = [
 def scored_with(visits: ByHand, acceptable: int) -> np.ndarray:
     ticks = np.full(visits.arrivals.tick.size, acceptable)
     return score_visits(
-        visits.plan, visits.experience, visits.arrivals, ticks, visits.steps, Luck(3, 0)
+        visits.plan, visits.experience, visits.arrivals, ticks, visits.steps, RandomStreams(3, 0)
     ).wait_moment
 
 

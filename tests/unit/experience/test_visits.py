@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
 
-from journeysim.branch import Outcome
+from journeysim.branch import StepOutcome
 
 
 def remembered(moments: list[tuple[float, float]]) -> float:
@@ -29,7 +29,9 @@ def test_peak_end_and_mean_make_the_score(personal: float) -> None:
         [Step("door"), Step("counter", one), Step("adviser", two)] for one, two in product(waits, waits)
     ]
     visits += [[Step("adviser", wait)] for wait in waits]
-    visits.append([Step("door"), Step("machine", outcome=Outcome.FAILED), Step("counter"), Step("adviser")])
+    visits.append(
+        [Step("door"), Step("machine", outcome=StepOutcome.FAILED), Step("counter"), Step("adviser")]
+    )
     weight = {f"segments.{name}.encounter_weight": personal for name in ("regular", "vip")}
     scored = by_hand(visits, map_changes=weight)
     scores = scored.scores()
@@ -66,9 +68,9 @@ def test_handovers_count_who_was_met_one_after_the_other() -> None:
         before,
         [*before, Step("adviser")],
         [*before, Step("counter")],
-        [*before, Step("machine", outcome=Outcome.FAILED), Step("counter")],
+        [*before, Step("machine", outcome=StepOutcome.FAILED), Step("counter")],
         [*before, Step("check"), Step("adviser")],
-        [*before, Step("counter", work=None, outcome=Outcome.RENEGED)],
+        [*before, Step("counter", work=None, outcome=StepOutcome.RENEGED)],
         [*before, Step("menu"), Step("adviser")],
     ]
     nothing = {"visits__peak": 0, "visits__end": 0, "visits__mean": 0}

@@ -10,7 +10,7 @@ from tests.support.branch.days import BUSY, changed, journey_of, one_queue
 from tests.support.pages import report_runs
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.branch import OwnRules, deciding_steps
+from journeysim.branch import OwnRules, find_deciding_steps
 from journeysim.journey import Journey, load_journey
 from journeysim.report.drawing import drawing_content
 from journeysim.report.drawing.layout import lay_out
@@ -24,7 +24,7 @@ IMPATIENT = {"segments.all.patience": {"exponential": {"mean": "4 min"}}}
 def last_steps(steps: pl.DataFrame) -> pl.DataFrame:
     """The step of each visit that says how it ended, if nobody served the customer."""
     served = (steps["outcome"] == "served").to_numpy()
-    deciding = deciding_steps(steps["step"].to_numpy(), steps["queue"].is_not_null().to_numpy(), served)
+    deciding = find_deciding_steps(steps["step"].to_numpy(), steps["queue"].is_not_null().to_numpy(), served)
     return steps[deciding].filter(pl.col("outcome").is_in(UNSERVED))
 
 

@@ -12,40 +12,42 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch.cases.follow_ups import PendingContacts
-from journeysim.branch.cases.warm_up import MAX_DAYS
+from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import is_open
-from journeysim.branch.model.plan import Plan
+from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.model.routing import FollowUp
-from journeysim.branch.sampling.arrivals import Arrivals
-from journeysim.branch.sampling.durations import DurationTable, minutes_of
-from journeysim.branch.sampling.streams import Columns, Luck
+from journeysim.branch.sampling.arrivals import ArrivalArrays
+from journeysim.branch.sampling.durations import DurationTable, draw_table_minutes
+from journeysim.branch.sampling.streams import ColumnArrays, RandomStreams
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
-DELAY_PARTS = 1 << 20
+DELAY_RATIO_SCALE = 1 << 20
 """The ratio of a delay to the acceptable wait is kept as a whole number of these parts."""
 
 
 @dataclass(frozen=True)
-class Delays(Columns):
+class FollowUpDelays(ColumnArrays):
     """The time until the next contact of some cases; all of shape (cases,)."""
 
     days: IntArray  # calendar days until the contact is due
     withdrawal_days: IntArray  # calendar days until patience ends; 0 where it lasts until the contact
-    share: IntArray  # elapsed time over the acceptable wait, in `DELAY_PARTS`; 0 where the rule has none
+    ratio: (
+        IntArray  # elapsed time over the acceptable wait, in `DELAY_RATIO_SCALE`; 0 where the rule has none
+    )
 
 
 def draw_delays(
     journey: Journey,
-    plan: Plan,
+    plan: BranchPlan,
     today: date,
-    origin: Arrivals,
+    origin: ArrivalArrays,
     follow_up: IntArray,
     contacts: PendingContacts,
-    luck: Luck,
-) -> Delays:
+    streams: RandomStreams,
+) -> FollowUpDelays:
     """Draw the delays that follow some visits of one day, and how the customers take them.
 
     A delay is rounded up to whole days, at least one. Patience and the acceptable wait are compared with the
@@ -57,35 +59,37 @@ def draw_delays(
     follow_up : shape (visits,), number of the plan's follow-up that each leads to.
     contacts : has the days on which the run is open.
     """
-    tables = _tables(Same(plan.follow_ups, plan.touchpoints))
-    klass = origin.segment * len(plan.needs) + origin.need
-    keys = tables.durations.keys(luck, [""])
+    tables = _build_delay_tables(Same(plan.follow_ups, plan.touchpoints))
+    customer_class = origin.segment * len(plan.needs) + origin.need
+    keys = tables.durations.make_keys(streams, [""])
 
     def draw_minutes(numbers: IntArray) -> FloatArray:
-        return minutes_of(tables.durations, numbers[follow_up, klass], keys, origin.luck_address, luck)
+        return draw_table_minutes(
+            tables.durations, numbers[follow_up, customer_class], keys, origin.draw_id, streams
+        )
 
     days = np.maximum(np.ceil(draw_minutes(tables.delay) / MINUTES_PER_DAY), 1).astype(np.int64)
     counts_working_days = np.array([rule.in_working_days for rule in plan.follow_ups])[follow_up]
     if counts_working_days.any():
         days[counts_working_days] = _to_calendar_days(journey, today, days[counts_working_days])
     if not any(rule.patience or rule.acceptable for rule in plan.follow_ups):
-        return Delays(days, np.zeros_like(days), np.zeros_like(days))
+        return FollowUpDelays(days, np.zeros_like(days), np.zeros_like(days))
 
-    elapsed = contacts.days_until_open(origin.luck_address.day_number, days)
+    elapsed = contacts.count_days_until_open(origin.draw_id.day_number, days)
     # A gap in a log is missing data, not a closure that customers wait through.
     by_calendar = (elapsed == NONE) | (journey.arrivals.recorded is not None)
-    elapsed[by_calendar] = [_next_open(journey, today, due) for due in days[by_calendar].tolist()]
+    elapsed[by_calendar] = [_count_days_to_opening(journey, today, due) for due in days[by_calendar].tolist()]
     # Both are NaN where a rule has none, and NaN compares as false.
     patience_days = draw_minutes(tables.patience) / MINUTES_PER_DAY
     acceptable_days = np.maximum(draw_minutes(tables.acceptable), 1.0) / MINUTES_PER_DAY
-    return Delays(
+    return FollowUpDelays(
         days=days,
         withdrawal_days=np.where(patience_days < elapsed, np.ceil(patience_days).clip(1), 0).astype(np.int64),
-        share=np.nan_to_num(np.ceil(DELAY_PARTS * elapsed / acceptable_days)).astype(np.int64),
+        ratio=np.nan_to_num(np.ceil(DELAY_RATIO_SCALE * elapsed / acceptable_days)).astype(np.int64),
     )
 
 
-class _Tables(NamedTuple):
+class _DelayTables(NamedTuple):
     """The distributions of all follow-ups, and their numbers in arrays of shape (follow-ups, classes)."""
 
     durations: DurationTable
@@ -95,36 +99,36 @@ class _Tables(NamedTuple):
 
 
 @lru_cache(maxsize=64)
-def _tables(key: Same) -> _Tables:
+def _build_delay_tables(key: Same) -> _DelayTables:
     follow_ups: Sequence[FollowUp] = key.objects[0]
     table, delay, patience, acceptable = DurationTable(), [], [], []
     for rule in follow_ups:
-        absent = [None] * len(rule.delay)
-        way = f"{rule.origin}\0{key.objects[1][rule.touchpoint]}"
-        of_delay = table.add_stream(f"follow-up/delay\0{rule.origin}\0{rule.rule}")
-        of_patience = table.add_stream(f"follow-up/patience\0{way}")
-        of_acceptable = table.add_stream(f"follow-up/acceptable\0{way}")
-        delay.append(table.add_by_class(rule.delay, of_delay))
-        patience.append(table.add_by_class(rule.patience or absent, of_patience))
-        acceptable.append(table.add_by_class(rule.acceptable or absent, of_acceptable))
-    return _Tables(table, np.array(delay), np.array(patience), np.array(acceptable))
+        unset = [None] * len(rule.delay)
+        route = f"{rule.origin}\0{key.objects[1][rule.touchpoint]}"
+        delay_stream = table.add_stream(f"follow-up/delay\0{rule.origin}\0{rule.rule}")
+        patience_stream = table.add_stream(f"follow-up/patience\0{route}")
+        acceptable_stream = table.add_stream(f"follow-up/acceptable\0{route}")
+        delay.append(table.add_by_class(rule.delay, delay_stream))
+        patience.append(table.add_by_class(rule.patience or unset, patience_stream))
+        acceptable.append(table.add_by_class(rule.acceptable or unset, acceptable_stream))
+    return _DelayTables(table, np.array(delay), np.array(patience), np.array(acceptable))
 
 
 def _to_calendar_days(journey: Journey, today: date, working_days: IntArray) -> IntArray:
-    """Convert numbers of working days after today to calendar days, at most `MAX_DAYS`."""
-    calendar_days = _working_days_ahead(Same(journey.calendar), today, int(working_days.max()))
+    """Convert numbers of working days after today to calendar days, at most `MAX_WARM_UP_DAYS`."""
+    calendar_days = _list_working_day_offsets(Same(journey.calendar), today, int(working_days.max()))
     return np.asarray(calendar_days[np.minimum(working_days, calendar_days.size) - 1])
 
 
 @lru_cache(maxsize=4096)
-def _working_days_ahead(key: Same, today: date, count: int) -> IntArray:
-    """Return the calendar days until each of the next working days, followed by `MAX_DAYS`."""
+def _list_working_day_offsets(key: Same, today: date, count: int) -> IntArray:
+    """Return the calendar days until each of the next working days, followed by `MAX_WARM_UP_DAYS`."""
     (calendar,) = key.objects
-    later = (n for n in range(1, MAX_DAYS) if calendar.is_bank_day(today + timedelta(n)))
-    return np.array([*islice(later, count), MAX_DAYS])
+    later = (n for n in range(1, MAX_WARM_UP_DAYS) if calendar.is_bank_day(today + timedelta(n)))
+    return np.array([*islice(later, count), MAX_WARM_UP_DAYS])
 
 
-def _next_open(journey: Journey, today: date, days: int) -> int:
+def _count_days_to_opening(journey: Journey, today: date, days: int) -> int:
     """Return the days until the first open day that is at least ``days`` after today."""
-    later = range(days, MAX_DAYS)
+    later = range(days, MAX_WARM_UP_DAYS)
     return next((n for n in later if is_open(journey, today + timedelta(n))), days)

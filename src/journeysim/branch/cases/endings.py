@@ -10,10 +10,10 @@ import numpy as np
 
 from journeysim.branch.cases.delays import draw_delays
 from journeysim.branch.cases.follow_ups import CasePath, PendingContacts
-from journeysim.branch.engines.steps import NONE, StepArrays, deciding_steps
+from journeysim.branch.engines.steps import NONE, StepArrays, find_deciding_steps
 from journeysim.branch.model.day_plan import OpenDay
-from journeysim.branch.model.plan import Outcome, Plan
-from journeysim.branch.sampling.arrivals import Arrivals
+from journeysim.branch.model.plan import BranchPlan, StepOutcome
+from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import BUILT_IN_OUTCOMES, Journey
 from journeysim.units import BoolArray, IntArray
@@ -23,7 +23,7 @@ WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
 
 
 @dataclass(frozen=True)
-class CaseEnds:
+class CaseEndings:
     """What became of the cases of a batch of days."""
 
     outcome: IntArray  # shape (visits,), number of the outcome; `NONE` where the case continues
@@ -31,7 +31,7 @@ class CaseEnds:
     withdrawal_days: IntArray  # shape (visits,), calendar days from the visit to a withdrawal, or 0
     reached: BoolArray  # shape (visits, touchpoints), where the case has been, in all its contacts
     lapsed: tuple[CasePath, ...]  # cases that were due, but whose customer has left the bank
-    cohort: range | None  # see `counted_cohort`
+    cohort: range | None  # see `select_cohort`
 
 
 @dataclass(frozen=True)
@@ -40,16 +40,16 @@ class CaseTracker:
 
     journey: Journey
     contacts: PendingContacts
-    cohort: range | None = None  # see `counted_cohort`
+    cohort: range | None = None  # see `select_cohort`
 
-    def cases_due(self, days: Sequence[OpenDay]) -> list[int]:
+    def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
         """Return the cases of the funnel that have a contact on some days; call it before drawing them."""
         paths = self.contacts.paths
-        return [case for case in self.contacts.cases_due(days) if case in paths] if paths else []
+        return [case for case in self.contacts.list_due_cases(days) if case in paths] if paths else []
 
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
-    ) -> tuple[StepArrays, CaseEnds | None]:
+    ) -> tuple[StepArrays, CaseEndings | None]:
         """Schedule the next contacts of a batch of days, and decide how the other cases end.
 
         Engines record both follow-ups and named outcomes in ``steps.follow_up``; this separates them.
@@ -57,7 +57,7 @@ class CaseTracker:
         Parameters
         ----------
         today : the date of the batch, which is a single day in a map with delays.
-        due : the result of `cases_due`.
+        due : the result of `list_due_cases`.
 
         Returns
         -------
@@ -72,13 +72,13 @@ class CaseTracker:
         rows = np.flatnonzero(follow_up != NONE)
         if rows.size:
             origin, rule = arrivals[steps.visit[rows]], follow_up[rows]
-            delays = draw_delays(self.journey, plan, today, origin, rule, self.contacts, draws.luck)
+            delays = draw_delays(self.journey, plan, today, origin, rule, self.contacts, draws.streams)
             waits = delays.withdrawal_days == 0
             if not waits.all():
                 withdrawal_days[steps.visit[rows]] = delays.withdrawal_days
                 follow_up[rows[~waits]] = NONE
                 origin, rule, delays = origin[waits], rule[waits], delays[waits]
-            self.contacts.add(plan, origin, rule, delays.days, delays.share, draws.luck)
+            self.contacts.add(plan, origin, rule, delays.days, delays.ratio, draws.streams)
         if not plan.outcomes:
             return steps, None
 
@@ -87,16 +87,18 @@ class CaseTracker:
         outcome[withdrawal_days > 0] = WITHDRAWN
         outcome[follow_up[last] != NONE] = NONE
         reached = self._extend_paths(plan, arrivals, steps, last, outcome == NONE)
-        came = set(arrivals.case.tolist()) if due else set()
-        lapsed = tuple(self.contacts.paths.pop(case) for case in due if case not in came)
+        arrived_cases = set(arrivals.case.tolist()) if due else set()
+        lapsed = tuple(self.contacts.paths.pop(case) for case in due if case not in arrived_cases)
         step = np.where(outcome == UNSERVED, step, last)
-        ends = CaseEnds(outcome, step, withdrawal_days, reached, lapsed, self.cohort)
-        return replace(steps, follow_up=follow_up), ends
+        endings = CaseEndings(outcome, step, withdrawal_days, reached, lapsed, self.cohort)
+        return replace(steps, follow_up=follow_up), endings
 
-    def _find_outcomes(self, plan: Plan, steps: StepArrays, last: IntArray) -> tuple[IntArray, IntArray]:
+    def _find_outcomes(
+        self, plan: BranchPlan, steps: StepArrays, last: IntArray
+    ) -> tuple[IntArray, IntArray]:
         """Return the outcome of each visit's case if it ends now, and the row of the deciding step."""
-        is_served = steps.outcome == Outcome.SERVED
-        deciding = deciding_steps(steps.step, steps.queue != NONE, is_served)
+        is_served = steps.outcome == StepOutcome.SERVED
+        deciding = find_deciding_steps(steps.step, steps.queue != NONE, is_served)
         outcome = np.where(is_served[deciding], OTHER, UNSERVED)
         number = steps.follow_up[last] - len(plan.follow_ups)
         is_success = np.array([each.kind == "success" for each in plan.outcomes])[np.maximum(number, 0)]
@@ -108,7 +110,12 @@ class CaseTracker:
         return np.where(is_named, len(BUILT_IN_OUTCOMES) + number, outcome), deciding
 
     def _extend_paths(
-        self, plan: Plan, arrivals: Arrivals, steps: StepArrays, last: IntArray, continues: BoolArray
+        self,
+        plan: BranchPlan,
+        arrivals: ArrivalArrays,
+        steps: StepArrays,
+        last: IntArray,
+        continues: BoolArray,
     ) -> BoolArray:
         """Return the touchpoints that each visit's case has reached, and remember those of open cases."""
         paths = self.contacts.paths
@@ -117,14 +124,14 @@ class CaseTracker:
         for visit in np.flatnonzero(arrivals.contact > 1).tolist():
             path = paths.pop(arrivals.case.item(visit), None)
             if path is not None:
-                reached[visit] |= reached_in(path, plan)
+                reached[visit] |= get_reached_touchpoints(path, plan)
         for visit in np.flatnonzero(continues & plan.is_tracked[arrivals.need]).tolist():
-            waits_after = plan.touchpoints[steps.touchpoint[last[visit]]]
-            paths[arrivals.case.item(visit)] = CasePath(plan.touchpoints, reached[visit], waits_after)
+            last_touchpoint = plan.touchpoints[steps.touchpoint[last[visit]]]
+            paths[arrivals.case.item(visit)] = CasePath(plan.touchpoints, reached[visit], last_touchpoint)
         return reached
 
 
-def reached_in(path: CasePath, plan: Plan) -> BoolArray:
+def get_reached_touchpoints(path: CasePath, plan: BranchPlan) -> BoolArray:
     """Return which of a plan's touchpoints a case has reached; it may have begun under another map."""
     if path.touchpoints == plan.touchpoints:
         return path.reached

@@ -11,15 +11,15 @@ import numpy as np
 
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import OpenDay
-from journeysim.branch.model.plan import Plan
-from journeysim.branch.sampling.arrivals import STRANGER, Arrivals
-from journeysim.branch.sampling.streams import Address, Luck
+from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import WordArray
 from journeysim.journey import RecordedArrivals
 from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
 # Follow-ups have addresses above all others of a day.
-_FOLLOW_UP_PLACE = 1 << 41
+_FOLLOW_UP_ID_BASE = 1 << 41
 
 
 class CasePath(NamedTuple):
@@ -41,24 +41,30 @@ class PendingContacts:
 
     def __init__(self, days: Sequence[OpenDay], skipped: range = range(0)) -> None:
         self._skipped = skipped
-        self._numbers = np.array([day.number for day in days], dtype=np.int64)
-        self._pending: dict[int, list[tuple[Plan, IntArray]]] = {}
+        self._day_numbers = np.array([day.number for day in days], dtype=np.int64)
+        self._pending: dict[int, list[tuple[BranchPlan, IntArray]]] = {}
         self.paths: dict[int, CasePath] = {}  # of the open cases that count in the funnel, by case
 
-    def _due(self, day: IntArray, days: IntArray) -> tuple[IntArray, IntArray]:
+    def _compute_due_days(self, day: IntArray, days: IntArray) -> tuple[IntArray, IntArray]:
         """Return the numbers of the days that lie ``days`` ahead, and how many numbers were skipped."""
         skipped = len(self._skipped) * ((day < self._skipped.start) & (day + days >= self._skipped.start))
         return day + days + skipped, skipped
 
-    def days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
+    def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
         """Return the days until the first open day at least ``days`` after ``day``; `NONE` after the run."""
-        due, _ = self._due(day, days)
-        opens = np.append(self._numbers, 0)[np.searchsorted(self._numbers, due)]
+        due, _ = self._compute_due_days(day, days)
+        opens = np.append(self._day_numbers, 0)[np.searchsorted(self._day_numbers, due)]
         skipped = len(self._skipped) * ((day < self._skipped.start) & (opens >= self._skipped.start))
         return np.where(opens >= due, opens - day - skipped, NONE)
 
     def add(
-        self, plan: Plan, origin: Arrivals, follow_up: IntArray, days: IntArray, share: IntArray, luck: Luck
+        self,
+        plan: BranchPlan,
+        origin: ArrivalArrays,
+        follow_up: IntArray,
+        days: IntArray,
+        delay_ratio: IntArray,
+        streams: RandomStreams,
     ) -> None:
         """Schedule the next contact of some visits, unless it falls after the last day.
 
@@ -66,11 +72,11 @@ class PendingContacts:
         ----------
         origin : the visits.
         follow_up : shape (visits,), number of the plan's follow-up that each leads to.
-        days, share : shape (visits,), as in `Delays`. A contact moves on to the next open day.
+        days, delay_ratio : shape (visits,), as in `FollowUpDelays`. A contact moves on to the next open day.
         """
-        due, skipped = self._due(origin.luck_address.day_number, days)
-        low, high = luck.words("follow-up", origin.luck_address)
-        contacts = _Contacts(
+        due, skipped = self._compute_due_days(origin.draw_id.day_number, days)
+        low, high = streams.words("follow-up", origin.draw_id)
+        contacts = _ContactRows(
             person=origin.person,
             segment=origin.segment,
             need=origin.need,
@@ -78,61 +84,65 @@ class PendingContacts:
             case=origin.case,
             case_day=origin.case_day + (skipped if plan.outcomes else 0),
             contact=origin.contact + 1,
-            delay_share=share,
+            delay_ratio=delay_ratio,
             low=low,
             high=high,
         )
         self._schedule(plan, np.array(contacts, dtype=np.int64), due)
 
-    def _schedule(self, plan: Plan, contacts: IntArray, due: IntArray) -> None:
+    def _schedule(self, plan: BranchPlan, contacts: IntArray, due: IntArray) -> None:
         """Let contacts wait for the open day on or after the one on which each is due."""
-        position = np.searchsorted(self._numbers, due)
-        by_day = np.argsort(position, kind="stable")[: np.count_nonzero(position < self._numbers.size)]
-        waiting, day = contacts[:, by_day], self._numbers[position[by_day]]
+        position = np.searchsorted(self._day_numbers, due)
+        by_day = np.argsort(position, kind="stable")[: np.count_nonzero(position < self._day_numbers.size)]
+        waiting, day = contacts[:, by_day], self._day_numbers[position[by_day]]
         begins = np.flatnonzero(np.diff(day, prepend=-np.inf)).tolist()
         for begin, end in pairwise([*begins, day.size]):
             self._pending.setdefault(int(day[begin]), []).append((plan, waiting[:, begin:end]))
 
-    def any(self) -> bool:
+    def has_pending(self) -> bool:
         """Whether any are left."""
         return bool(self._pending)
 
-    def cases_due(self, days: Sequence[OpenDay]) -> list[int]:
+    def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
         """Return the cases that have a contact on some days, whether or not the customer will come."""
         parts = (part for day in days for _, part in self._pending.get(day.number, ()))
-        return [case for part in parts for case in _Contacts(*part).case.tolist()]
+        return [case for part in parts for case in _ContactRows(*part).case.tolist()]
 
-    def coming(self, plan: Plan, day: OpenDay, luck: Luck, log: RecordedArrivals | None) -> list[Arrivals]:
+    def pop_arrivals(
+        self, plan: BranchPlan, day: OpenDay, streams: RandomStreams, log: RecordedArrivals | None
+    ) -> list[ArrivalArrays]:
         """Contacts of a day, if there are any, each at a time drawn from the arrival profile of that day.
 
         The day's map need not be the one that led to them: whoever has no place on it does not come.
         """
-        parts = [_renumbered(part, origin, plan) for origin, part in self._pending.pop(day.number, [])]
+        parts = [_renumber_contacts(part, origin, plan) for origin, part in self._pending.pop(day.number, [])]
         if not parts:
             return []
-        contacts = _Contacts(*np.concatenate(parts, axis=1))
+        contacts = _ContactRows(*np.concatenate(parts, axis=1))
         zeros = np.zeros_like(contacts.start)
-        who = Address(*(word.astype(np.uint32) for word in (contacts.low, contacts.high, zeros + day.number)))
+        draw_id = DrawId(
+            *(word.astype(np.uint32) for word in (contacts.low, contacts.high, zeros + day.number))
+        )
         return [
-            Arrivals(
+            ArrivalArrays(
                 day=zeros,
-                tick=arrival_ticks(plan, luck.uniforms("follow-up/time", who), log),
+                tick=compute_arrival_ticks(plan, streams.uniforms("follow-up/time", draw_id), log),
                 segment=contacts.segment,
                 need=contacts.need,
                 start=contacts.start,
                 line=zeros + NONE,
-                order=_FOLLOW_UP_PLACE | (contacts.high % 512 << 32) | contacts.low,
-                luck_address=who,
+                order=_FOLLOW_UP_ID_BASE | (contacts.high % 512 << 32) | contacts.low,
+                draw_id=draw_id,
                 case=contacts.case,
                 contact=contacts.contact,
                 case_day=contacts.case_day,
                 person=contacts.person,
-                early=zeros,
-                delay_share=contacts.delay_share,
+                early_ticks=zeros,
+                delay_ratio=contacts.delay_ratio,
             )
         ]
 
-    def forget(self, is_gone: BoolArray) -> None:
+    def drop_people(self, is_gone: BoolArray) -> None:
         """Drop the contacts of people who have gone, so that nobody inherits their cases.
 
         Parameters
@@ -140,18 +150,18 @@ class PendingContacts:
         is_gone : shape (people of the market,).
         """
 
-        def remaining(origin: Plan, part: IntArray) -> IntArray:
-            contacts = _Contacts(*part)
+        def filter_contacts(origin: BranchPlan, part: IntArray) -> IntArray:
+            contacts = _ContactRows(*part)
             gone = is_gone[contacts.person]
             if not origin.outcomes:
                 return part[:, ~gone]
             # A stranger never comes in a market, so the case counts as withdrawn on its due day.
-            return np.array(contacts._replace(person=np.where(gone, STRANGER, contacts.person)), np.int64)
+            return np.array(contacts._replace(person=np.where(gone, ANONYMOUS, contacts.person)), np.int64)
 
         for day, parts in self._pending.items():
-            self._pending[day] = [(origin, remaining(origin, part)) for origin, part in parts]
+            self._pending[day] = [(origin, filter_contacts(origin, part)) for origin, part in parts]
 
-    def carried_over(self, days: Sequence[OpenDay]) -> PendingContacts:
+    def carry_over(self, days: Sequence[OpenDay]) -> PendingContacts:
         """The same contacts for other open days, each moved to the next of them."""
         other = PendingContacts(days)
         other.paths = dict(self.paths)
@@ -161,8 +171,8 @@ class PendingContacts:
         return other
 
 
-class _Contacts(NamedTuple):
-    """Rows of the arrays in which contacts wait; each of shape (contacts,), as in `Arrivals`.
+class _ContactRows(NamedTuple):
+    """Rows of the arrays in which contacts wait; each of shape (contacts,), as in `ArrivalArrays`.
 
     ``low`` and ``high`` are the words of their addresses.
     """
@@ -174,39 +184,39 @@ class _Contacts(NamedTuple):
     case: IntArray
     case_day: IntArray
     contact: IntArray
-    delay_share: IntArray
+    delay_ratio: IntArray
     low: IntArray | WordArray
     high: IntArray | WordArray
 
 
-def _renumbered(contacts: IntArray, origin: Plan, plan: Plan) -> IntArray:
+def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
     """Contacts that another map, ``origin``, led to, with needs and touchpoints numbered as in ``plan``."""
     if (origin.touchpoints, origin.needs) == (plan.touchpoints, plan.needs):
         return contacts
     begins = {plan.touchpoints[follow_up.touchpoint] for follow_up in plan.follow_ups}
     if plan.outcomes:  # an option that removes a delay must not lose the cases that are waiting in it
         begins = set(plan.touchpoints)
-    touchpoint = np.array([_number_in(name, plan.touchpoints, begins) for name in origin.touchpoints])
-    need = np.array([_number_in(name, plan.needs, plan.needs) for name in origin.needs])
-    rows = _Contacts(*contacts)
-    moved = rows._replace(start=touchpoint[rows.start], need=need[rows.need])
-    on_map: IntArray = np.array(moved, dtype=np.int64)
-    return on_map[:, (moved.start != NONE) & (moved.need != NONE)]
+    touchpoint = np.array([_find_index(name, plan.touchpoints, begins) for name in origin.touchpoints])
+    need = np.array([_find_index(name, plan.needs, plan.needs) for name in origin.needs])
+    rows = _ContactRows(*contacts)
+    renumbered = rows._replace(start=touchpoint[rows.start], need=need[rows.need])
+    on_map: IntArray = np.array(renumbered, dtype=np.int64)
+    return on_map[:, (renumbered.start != NONE) & (renumbered.need != NONE)]
 
 
-def _number_in(name: str, names: Sequence[str], allowed: Collection[str]) -> int:
+def _find_index(name: str, names: Sequence[str], allowed: Collection[str]) -> int:
     return names.index(name) if name in allowed else NONE
 
 
-def arrival_ticks(plan: Plan, u: FloatArray, log: RecordedArrivals | None) -> IntArray:
+def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals | None) -> IntArray:
     """Times of day distributed like the day's arrivals: the quantiles ``u`` of its rates, or of its log.
 
     A log counts with all its dates, and times lie between those recorded, so that a crowd on one date draws
     no others. Without rates or a log, all times between opening and closing are equally likely.
     """
-    ticks, arrivals = plan.day.cumulated_rate
+    ticks, arrivals = plan.day.cumulative_arrivals
     if log is not None:
-        recorded = _recorded_times(log)
+        recorded = _sort_recorded_times(log)
         inside = recorded[(recorded >= plan.day.opens) & (recorded < plan.day.closes)]
         ticks = np.concatenate([[plan.day.opens], inside, [plan.day.closes]])
         arrivals = np.arange(ticks.size, dtype=np.float64)
@@ -217,6 +227,6 @@ def arrival_ticks(plan: Plan, u: FloatArray, log: RecordedArrivals | None) -> In
 
 
 @lru_cache(maxsize=4)
-def _recorded_times(log: RecordedArrivals) -> IntArray:
+def _sort_recorded_times(log: RecordedArrivals) -> IntArray:
     """Times of day of all arrivals of a log, ascending."""
     return np.sort(array_to_ticks(log.minute))

@@ -10,11 +10,11 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch.cases.endings import UNSERVED, WITHDRAWN, CaseEnds, reached_in
+from journeysim.branch.cases.endings import UNSERVED, WITHDRAWN, CaseEndings, get_reached_touchpoints
 from journeysim.branch.engines.steps import NONE, OUTCOMES, StepArrays
-from journeysim.branch.model.funnel import exit_name, unserved_cause
-from journeysim.branch.model.plan import Plan
-from journeysim.branch.sampling.arrivals import Arrivals
+from journeysim.branch.model.funnel import format_exit_name, format_unserved_cause
+from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.units import BoolArray, IntArray
 
@@ -30,14 +30,14 @@ class CaseTotals:
     """
 
     # What the maps can report, even if it does not occur:
-    exits: tuple[tuple[str, str], ...] = ()  # see `possible_exits`
+    exits: tuple[tuple[str, str], ...] = ()  # see `list_possible_exits`
     outcomes: tuple[str, ...] = ()  # built in and named
     has_kinds: bool = False  # whether any outcome is a success or a loss
     has_costs: bool = False  # whether there are outcomes or step costs
     # Cases of tracked needs that have ended:
-    ended: Counter[str] = field(default_factory=Counter)  # by outcome
-    ended_at: Counter[tuple[str, str]] = field(default_factory=Counter)  # by touchpoint and cause
-    reached: Counter[str] = field(default_factory=Counter)  # by touchpoint, each case once
+    cases_by_outcome: Counter[str] = field(default_factory=Counter)  # by outcome
+    cases_by_exit: Counter[tuple[str, str]] = field(default_factory=Counter)  # by touchpoint and cause
+    cases_by_touchpoint: Counter[str] = field(default_factory=Counter)  # by touchpoint, each case once
     successes: int = 0
     success_days: int = 0  # from the first contact to the success
     # Money in millionths; the sums called ``days`` weight each amount by the age of its case:
@@ -45,15 +45,15 @@ class CaseTotals:
     value_micro_days: int = 0
     cost_micros: int = 0
     cost_micro_days: int = 0
-    # Only where a cohort stands for all cases of a log; see `counted_cohort`:
-    begun: int = 0  # all cases of tracked needs
+    # Only where a cohort stands for all cases of a log; see `select_cohort`:
+    cases_started: int = 0  # all cases of tracked needs
     cohort_cost_micros: int = 0  # of the cohort's steps; ``cost_micros`` then has only the other needs
 
     def __add__(self, other: CaseTotals) -> CaseTotals:
         if not (self.has_costs and other.has_costs):
             return self if self.has_costs else other
         names = (each.name for each in fields(self))
-        return CaseTotals(*(_add(getattr(self, name), getattr(other, name)) for name in names))
+        return CaseTotals(*(_add_field(getattr(self, name), getattr(other, name)) for name in names))
 
     @property
     def value(self) -> float:
@@ -75,10 +75,10 @@ class CaseTotals:
         """Step cost times the age of its case; per calendar day, what the open cases will still cost."""
         return self.cost_micro_days / _MICRO
 
-    def metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
+    def iter_metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
         """Yield scope, name, metric and value; nothing for a map without outcomes and step costs."""
-        cases = self.ended.total()
-        scale = self.begun / cases if self.begun and cases else 1.0
+        cases = self.cases_by_outcome.total()
+        scale = self.cases_started / cases if self.cases_started and cases else 1.0
         cost = self.step_cost + scale * self.cohort_cost_micros / _MICRO
         if self.has_costs:
             yield "all", "", "step_cost_per_day", cost / days
@@ -92,15 +92,20 @@ class CaseTotals:
             yield "all", "", "value_per_day", scale * self.value / days
             yield "all", "", "net_value_per_day", (scale * self.value - cost) / days - staff_cost_per_day
         for name in self.outcomes:
-            yield "outcome", name, "cases_per_day", scale * self.ended[name] / days
-        exits = dict.fromkeys((*self.exits, *sorted(self.ended_at)))
+            yield "outcome", name, "cases_per_day", scale * self.cases_by_outcome[name] / days
+        exits = dict.fromkeys((*self.exits, *sorted(self.cases_by_exit)))
         for touchpoint in dict.fromkeys(touchpoint for touchpoint, _ in exits):
-            yield "funnel", touchpoint, "cases_per_day", scale * self.reached[touchpoint] / days
-        for place in exits:
-            yield "exit", exit_name(*place), "cases_per_day", scale * self.ended_at[place] / days
+            yield "funnel", touchpoint, "cases_per_day", scale * self.cases_by_touchpoint[touchpoint] / days
+        for exit_key in exits:
+            yield (
+                "exit",
+                format_exit_name(*exit_key),
+                "cases_per_day",
+                scale * self.cases_by_exit[exit_key] / days,
+            )
 
 
-def _add(one: Any, other: Any) -> Any:
+def _add_field(one: Any, other: Any) -> Any:
     """Add one field of two totals: flags by ``or``, names by union."""
     if isinstance(one, bool):
         return one or other
@@ -112,69 +117,73 @@ def _add(one: Any, other: Any) -> Any:
 _NO_CASES = CaseTotals()
 
 
-def sum_cases(plan: Plan, arrivals: Arrivals, steps: StepArrays, ends: CaseEnds | None) -> CaseTotals:
+def sum_cases(
+    plan: BranchPlan, arrivals: ArrivalArrays, steps: StepArrays, endings: CaseEndings | None
+) -> CaseTotals:
     """Sum the outcomes and step costs of a batch of days."""
     costs = [round(point.cost * _MICRO) for point in plan.touchpoint_plans]
-    if ends is None and not any(costs):
+    if endings is None and not any(costs):
         return _NO_CASES
-    age = arrivals.luck_address.day_number - arrivals.case_day
+    age = arrivals.draw_id.day_number - arrivals.case_day
 
-    def sum_costs(of_visits: BoolArray, weight: IntArray | None = None) -> int:
-        paid = (steps.started != NONE) & of_visits[steps.visit]
+    def sum_costs(visit_mask: BoolArray, weight: IntArray | None = None) -> int:
+        paid = (steps.started != NONE) & visit_mask[steps.visit]
         return _sum_money(
             costs, steps.touchpoint[paid], None if weight is None else weight[steps.visit[paid]]
         )
 
-    everybody = np.ones(age.size, dtype=np.bool_)
-    if ends is None:
-        cost, cost_days = sum_costs(everybody), sum_costs(everybody, age)
+    all_visits = np.ones(age.size, dtype=np.bool_)
+    if endings is None:
+        cost, cost_days = sum_costs(all_visits), sum_costs(all_visits, age)
         return CaseTotals(has_costs=True, cost_micros=cost, cost_micro_days=cost_days)
 
-    is_tracked, cohort = plan.is_tracked[arrivals.need], ends.cohort
-    counts = is_tracked
+    is_tracked, cohort = plan.is_tracked[arrivals.need], endings.cohort
+    is_counted = is_tracked
     if cohort is not None:
-        counts = is_tracked & (arrivals.case_day >= cohort.start) & (arrivals.case_day < cohort.stop)
-    visits = np.flatnonzero(counts & (ends.outcome != NONE))
-    outcome, built_in = ends.outcome[visits], len(BUILT_IN_OUTCOMES)
+        is_counted = is_tracked & (arrivals.case_day >= cohort.start) & (arrivals.case_day < cohort.stop)
+    visits = np.flatnonzero(is_counted & (endings.outcome != NONE))
+    outcome, built_in = endings.outcome[visits], len(BUILT_IN_OUTCOMES)
     names = (*BUILT_IN_OUTCOMES, *(each.name for each in plan.outcomes))
     values = [0] * built_in + [round(each.value * _MICRO) for each in plan.outcomes]
     is_success = np.array([False] * built_in + [each.kind == "success" for each in plan.outcomes])[outcome]
 
     ended = Counter(dict(zip(names, np.bincount(outcome, minlength=len(names)).tolist(), strict=True)))
-    ended[names[WITHDRAWN]] += len(ends.lapsed)
-    ended_at = _count_exits(plan, names, outcome, steps[ends.step[visits]])
-    ended_at.update((path.last, names[WITHDRAWN]) for path in ends.lapsed)
-    reached = ends.reached[visits].sum(axis=0) + sum(reached_in(path, plan) for path in ends.lapsed)
+    ended[names[WITHDRAWN]] += len(endings.lapsed)
+    cases_by_exit = _count_exits(plan, names, outcome, steps[endings.step[visits]])
+    cases_by_exit.update((path.last, names[WITHDRAWN]) for path in endings.lapsed)
+    reached = endings.reached[visits].sum(axis=0) + sum(
+        get_reached_touchpoints(path, plan) for path in endings.lapsed
+    )
     return CaseTotals(
         exits=plan.exits,
         outcomes=(*names[built_in:], *names[:built_in]),
         has_kinds=any(each.kind for each in plan.outcomes),
         has_costs=True,
-        ended=ended,
-        ended_at=ended_at,
-        reached=Counter(dict(zip(plan.touchpoints, reached.tolist(), strict=True))),
+        cases_by_outcome=ended,
+        cases_by_exit=cases_by_exit,
+        cases_by_touchpoint=Counter(dict(zip(plan.touchpoints, reached.tolist(), strict=True))),
         successes=int(is_success.sum()),
         success_days=int(age[visits[is_success]].sum()),
         value_micros=_sum_money(values, outcome),
         value_micro_days=_sum_money(values, outcome, age[visits]),
-        cost_micros=sum_costs(everybody if cohort is None else ~is_tracked),
-        cost_micro_days=sum_costs(everybody, age),
-        begun=0 if cohort is None else int((is_tracked & (arrivals.contact == 1)).sum()),
-        cohort_cost_micros=0 if cohort is None else sum_costs(counts),
+        cost_micros=sum_costs(all_visits if cohort is None else ~is_tracked),
+        cost_micro_days=sum_costs(all_visits, age),
+        cases_started=0 if cohort is None else int((is_tracked & (arrivals.contact == 1)).sum()),
+        cohort_cost_micros=0 if cohort is None else sum_costs(is_counted),
     )
 
 
-def _sum_money(amounts: list[int], which: IntArray, weight: IntArray | None = None) -> int:
+def _sum_money(amounts: list[int], index: IntArray, weight: IntArray | None = None) -> int:
     """Sum ``amounts[which] * weight`` in Python's integers, which cannot overflow."""
-    counts = np.bincount(which, weight, minlength=len(amounts)).tolist()
+    counts = np.bincount(index, weight, minlength=len(amounts)).tolist()
     return sum(amount * round(count) for amount, count in zip(amounts, counts, strict=True))
 
 
 def _count_exits(
-    plan: Plan, names: tuple[str, ...], outcome: IntArray, last_steps: StepArrays
+    plan: BranchPlan, names: tuple[str, ...], outcome: IntArray, last_steps: StepArrays
 ) -> Counter[tuple[str, str]]:
     """Count cases by the touchpoint at which they end and by cause."""
-    causes = (*names, *map(unserved_cause, OUTCOMES))
+    causes = (*names, *map(format_unserved_cause, OUTCOMES))
     cause = np.where(outcome == UNSERVED, len(names) + last_steps.outcome, outcome)
     counts = np.bincount(last_steps.touchpoint * len(causes) + cause)
     return Counter(

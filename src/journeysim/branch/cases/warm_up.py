@@ -13,7 +13,7 @@ from journeysim.branch.model.day_plan import OpenDay, is_open
 from journeysim.branch.model.plan import compile_map
 from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.durations import draw_minutes
-from journeysim.branch.sampling.streams import Address, Luck
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.identity_key import Same
 from journeysim.journey import (
     Distribution,
@@ -26,21 +26,21 @@ from journeysim.journey import (
 )
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
-MAX_DAYS = 3 * 366
+MAX_WARM_UP_DAYS = 3 * 366
 """Longest warm-up, and longest delay that is followed."""
-_MISSING = 0.02
+_MAX_SHORTFALL = 0.02
 """Share of the contacts after any delay that may be missing on the first day, in a map without outcomes."""
-_MISSING_WITH_OUTCOMES = 0.001
+_MAX_SHORTFALL_WITH_OUTCOMES = 0.001
 """The same with outcomes, where a shortfall would look like a lower success rate."""
-_MISSING_IN_LOG = 0.01
+_MAX_SHORTFALL_IN_LOG = 0.01
 """The same for recorded arrivals, where every day of warm-up is a day of data less."""
 _HOLIDAY_DAYS = 9
 """Added to a warm-up, since a holiday week postpones contacts."""
-_SAMPLES = 8192
+_DELAY_SAMPLES = 8192
 """Draws from which the distribution of a delay is estimated."""
 
 
-def days_before(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
+def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
     """Return the open days of the warm-up, on which cases begin whose later contacts fall into a run.
 
     Parameters
@@ -54,27 +54,29 @@ def days_before(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
     if journey.arrivals.recorded is not None:
         return ()
     start = first.date - timedelta(days=first.number)
-    days = (OpenDay(number, start + timedelta(days=number)) for number in range(-warm_up_days(journey), 0))
+    days = (
+        OpenDay(number, start + timedelta(days=number)) for number in range(-count_warm_up_days(journey), 0)
+    )
     return tuple(day for day in days if is_open(journey, day.date))
 
 
-def warm_up_days(journey: Journey) -> int:
+def count_warm_up_days(journey: Journey) -> int:
     """Return the calendar days of warm-up that the slowest need requires; 0 for a map without delays."""
-    return _warm_up_days(Same(journey))
+    return _count_warm_up_days(Same(journey))
 
 
 @lru_cache(maxsize=64)
-def _warm_up_days(key: Same) -> int:
+def _count_warm_up_days(key: Same) -> int:
     (journey,) = key.objects
     if not compile_map(journey).follow_ups:
         return 0
     if not journey.outcomes:
         # Stored runs used this estimate, so it stays wherever it is long enough.
-        estimate = _geometric_estimate(journey)
-        if estimate >= _days_to_cover(journey, _MISSING, closed_days=0):
+        estimate = _estimate_geometric_warm_up(journey)
+        if estimate >= _compute_coverage_days(journey, _MAX_SHORTFALL, closed_days=0):
             return estimate
-    days = _days_to_cover(journey, _MISSING_WITH_OUTCOMES, _closed_days(journey))
-    return min(days + _HOLIDAY_DAYS, MAX_DAYS) if days else 0
+    days = _compute_coverage_days(journey, _MAX_SHORTFALL_WITH_OUTCOMES, _count_closed_weekdays(journey))
+    return min(days + _HOLIDAY_DAYS, MAX_WARM_UP_DAYS) if days else 0
 
 
 class ShortLog(NamedTuple):
@@ -84,18 +86,18 @@ class ShortLog(NamedTuple):
     warm_up_days: int  # calendar days that the slowest cases take
 
 
-def short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
+def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
     """Return both lengths if recorded arrivals are too short to compare outcomes, otherwise None.
 
     Losses come early in a case and successes late, so a short log favours whichever option is faster.
     """
     if journey.arrivals.recorded is None or not has_outcomes(journey) or not days:
         return None
-    lengths = ShortLog(days[-1].number - days[0].number + 1, _case_days_in_log(Same(journey)))
+    lengths = ShortLog(days[-1].number - days[0].number + 1, _estimate_case_days(Same(journey)))
     return lengths if lengths.log_days <= lengths.warm_up_days else None
 
 
-def counted_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
+def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
     """Return the numbers of the recorded days whose new cases stand for all cases of the log.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within it. None
@@ -103,7 +105,7 @@ def counted_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
     """
     if journey.arrivals.recorded is None or not journey.outcomes:
         return None
-    case_days = _case_days_in_log(Same(journey))
+    case_days = _estimate_case_days(Same(journey))
     complete = [day.number for day in days if day.number + case_days <= days[-1].number]
     if not case_days or not complete:
         return None
@@ -111,81 +113,89 @@ def counted_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
 
 
 @lru_cache(maxsize=64)
-def _case_days_in_log(key: Same) -> int:
+def _estimate_case_days(key: Same) -> int:
     (journey,) = key.objects
-    return _days_to_cover(journey, _MISSING_IN_LOG, _closed_days(journey))
+    return _compute_coverage_days(journey, _MAX_SHORTFALL_IN_LOG, _count_closed_weekdays(journey))
 
 
-def _closed_days(journey: Journey) -> int:
+def _count_closed_weekdays(journey: Journey) -> int:
     """Count the days of a usual week on which no contact takes place."""
     return 7 - max(sum(is_open(journey, day) for day in journey.calendar.open_weekdays), 1)
 
 
-def _geometric_estimate(journey: Journey) -> int:
+def _estimate_geometric_warm_up(journey: Journey) -> int:
     """Estimate the warm-up from the need with most contacts, each equally likely to be the last."""
     contacts, delay_days = contacts_of_cases(journey)
     if contacts <= 1:
         return 0
     if not np.isfinite(contacts):
-        return MAX_DAYS
-    return min(int(delay_days * np.log(_MISSING) / np.log(1 - 1 / contacts)) + 1, MAX_DAYS)
+        return MAX_WARM_UP_DAYS
+    return min(int(delay_days * np.log(_MAX_SHORTFALL) / np.log(1 - 1 / contacts)) + 1, MAX_WARM_UP_DAYS)
 
 
-def _days_to_cover(journey: Journey, missing: float, closed_days: int) -> int:
+def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int) -> int:
     """Return the age of cases by which all but a share of the contacts after each delay have taken place."""
-    follow_ups, coming = compile_map(journey).follow_ups, kinds_who_come(journey)
+    follow_ups, arriving_classes = compile_map(journey).follow_ups, kinds_who_come(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
-    known: dict[tuple[bytes, ...], int] = {}
+    cached: dict[tuple[bytes, ...], int] = {}
     for number, kind in enumerate(kinds):
-        if follow_ups and kind in coming:
-            first, onward = _transitions(journey, follow_ups, *kind)
-            delays = np.array([_delay_shares(rule, rule.delay[number], closed_days) for rule in follow_ups])
+        if follow_ups and kind in arriving_classes:
+            first, onward = _compute_transitions(journey, follow_ups, *kind)
+            delays = np.array(
+                [_estimate_delay_pmf(rule, rule.delay[number], closed_days) for rule in follow_ups]
+            )
             key = first.tobytes(), onward.tobytes(), delays.tobytes()
-            if key not in known:
-                known[key] = _renewal_quantile(first, onward, delays, missing)
-    return max(known.values(), default=0)
+            if key not in cached:
+                cached[key] = _solve_renewal_quantile(first, onward, delays, shortfall)
+    return max(cached.values(), default=0)
 
 
-def _transitions(
+def _compute_transitions(
     journey: Journey, follow_ups: Sequence[FollowUp], segment: str, need: str
 ) -> tuple[FloatArray, FloatArray]:
     """Return the probability that each follow-up comes after the first contact, and after each other one."""
     names = list(journey.touchpoints)
 
-    def taken(follow_up: FollowUp) -> Iterator[float]:
+    def iter_probabilities(follow_up: FollowUp) -> Iterator[float]:
         for failed in (False, True):
             point = journey.touchpoints[follow_up.origin]
-            way_of_follow_up = follow_up.rule, names[follow_up.touchpoint]
-            ways = rule_shares(point, segment, need, failed_before=failed)
-            yield (1 - point.fails) * sum(w.share for w in ways if (w.position, w.target) == way_of_follow_up)
+            follow_up_route = follow_up.rule, names[follow_up.touchpoint]
+            routes = rule_shares(point, segment, need, failed_before=failed)
+            yield (1 - point.fails) * sum(
+                w.share for w in routes if (w.position, w.target) == follow_up_route
+            )
 
-    leads_to = np.zeros((2 * len(names), len(follow_ups)))
+    transition = np.zeros((2 * len(names), len(follow_ups)))
     for column, follow_up in enumerate(follow_ups):
-        leads_to[names.index(follow_up.origin) :: len(names), column] = list(taken(follow_up))
-    from_state = np.round(steps_per_visit(journey, segment, need) @ leads_to, 9)
+        transition[names.index(follow_up.origin) :: len(names), column] = list(iter_probabilities(follow_up))
+    from_state = np.round(steps_per_visit(journey, segment, need) @ transition, 9)
     return from_state[names.index(journey.needs[need].start)], from_state[[f.touchpoint for f in follow_ups]]
 
 
-def _delay_shares(follow_up: FollowUp, delay: Distribution, closed_days: int) -> FloatArray:
-    """Return the probability of each number of calendar days up to `MAX_DAYS`, erring on the long side."""
-    everybody = np.arange(_SAMPLES if delay.constant is None else 1)
-    minutes = draw_minutes(delay, "warm-up", Address.of(everybody, 0, np.zeros_like(everybody)), Luck(0, 0))
+def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: int) -> FloatArray:
+    """Return the probability of each number of calendar days up to `MAX_WARM_UP_DAYS`, erring on the long side."""
+    samples = np.arange(_DELAY_SAMPLES if delay.constant is None else 1)
+    minutes = draw_minutes(
+        delay, "warm-up", DrawId.of(samples, 0, np.zeros_like(samples)), RandomStreams(0, 0)
+    )
     days = np.maximum(np.ceil(minutes / MINUTES_PER_DAY), 1)
     if follow_up.in_working_days:
         days += 2 * np.ceil(days / 5)
     else:
         days = np.minimum(days + closed_days, np.ceil(days * 7 / (7 - closed_days)))
-    whole: IntArray = np.minimum(days, MAX_DAYS).astype(np.int64)
-    return np.bincount(whole, minlength=MAX_DAYS + 1) / everybody.size
+    whole: IntArray = np.minimum(days, MAX_WARM_UP_DAYS).astype(np.int64)
+    return np.bincount(whole, minlength=MAX_WARM_UP_DAYS + 1) / samples.size
 
 
-def _renewal_quantile(first: FloatArray, onward: FloatArray, delays: FloatArray, missing: float) -> int:
+def _solve_renewal_quantile(
+    first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
+) -> int:
     """Solve the renewal equation day by day until every follow-up has had enough of its contacts."""
     total = np.linalg.solve(np.eye(first.size) - onward.T * (1 - 1e-11), first)
     due, seen = first[:, None] * delays, np.zeros_like(first)
-    for day in range(MAX_DAYS):
+    for day in range(MAX_WARM_UP_DAYS):
         seen += due[:, day]
-        if (seen >= (1 - missing) * total - 1e-12).all():
+        if (seen >= (1 - shortfall) * total - 1e-12).all():
             return day
-        due[:, day:] += (due[:, day] @ onward)[:, None] * delays[:, : MAX_DAYS + 1 - day]
-    return MAX_DAYS
+        due[:, day:] += (due[:, day] @ onward)[:, None] * delays[:, : MAX_WARM_UP_DAYS + 1 - day]
+    return MAX_WARM_UP_DAYS

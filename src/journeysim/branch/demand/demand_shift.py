@@ -15,17 +15,17 @@ from functools import lru_cache
 
 import numpy as np
 
-from journeysim.branch.demand.appointments import bookings_beside, shares_of
-from journeysim.branch.demand.paths import share_led_to
-from journeysim.branch.demand.unstaffed import deserted
-from journeysim.branch.model.day_plan import DayPlan, expected_arrivals, known_of_days, plan_day
+from journeysim.branch.demand.appointments import compare_bookings, get_segment_shares
+from journeysim.branch.demand.paths import compute_reach_share
+from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints
+from journeysim.branch.model.day_plan import DayPlan, compute_expected_arrivals, get_calendar_cache, plan_day
 from journeysim.identity_key import Same
 from journeysim.journey import Journey, Span
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
-_NEAR_DAYS = 14
+_MAX_SHIFT_DAYS = 14
 """How far from the usual day another one may be: assumption."""
-VisitsOn = Callable[[date], tuple[float, bool]]
+DailyVisitsLookup = Callable[[date], tuple[float, bool]]
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,7 @@ class ExpectedVisits:
         another_time : share who come at another time when theirs is closed, 0..1.
         passes : whether the option is as the baseline before or after these days.
         """
-        return _between(Same(baseline, option), tuple(days), another_time, passes)
+        return _compute_expected_visits(Same(baseline, option), tuple(days), another_time, passes)
 
     @classmethod
     def in_a_week(
@@ -142,24 +142,26 @@ class ExpectedVisits:
         return np.divide(coming, usual, out=np.ones_like(usual), where=usual > 0)
 
 
-def _closed_days(dates: Iterable[date], visits_on: VisitsOn) -> Iterator[tuple[date, float, list[date]]]:
+def _iter_closed_days(
+    dates: Iterable[date], get_visits: DailyVisitsLookup
+) -> Iterator[tuple[date, float, list[date]]]:
     """Dates that an option closes, with the visits missed and the dates near them on which it is open."""
-    known = {day: visits_on(day) for day in dates}
-    for day, (visits, is_open) in known.items():
+    cached = {day: get_visits(day) for day in dates}
+    for day, (visits, is_open) in cached.items():
         if visits and not is_open:
-            around = (day + timedelta(days=number) for number in range(-_NEAR_DAYS, _NEAR_DAYS + 1))
-            yield day, visits, [other for other in around if other in known and known[other][1]]
+            around = (day + timedelta(days=number) for number in range(-_MAX_SHIFT_DAYS, _MAX_SHIFT_DAYS + 1))
+            yield day, visits, [other for other in around if other in cached and cached[other][1]]
 
 
-def part_with_day_near(dates: Iterable[date], visits_on: VisitsOn) -> float:
+def compute_shiftable_share(dates: Iterable[date], get_visits: DailyVisitsLookup) -> float:
     """Part of those who find an option closed on some of the dates for whom it is open on a day near."""
-    closed = list(_closed_days(dates, visits_on))
+    closed = list(_iter_closed_days(dates, get_visits))
     missed = sum(visits for _, visits, _ in closed)
-    return sum(visits for _, visits, near in closed if near) / missed if missed else 1.0
+    return sum(visits for _, visits, nearby_days in closed if nearby_days) / missed if missed else 1.0
 
 
-def on_days_near(
-    months: Sequence[ExpectedVisits], dates: Sequence[Sequence[date]], visits_on: VisitsOn
+def shift_visits_to_open_days(
+    months: Sequence[ExpectedVisits], dates: Sequence[Sequence[date]], get_visits: DailyVisitsLookup
 ) -> tuple[list[ExpectedVisits], list[ExpectedVisits]]:
     """Expected visits where an option closes a branch for some days, weeks or months.
 
@@ -168,61 +170,71 @@ def on_days_near(
     Parameters
     ----------
     months, dates : consecutive months, and the dates of each.
-    visits_on : expected visits of a date on the baseline, and whether the option is open on it.
+    get_visits : expected visits of a date on the baseline, and whether the option is open on it.
 
     Returns
     -------
     The months in which people would usually come, then those in which they do.
     """
-    month_of = {day: place for place, days in enumerate(dates) for day in days}
-    missed, made_up = np.zeros(len(months)), np.zeros((len(months), len(months)))
-    for day, visits, near in _closed_days(month_of, visits_on):
-        missed[month_of[day]] += visits
-        np.add.at(made_up[month_of[day]], [month_of[other] for other in near], visits / max(len(near), 1))
+    month_index = {day: index for index, days in enumerate(dates) for day in days}
+    missed, shifted = np.zeros(len(months)), np.zeros((len(months), len(months)))
+    for day, visits, nearby_days in _iter_closed_days(month_index, get_visits):
+        missed[month_index[day]] += visits
+        np.add.at(
+            shifted[month_index[day]],
+            [month_index[other] for other in nearby_days],
+            visits / max(len(nearby_days), 1),
+        )
     usual, coming = [], np.zeros((len(months), *months[0].usual.shape))
-    for place, month in enumerate(months):
-        of_days = min(missed[place] / max(month.missed.sum(), 1e-9), 1.0)
-        shares = of_days * made_up[place] / max(missed[place], 1e-9)
-        come = 1 - of_days + shares.sum()
-        at_another_time = month.moved + month.later
-        coming += np.outer(shares, at_another_time)
-        coming[place] += (1 - of_days) * month.moved
+    for index, month in enumerate(months):
+        closed_share = min(missed[index] / max(month.missed.sum(), 1e-9), 1.0)
+        shares = closed_share * shifted[index] / max(missed[index], 1e-9)
+        come = 1 - closed_share + shares.sum()
+        rescheduled = month.moved + month.later
+        coming += np.outer(shares, rescheduled)
+        coming[index] += (1 - closed_share) * month.moved
         usual.append(month.with_part_at_another_time(come))
     return usual, [replace(month, moved=moved) for month, moved in zip(months, coming, strict=True)]
 
 
 @lru_cache(maxsize=512)
-def _between(maps: Same, days: tuple[date, ...], another_time: float, passes: bool) -> ExpectedVisits:
+def _compute_expected_visits(
+    maps: Same, days: tuple[date, ...], reschedule_share: float, is_temporary: bool
+) -> ExpectedVisits:
     baseline, option = maps.objects
     # With other segments an option has the same people, told apart otherwise.
-    people = baseline if list(baseline.segments) == list(option.segments) else option
-    alike = [(_on_a_day(maps, day), number) for day, number in _days_alike(baseline, option, days)]
-    avoided = [of_day.deserted for of_day, _ in alike if of_day.is_open]
-    never_served = frozenset.intersection(*avoided) if avoided else frozenset()
-    usual, met, served, served_now, walk_ins = np.zeros((5, len(people.segments)))
-    of_people, of_option = shares_of(people), shares_of(option)
-    for of_day, number in alike:
-        finding_it_open = of_day.finding_it_open * of_people
-        usual += number * of_day.usual * of_people
-        met += number * finding_it_open
-        served += number * of_day.led_on * finding_it_open
-        served_now += number * of_day.led_on * of_day.at_usual_hours * of_option
-        walk_ins += number * of_day.led_on * of_day.walk_ins * of_option
+    segment_map = baseline if list(baseline.segments) == list(option.segments) else option
+    equivalent = [
+        (_compare_day(maps, day), number) for day, number in _group_equivalent_days(baseline, option, days)
+    ]
+    unstaffed = [comparison.unstaffed for comparison, _ in equivalent if comparison.is_open]
+    never_served = frozenset.intersection(*unstaffed) if unstaffed else frozenset()
+    usual, met, served, served_now, walk_ins = np.zeros((5, len(segment_map.segments)))
+    baseline_shares, option_shares = get_segment_shares(segment_map), get_segment_shares(option)
+    for comparison, number in equivalent:
+        overlap = comparison.baseline_overlap * baseline_shares
+        usual += number * comparison.baseline_walk_ins * baseline_shares
+        met += number * overlap
+        served += number * comparison.served_share * overlap
+        served_now += number * comparison.served_share * comparison.option_overlap * option_shares
+        walk_ins += number * comparison.served_share * comparison.walk_ins * option_shares
     # Customers who come less often have lost nothing, so the baseline is taken at the option's frequency.
     frequency = option.arrivals.visit_frequency / baseline.arrivals.visit_frequency
     spared = (1 - frequency) * usual
     usual, met, served = frequency * usual, frequency * met, frequency * served
     # Who no longer comes at the hours that are left does not come at them in place of others either.
-    still = np.divide(served_now, served, out=np.ones_like(served), where=served > 0)
-    missed = still * (usual - served)
+    retained = np.divide(served_now, served, out=np.ones_like(served), where=served > 0)
+    missed = retained * (usual - served)
     # Where no hour is left, or nobody ever serves them, there is no other time.
-    can_move = np.where(walk_ins > 0, missed - still * usual * share_led_to(option, never_served), 0.0)
+    can_move = np.where(
+        walk_ins > 0, missed - retained * usual * compute_reach_share(option, never_served), 0.0
+    )
     # The map may have them at other hours itself, beside others whom these hours suit.
-    elsewhere = np.clip(walk_ins - served_now, 0.0, another_time * can_move)
-    moved = another_time * can_move - elsewhere
-    bookings = bookings_beside(baseline, option, days, people, np.maximum(walk_ins - usual, 0.0))
-    later = another_time * ((missed - can_move) * passes + bookings.closed)
-    missed = missed + bookings.closed
+    elsewhere = np.clip(walk_ins - served_now, 0.0, reschedule_share * can_move)
+    moved = reschedule_share * can_move - elsewhere
+    bookings = compare_bookings(baseline, option, days, segment_map, np.maximum(walk_ins - usual, 0.0))
+    later = reschedule_share * ((missed - can_move) * is_temporary + bookings.while_closed)
+    missed = missed + bookings.while_closed
     return ExpectedVisits(
         usual=usual,
         spared=spared,
@@ -234,90 +246,95 @@ def _between(maps: Same, days: tuple[date, ...], another_time: float, passes: bo
         moved=moved,
         added=np.maximum(walk_ins - served_now - elsewhere, 0.0),
         later=later,
-        booked=bookings.usual,
-        booked_now=bookings.kept,
-        unbooked=bookings.lacking,
-        booked_later=another_time * bookings.lacking * passes,
+        booked=bookings.baseline,
+        booked_now=bookings.option,
+        unbooked=bookings.unmet,
+        booked_later=reschedule_share * bookings.unmet * is_temporary,
     )
 
 
 @dataclass(frozen=True)
-class _OnADay:
-    """What `_between` needs to know of a date; visits are those of all segments.
+class _DayComparison:
+    """What `_compute_expected_visits` needs to know of a date; visits are those of all segments.
 
-    ``usual`` and ``walk_ins`` are expected on the baseline and in the option, ``finding_it_open`` and
-    ``at_usual_hours`` those of them who come while the other one is open, too; ``led_on`` is the share of
-    each segment that is not led to a touchpoint that is ``deserted``.
+    ``baseline_walk_ins`` and ``walk_ins`` are expected on the baseline and in the option, ``baseline_overlap`` and
+    ``option_overlap`` those of them who come while the other one is open, too; ``served_share`` is the share of
+    each segment that is not led to a touchpoint that is ``unstaffed``.
     """
 
     is_open: bool
-    deserted: frozenset[str]
-    led_on: FloatArray
-    usual: float
-    finding_it_open: float
-    at_usual_hours: float
+    unstaffed: frozenset[str]
+    served_share: FloatArray
+    baseline_walk_ins: float
+    baseline_overlap: float
+    option_overlap: float
     walk_ins: float
 
 
 @lru_cache(maxsize=512)
-def _on_a_day(maps: Same, day: date) -> _OnADay:
+def _compare_day(maps: Same, day: date) -> _DayComparison:
     baseline, option = maps.objects
-    avoided = deserted(baseline, option, day)
-    return _OnADay(
-        is_open=takes_customers(option, day),
-        deserted=avoided,
-        led_on=1 - share_led_to(option, avoided),
-        usual=expected_arrivals(baseline, day),
-        finding_it_open=_while_open(baseline, option, day),
-        at_usual_hours=_while_open(option, baseline, day),
-        walk_ins=expected_arrivals(option, day),
+    unstaffed = find_unstaffed_touchpoints(baseline, option, day)
+    return _DayComparison(
+        is_open=is_accepting_customers(option, day),
+        unstaffed=unstaffed,
+        served_share=1 - compute_reach_share(option, unstaffed),
+        baseline_walk_ins=compute_expected_arrivals(baseline, day),
+        baseline_overlap=_count_overlap_arrivals(baseline, option, day),
+        option_overlap=_count_overlap_arrivals(option, baseline, day),
+        walk_ins=compute_expected_arrivals(option, day),
     )
 
 
-def _days_alike(baseline: Journey, option: Journey, days: tuple[date, ...]) -> list[tuple[date, int]]:
+def _group_equivalent_days(
+    baseline: Journey, option: Journey, days: tuple[date, ...]
+) -> list[tuple[date, int]]:
     """A date of each kind that both maps tell apart, and how many there are of it."""
-    known = known_of_days(Same(baseline.calendar, option.calendar))
-    if days not in known:
-        alike = Counter[date]()
+    cached = get_calendar_cache(Same(baseline.calendar, option.calendar))
+    if days not in cached:
+        equivalent = Counter[date]()
         for day in days:
             plans = plan_day(baseline, day), plan_day(option, day)
             kind: tuple[Hashable, ...] = (Same(*plans), day.weekday())
-            if _doors(baseline, plans[0]) != _doors(option, plans[1]):
+            if _get_opening_ticks(baseline, plans[0]) != _get_opening_ticks(option, plans[1]):
                 # Who finds a night open hangs on the days beside it, too.
-                kind += (_while_open(baseline, option, day), _while_open(option, baseline, day))
-            alike[known.setdefault(kind, day)] += 1
-        known[days] = list(alike.items())
-    of_days: list[tuple[date, int]] = known[days]
-    return of_days
+                kind += (
+                    _count_overlap_arrivals(baseline, option, day),
+                    _count_overlap_arrivals(option, baseline, day),
+                )
+            equivalent[cached.setdefault(kind, day)] += 1
+        cached[days] = list(equivalent.items())
+    groups: list[tuple[date, int]] = cached[days]
+    return groups
 
 
-def _doors(journey: Journey, plan: DayPlan | None) -> tuple[object, ...]:
-    """What `_spans` says, in ticks, of a date whose plan is at hand."""
+def _get_opening_ticks(journey: Journey, plan: DayPlan | None) -> tuple[object, ...]:
+    """What `_get_open_spans` says, in ticks, of a date whose plan is at hand."""
     return () if plan is None or journey.arrivals.scale == 0 else (plan.opens, plan.closes, plan.pauses)
 
 
-def takes_customers(journey: Journey, day: date) -> bool:
+def is_accepting_customers(journey: Journey, day: date) -> bool:
     """Whether anybody may come on a date."""
-    return bool(_spans(journey, day))
+    return bool(_get_open_spans(journey, day))
 
 
-def _spans(journey: Journey, day: date) -> tuple[Span, ...]:
+def _get_open_spans(journey: Journey, day: date) -> tuple[Span, ...]:
     """When anybody may come on a date; ``arrivals.scale: 0`` closes a branch."""
     hours = journey.hours_on(day)
     return () if hours is None or journey.arrivals.scale == 0 else hours.spans
 
 
-def _while_open(journey: Journey, other: Journey, day: date) -> float:
+def _count_overlap_arrivals(journey: Journey, other: Journey, day: date) -> float:
     """Walk-ins whom a map has on a date, and in its night, while another one is open."""
-    if _doors(other, plan_day(other, day)) == _doors(journey, plan_day(journey, day)):
-        return expected_arrivals(journey, day)
+    if _get_opening_ticks(other, plan_day(other, day)) == _get_opening_ticks(journey, plan_day(journey, day)):
+        return compute_expected_arrivals(journey, day)
     # The same hours of a night may be of this day in one map and of the next in the other.
     around = [
-        (opened + number * MINUTES_PER_DAY, shut + number * MINUTES_PER_DAY)
+        (opened + number * MINUTES_PER_DAY, closed + number * MINUTES_PER_DAY)
         for number in (-1, 0, 1)
-        for opened, shut in _spans(other, day + timedelta(days=number))
+        for opened, closed in _get_open_spans(other, day + timedelta(days=number))
     ]
     ends = to_ticks(1) * np.array(around, dtype=np.int64).reshape(-1, 2)
     # Where a day begins before the last night has ended, nobody comes twice.
     ends[1:, 0] = np.maximum(ends[1:, 0], ends[:-1, 1])
-    return expected_arrivals(journey, day, ends)
+    return compute_expected_arrivals(journey, day, ends)

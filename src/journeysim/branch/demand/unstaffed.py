@@ -14,36 +14,38 @@ from journeysim.identity_key import Same
 from journeysim.journey import Journey
 
 
-def deserted(baseline: Journey, option: Journey, day: date) -> frozenset[str]:
+def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) -> frozenset[str]:
     """Touchpoints that somebody serves at some time of a date on the baseline, and nobody in an option."""
     if plan_day(option, day) is None:
         return frozenset()
-    return frozenset(option.touchpoints) & _staffed(baseline, day) - _staffed(option, day)
+    return frozenset(option.touchpoints) & _find_staffed_touchpoints(
+        baseline, day
+    ) - _find_staffed_touchpoints(option, day)
 
 
-def ever_deserted(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
-    """Whether any touchpoint is `deserted` on some of the dates."""
+def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
+    """Whether any touchpoint is `find_unstaffed_touchpoints` on some of the dates."""
     # Plausible worlds change numbers of a map, and neither its rosters nor its document.
-    known = _known(Same(baseline.document, baseline.staff, option.document, option.staff), days)
-    if not known:
-        known.append(any(deserted(baseline, option, day) for day in days))
-    return known[0]
+    cached = _get_result_cache(Same(baseline.document, baseline.staff, option.document, option.staff), days)
+    if not cached:
+        cached.append(any(find_unstaffed_touchpoints(baseline, option, day) for day in days))
+    return cached[0]
 
 
 @lru_cache(maxsize=256)
-def _known(maps: Same, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
+def _get_result_cache(maps: Same, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
     """Where the answer is kept for the next replication."""
     return []
 
 
-def _staffed(journey: Journey, day: date) -> frozenset[str]:
+def _find_staffed_touchpoints(journey: Journey, day: date) -> frozenset[str]:
     """Touchpoints where customers are served on a date: without a queue, or with staff at some time."""
-    of_day = plan_day(journey, day)
-    return frozenset() if of_day is None else _staffed_on(Same(compile_map(journey), of_day))
+    day_plan = plan_day(journey, day)
+    return frozenset() if day_plan is None else _find_staffed_in_plan(Same(compile_map(journey), day_plan))
 
 
 @lru_cache(maxsize=256)
-def _staffed_on(plans: Same) -> frozenset[str]:
+def _find_staffed_in_plan(plans: Same) -> frozenset[str]:
     plan, day = plans.objects
     on_duty = [max(roster.counts) > 0 for roster in day.rosters]
     served = [any(on_duty[group] for group in line.groups) for line in plan.queue_plans]

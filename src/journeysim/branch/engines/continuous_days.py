@@ -13,68 +13,74 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch.engines.steps import StepArrays
-from journeysim.branch.model.day_plan import DAY, CountsInARow, OpenDay
-from journeysim.branch.model.plan import Plan
-from journeysim.branch.sampling.arrivals import Arrivals
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, MultiDaySchedule, OpenDay
+from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 
 
-class _Day(NamedTuple):
+class _BatchDay(NamedTuple):
     """A day by its number, with the draws of its batch and its place there."""
 
     number: int
     draws: Draws
-    place: int
+    position: int
 
 
-def simulate_stretches(
-    batches: Sequence[tuple[Sequence[OpenDay], Draws]], engine: Callable[[Plan, Draws], StepArrays]
+def simulate_continuous_days(
+    batches: Sequence[tuple[Sequence[OpenDay], Draws]], engine: Callable[[BranchPlan, Draws], StepArrays]
 ) -> Iterator[StepArrays]:
     """Simulate days, those without a break between them as one; yields the steps of each batch."""
-    everybody = Arrivals.together([draws.arrivals for _, draws in batches])
-    steps = StepArrays.together([_simulated(stretch, everybody, engine) for stretch in _stretches(batches)])
+    all_arrivals = ArrivalArrays.together([draws.arrivals for _, draws in batches])
+    steps = StepArrays.together(
+        [_simulate_stretch(stretch, all_arrivals, engine) for stretch in _group_continuous_days(batches)]
+    )
     steps = steps[np.argsort(steps.visit, kind="stable")]
     first = 0
     for _, draws in batches:
         end = first + draws.arrivals.tick.size
-        of_batch = steps[slice(*np.searchsorted(steps.visit, [first, end]))]
-        yield replace(of_batch, visit=of_batch.visit - first)
+        batch_steps = steps[slice(*np.searchsorted(steps.visit, [first, end]))]
+        yield replace(batch_steps, visit=batch_steps.visit - first)
         first = end
 
 
-def _stretches(batches: Sequence[tuple[Sequence[OpenDay], Draws]]) -> list[list[_Day]]:
+def _group_continuous_days(batches: Sequence[tuple[Sequence[OpenDay], Draws]]) -> list[list[_BatchDay]]:
     """All days in order, those without a break between them together."""
     days = [
-        _Day(day.number, draws, place) for of_batch, draws in batches for place, day in enumerate(of_batch)
+        _BatchDay(day.number, draws, position)
+        for batch_days, draws in batches
+        for position, day in enumerate(batch_days)
     ]
-    stretches: list[list[_Day]] = []
+    stretches: list[list[_BatchDay]] = []
     for day in sorted(days, key=lambda day: day.number):
-        before = stretches[-1][-1] if stretches else None
-        if before is None or not before.draws.plan.goes_on or before.number + 1 != day.number:
+        previous = stretches[-1][-1] if stretches else None
+        if previous is None or not previous.draws.plan.is_open_overnight or previous.number + 1 != day.number:
             stretches.append([])
         stretches[-1].append(day)
     return stretches
 
 
-def _simulated(
-    stretch: Sequence[_Day], everybody: Arrivals, engine: Callable[[Plan, Draws], StepArrays]
+def _simulate_stretch(
+    stretch: Sequence[_BatchDay],
+    all_arrivals: ArrivalArrays,
+    engine: Callable[[BranchPlan, Draws], StepArrays],
 ) -> StepArrays:
-    """Steps of the visits of a stretch, numbered as among ``everybody``, in ticks of their own days."""
+    """Steps of the visits of a stretch, numbered as among ``all_arrivals``, in ticks of their own days."""
     first, last = stretch[0], stretch[-1]
-    number = everybody.luck_address.day_number
+    number = all_arrivals.draw_id.day_number
     visit = np.flatnonzero((number >= first.number) & (number <= last.number))
-    moment = everybody.tick[visit] + number[visit] * DAY
+    moment = all_arrivals.tick[visit] + number[visit] * TICKS_PER_DAY
     visit = visit[np.argsort(moment, kind="stable")]  # which is quick, as each batch is in order
-    arrivals = everybody[visit]
-    midnight = (number[visit] - first.number) * DAY
+    arrivals = all_arrivals[visit]
+    midnight = (number[visit] - first.number) * TICKS_PER_DAY
     order = np.empty_like(visit)
     order[np.argsort(arrivals.visit_id)] = np.arange(visit.size)
     arrivals = replace(arrivals, day=np.zeros_like(midnight), tick=arrivals.tick + midnight, order=order)
-    closes = last.draws.plan.day.closes + (last.number - first.number) * DAY
-    serves_out = last.draws.plan.day.serves_out or last.draws.plan.goes_on
-    day = replace(first.draws.plan.day, closes=closes, serves_out=serves_out)
-    rosters = zip(*(each.draws.capacity[each.place] for each in stretch), strict=True)
-    capacity = (tuple(map(CountsInARow, rosters)),)
+    closes = last.draws.plan.day.closes + (last.number - first.number) * TICKS_PER_DAY
+    serves_after_close = last.draws.plan.day.serves_after_close or last.draws.plan.is_open_overnight
+    day = replace(first.draws.plan.day, closes=closes, serves_after_close=serves_after_close)
+    rosters = zip(*(each.draws.capacity[each.position] for each in stretch), strict=True)
+    capacity = (tuple(map(MultiDaySchedule, rosters)),)
     plan = replace(first.draws.plan, day=day)
-    steps = engine(plan, Draws(plan, arrivals, capacity, first.draws.luck, midnight))
-    return replace(steps.earlier(midnight[steps.visit]), visit=visit[steps.visit])
+    steps = engine(plan, Draws(plan, arrivals, capacity, first.draws.streams, midnight))
+    return replace(steps.shift_earlier(midnight[steps.visit]), visit=visit[steps.visit])

@@ -25,7 +25,7 @@ from journeysim.language import filled
 
 
 @dataclass(unsafe_hash=True)  # not frozen, which would make it slow to create
-class StepSoFar:
+class CompletedStep:
     """One step that a visit has taken."""
 
     touchpoint: str  # its name
@@ -36,7 +36,7 @@ class StepSoFar:
     outcome: str  # one of the outcomes of the steps table
 
 
-def _nobody(name: str) -> int:  # noqa: ARG001
+def _return_zero(name: str) -> int:  # noqa: ARG001
     return 0
 
 
@@ -65,11 +65,11 @@ class VisitSoFar:
     arrived_min: float
     waited_min: float
     has_failed: bool
-    steps: tuple[StepSoFar, ...]
+    steps: tuple[CompletedStep, ...]
     luck: Callable[[str], float] = field(repr=False)
-    queue_length: Callable[[str], int] = field(default=_nobody, repr=False)
-    on_duty: Callable[[str], int] = field(default=_nobody, repr=False)
-    free: Callable[[str], int] = field(default=_nobody, repr=False)
+    queue_length: Callable[[str], int] = field(default=_return_zero, repr=False)
+    on_duty: Callable[[str], int] = field(default=_return_zero, repr=False)
+    free: Callable[[str], int] = field(default=_return_zero, repr=False)
 
 
 class OwnRules:
@@ -86,7 +86,7 @@ class OwnRules:
     """
 
     asked_at: Collection[str] | None = None
-    _is_for_market = False  # whether `MARKET_RULES` may be overridden as well
+    _is_for_market = False  # whether `MARKET_RULE_NAMES` may be overridden as well
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
         """Where a customer goes after a service that succeeded: a touchpoint, or ``leave``."""
@@ -109,18 +109,18 @@ class OwnRules:
         return None
 
 
-RULES = tuple(name for name, value in vars(OwnRules).items() if isinstance(value, FunctionType))
+RULE_NAMES = tuple(name for name, value in vars(OwnRules).items() if isinstance(value, FunctionType))
 """Names of the methods that may be overridden, in the order in which C knows them."""
-MARKET_RULES = ("spread", "churn_hazard")
+MARKET_RULE_NAMES = ("spread", "churn_hazard")
 """Names of the methods that `journeysim.MarketRules` adds."""
 
 
-def written_rules(rules: OwnRules) -> list[str]:
+def list_overridden_rules(rules: OwnRules) -> list[str]:
     """Names of the rules that somebody wrote; all others leave everything to the map.
 
     A number by such a name is none: ``self.patience_min = 10`` may be what other rules go by.
     """
-    methods = {name: getattr(rules, name) for name in RULES}
+    methods = {name: getattr(rules, name) for name in RULE_NAMES}
     return [
         name
         for name, method in methods.items()
@@ -128,7 +128,9 @@ def written_rules(rules: OwnRules) -> list[str]:
     ]
 
 
-def rules_problems(rules: object, journeys: Iterable[Journey], *, in_market: bool = True) -> list[Problem]:
+def check_custom_rules(
+    rules: object, journeys: Iterable[Journey], *, in_market: bool = True
+) -> list[Problem]:
     """Problems with an analyst's rules.
 
     They are not a subclass of `OwnRules`, have a method that is no rule, have market rules without a market,
@@ -137,10 +139,10 @@ def rules_problems(rules: object, journeys: Iterable[Journey], *, in_market: boo
     if not isinstance(rules, OwnRules):
         problem = "an instance of a class made from OwnRules is required"
         return [Problem("", 0, 0, "rules", problem, repr(rules))]
-    return _method_problems(rules, in_market) + _place_problems(rules, journeys)
+    return _check_rule_methods(rules, in_market) + _check_rule_touchpoints(rules, journeys)
 
 
-def _place_problems(rules: OwnRules, journeys: Iterable[Journey]) -> list[Problem]:
+def _check_rule_touchpoints(rules: OwnRules, journeys: Iterable[Journey]) -> list[Problem]:
     where = f"rules.{type(rules).__name__}.asked_at"
     if isinstance(rules.asked_at, str):
         hint = filled('write ("{}",)', rules.asked_at)
@@ -153,29 +155,29 @@ def _place_problems(rules: OwnRules, journeys: Iterable[Journey]) -> list[Proble
     ]
 
 
-def _method_problems(rules: OwnRules, in_market: bool) -> list[Problem]:
-    written = {
+def _check_rule_methods(rules: OwnRules, in_market: bool) -> list[Problem]:
+    overridden = {
         (parent.__name__, name): None
         for parent in type(rules).__mro__
         if issubclass(parent, OwnRules) and not parent.__module__.startswith("journeysim.")
         for name, value in vars(parent).items()
         if isinstance(value, FunctionType | staticmethod | classmethod) and not name.startswith("_")
     }
-    known = RULES + MARKET_RULES if rules._is_for_market else RULES
+    known = RULE_NAMES + MARKET_RULE_NAMES if rules._is_for_market else RULE_NAMES
     problems = []
-    for parent, name in written:
+    for parent, name in overridden:
         where = f"rules.{parent}.{name}"
         if name not in known:
             problem = "no rule has this name, so it would never be used"
-            problems.append(Problem("", 0, 0, where, problem, "", _hint(name, known)))
-        elif name in MARKET_RULES and not in_market:
+            problems.append(Problem("", 0, 0, where, problem, "", _suggest_rule_name(name, known)))
+        elif name in MARKET_RULE_NAMES and not in_market:
             problem = "this rule needs a scenario with a market"
             problems.append(Problem("", 0, 0, where, problem, hint="add market: {customers: 12000}"))
     return problems
 
 
-def _hint(name: str, known: Collection[str]) -> str:
-    if name in MARKET_RULES:
+def _suggest_rule_name(name: str, known: Collection[str]) -> str:
+    if name in MARKET_RULE_NAMES:
         return filled("derive the class from journeysim.MarketRules")
     close = nearest(name, known)
     if close.endswith("?"):

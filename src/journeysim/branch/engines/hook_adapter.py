@@ -12,67 +12,73 @@ from numbers import Integral, Real
 
 import numpy as np
 
-from journeysim.branch.engines.custom_rules import RULES, OwnRules, StepSoFar, VisitSoFar, written_rules
+from journeysim.branch.engines.custom_rules import (
+    RULE_NAMES,
+    CompletedStep,
+    OwnRules,
+    VisitSoFar,
+    list_overridden_rules,
+)
 from journeysim.branch.engines.steps import NONE, OUTCOMES
-from journeysim.branch.model.day_plan import DAY
+from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.routing import LEAVE
-from journeysim.branch.sampling.arrivals import STRANGER
+from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
 from journeysim.errors import RuleError
 from journeysim.language import filled
 from journeysim.units import MINUTES_PER_DAY, NEVER, TICKS_PER_MINUTE, IntArray, to_ticks
 
-MAP_DECIDES = -(1 << 63)
+USE_DEFAULT = -(1 << 63)
 """Stands for an answer of None."""
-_LONGEST_MIN = 10 * MINUTES_PER_DAY
-_LAST = 1 << 62
+_MAX_DURATION_MIN = 10 * MINUTES_PER_DAY
+_MAX_PRIORITY = 1 << 62
 """Priority beyond which all are equal."""
 
 # Places of the facts that an engine hands to a rule, as `ask_rule` in branch_day.c writes them. From QUEUES
 # on: the length of each queue; how many of each staff group are on duty, and how many are free; then
-# `STEP_NUMBERS` for each step that is over, the latest first.
+# `VALUES_PER_STEP` for each step that is over, the latest first.
 RULE, VISIT, TOUCHPOINT, NOW, JOINED, WAITED, HAS_FAILED, QUEUES = range(8)
-STEP_NUMBERS = 5
+VALUES_PER_STEP = 5
 """Touchpoint, times of joining, start and end, and outcome."""
 
 
-class RuleAnswers:
+class RuleAdapter:
     """What an analyst's rules answer for the visits of a batch.
 
     Attributes
     ----------
-    asked_at : by touchpoint, a bit for each of `RULES` that is asked there.
-    steps_from : place among the facts at which the steps begin.
+    rule_mask : by touchpoint, a bit for each of `RULE_NAMES` that is asked there.
+    steps_offset : place among the facts at which the steps begin.
     """
 
     def __init__(self, rules: OwnRules, draws: Draws) -> None:
         plan = draws.plan
         self.draws, self.touchpoints = draws, plan.touchpoints
-        self.rules = [getattr(rules, name) for name in RULES]
-        self.numbers: tuple[Callable[[str, object], int], ...] = (
-            self._target, self._level, self._service, self._patience, self._start,
+        self.rules = [getattr(rules, name) for name in RULE_NAMES]
+        self.encoders: tuple[Callable[[str, object], int], ...] = (
+            self._encode_target, self._encode_priority, self._encode_duration, self._encode_patience, self._encode_start,
         )  # fmt: skip
         self.targets = {"leave": LEAVE} | {name: i for i, name in enumerate(plan.touchpoints)}
-        self.queues = _places(plan.queues, QUEUES)
-        self.on_duty = _places(plan.groups, QUEUES + len(plan.queues))
-        self.free = _places(plan.groups, QUEUES + len(plan.queues) + len(plan.groups))
-        self.steps_from = QUEUES + len(plan.queues) + 2 * len(plan.groups)
-        self.steps: defaultdict[int, list[StepSoFar]] = defaultdict(list)
-        written = sum(1 << RULES.index(name) for name in written_rules(rules))
-        at = plan.touchpoints if rules.asked_at is None else rules.asked_at
-        self.asked_at: IntArray = np.array([written if name in at else 0 for name in plan.touchpoints])
+        self.queues = _index_names(plan.queues, QUEUES)
+        self.on_duty = _index_names(plan.groups, QUEUES + len(plan.queues))
+        self.free = _index_names(plan.groups, QUEUES + len(plan.queues) + len(plan.groups))
+        self.steps_offset = QUEUES + len(plan.queues) + 2 * len(plan.groups)
+        self.steps: defaultdict[int, list[CompletedStep]] = defaultdict(list)
+        mask = sum(1 << RULE_NAMES.index(name) for name in list_overridden_rules(rules))
+        enabled = plan.touchpoints if rules.asked_at is None else rules.asked_at
+        self.rule_mask: IntArray = np.array([mask if name in enabled else 0 for name in plan.touchpoints])
 
-    def answer(self, facts: Sequence[int]) -> int:
-        """The answer of a rule to such facts, as they stand above; `MAP_DECIDES` for None.
+    def evaluate(self, inputs: Sequence[int]) -> int:
+        """The answer of a rule to such facts, as they stand above; `USE_DEFAULT` for None.
 
         Raises
         ------
         RuleError
             if it cannot be followed.
         """
-        rule, touchpoint = facts[RULE], self.touchpoints[facts[TOUCHPOINT]]
-        answer: object = self.rules[rule](_VisitNow(self, facts), touchpoint)
-        return MAP_DECIDES if answer is None else self.numbers[rule](touchpoint, answer)
+        rule, touchpoint = inputs[RULE], self.touchpoints[inputs[TOUCHPOINT]]
+        result: object = self.rules[rule](_LazyVisitView(self, inputs), touchpoint)
+        return USE_DEFAULT if result is None else self.encoders[rule](touchpoint, result)
 
     @cached_property
     def segments(self) -> list[str]:
@@ -84,35 +90,37 @@ class RuleAnswers:
         """Need of each visit."""
         return [self.draws.plan.needs[number] for number in self.draws.arrivals.need.tolist()]
 
-    def arrival(self, facts: Sequence[int]) -> int:
+    def get_arrival_tick(self, inputs: Sequence[int]) -> int:
         """Tick at which a visit began."""
-        if not self._comes_again(facts[VISIT]):
-            return int(self.draws.arrivals.tick[facts[VISIT]])
-        return facts[1 - STEP_NUMBERS] if len(facts) > self.steps_from else facts[JOINED]
+        if not self._is_population_member(inputs[VISIT]):
+            return int(self.draws.arrivals.tick[inputs[VISIT]])
+        return inputs[1 - VALUES_PER_STEP] if len(inputs) > self.steps_offset else inputs[JOINED]
 
-    def midnight(self, facts: Sequence[int]) -> int:
+    def get_midnight_tick(self, inputs: Sequence[int]) -> int:
         """Tick of the midnight by which the times of a visit count."""
         if self.draws.midnight is None:
             return 0
-        if not self._comes_again(facts[VISIT]):
-            return int(self.draws.midnight[facts[VISIT]])
-        return self.arrival(facts) // DAY * DAY
+        if not self._is_population_member(inputs[VISIT]):
+            return int(self.draws.midnight[inputs[VISIT]])
+        return self.get_arrival_tick(inputs) // TICKS_PER_DAY * TICKS_PER_DAY
 
-    def _comes_again(self, visit: int) -> bool:
+    def _is_population_member(self, visit: int) -> bool:
         """Whether it is one of a population, of whom only the day itself shows when they come."""
-        return self.draws.plan.population is not None and self.draws.arrivals.person[visit] != STRANGER
+        return self.draws.plan.population is not None and self.draws.arrivals.person[visit] != ANONYMOUS
 
-    def steps_of(self, facts: Sequence[int]) -> tuple[StepSoFar, ...]:
+    def get_completed_steps(self, inputs: Sequence[int]) -> tuple[CompletedStep, ...]:
         """The steps that are over; each is made once."""
-        steps, count = self.steps[facts[VISIT]], (len(facts) - self.steps_from) // STEP_NUMBERS
+        steps, count = self.steps[inputs[VISIT]], (len(inputs) - self.steps_offset) // VALUES_PER_STEP
         for later in range(count - len(steps) - 1, -1, -1):
-            first = self.steps_from + later * STEP_NUMBERS
-            steps.append(self._step(facts[first : first + STEP_NUMBERS], self.midnight(facts)))
+            first = self.steps_offset + later * VALUES_PER_STEP
+            steps.append(
+                self._decode_step(inputs[first : first + VALUES_PER_STEP], self.get_midnight_tick(inputs))
+            )
         return tuple(steps[:count])
 
-    def _step(self, numbers: Sequence[int], midnight: int) -> StepSoFar:
-        touchpoint, joined, started, ended, outcome = numbers
-        return StepSoFar(
+    def _decode_step(self, values: Sequence[int], midnight: int) -> CompletedStep:
+        touchpoint, joined, started, ended, outcome = values
+        return CompletedStep(
             touchpoint=self.touchpoints[touchpoint],
             joined_min=(joined - midnight) / TICKS_PER_MINUTE,
             started_min=None if started == NONE else (started - midnight) / TICKS_PER_MINUTE,
@@ -120,100 +128,102 @@ class RuleAnswers:
             outcome=OUTCOMES[outcome],
         )
 
-    def _target(self, touchpoint: str, answer: object, rule: str = "goes_to") -> int:
-        if not isinstance(answer, str) or answer not in self.targets:
+    def _encode_target(self, touchpoint: str, result: object, rule: str = "goes_to") -> int:
+        if not isinstance(result, str) or result not in self.targets:
             known = ", ".join(self.targets)
             raise RuleError(
-                filled("{} at {}: one of {} is required, found {!r}", rule, touchpoint, known, answer)
+                filled("{} at {}: one of {} is required, found {!r}", rule, touchpoint, known, result)
             )
-        return self.targets[answer]
+        return self.targets[result]
 
-    def _start(self, touchpoint: str, answer: object) -> int:
+    def _encode_start(self, touchpoint: str, result: object) -> int:
         # Who came and took no step would be missing in all counts.
-        if answer == "leave":
+        if result == "leave":
             raise RuleError(filled("starts_at at {}: a touchpoint is required, found 'leave'", touchpoint))
-        return self._target(touchpoint, answer, "starts_at")
+        return self._encode_target(touchpoint, result, "starts_at")
 
-    def _level(self, touchpoint: str, answer: object) -> int:
-        if not isinstance(answer, Integral):
+    def _encode_priority(self, touchpoint: str, result: object) -> int:
+        if not isinstance(result, Integral):
             raise RuleError(
-                filled("priority at {}: a whole number is required, found {!r}", touchpoint, answer)
+                filled("priority at {}: a whole number is required, found {!r}", touchpoint, result)
             )
-        return max(-_LAST, min(int(answer), _LAST))
+        return max(-_MAX_PRIORITY, min(int(result), _MAX_PRIORITY))
 
-    def _service(self, touchpoint: str, answer: object, rule: str = "service_min") -> int:
-        if not isinstance(answer, Real) or not 0 <= float(answer) <= _LONGEST_MIN:
+    def _encode_duration(self, touchpoint: str, result: object, rule: str = "service_min") -> int:
+        if not isinstance(result, Real) or not 0 <= float(result) <= _MAX_DURATION_MIN:
             raise RuleError(
                 filled(
                     "{} at {}: minutes from 0 to {} are required, found {!r}",
                     rule,
                     touchpoint,
-                    _LONGEST_MIN,
-                    answer,
+                    _MAX_DURATION_MIN,
+                    result,
                 )
             )
-        return to_ticks(float(answer))
+        return to_ticks(float(result))
 
-    def _patience(self, touchpoint: str, answer: object) -> int:
-        is_endless = isinstance(answer, Real) and float(answer) > _LONGEST_MIN
-        return NEVER if is_endless else self._service(touchpoint, answer, "patience_min")
-
-
-def _places(names: Sequence[str], first: int) -> dict[str, int]:
-    return {name: place for place, name in enumerate(names, first)}
+    def _encode_patience(self, touchpoint: str, result: object) -> int:
+        is_endless = isinstance(result, Real) and float(result) > _MAX_DURATION_MIN
+        return NEVER if is_endless else self._encode_duration(touchpoint, result, "patience_min")
 
 
-class _VisitNow(VisitSoFar):
+def _index_names(names: Sequence[str], first: int) -> dict[str, int]:
+    return {name: position for position, name in enumerate(names, first)}
+
+
+class _LazyVisitView(VisitSoFar):
     """A visit that works out what a rule looks at, and nothing else: most rules look at little."""
 
-    __slots__ = ("_answers", "_facts")
+    __slots__ = ("_adapter", "_inputs")
 
-    def __init__(self, answers: RuleAnswers, facts: Sequence[int]) -> None:
-        self._answers, self._facts = answers, facts
+    def __init__(self, adapter: RuleAdapter, inputs: Sequence[int]) -> None:
+        self._adapter, self._inputs = adapter, inputs
 
     @property
     def segment(self) -> str:
-        return self._answers.segments[self._facts[VISIT]]
+        return self._adapter.segments[self._inputs[VISIT]]
 
     @property
     def need(self) -> str:
-        return self._answers.needs[self._facts[VISIT]]
+        return self._adapter.needs[self._inputs[VISIT]]
 
     @property
     def now_min(self) -> float:
-        return (self._facts[NOW] - self._answers.midnight(self._facts)) / TICKS_PER_MINUTE
+        return (self._inputs[NOW] - self._adapter.get_midnight_tick(self._inputs)) / TICKS_PER_MINUTE
 
     @property
     def arrived_min(self) -> float:
-        answers, facts = self._answers, self._facts
-        return (answers.arrival(facts) - answers.midnight(facts)) / TICKS_PER_MINUTE
+        adapter, inputs = self._adapter, self._inputs
+        return (adapter.get_arrival_tick(inputs) - adapter.get_midnight_tick(inputs)) / TICKS_PER_MINUTE
 
     @property
     def waited_min(self) -> float:
-        return self._facts[WAITED] / TICKS_PER_MINUTE
+        return self._inputs[WAITED] / TICKS_PER_MINUTE
 
     @property
     def has_failed(self) -> bool:
-        return bool(self._facts[HAS_FAILED])
+        return bool(self._inputs[HAS_FAILED])
 
     @property
-    def steps(self) -> tuple[StepSoFar, ...]:
-        return self._answers.steps_of(self._facts)
+    def steps(self) -> tuple[CompletedStep, ...]:
+        return self._adapter.get_completed_steps(self._inputs)
 
     def luck(self, name: str) -> float:
-        return float(self._answers.draws.named(name)[self._facts[VISIT]])
+        return float(self._adapter.draws.get_named_uniforms(name)[self._inputs[VISIT]])
 
     def queue_length(self, name: str) -> int:
-        return self._number("queue_length", self._answers.queues, name)
+        return self._look_up_count("queue_length", self._adapter.queues, name)
 
     def on_duty(self, name: str) -> int:
-        return self._number("on_duty", self._answers.on_duty, name)
+        return self._look_up_count("on_duty", self._adapter.on_duty, name)
 
     def free(self, name: str) -> int:
         # A group is short of people where its roster has fallen and all are busy.
-        return max(self._number("free", self._answers.free, name), 0)
+        return max(self._look_up_count("free", self._adapter.free, name), 0)
 
-    def _number(self, method: str, places: Mapping[str, int], name: str) -> int:
-        if name not in places:
-            raise RuleError(filled("{}: one of {} is required, found {!r}", method, ", ".join(places), name))
-        return self._facts[places[name]]
+    def _look_up_count(self, method: str, positions: Mapping[str, int], name: str) -> int:
+        if name not in positions:
+            raise RuleError(
+                filled("{}: one of {} is required, found {!r}", method, ", ".join(positions), name)
+            )
+        return self._inputs[positions[name]]

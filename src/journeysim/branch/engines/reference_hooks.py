@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from journeysim.branch.engines.custom_rules import RULES, OwnRules
-from journeysim.branch.engines.hook_adapter import MAP_DECIDES, RuleAnswers
-from journeysim.branch.engines.reference import BranchDay, Group, Queue, Visit, steps_of
+from journeysim.branch.engines.custom_rules import RULE_NAMES, OwnRules
+from journeysim.branch.engines.hook_adapter import USE_DEFAULT, RuleAdapter
+from journeysim.branch.engines.reference import BranchDay, GroupState, QueueState, VisitState, collect_steps
 from journeysim.branch.engines.steps import NONE, StepArrays
-from journeysim.branch.model.plan import Plan, Rank
+from journeysim.branch.model.plan import BranchPlan, Rank
 from journeysim.branch.sampling.draws import Draws
 
 
-def simulate_ruled_days(plan: Plan, draws: Draws, rules: OwnRules) -> StepArrays:
+def simulate_days_with_rules(plan: BranchPlan, draws: Draws, rules: OwnRules) -> StepArrays:
     """Simulate branch days as the reference engine does, with an analyst's rules.
 
     Raises
@@ -18,26 +18,28 @@ def simulate_ruled_days(plan: Plan, draws: Draws, rules: OwnRules) -> StepArrays
     RuleError
         if a rule gives an answer that cannot be followed.
     """
-    answers = RuleAnswers(rules, draws)
-    return steps_of(_RuledDay(plan, draws, day, answers).run() for day in range(len(draws.capacity)))
+    adapter = RuleAdapter(rules, draws)
+    return collect_steps(
+        _CustomRulesDay(plan, draws, day, adapter).run() for day in range(len(draws.capacity))
+    )
 
 
-class _RuledDay(BranchDay):
+class _CustomRulesDay(BranchDay):
     """A day that follows an analyst's rules; where they answer None, the map decides."""
 
-    def __init__(self, plan: Plan, draws: Draws, day: int, answers: RuleAnswers) -> None:
+    def __init__(self, plan: BranchPlan, draws: Draws, day: int, adapter: RuleAdapter) -> None:
         super().__init__(plan, draws, day)
-        self.answers = answers
+        self.adapter = adapter
 
-    def ask(self, rule: str, visit: Visit, touchpoint: int) -> int | None:
+    def call_rule(self, rule: str, visit: VisitState, touchpoint: int) -> int | None:
         """What a rule answers for a visit at a touchpoint; rule_answers.py says how the facts stand."""
-        number = RULES.index(rule)
-        if not self.answers.asked_at[touchpoint] >> number & 1:
+        number = RULE_NAMES.index(rule)
+        if not self.adapter.rule_mask[touchpoint] >> number & 1:
             return None
-        over = [step for step in reversed(visit.steps) if step.ended != NONE]
-        steps = [(step.touchpoint, step.joined, step.started, step.ended, step.outcome) for step in over]
+        completed = [step for step in reversed(visit.steps) if step.ended != NONE]
+        steps = [(step.touchpoint, step.joined, step.started, step.ended, step.outcome) for step in completed]
         joined = visit.steps[-1].joined if visit.steps else self.now
-        answer = self.answers.answer(
+        result = self.adapter.evaluate(
             [
                 number, visit.number, touchpoint, self.now, joined, visit.waited, visit.has_failed,
                 *[len(queue.waiting) for queue in self.queues],
@@ -46,34 +48,34 @@ class _RuledDay(BranchDay):
                 *[number for step in steps for number in step],
             ]
         )  # fmt: skip
-        return None if answer == MAP_DECIDES else answer
+        return None if result == USE_DEFAULT else result
 
-    def starts_at(self, visit: Visit) -> int:
+    def first_touchpoint(self, visit: VisitState) -> int:
         """A rule's first touchpoint; who stood in a line at opening has begun already."""
-        usual = super().starts_at(visit)
-        stands_in_line = self.draws.arrivals.line[visit.number] != NONE
-        own = None if stands_in_line else self.ask("starts_at", visit, usual)
-        return usual if own is None else own
+        default = super().first_touchpoint(visit)
+        has_starting_line = self.draws.arrivals.line[visit.number] != NONE
+        custom = None if has_starting_line else self.call_rule("starts_at", visit, default)
+        return default if custom is None else custom
 
-    def rank_of(self, visit: Visit, queue: Queue) -> Rank:
+    def get_rank(self, visit: VisitState, queue: QueueState) -> Rank:
         """A rule's priority in place of the segment's, where a queue goes by it."""
-        usual = super().rank_of(visit, queue)
+        default = super().get_rank(visit, queue)
         if queue.plan.discipline != "priority":
-            return usual
-        own = self.ask("priority", visit, visit.steps[-1].touchpoint)
-        return usual if own is None else Rank(own, usual.head_start)
+            return default
+        custom = self.call_rule("priority", visit, visit.steps[-1].touchpoint)
+        return default if custom is None else Rank(custom, default.head_start)
 
-    def patience_ticks(self, visit: Visit) -> int:
+    def get_patience_ticks(self, visit: VisitState) -> int:
         """A rule's patience in place of the drawn one."""
-        own = self.ask("patience_min", visit, visit.steps[-1].touchpoint)
-        return super().patience_ticks(visit) if own is None else own
+        custom = self.call_rule("patience_min", visit, visit.steps[-1].touchpoint)
+        return super().get_patience_ticks(visit) if custom is None else custom
 
-    def service_ticks(self, visit: Visit, group: Group) -> int:
+    def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
         """A rule's service time in place of the drawn one, whoever serves."""
-        own = self.ask("service_min", visit, visit.steps[-1].touchpoint)
-        return super().service_ticks(visit, group) if own is None else own
+        custom = self.call_rule("service_min", visit, visit.steps[-1].touchpoint)
+        return super().get_service_ticks(visit, group) if custom is None else custom
 
-    def way_on(self, visit: Visit) -> int:
+    def next_touchpoint(self, visit: VisitState) -> int:
         """A rule's target in place of the map's."""
-        own = self.ask("goes_to", visit, visit.steps[-1].touchpoint)
-        return super().way_on(visit) if own is None else own
+        custom = self.call_rule("goes_to", visit, visit.steps[-1].touchpoint)
+        return super().next_touchpoint(visit) if custom is None else custom

@@ -10,13 +10,13 @@ from datetime import date
 from journeysim.branch.model.day_plan import DayPlan, OpenDay, plan_day
 from journeysim.journey import Journey, is_weekdays, terms_of, weekdays_alike, weekdays_key
 
-_DATES = re.compile(r"\d{4}-\d\d-\d\d.*")
-_TAG = "\x1f"
+_DATE_PATTERN = re.compile(r"\d{4}-\d\d-\d\d.*")
+_TAG_SEPARATOR = "\x1f"
 """Separates a kind from its tags; no name in a map contains a control character."""
 
 
-def kinds_of_dates(
-    journey: Journey, dates: Iterable[date], *, by_arrivals: bool = True, also: Iterable[str] = ()
+def classify_dates(
+    journey: Journey, dates: Iterable[date], *, by_arrivals: bool = True, extra_keys: Iterable[str] = ()
 ) -> dict[date, str]:
     """Return the kind of each open date, by the map's own word for it: ``pay day``, ``10th``, ``mon-fri``.
 
@@ -26,43 +26,47 @@ def kinds_of_dates(
     Parameters
     ----------
     by_arrivals : whether weekdays also differ by their arrivals.
-    also : keys for days that the map itself does not use, such as those of a usual day beside recorded ones.
+    extra_keys : keys for days that the map itself does not use, such as those of a usual day beside recorded ones.
 
     Returns
     -------
     Nothing where all dates are of one kind.
     """
     calendar, open_dates = journey.calendar, [day for day in dates if journey.hours_on(day) is not None]
-    terms = dict.fromkeys(term for key in (*also, *journey.day_keys) for term in terms_of(key, journey.days))
-    single = [term for term in terms if _DATES.fullmatch(term)]
+    terms = dict.fromkeys(
+        term for key in (*extra_keys, *journey.day_keys) for term in terms_of(key, journey.days)
+    )
+    single = [term for term in terms if _DATE_PATTERN.fullmatch(term)]
     words = [term for term in terms if term not in single and not is_weekdays(term)]
     kinds: dict[date, str] = {}
-    usual: dict[int, DayPlan | None] = dict.fromkeys(day.weekday() for day in open_dates)
+    weekday_plans: dict[int, DayPlan | None] = dict.fromkeys(day.weekday() for day in open_dates)
     for day in open_dates:
         word = next((term for term in reversed(words) if calendar.holds(term, day)), None)
         if word is not None:
             kinds[day] = word
-        elif usual[day.weekday()] is None and not any(calendar.holds(term, day) for term in single):
+        elif weekday_plans[day.weekday()] is None and not any(calendar.holds(term, day) for term in single):
             plan = plan_day(journey, day)
             if plan is not None and not by_arrivals:
                 plan = replace(plan, rate_ticks=(), rates=())
-            usual[day.weekday()] = plan
-    names = {weekday: weekdays_key(group) for group in weekdays_alike(usual).values() for weekday in group}
+            weekday_plans[day.weekday()] = plan
+    names = {
+        weekday: weekdays_key(group) for group in weekdays_alike(weekday_plans).values() for weekday in group
+    }
     kinds = {day: kinds.get(day, names[day.weekday()]) for day in open_dates}
     return kinds if len(set(kinds.values())) > 1 else {}
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
     """Return the kinds, tagged with the names of other sets of days that contain each date."""
-    return {**kinds} | {day: _TAG.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
+    return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 
 def split_kind(kind: str) -> tuple[str, list[str]]:
     """Return the map's own kind of a day, which may be empty, and the names that `tag_kinds` added."""
-    own, *tags = kind.split(_TAG)
-    return own, tags
+    base_kind, *tags = kind.split(_TAG_SEPARATOR)
+    return base_kind, tags
 
 
 def with_kinds(days: Sequence[OpenDay], kinds: Mapping[date, str]) -> tuple[OpenDay, ...]:
-    """The same days with their kinds, as `kinds_of_dates` gives them."""
+    """The same days with their kinds, as `classify_dates` gives them."""
     return tuple(day._replace(kind=kinds.get(day.date, "")) for day in days)

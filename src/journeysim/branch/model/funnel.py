@@ -5,37 +5,37 @@ from __future__ import annotations
 from journeysim.journey import BUILT_IN_OUTCOMES, LEAVE, Journey, reachable_rules, tracked_needs
 
 _WITHDRAWN, _UNSERVED, _OTHER = BUILT_IN_OUTCOMES
-_IN_QUEUE = ("balked", "reneged", "rejected", "closed", "in_progress")
+_QUEUE_OUTCOMES = ("balked", "reneged", "rejected", "closed", "in_progress")
 
 
-def unserved_cause(step_outcome: str) -> str:
+def format_unserved_cause(step_outcome: str) -> str:
     """Return the cause of a case that ends with an unserved step, such as ``unserved (reneged)``."""
     return f"{_UNSERVED} ({step_outcome})"
 
 
-def exit_name(touchpoint: str, cause: str) -> str:
+def format_exit_name(touchpoint: str, cause: str) -> str:
     """Return the name of the metrics of scope ``exit`` for one touchpoint and cause."""
     return f"{touchpoint}: {cause}"
 
 
-def possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
+def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
     """List the touchpoints of the funnel in map order, with each cause by which a case may end there.
 
-    A cause is an outcome of the map, ``withdrawn``, ``other`` or an `unserved_cause`. Every replication
+    A cause is an outcome of the map, ``withdrawn``, ``other`` or an `format_unserved_cause`. Every replication
     reports all of them, so that one in which a cause does not occur counts as 0 in the mean.
     """
     causes: dict[str, list[str]] = {}
     for need, is_tracked in zip(journey.needs, tracked_needs(journey), strict=True):
         for name, _, rule in reachable_rules(journey, need) if is_tracked else ():
-            of_rule = [rule.outcome] if rule.outcome and LEAVE in dict(rule.targets) else []
-            causes.setdefault(name, []).extend([_WITHDRAWN] if rule.after is not None else of_rule)
+            rule_outcomes = [rule.outcome] if rule.outcome and LEAVE in dict(rule.targets) else []
+            causes.setdefault(name, []).extend([_WITHDRAWN] if rule.after is not None else rule_outcomes)
     exits = []
     for name, point in journey.touchpoints.items():
         if name in causes:
             unserved = (
                 *(["failed"] if point.fails else []),
-                *(_IN_QUEUE if point.queue else ["in_progress"]),
+                *(_QUEUE_OUTCOMES if point.queue else ["in_progress"]),
             )
-            every = dict.fromkeys([*causes[name], *map(unserved_cause, unserved), _OTHER])
-            exits += [(name, cause) for cause in every]
+            all_causes = dict.fromkeys([*causes[name], *map(format_unserved_cause, unserved), _OTHER])
+            exits += [(name, cause) for cause in all_causes]
     return tuple(exits)

@@ -15,8 +15,8 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch.model.day_plan import NO_DAY, DayPlan
-from journeysim.branch.model.funnel import possible_exits
-from journeysim.branch.model.routing import LEAVE, FollowUp, Route, compile_route, find_follow_ups
+from journeysim.branch.model.funnel import list_possible_exits
+from journeysim.branch.model.routing import LEAVE, FollowUp, RouteTable, compile_route, find_follow_ups
 from journeysim.identity_key import Same
 from journeysim.journey import (
     Appointments,
@@ -35,7 +35,7 @@ from journeysim.journey import (
 from journeysim.units import LONGEST, BoolArray, FloatArray, IntArray, to_ticks
 
 
-class Outcome(IntEnum):
+class StepOutcome(IntEnum):
     """Outcome of a step."""
 
     SERVED = 0
@@ -51,7 +51,7 @@ NO_LIMIT = 1 << 30
 """Stands for an absent capacity or balking length; more people than any branch holds."""
 
 
-_MOST_STEPS = 1000.0
+_MAX_EXPECTED_STEPS = 1000.0
 """Expected of a visit that may go round in circles."""
 
 
@@ -90,7 +90,7 @@ class GroupPlan:
     # by queue, people waiting from which on it serves there, until nobody waits; 0: always
     from_length: tuple[int, ...]
     # lines of the same line groups that it does not serve; people come over from them
-    beside: tuple[int, ...]
+    adjacent: tuple[int, ...]
     takes_longest_wait: bool  # whether it takes whoever has waited longest, and not by preference
     is_machine: bool  # machines are left out of the utilisation of people
     time_factor: float  # on the touchpoints' services and wrap-up
@@ -116,7 +116,7 @@ class TouchpointPlan:
     if_failed: int
     if_balked: int
     if_rejected: int
-    route: Route  # where a served customer goes, and one who gave up waiting
+    route: RouteTable  # where a served customer goes, and one who gave up waiting
     cost: float = 0.0  # of each service that starts
 
 
@@ -139,7 +139,7 @@ class StartingLine:
 
 
 @dataclass(frozen=True)
-class Plan:
+class BranchPlan:
     """One kind of branch day."""
 
     # segments, needs, touchpoints, queues, groups: names in map order
@@ -149,7 +149,7 @@ class Plan:
     queues: tuple[str, ...]
     groups: tuple[str, ...]
     day: DayPlan  # hours, rates and rosters
-    goes_on: bool  # whether the next day opens as this one closes
+    is_open_overnight: bool  # whether the next day opens as this one closes
     follow_ups: tuple[FollowUp, ...]  # contacts on later days, by the number that stands for them in routes
     outcomes: tuple[NamedOutcome, ...]  # in map order
     is_tracked: BoolArray  # shape (needs,), whether its cases count in success rate and funnel
@@ -171,14 +171,16 @@ class Plan:
     touchpoint_plans: tuple[TouchpointPlan, ...]
     queue_plans: tuple[QueuePlan, ...]
     group_plans: tuple[GroupPlan, ...]
-    steps_a_visit: float  # expected mean, at least 1; later contacts count in the first visit
+    steps_per_visit: float  # expected mean, at least 1; later contacts count in the first visit
 
-    def on(self, day: DayPlan, booked: BookedArrivals | None, *, goes_on: bool = False) -> Plan:
+    def with_day(
+        self, day: DayPlan, booked: BookedArrivals | None, *, is_open_overnight: bool = False
+    ) -> BranchPlan:
         """The same map on a day."""
-        return replace(self, day=day, booked=booked, goes_on=goes_on)
+        return replace(self, day=day, booked=booked, is_open_overnight=is_open_overnight)
 
     @cached_property
-    def points_key(self) -> Hashable:
+    def candidates_key(self) -> Hashable:
         """All that the points of arrivals depend on: plans with equal keys have equal points."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (Same(self.recorded), self.scale)
@@ -191,35 +193,35 @@ class Plan:
         booked = None if self.booked is None else self.booked.content
         at_opening = [(self.queues[line.queue], line) for line in self.starting_lines]
         needs = self.need_shares.tobytes(), self.start.tobytes()
-        return self.points_key, needs, self.appointments, booked, tuple(at_opening)
+        return self.candidates_key, needs, self.appointments, booked, tuple(at_opening)
 
 
-def compile_map(journey: Journey) -> Plan:
+def compile_map(journey: Journey) -> BranchPlan:
     """Compile the parts of a map that are the same on all days, once; ``day`` is `NO_DAY`."""
     return _compile_map(Same(journey))
 
 
 @lru_cache(maxsize=64)
-def _compile_map(key: Same) -> Plan:
+def _compile_map(key: Same) -> BranchPlan:
     (journey,) = key.objects
     follow_ups = find_follow_ups(journey)
     expected = arrival_mix(journey).ravel() * expected_case_visits(journey)
-    return Plan(
+    return BranchPlan(
         segments=tuple(journey.segments),
         needs=tuple(journey.needs),
         touchpoints=tuple(journey.touchpoints),
         queues=tuple(journey.queues),
         groups=tuple(journey.staff),
         day=NO_DAY,
-        goes_on=False,
+        is_open_overnight=False,
         follow_ups=follow_ups,
         outcomes=tuple(
             NamedOutcome(name, outcome.kind, outcome.value if outcome.kind else 0.0)
             for name, outcome in journey.outcomes.items()
         ),
         is_tracked=np.array(tracked_needs(journey)),
-        exits=possible_exits(journey),
-        starting_lines=_starting_lines(journey),
+        exits=list_possible_exits(journey),
+        starting_lines=_compile_starting_lines(journey),
         appointments=journey.arrivals.appointments,
         booked=None,
         recorded=journey.arrivals.recorded,
@@ -228,25 +230,27 @@ def _compile_map(key: Same) -> Plan:
         day_cv=journey.arrivals.day_cv,
         steadiness=journey.arrivals.steadiness,
         segment_share=np.array([segment.share or 0.0 for segment in journey.segments.values()]),
-        need_shares=_cumulative_need_shares(journey),
+        need_shares=_accumulate_need_shares(journey),
         acceptable_wait=tuple(
             None if segment.acceptable_wait is None else segment.acceptable_wait.resolve(name, need)
             for name, segment in journey.segments.items()
             for need in journey.needs
         ),
-        start=np.array([_number_of(journey, need.start) for need in journey.needs.values()], dtype=np.int64),
-        touchpoint_plans=_touchpoint_plans(journey, follow_ups),
-        queue_plans=_queue_plans(journey, expected),
-        group_plans=_group_plans(journey),
-        steps_a_visit=min(max(1.0, float(expected.sum())), _MOST_STEPS),
+        start=np.array(
+            [_find_touchpoint_index(journey, need.start) for need in journey.needs.values()], dtype=np.int64
+        ),
+        touchpoint_plans=_compile_touchpoints(journey, follow_ups),
+        queue_plans=_compile_queues(journey, expected),
+        group_plans=_compile_groups(journey),
+        steps_per_visit=min(max(1.0, float(expected.sum())), _MAX_EXPECTED_STEPS),
     )
 
 
-def _touchpoint_plans(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tuple[TouchpointPlan, ...]:
-    classes, passed_by = _classes(journey), courtesies(journey.touchpoints)
+def _compile_touchpoints(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tuple[TouchpointPlan, ...]:
+    classes, courtesy_names = _list_customer_classes(journey), courtesies(journey.touchpoints)
     plans = []
     for name, point in journey.touchpoints.items():
-        queues = _queues_of(journey, point)
+        queues = _find_queue_indices(journey, point)
         queue = list(journey.queues.values())[queues[0]] if queues else None
         wrap_up = point.wrap_up
         plans.append(
@@ -254,13 +258,13 @@ def _touchpoint_plans(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tup
                 queues=queues,
                 service=tuple(point.service.resolve(*klass) for klass in classes),
                 wrap_up=tuple(None if wrap_up is None else wrap_up.resolve(*klass) for klass in classes),
-                patience=tuple(_patience(journey, queue, *klass) for klass in classes),
+                patience=tuple(_resolve_patience(journey, queue, *klass) for klass in classes),
                 is_back=point.lane == "back",
-                is_courtesy=name in passed_by,
+                is_courtesy=name in courtesy_names,
                 fails=point.fails,
-                if_failed=_number_of(journey, point.if_failed),
-                if_balked=_number_of(journey, point.if_balked),
-                if_rejected=_number_of(journey, point.if_rejected),
+                if_failed=_find_touchpoint_index(journey, point.if_failed),
+                if_balked=_find_touchpoint_index(journey, point.if_balked),
+                if_rejected=_find_touchpoint_index(journey, point.if_rejected),
                 route=compile_route(name, point, journey, follow_ups),
                 cost=point.cost,
             )
@@ -268,7 +272,7 @@ def _touchpoint_plans(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tup
     return tuple(plans)
 
 
-def _patience(journey: Journey, queue: Queue | None, segment: str, need: str) -> Distribution | None:
+def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need: str) -> Distribution | None:
     """A queue's own patience goes before the segment's."""
     if queue is None or queue.never_reneges:
         return None
@@ -276,12 +280,12 @@ def _patience(journey: Journey, queue: Queue | None, segment: str, need: str) ->
     return None if patience is None else patience.resolve(segment, need)
 
 
-def _queue_plans(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
+def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
     """Rules of all queues, given the ``expected`` visits by touchpoint and class."""
     plans: list[QueuePlan] = []
     groups = list(journey.staff.values())
     line_groups = list(dict.fromkeys(queue.line_group for queue in journey.queues.values()))
-    lines = [_queues_of(journey, point) for point in journey.touchpoints.values()]
+    lines = [_find_queue_indices(journey, point) for point in journey.touchpoints.values()]
     for name, queue in journey.queues.items():
         balk = queue.balk
         serving = [g for g, group in enumerate(groups) if name in group.serves]
@@ -292,8 +296,10 @@ def _queue_plans(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...
                 balks_at_expected_wait=balk is not None and balk.expected_wait,
                 balk_probability=0.0 if balk is None else balk.probability,
                 discipline=queue.discipline,
-                ranks=_ranks(journey, queue),
-                mean_service=_mean_service(journey, [len(plans) in numbers for numbers in lines], expected),
+                ranks=_compile_ranks(journey, queue),
+                mean_service=_compute_mean_service(
+                    journey, [len(plans) in numbers for numbers in lines], expected
+                ),
                 groups=tuple(sorted(serving, key=lambda g: groups[g].serves.index(name))),
                 from_length=min((groups[g].from_length(name) for g in serving), default=0),
                 line_group=-1 if queue.line_group is None else line_groups.index(queue.line_group),
@@ -302,19 +308,21 @@ def _queue_plans(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...
     return tuple(plans)
 
 
-def _ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
+def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
     """The rank of each kind of customer at each touchpoint."""
 
-    def at(point: Touchpoint) -> tuple[Rank, ...]:
-        return tuple(_rank(journey, queue, point, *klass) for klass in _classes(journey))
+    def compute_ranks(point: Touchpoint) -> tuple[Rank, ...]:
+        return tuple(
+            _compute_rank(journey, queue, point, *klass) for klass in _list_customer_classes(journey)
+        )
 
     points = list(journey.touchpoints.values())
     if queue.discipline == "shortest_service":
-        return tuple(map(at, points))
-    return (at(points[0]),) * len(points)
+        return tuple(map(compute_ranks, points))
+    return (compute_ranks(points[0]),) * len(points)
 
 
-def _rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
+def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
     """The rank of a kind of customer, by the queue's discipline."""
     match queue.discipline:
         case "fifo":
@@ -326,7 +334,7 @@ def _rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need:
     return Rank(level, to_ticks(journey.segments[segment].head_start or 0.0))
 
 
-def _queues_of(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
+def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
     """The queue that a touchpoint names, or all lines of the line group that it names."""
     return tuple(
         number
@@ -335,17 +343,17 @@ def _queues_of(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
     )
 
 
-def _mean_service(journey: Journey, is_there: Sequence[bool], expected: FloatArray) -> int:
+def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected: FloatArray) -> int:
     """Mean service in ticks of a queue's customers, given the ``expected`` visits by touchpoint and class.
 
-    ``is_there`` says of each touchpoint whether it has the queue. Where none are expected
+    ``uses_queue`` says of each touchpoint whether it has the queue. Where none are expected
     (only people turned away elsewhere come), all services count alike.
     """
     points = list(journey.touchpoints.values())
-    sharing = np.flatnonzero(is_there).tolist()
+    sharing = np.flatnonzero(uses_queue).tolist()
     if not sharing:
         return 0
-    classes = _classes(journey)
+    classes = _list_customer_classes(journey)
     means = np.array([[points[number].service.mean_min(*klass) for klass in classes] for number in sharing])
     weights = expected[sharing]
     if not weights.any():
@@ -353,7 +361,7 @@ def _mean_service(journey: Journey, is_there: Sequence[bool], expected: FloatArr
     return min(to_ticks(float((weights * means).sum() / weights.sum())), LONGEST)
 
 
-def _lines_beside(journey: Journey, group: str) -> tuple[int, ...]:
+def _find_adjacent_lines(journey: Journey, group: str) -> tuple[int, ...]:
     staff = journey.staff[group]
     always = [line for line in staff.serves if not staff.from_length(line)]
     line_groups = {journey.queues[line].line_group for line in always} - {None}
@@ -364,13 +372,13 @@ def _lines_beside(journey: Journey, group: str) -> tuple[int, ...]:
     )
 
 
-def _group_plans(journey: Journey) -> tuple[GroupPlan, ...]:
+def _compile_groups(journey: Journey) -> tuple[GroupPlan, ...]:
     queue_number = {name: i for i, name in enumerate(journey.queues)}
     return tuple(
         GroupPlan(
             serves=tuple(queue_number[queue] for queue in group.serves),
             from_length=tuple(group.from_length(queue) for queue in journey.queues),
-            beside=_lines_beside(journey, name),
+            adjacent=_find_adjacent_lines(journey, name),
             takes_longest_wait=group.takes == "longest_wait",
             is_machine=group.kind == "machine",
             time_factor=group.time_factor,
@@ -381,22 +389,24 @@ def _group_plans(journey: Journey) -> tuple[GroupPlan, ...]:
     )
 
 
-def _starting_lines(journey: Journey) -> tuple[StartingLine, ...]:
+def _compile_starting_lines(journey: Journey) -> tuple[StartingLine, ...]:
     return tuple(
-        StartingLine(number, _number_of(journey, queue.start_with.touchpoint), queue.start_with.count)
+        StartingLine(
+            number, _find_touchpoint_index(journey, queue.start_with.touchpoint), queue.start_with.count
+        )
         for number, queue in enumerate(journey.queues.values())
         if queue.start_with is not None
     )
 
 
-def _cumulative_need_shares(journey: Journey) -> FloatArray:
+def _accumulate_need_shares(journey: Journey) -> FloatArray:
     shares = [[need.share_for(segment) for need in journey.needs.values()] for segment in journey.segments]
     return np.cumsum(np.array(shares, dtype=np.float64), axis=1)
 
 
-def _classes(journey: Journey) -> list[tuple[str, str]]:
+def _list_customer_classes(journey: Journey) -> list[tuple[str, str]]:
     return [(segment, need) for segment in journey.segments for need in journey.needs]
 
 
-def _number_of(journey: Journey, touchpoint: str) -> int:
+def _find_touchpoint_index(journey: Journey, touchpoint: str) -> int:
     return LEAVE if touchpoint == "leave" else list(journey.touchpoints).index(touchpoint)

@@ -17,9 +17,9 @@ from journeysim.journey import Distribution, Journey, Touchpoint, holds, shares_
 from journeysim.units import FloatArray, IntArray, to_ticks
 
 LEAVE = -1
-KEEPS_SERVER = 1 << 20
+HOLDS_SERVER = 1 << 20
 """Added to a target where the server waits while the customer is there."""
-GAVE_UP = -1
+RENEGED_SITUATION = -1
 """Place, among the situations of a route, of customers who were not served as they gave up waiting."""
 
 
@@ -38,26 +38,26 @@ class FollowUp:
     acceptable: tuple[Distribution, ...] = ()
 
     @staticmethod
-    def target(number: int) -> int:
+    def encode_target(number: int) -> int:
         """The target that stands in routes for the follow-up of that number; below `LEAVE`."""
         return LEAVE - 1 - number
 
     @staticmethod
-    def number(target: int) -> int:
+    def decode_target(target: int) -> int:
         """Number of the follow-up that a target below `LEAVE` stands for."""
         return LEAVE - 1 - target
 
 
 @dataclass(frozen=True)
-class Route:
+class RouteTable:
     """The compiled rules of one touchpoint."""
 
-    asks_failed: bool  # whether any rule asks for an earlier failure
+    checks_failure: bool  # whether any rule asks for an earlier failure
     waited_limits: tuple[int, ...]  # ticks, ascending; the limits that rules ask for
     # shape (classes, situations + 1, branches), upper ends of the split; infinite from the last branch
-    # on. The last situation is that of customers who `GAVE_UP` waiting.
+    # on. The last situation is that of customers who `RENEGED_SITUATION` waiting.
     bounds: FloatArray
-    # like ``bounds``, touchpoint numbers (`KEEPS_SERVER` added where it does), `LEAVE`, or the target
+    # like ``bounds``, touchpoint numbers (`HOLDS_SERVER` added where it does), `LEAVE`, or the target
     # of a `FollowUp`
     targets: IntArray
 
@@ -66,10 +66,10 @@ class Route:
         """Number of situations that the rules tell apart."""
         return int(self.bounds.shape[1]) - 1
 
-    def situation(self, has_failed: bool, waited: int) -> int:
+    def find_situation(self, has_failed: bool, waited: int) -> int:
         """Number of the situation of a visit that has waited for so many ticks in all."""
         passed = bisect_left(self.waited_limits, waited)
-        return (len(self.waited_limits) + 1) * (self.asks_failed and has_failed) + passed
+        return (len(self.waited_limits) + 1) * (self.checks_failure and has_failed) + passed
 
     def choose(self, u: FloatArray, classes: IntArray, situation: int) -> IntArray:
         """Next touchpoint of each customer, were they in the given situation.
@@ -99,85 +99,89 @@ def find_follow_ups(journey: Journey) -> tuple[FollowUp, ...]:
     return tuple(
         FollowUp(
             origin=name,
-            rule=place,
+            rule=position,
             touchpoint=number[target],
-            delay=tuple(_distribution(rule.after).resolve(*klass) for klass in classes),
+            delay=tuple(_to_distribution(rule.after).resolve(*klass) for klass in classes),
             in_working_days=rule.in_working_days,
             patience=by_class(rule.patience),
             acceptable=by_class(rule.acceptable_wait),
         )
         for name, touchpoint in journey.touchpoints.items()
-        for place, rule in enumerate(touchpoint.next)
+        for position, rule in enumerate(touchpoint.next)
         for target, _ in rule.targets
         if rule.after is not None and target in number
     )
 
 
-def _distribution(after: float | Distribution) -> Distribution:
+def _to_distribution(after: float | Distribution) -> Distribution:
     return after if isinstance(after, Distribution) else Distribution.model_construct(constant=after)
 
 
 def compile_route(
     name: str, touchpoint: Touchpoint, journey: Journey, follow_ups: tuple[FollowUp, ...]
-) -> Route:
+) -> RouteTable:
     """Compile a touchpoint's rules for every class and situation."""
     number = {target: i for i, target in enumerate(journey.touchpoints)}
-    ends_in = {(f.origin, f.rule, f.touchpoint): FollowUp.target(i) for i, f in enumerate(follow_ups)}
+    follow_up_targets = {
+        (f.origin, f.rule, f.touchpoint): FollowUp.encode_target(i) for i, f in enumerate(follow_ups)
+    }
 
-    def encode(place: int, target: str) -> int:
-        outcome = touchpoint.next[place].outcome
+    def encode(position: int, target: str) -> int:
+        outcome = touchpoint.next[position].outcome
         if outcome is not None and target not in number:  # numbered after the follow-ups; see `end_cases`
-            return FollowUp.target(len(follow_ups) + list(journey.outcomes).index(outcome))
+            return FollowUp.encode_target(len(follow_ups) + list(journey.outcomes).index(outcome))
         if target not in number:
             return LEAVE
-        later = ends_in.get((name, place, number[target]))
+        later = follow_up_targets.get((name, position, number[target]))
         if later is not None:
             return later
-        return number[target] + (KEEPS_SERVER if touchpoint.next[place].keep_server else 0)
+        return number[target] + (HOLDS_SERVER if touchpoint.next[position].keep_server else 0)
 
     conditions = [rule.when for rule in touchpoint.next if rule.when is not None]
-    asks_failed = any(condition.failed_before is not None for condition in conditions)
+    checks_failure = any(condition.failed_before is not None for condition in conditions)
     limits = sorted({c.waited_over_min for c in conditions if c.waited_over_min is not None})
-    situations = list(product([False, True] if asks_failed else [False], range(len(limits) + 1)))
+    situations = list(product([False, True] if checks_failure else [False], range(len(limits) + 1)))
     splits = []
     for segment, need in product(journey.segments, journey.needs):
         for failed, passed in situations:
             waited_min = [*limits, np.inf][passed]
             applying = [
-                (rule.probability, [(encode(place, target), share) for target, share in rule.targets])
-                for place, rule in enumerate(touchpoint.next)
+                (rule.probability, [(encode(position, target), share) for target, share in rule.targets])
+                for position, rule in enumerate(touchpoint.next)
                 if holds(rule, segment, need, failed_before=failed, waited_min=waited_min)
             ]
-            splits.append(_split(applying))
-        gave_up = [(number.get(target, LEAVE), share) for target, share in shares_of(touchpoint.if_reneged)]
-        splits.append(_split([(1.0, gave_up)]))
+            splits.append(_partition_unit_interval(applying))
+        reneged_targets = [
+            (number.get(target, LEAVE), share) for target, share in shares_of(touchpoint.if_reneged)
+        ]
+        splits.append(_partition_unit_interval([(1.0, reneged_targets)]))
     width = max(len(split) for split in splits)
     shape = (len(journey.segments) * len(journey.needs), len(situations) + 1, width)
     bounds = np.array([[b for b, _ in s] + [np.inf] * (width - len(s)) for s in splits])
     targets = np.array([[t for _, t in s] + [LEAVE] * (width - len(s)) for s in splits], dtype=np.int64)
-    return Route(
-        asks_failed=asks_failed,
+    return RouteTable(
+        checks_failure=checks_failure,
         waited_limits=tuple(to_ticks(limit) for limit in limits),
         bounds=bounds.reshape(shape),
         targets=targets.reshape(shape),
     )
 
 
-def _split(rules: list[tuple[float, list[tuple[int, float]]]]) -> list[tuple[float, int]]:
+def _partition_unit_interval(rules: list[tuple[float, list[tuple[int, float]]]]) -> list[tuple[float, int]]:
     """Rules, each taking its probability of those left, as (upper bound, target) in order."""
     split: list[tuple[float, int]] = []
-    taken = 0.0
-    left = 1.0
+    cumulative = 0.0
+    remaining = 1.0
     for probability, targets in rules:
         for target, share in targets:
-            mass = left * probability * share
+            mass = remaining * probability * share
             if mass > 0:
-                taken += mass
-                split.append((taken, target))
-        left *= 1.0 - probability
-        if left <= 0:
+                cumulative += mass
+                split.append((cumulative, target))
+        remaining *= 1.0 - probability
+        if remaining <= 0:
             break
-    if left > 0:
+    if remaining > 0:
         split.append((np.inf, LEAVE))
     # Rounding must not leave a sliver beyond the last share.
     split[-1] = (np.inf, split[-1][1])

@@ -10,14 +10,17 @@ from datetime import date, timedelta
 
 import numpy as np
 
-from journeysim.branch.model.day_plan import Counts, OpenDay, roster_without
-from journeysim.branch.sampling.streams import Address, Luck, name_tag
+from journeysim.branch.model.day_plan import OpenDay, ServerSchedule, build_roster_with_absences
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.journey import Journey, Person
 
 
-def rosters_of_the_well(
-    journey: Journey, complete: Mapping[str, Counts], days: Sequence[OpenDay], luck: Luck
-) -> dict[str, list[Counts]]:
+def rosters_after_absence(
+    journey: Journey,
+    full_rosters: Mapping[str, ServerSchedule],
+    days: Sequence[OpenDay],
+    streams: RandomStreams,
+) -> dict[str, list[ServerSchedule]]:
     """Rosters of groups on some days without those who are ill.
 
     Where all of a group are ill, a colleague takes the place of the first of them: from the group in which
@@ -25,7 +28,7 @@ def rosters_of_the_well(
 
     Parameters
     ----------
-    complete : roster of each group, the same on all the days, if nobody is ill.
+    full_rosters : roster of each group, the same on all the days, if nobody is ill.
 
     Returns
     -------
@@ -35,46 +38,46 @@ def rosters_of_the_well(
     if not any(journey.staff[name].sick for name in groups):
         return {}
     first = days[0].date - timedelta(days=days[0].number)
-    known: dict[date, dict[str, set[Person]]] = {}
+    cached: dict[date, dict[str, set[Person]]] = {}
 
-    def ill_on(day: date) -> dict[str, set[Person]]:
-        if day not in known:
-            known[day] = _who_is_ill(journey, groups, day, (day - first).days, luck)
-        return known[day]
+    def get_absentees(day: date) -> dict[str, set[Person]]:
+        if day not in cached:
+            cached[day] = _draw_absentees(journey, groups, day, (day - first).days, streams)
+        return cached[day]
 
-    def roster(group: str, day: date) -> Counts:
+    def build_roster(group: str, day: date) -> ServerSchedule:
         # Who began last night may still be at work.
-        if not ill_on(day)[group] and not ill_on(day - timedelta(days=1))[group]:
-            return complete[group]
-        return roster_without(journey, group, day, lambda date_: ill_on(date_)[group])
+        if not get_absentees(day)[group] and not get_absentees(day - timedelta(days=1))[group]:
+            return full_rosters[group]
+        return build_roster_with_absences(journey, group, day, lambda date_: get_absentees(date_)[group])
 
-    return {name: [roster(name, day.date) for day in days] for name in groups}
+    return {name: [build_roster(name, day.date) for day in days] for name in groups}
 
 
-def _who_is_ill(
-    journey: Journey, groups: Sequence[str], day: date, number: int, luck: Luck
+def _draw_absentees(
+    journey: Journey, groups: Sequence[str], day: date, number: int, streams: RandomStreams
 ) -> dict[str, set[Person]]:
     """Who of each group is missing on a date: the ill, and colleagues who stand in for a whole group."""
     hours = journey.hours_on(day)
     people = {name: journey.staff[name].people_on(journey.calendar, day, hours) for name in groups}
-    everybody = [(name, person) for name in groups for person in people[name]]
+    all_staff = [(name, person) for name in groups for person in people[name]]
     # Who has a name is the same person in every group and shift.
-    marks_of = [
+    identities = [
         (f"\0{person}", 1) if isinstance(person, str) else (f"{name}\0{shift}", person)
-        for name, (shift, person) in everybody
+        for name, (shift, person) in all_staff
     ]
-    tags = np.array([name_tag(text) for text, _ in marks_of], dtype=np.uint32)
-    numbers = np.array([number for _, number in marks_of], dtype=np.int64)
-    marks = luck.uniforms("sick", Address.of(numbers, tags, np.full(len(everybody), number)))
-    missing: dict[str, set[Person]] = {name: set() for name in groups}
-    for (name, person), mark in zip(everybody, marks.tolist(), strict=True):
-        if mark < (journey.staff[name].sick or 0):
-            missing[name].add(person)
+    tags = np.array([hash_name(text) for text, _ in identities], dtype=np.uint32)
+    numbers = np.array([number for _, number in identities], dtype=np.int64)
+    uniforms = streams.uniforms("sick", DrawId.of(numbers, tags, np.full(len(all_staff), number)))
+    absent: dict[str, set[Person]] = {name: set() for name in groups}
+    for (name, person), u in zip(all_staff, uniforms.tolist(), strict=True):
+        if u < (journey.staff[name].sick or 0):
+            absent[name].add(person)
     for name in groups:
-        if people[name] and len(missing[name]) == len(people[name]):
-            helper = max(groups, key=lambda other: len(people[other]) - len(missing[other]))
-            well = [person for person in people[helper] if person not in missing[helper]]
-            if len(well) > 1:
-                missing[name].remove(people[name][0])
-                missing[helper].add(well[-1])
-    return missing
+        if people[name] and len(absent[name]) == len(people[name]):
+            donor_group = max(groups, key=lambda other: len(people[other]) - len(absent[other]))
+            present = [person for person in people[donor_group] if person not in absent[donor_group]]
+            if len(present) > 1:
+                absent[name].remove(people[name][0])
+                absent[donor_group].add(present[-1])
+    return absent

@@ -17,20 +17,20 @@ import numpy as np
 
 from journeysim import compiled
 from journeysim.branch.model.day_plan import DayPlan, OpenDay
-from journeysim.branch.model.plan import Plan, StartingLine
-from journeysim.branch.sampling.durations import gamma, quantiles_of
-from journeysim.branch.sampling.streams import Address, Columns, Luck, name_tag, normal
+from journeysim.branch.model.plan import BranchPlan, StartingLine
+from journeysim.branch.sampling.durations import compute_family_quantiles, encode_gamma
+from journeysim.branch.sampling.streams import ColumnArrays, DrawId, RandomStreams, hash_name, normal_quantile
 from journeysim.identity_key import Same
 from journeysim.journey import Appointments, BookedArrivals, RecordedArrivals
 from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
 _ANY_NEED = -1
-STRANGER = -1
+ANONYMOUS = -1
 """Stands for a visitor who is nobody in the market; without a market all are strangers."""
 
 
 @dataclass(frozen=True)
-class Arrivals(Columns):
+class ArrivalArrays(ColumnArrays):
     """The visits of a batch of days, by day, then arrival, then address."""
 
     day: IntArray  # shape (visits,), position of the day in the batch
@@ -42,29 +42,29 @@ class Arrivals(Columns):
     # shape (visits,), the queue in which a customer already waits at opening; -1 for all others
     line: IntArray
     order: IntArray  # shape (visits,), below 2**42, the address within the day; ties between visits go by it
-    luck_address: Address  # whose luck each visit has
-    case: IntArray  # shape (visits,), `visit_ids` of the case's first visit
+    draw_id: DrawId  # whose luck each visit has
+    case: IntArray  # shape (visits,), `make_visit_ids` of the case's first visit
     contact: IntArray  # shape (visits,), 1 for the first visit of a case, 2 for the second, and so on
     case_day: IntArray  # shape (visits,), number of the day on which the case began
-    person: IntArray  # shape (visits,), who it is in the market; `STRANGER` without one
+    person: IntArray  # shape (visits,), who it is in the market; `ANONYMOUS` without one
     # shape (visits,), ticks by which a customer comes before their appointment; 0 for all others
-    early: IntArray
-    delay_share: IntArray  # shape (visits,), see `Delays.share`; 0 for a first contact
+    early_ticks: IntArray
+    delay_ratio: IntArray  # shape (visits,), see `FollowUpDelays.ratio`; 0 for a first contact
 
     @classmethod
-    def first_contacts(
+    def from_first_contacts(
         cls,
-        plan: Plan,
+        plan: BranchPlan,
         day: IntArray,
         tick: IntArray,
         segment: IntArray,
         need: IntArray,
         order: IntArray,
-        luck_address: Address,
+        draw_id: DrawId,
         person: IntArray | None = None,
-    ) -> Arrivals:
+    ) -> ArrivalArrays:
         """Visits that each begin a case of their own, where their need starts."""
-        number = luck_address.day_number
+        number = draw_id.day_number
         return cls(
             day=day,
             tick=tick,
@@ -73,129 +73,135 @@ class Arrivals(Columns):
             start=plan.start[need],
             line=np.full_like(tick, -1),
             order=order,
-            luck_address=luck_address,
-            case=visit_ids(number, order),
+            draw_id=draw_id,
+            case=make_visit_ids(number, order),
             contact=np.ones_like(tick),
             case_day=number,
-            person=np.full_like(tick, STRANGER) if person is None else person,
-            early=np.zeros_like(tick),
-            delay_share=np.zeros_like(tick),
+            person=np.full_like(tick, ANONYMOUS) if person is None else person,
+            early_ticks=np.zeros_like(tick),
+            delay_ratio=np.zeros_like(tick),
         )
 
     @classmethod
-    def merged(cls, parts: Sequence[Arrivals]) -> Arrivals:
+    def merge(cls, parts: Sequence[ArrivalArrays]) -> ArrivalArrays:
         """The visits of all parts in their order."""
         visits = cls.together(parts)
         moment = visits.day << 40 | visits.tick
-        return visits if (moment[1:] > moment[:-1]).all() else visits[in_order(visits)]
+        return visits if (moment[1:] > moment[:-1]).all() else visits[argsort_arrivals(visits)]
 
     @property
-    def expected(self) -> IntArray:
+    def wait_start(self) -> IntArray:
         """Shape (visits,), ticks from which a wait counts: the arrival or a later appointment."""
-        return self.tick + self.early
+        return self.tick + self.early_ticks
 
     @property
     def visit_id(self) -> IntArray:
-        """Shape (visits,), `visit_ids` of each visit."""
-        return visit_ids(self.luck_address.day_number, self.order)
+        """Shape (visits,), `make_visit_ids` of each visit."""
+        return make_visit_ids(self.draw_id.day_number, self.order)
 
 
-def in_order(arrivals: Arrivals) -> IntArray:
+def argsort_arrivals(arrivals: ArrivalArrays) -> IntArray:
     """Places of visits by day, then arrival, then address; quick where parts are in order already."""
     moment = arrivals.day << 40 | arrivals.tick
-    place = np.argsort(moment, kind="stable")
-    now, order = moment[place], arrivals.order[place]
+    index = np.argsort(moment, kind="stable")
+    now, order = moment[index], arrivals.order[index]
     swapped = (now[1:] == now[:-1]) & (order[1:] < order[:-1])
-    return np.lexsort((arrivals.order, moment)) if swapped.any() else place
+    return np.lexsort((arrivals.order, moment)) if swapped.any() else index
 
 
-def visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
+def make_visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
     """A number for each visit that is the same in every option: its day and address packed together."""
     return (day_number << 42) | order
 
 
 @dataclass(frozen=True)
-class Points(Columns):
-    """Moments at which somebody may come, on a batch of days; whoever does becomes one of its `Arrivals`."""
+class CandidateArrivals(ColumnArrays):
+    """Moments at which somebody may come, on a batch of days; whoever does becomes one of its `ArrivalArrays`."""
 
     day: IntArray  # shape (points,), position of the day in the batch
     tick: IntArray  # shape (points,), ticks after midnight
     segment: IntArray  # shape (points,), number in map order
-    person: IntArray  # shape (points,), who it is in the market; `STRANGER` without one
-    # order, luck_address: as those of `Arrivals`
+    person: IntArray  # shape (points,), who it is in the market; `ANONYMOUS` without one
+    # order, luck_address: as those of `ArrivalArrays`
     order: IntArray
-    luck_address: Address
+    draw_id: DrawId
     need: IntArray  # shape (points,), number in map order; `_ANY_NEED` where it is still to be drawn
 
     @classmethod
-    def none(cls) -> Points:
+    def empty(cls) -> CandidateArrivals:
         """No moment at all."""
-        nobody = np.zeros(0, dtype=np.int64)
-        return cls(nobody, nobody, nobody, nobody, nobody, Address.of(nobody, 0, nobody), nobody)
+        blank = np.zeros(0, dtype=np.int64)
+        return cls(blank, blank, blank, blank, blank, DrawId.of(blank, 0, blank), blank)
 
-    def arrivals(self, plan: Plan, luck: Luck) -> Arrivals:
+    def to_arrivals(self, plan: BranchPlan, streams: RandomStreams) -> ArrivalArrays:
         """The visits, if everybody comes."""
         need = self.need
         if (need == _ANY_NEED).any():
-            need = draw_needs(plan, self.segment, self.luck_address, luck)
-        return Arrivals.first_contacts(
-            plan, self.day, self.tick, self.segment, need, self.order, self.luck_address, self.person
+            need = draw_needs(plan, self.segment, self.draw_id, streams)
+        return ArrivalArrays.from_first_contacts(
+            plan, self.day, self.tick, self.segment, need, self.order, self.draw_id, self.person
         )
 
 
 LAYER_HEIGHT = 10
 """Arrivals an hour in one layer, and the mean number of points in it."""
-_MOST_POINTS = 63
+_MAX_POINTS_PER_LAYER = 63
 """No layer ever holds more points: P(Poisson(10) > 63) < 1e-28; six bits of an address."""
-_HOUR = 60 << 20
+_TICKS_PER_HOUR = 60 << 20
 
 
-def generated_arrivals(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, excess: FloatArray | float = 1.0
-) -> Arrivals:
-    """Draw the arrivals of a batch of days, by day, then arrival; see `generated_points`.
+def generate_arrivals(
+    plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, rate_factor: FloatArray | float = 1.0
+) -> ArrivalArrays:
+    """Draw the arrivals of a batch of days, by day, then arrival; see `generate_candidates`.
 
     Where they are steadier than chance, so many times as many points are drawn, and one of so many arrives.
     Gaps with any coefficient of variation would need a second generator beside this one.
     """
-    points = generated_points(plan, days, luck, excess=excess * plan.steadiness)
+    points = generate_candidates(plan, days, streams, rate_factor=rate_factor * plan.steadiness)
     if plan.steadiness > 1:
         day_number = np.array([day.number for day in days], dtype=np.int64)
-        first = luck.uniforms("arrivals/first", Address.of(np.zeros_like(day_number), 0, day_number))
-        place = np.arange(points.day.size) - np.searchsorted(points.day, points.day)
-        points = points[place % plan.steadiness == (first * plan.steadiness).astype(np.int64)[points.day]]
-    return points.arrivals(plan, luck)
+        first = streams.uniforms("arrivals/first", DrawId.of(np.zeros_like(day_number), 0, day_number))
+        index = np.arange(points.day.size) - np.searchsorted(points.day, points.day)
+        points = points[index % plan.steadiness == (first * plan.steadiness).astype(np.int64)[points.day]]
+    return points.to_arrivals(plan, streams)
 
 
-def generated_points(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, place: str = "", excess: FloatArray | float = 1.0
-) -> Points:
+def generate_candidates(
+    plan: BranchPlan,
+    days: Sequence[OpenDay],
+    streams: RandomStreams,
+    branch: str = "",
+    rate_factor: FloatArray | float = 1.0,
+) -> CandidateArrivals:
     """Draw the points of a batch of days that share a plan, by day, then arrival.
 
     Parameters
     ----------
     days : in order.
-    place : name of the branch, where there are several.
-    excess : factor on the rates, one or that of each segment.
+    branch : name of the branch, where there are several.
+    rate_factor : factor on the rates, one or that of each segment.
     """
     day_number = np.array([day.number for day in days], dtype=np.int64)
-    factor = _day_factors(plan, day_number, luck)
-    most = factor.max(initial=0.0) * excess * np.ones(len(plan.segments))
-    segment, hour, layer = _strips(Same(plan.day), tuple(plan.segment_share.tolist()), tuple(most.tolist()))
-    tags = np.array([name_tag(f"{place}{name}") for name in plan.segments], dtype=np.uint32)
+    factor = _draw_day_factors(plan, day_number, streams)
+    max_factor = factor.max(initial=0.0) * rate_factor * np.ones(len(plan.segments))
+    segment, hour, layer = _list_strips(
+        Same(plan.day), tuple(plan.segment_share.tolist()), tuple(max_factor.tolist())
+    )
+    tags = np.array([hash_name(f"{branch}{name}") for name in plan.segments], dtype=np.uint32)
     strip = np.tile(np.arange(segment.size), day_number.size)
-    strip_address = Address.of(
+    strip_id = DrawId.of(
         (hour[strip] << 27) | (layer[strip] << 6), tags[segment[strip]], np.repeat(day_number, segment.size)
     )
-    points = np.searchsorted(_POISSON_CDF, luck.uniforms("arrivals/points", strip_address), side="right")
-    strips = compiled.Strips(
+    points = np.searchsorted(_POISSON_CDF, streams.uniforms("arrivals/points", strip_id), side="right")
+    strips = compiled.ArrivalStrips(
         segment=segment,
         hour=hour,
         layer=layer,
         points=points,
         day_number=day_number,
         day_factor=factor,
-        share=plan.segment_share * excess,
+        share=plan.segment_share * rate_factor,
         tag=tags,
         rate_tick=np.array(plan.day.rate_ticks, dtype=np.int64),
         rate=np.array(plan.day.rates, dtype=np.float64),
@@ -204,27 +210,31 @@ def generated_points(
         rates=len(plan.day.rates),
         opens=plan.day.opens,
         closes=plan.day.closes,
-        replication=luck.replication,
-        keys=luck.keys(["arrivals/time", "arrivals/mark"]),
+        replication=streams.replication,
+        keys=streams.keys(["arrivals/time", "arrivals/mark"]),
     )
-    (day, tick, order, of_segment), address = compiled.draw_arrivals(strips, int(points.sum()))
-    nobody = np.full(day.size, STRANGER)
-    return Points(day, tick, of_segment, nobody, order, Address(*address), np.full(day.size, _ANY_NEED))
+    (day, tick, order, segments), id_words = compiled.draw_arrivals(strips, int(points.sum()))
+    blank = np.full(day.size, ANONYMOUS)
+    return CandidateArrivals(
+        day, tick, segments, blank, order, DrawId(*id_words), np.full(day.size, _ANY_NEED)
+    )
 
 
-def _day_factors(plan: Plan, day_number: IntArray, luck: Luck) -> FloatArray:
+def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStreams) -> FloatArray:
     """Factor on the rates of each day: gamma with mean 1, the same in every option.
 
     Assumption: the gamma family, which makes the counts of days negative binomial (Jongbloed & Koole 2001).
     """
     if plan.day_cv == 0:
         return np.ones(day_number.size)
-    everybody = Address.of(np.zeros_like(day_number), 0, day_number)
-    return quantiles_of(gamma(1.0, plan.day_cv**-2), luck.uniforms("arrivals/day", everybody))
+    draw_id = DrawId.of(np.zeros_like(day_number), 0, day_number)
+    return compute_family_quantiles(
+        encode_gamma(1.0, plan.day_cv**-2), streams.uniforms("arrivals/day", draw_id)
+    )
 
 
 @lru_cache(maxsize=64)
-def _strips(
+def _list_strips(
     key: Same, shares: tuple[float, ...], factors: tuple[float, ...]
 ) -> tuple[IntArray, IntArray, IntArray]:
     """Segment, hour and layer of every strip into which the rates of a day's plan reach.
@@ -234,170 +244,199 @@ def _strips(
     shares, factors : by segment, on the rates.
     """
     day: DayPlan = key.objects[0]
-    hours = range(day.opens // _HOUR, -(-day.closes // _HOUR))
-    at_start = day.rate_at(np.array(hours, dtype=np.int64) * _HOUR).tolist()
+    hours = range(day.opens // _TICKS_PER_HOUR, -(-day.closes // _TICKS_PER_HOUR))
+    at_start = day.get_rate(np.array(hours, dtype=np.int64) * _TICKS_PER_HOUR).tolist()
     highest = dict(zip(hours, at_start, strict=True))
     for tick, rate in zip(day.rate_ticks, day.rates, strict=True):
-        if tick // _HOUR in highest:
-            highest[tick // _HOUR] = max(highest[tick // _HOUR], rate)
+        if tick // _TICKS_PER_HOUR in highest:
+            highest[tick // _TICKS_PER_HOUR] = max(highest[tick // _TICKS_PER_HOUR], rate)
     strips = [
         (segment, hour, layer)
         for segment, (share, factor) in enumerate(zip(shares, factors, strict=True))
         for hour, rate in highest.items()
         for layer in range(ceil(rate * share * factor / LAYER_HEIGHT))
     ]
-    segments, hours_of, layers = np.ascontiguousarray(np.array(strips, dtype=np.int64).reshape(-1, 3).T)
-    return segments, hours_of, layers
+    segments, strip_hours, layers = np.ascontiguousarray(np.array(strips, dtype=np.int64).reshape(-1, 3).T)
+    return segments, strip_hours, layers
 
 
-def _poisson_cdf(mean: float, most: int) -> FloatArray:
-    """P(N <= k) for k below ``most``; the number of a ``u`` is its place among them."""
+def _poisson_cdf(mean: float, size: int) -> FloatArray:
+    """P(N <= k) for k below ``size``; the number of a ``u`` is its place among them."""
     term, terms = exp(-mean), []
-    for k in range(most):
+    for k in range(size):
         terms.append(term)
         term *= mean / (k + 1)
     return np.cumsum(terms)
 
 
-_POISSON_CDF = _poisson_cdf(LAYER_HEIGHT, _MOST_POINTS)
+_POISSON_CDF = _poisson_cdf(LAYER_HEIGHT, _MAX_POINTS_PER_LAYER)
 
 
-_GOLDEN = (5**0.5 - 1) / 2
+_GOLDEN_FRACTION = (5**0.5 - 1) / 2
 """Multiples of it, less their whole part, lie evenly in 0 to 1."""
-_APART_MIN = 15.0
+_MAX_JITTER_MIN = 15.0
 """Most minutes between a recorded customer and one who is added beside him."""
 
 
-def recorded_points(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, log: RecordedArrivals, place: str, scale: FloatArray
-) -> Points:
+def replay_candidates(
+    plan: BranchPlan,
+    days: Sequence[OpenDay],
+    streams: RandomStreams,
+    log: RecordedArrivals,
+    branch: str,
+    scale: FloatArray,
+) -> CandidateArrivals:
     """Take the arrivals of a batch of days from a log; segments that it lacks are drawn.
 
     An arrival outside the opening hours does not enter. The address of a recorded visit is its row.
 
     Parameters
     ----------
-    place : name of the branch, where there are several.
+    branch : name of the branch, where there are several.
     scale : shape (segments,), customers for each recorded one. At 1.1 every tenth is followed or preceded by
         another of his kind some minutes apart, who has luck of his own; at 0.9 every tenth stays away.
     """
     rows = [np.flatnonzero(log.day == (-1 if day.log_day is None else day.log_day)) for day in days]
-    row, in_batch = np.concatenate(rows), np.repeat(np.arange(len(days)), [of_day.size for of_day in rows])
+    row, in_batch = (
+        np.concatenate(rows),
+        np.repeat(np.arange(len(days)), [day_rows.size for day_rows in rows]),
+    )
     tick = array_to_ticks(log.minute[row])
     enters = plan.day.is_open(tick)
     row, in_batch, tick = row[enters], in_batch[enters], tick[enters]
-    day_number, tag = np.array([day.number for day in days], np.int64), name_tag(f"{place}recorded arrivals")
-    who = Address.of(row, tag, day_number[in_batch])
-    segment = draw_segments(plan, who, luck) if log.segment is None else log.segment[row]
-    count = customers_of_rows(row, scale[segment])
+    day_number, tag = (
+        np.array([day.number for day in days], np.int64),
+        hash_name(f"{branch}recorded arrivals"),
+    )
+    draw_id = DrawId.of(row, tag, day_number[in_batch])
+    segment = draw_segments(plan, draw_id, streams) if log.segment is None else log.segment[row]
+    count = count_row_copies(row, scale[segment])
     copy = np.arange(count.sum()) - np.repeat(np.cumsum(count) - count, count)
     row, in_batch, tick, segment = (np.repeat(column, count) for column in (row, in_batch, tick, segment))
-    address = copy * log.minute.size + row
-    who = Address.of(address, tag, day_number[in_batch])
+    draw_index = copy * log.minute.size + row
+    draw_id = DrawId.of(draw_index, tag, day_number[in_batch])
     if copy.any():
-        apart = array_to_ticks(_APART_MIN * (2 * luck.uniforms("arrivals/apart", who) - 1))
-        apart = np.where(plan.day.is_open(tick + apart), apart, -apart)
-        tick = np.where((copy > 0) & plan.day.is_open(tick + apart), tick + apart, tick)
+        jitter = array_to_ticks(_MAX_JITTER_MIN * (2 * streams.uniforms("arrivals/apart", draw_id) - 1))
+        jitter = np.where(plan.day.is_open(tick + jitter), jitter, -jitter)
+        tick = np.where((copy > 0) & plan.day.is_open(tick + jitter), tick + jitter, tick)
     need = np.full_like(row, _ANY_NEED) if log.need is None else log.need[row]
-    points = Points(in_batch, tick, segment, np.full_like(row, STRANGER), address, who, need)
+    points = CandidateArrivals(
+        in_batch, tick, segment, np.full_like(row, ANONYMOUS), draw_index, draw_id, need
+    )
     return points[np.lexsort((tick, in_batch))] if copy.any() else points
 
 
-def recorded_rows(case: IntArray, rows: int) -> IntArray:
+def find_log_rows(case: IntArray, rows: int) -> IntArray:
     """Row in a log of so many rows of each case; -1 of who is not in it, also of one who was added beside."""
-    address = case & ((1 << 42) - 1)
-    return np.where(address < rows, address, -1)
+    draw_index = case & ((1 << 42) - 1)
+    return np.where(draw_index < rows, draw_index, -1)
 
 
-def customers_of_rows(row: IntArray, scale: FloatArray) -> IntArray:
+def count_row_copies(row: IntArray, scale: FloatArray) -> IntArray:
     """How many customers each row of a log stands for, evenly spread: more of the same as the scale grows."""
-    return np.ceil(scale - row * _GOLDEN % 1).astype(np.int64).clip(0)
+    return np.ceil(scale - row * _GOLDEN_FRACTION % 1).astype(np.int64).clip(0)
 
 
 # These have such numbers in an address where others have a segment's, below 509.
-POPULATION_PLACE = 509 << 32
-_BOOKED_PLACE = 510 << 32
-_STARTING_PLACE = 511 << 32
-_BOOKED = "appointments"
-_STARTING = "starting line"
+POPULATION_ID_BASE = 509 << 32
+_BOOKED_ID_BASE = 510 << 32
+_STARTING_ID_BASE = 511 << 32
+_BOOKED_TAG = "appointments"
+_STARTING_TAG = "starting line"
 
 
-def listed_arrivals(plan: Plan, days: Sequence[OpenDay], luck: Luck, place: str = "") -> list[Arrivals]:
+def draw_scheduled_arrivals(
+    plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, branch: str = ""
+) -> list[ArrivalArrays]:
     """Customers with appointments, and those who wait in each line when the doors open.
 
     Parameters
     ----------
-    place : name of the branch, where there are several.
+    branch : name of the branch, where there are several.
     """
     parts = []
     if plan.appointments is not None and plan.booked is not None:
-        parts.append(_booked_arrivals(plan, days, luck, plan.appointments, plan.booked, place))
+        parts.append(_draw_booked_arrivals(plan, days, streams, plan.appointments, plan.booked, branch))
     lines = enumerate(plan.starting_lines)
-    return parts + [_arrivals_at_opening(plan, days, luck, number, line, place) for number, line in lines]
+    return parts + [_draw_opening_queue(plan, days, streams, number, line, branch) for number, line in lines]
 
 
-def _booked_arrivals(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, rule: Appointments, booked: BookedArrivals, place: str
-) -> Arrivals:
+def _draw_booked_arrivals(
+    plan: BranchPlan,
+    days: Sequence[OpenDay],
+    streams: RandomStreams,
+    rule: Appointments,
+    booked: BookedArrivals,
+    branch: str,
+) -> ArrivalArrays:
     """The booked customers of a batch of days who do come, early or late.
 
     Who comes before opening waits for the doors; who comes at closing or later finds them shut. Bookings
-    without dates hold on every day. The address of a booking is its row, at the branch ``place``.
+    without dates hold on every day. The address of a booking is its row, at the branch ``branch``.
     """
     if booked.day is None:
         in_batch, row = np.divmod(np.arange(len(days) * booked.minute.size), max(booked.minute.size, 1))
     else:
-        places = {day.date: place for place, day in enumerate(days)}
-        of_date = np.array([places.get(date, -1) for date in booked.dates], dtype=np.int64)
-        row = np.argsort(of_date[booked.day], kind="stable")
-        row = row[of_date[booked.day[row]] >= 0]
-        in_batch = of_date[booked.day[row]]
+        places = {day.date: branch for branch, day in enumerate(days)}
+        batch_position = np.array([places.get(date, -1) for date in booked.dates], dtype=np.int64)
+        row = np.argsort(batch_position[booked.day], kind="stable")
+        row = row[batch_position[booked.day[row]] >= 0]
+        in_batch = batch_position[booked.day[row]]
     day_number = np.array([day.number for day in days], dtype=np.int64)
-    who = Address.of(row, name_tag(f"{place}{_BOOKED}"), day_number[in_batch])
+    draw_id = DrawId.of(row, hash_name(f"{branch}{_BOOKED_TAG}"), day_number[in_batch])
     late_min = np.zeros(row.size)
     if rule.lateness is not None:
         lateness = rule.lateness.normal
-        late_min = normal(luck.uniforms("appointments/lateness", who), lateness.mean_min, lateness.sd_min)
+        late_min = normal_quantile(
+            streams.uniforms("appointments/lateness", draw_id), lateness.mean_min, lateness.sd_min
+        )
     tick = np.maximum(array_to_ticks(booked.minute[row] + late_min), plan.day.opens)
-    comes = luck.uniforms("appointments/no-show", who) >= rule.missing
-    row, who = row[comes], who[comes]
-    segment = draw_segments(plan, who, luck) if booked.segment is None else booked.segment[row]
-    need = draw_needs(plan, segment, who, luck) if booked.need is None else booked.need[row]
-    arrivals = Arrivals.first_contacts(
-        plan, in_batch[comes], tick[comes], segment, need, _BOOKED_PLACE | row, who
+    shows_up = streams.uniforms("appointments/no-show", draw_id) >= rule.missing
+    row, draw_id = row[shows_up], draw_id[shows_up]
+    segment = draw_segments(plan, draw_id, streams) if booked.segment is None else booked.segment[row]
+    need = draw_needs(plan, segment, draw_id, streams) if booked.need is None else booked.need[row]
+    arrivals = ArrivalArrays.from_first_contacts(
+        plan, in_batch[shows_up], tick[shows_up], segment, need, _BOOKED_ID_BASE | row, draw_id
     )
-    return replace(arrivals, early=np.maximum(array_to_ticks(booked.minute[row]) - arrivals.tick, 0))
+    return replace(arrivals, early_ticks=np.maximum(array_to_ticks(booked.minute[row]) - arrivals.tick, 0))
 
 
-def _arrivals_at_opening(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, number: int, line: StartingLine, branch: str
-) -> Arrivals:
+def _draw_opening_queue(
+    plan: BranchPlan,
+    days: Sequence[OpenDay],
+    streams: RandomStreams,
+    number: int,
+    line: StartingLine,
+    branch: str,
+) -> ArrivalArrays:
     """Customers who wait in a line when the doors open; their segments and needs go by the shares."""
     day = np.repeat(np.arange(len(days)), line.count)
-    place: IntArray = np.tile(np.arange(line.count), len(days))
+    index: IntArray = np.tile(np.arange(line.count), len(days))
     day_number = np.array([d.number for d in days], dtype=np.int64)[day]
-    who = Address.of(place, name_tag(f"{branch}{_STARTING}\0{plan.queues[line.queue]}"), day_number)
-    segment = draw_segments(plan, who, luck)
-    need = draw_needs(plan, segment, who, luck)
+    draw_id = DrawId.of(index, hash_name(f"{branch}{_STARTING_TAG}\0{plan.queues[line.queue]}"), day_number)
+    segment = draw_segments(plan, draw_id, streams)
+    need = draw_needs(plan, segment, draw_id, streams)
     tick = np.full(day.size, plan.day.opens)
-    order = _STARTING_PLACE | (number << 20) | place
-    arrivals = Arrivals.first_contacts(plan, day, tick, segment, need, order, who)
+    order = _STARTING_ID_BASE | (number << 20) | index
+    arrivals = ArrivalArrays.from_first_contacts(plan, day, tick, segment, need, order, draw_id)
     start, queue = np.full(day.size, line.touchpoint), np.full(day.size, line.queue)
     return replace(arrivals, start=start, line=queue)
 
 
-def were_booked(visit_id: IntArray) -> BoolArray:
+def is_booked_visit(visit_id: IntArray) -> BoolArray:
     """Shape (visits,), whether each first visit of a case had an appointment; its number shows that."""
-    booked: BoolArray = (visit_id & ((1 << 42) - 1)) >> 32 == _BOOKED_PLACE >> 32
+    booked: BoolArray = (visit_id & ((1 << 42) - 1)) >> 32 == _BOOKED_ID_BASE >> 32
     return booked
 
 
-def draw_segments(plan: Plan, who: Address, luck: Luck) -> IntArray:
+def draw_segments(plan: BranchPlan, draw_id: DrawId, streams: RandomStreams) -> IntArray:
     """Segment of each visit by the segments' shares."""
-    u = luck.uniforms("arrivals/segment", who)
-    return compiled.pick(u, np.cumsum(plan.segment_share)[None, :], np.zeros(u.size, dtype=np.int64))
+    u = streams.uniforms("arrivals/segment", draw_id)
+    return compiled.sample_categories(
+        u, np.cumsum(plan.segment_share)[None, :], np.zeros(u.size, dtype=np.int64)
+    )
 
 
-def draw_needs(plan: Plan, segment: IntArray, who: Address, luck: Luck) -> IntArray:
+def draw_needs(plan: BranchPlan, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
     """Need of each visit by the shares that hold for its segment."""
-    return compiled.pick(luck.uniforms("arrivals/need", who), plan.need_shares, segment)
+    return compiled.sample_categories(streams.uniforms("arrivals/need", draw_id), plan.need_shares, segment)

@@ -13,24 +13,30 @@ from functools import cached_property, lru_cache
 
 import numpy as np
 
-from journeysim.branch.model.day_plan import Counts, CountsInARow, DayPlan, OpenDay, opened_before
-from journeysim.branch.model.plan import Plan, TouchpointPlan
-from journeysim.branch.sampling.absence import rosters_of_the_well
-from journeysim.branch.sampling.arrivals import STRANGER, Arrivals, recorded_rows
+from journeysim.branch.model.day_plan import (
+    DayPlan,
+    MultiDaySchedule,
+    OpenDay,
+    ServerSchedule,
+    count_prior_open_ticks,
+)
+from journeysim.branch.model.plan import BranchPlan, TouchpointPlan
+from journeysim.branch.sampling.absence import rosters_after_absence
+from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays, find_log_rows
 from journeysim.branch.sampling.durations import (
     NO_DURATION,
     DurationTable,
     draw_minutes,
-    minutes_at,
-    minutes_of,
+    draw_table_minutes,
+    look_up_minutes,
 )
-from journeysim.branch.sampling.streams import Address, Luck, name_tag
-from journeysim.compiled import Rows
+from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
+from journeysim.compiled import StructArray
 from journeysim.identity_key import Same
 from journeysim.journey import Distribution, Journey
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, array_to_ticks
 
-STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
+STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 """Numbers drawn for a step, each from a stream of its own."""
 
 
@@ -46,14 +52,14 @@ class StepDraws:
     balks: BoolArray
     # shape (situations + 1, visits), the target (see `Route`) if the service succeeds, and at last of
     # who gives up waiting
-    goes_to: IntArray
+    destination: IntArray
 
 
 @dataclass(frozen=True)
 class TouchpointDurations:
     """Numbers of a touchpoint's distributions and streams in a `DurationTable`."""
 
-    streams: int  # number of the first of its `STREAMS`
+    first_stream: int  # number of the first of its `STEP_STREAMS`
     # service, wrap_up, patience: by class, number of the distribution or `NO_DURATION`
     service: list[int]
     wrap_up: list[int]
@@ -64,25 +70,25 @@ class TouchpointDurations:
 class Draws:
     """All that is drawn for a batch of days."""
 
-    plan: Plan  # what the days are like
-    arrivals: Arrivals  # who comes and when
+    plan: BranchPlan  # what the days are like
+    arrivals: ArrivalArrays  # who comes and when
     # number of servers over the day, by day of the batch, then staff group
-    capacity: tuple[tuple[Counts | CountsInARow, ...], ...]
-    luck: Luck  # whose luck it is
+    capacity: tuple[tuple[ServerSchedule | MultiDaySchedule, ...], ...]
+    streams: RandomStreams  # whose luck it is
     # shape (visits,), where days in a row are simulated as one: ticks from the first midnight to that
     # of the day on which each visit began
     midnight: IntArray | None = None
 
     @cached_property
-    def class_of(self) -> IntArray:
+    def customer_class(self) -> IntArray:
         """Class of each visit."""
         return self.arrivals.segment * len(self.plan.needs) + self.arrivals.need
 
     @cached_property
     def acceptable_wait(self) -> IntArray:
         """Acceptable wait of each visit in ticks; `NEVER` where the map says nothing."""
-        table, by_class = _acceptable_waits(Same(self.plan.acceptable_wait))
-        return self._ticks(table, table.keys(self.luck, [""]), by_class)
+        table, by_class = _compile_acceptable_waits(Same(self.plan.acceptable_wait))
+        return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
 
     @cached_property
     def next_visit(self) -> IntArray:
@@ -94,12 +100,12 @@ class Draws:
         by_person = np.lexsort((person, day))  # and in order of time, as visits are
         visit, following = by_person[:-1], by_person[1:]
         same = (person[visit] == person[following]) & (day[visit] == day[following])
-        same &= person[visit] != STRANGER
+        same &= person[visit] != ANONYMOUS
         later[visit[same]] = following[same]
         return later
 
     @cached_property
-    def recorded_lengths(self) -> dict[int, FloatArray]:
+    def service_quantiles(self) -> dict[int, FloatArray]:
         """By touchpoint, how long the first service there was of each visit, where the log has that.
 
         It is the share of such services that are shorter, NaN where nobody noted it. So a length keeps its
@@ -109,108 +115,110 @@ class Draws:
         if log is None:
             return {}
         first = self.arrivals.contact == 1
-        row = np.where(first, recorded_rows(self.arrivals.case, log.minute.size), -1)
+        row = np.where(first, find_log_rows(self.arrivals.case, log.minute.size), -1)
         return {
-            self.plan.touchpoints.index(name): np.append(shorter, np.nan)[row]
-            for name, shorter in log.service.items()
+            self.plan.touchpoints.index(name): np.append(quantile, np.nan)[row]
+            for name, quantile in log.service.items()
             if name in self.plan.touchpoints
         }
 
-    def step(self, touchpoint: int, occurrence: int) -> StepDraws:
+    def get_step_draws(self, touchpoint: int, occurrence: int) -> StepDraws:
         """Draws for everybody's first time at a touchpoint (0), second time (1), and so on."""
-        if (touchpoint, occurrence) not in self._steps:
-            self._steps[touchpoint, occurrence] = self._draw_step(touchpoint, occurrence)
-        return self._steps[touchpoint, occurrence]
+        if (touchpoint, occurrence) not in self._step_cache:
+            self._step_cache[touchpoint, occurrence] = self._draw_step(touchpoint, occurrence)
+        return self._step_cache[touchpoint, occurrence]
 
-    def named(self, name: str) -> FloatArray:
+    def get_named_uniforms(self, name: str) -> FloatArray:
         """A number on (0, 1) for each visit, by name: luck for an analyst's own rules."""
-        if name not in self._named:
-            self._named[name] = self.luck.uniforms(f"own rule\0{name}", self.arrivals.luck_address)
-        return self._named[name]
+        if name not in self._named_cache:
+            self._named_cache[name] = self.streams.uniforms(f"own rule\0{name}", self.arrivals.draw_id)
+        return self._named_cache[name]
 
     @cached_property
-    def _steps(self) -> dict[tuple[int, int], StepDraws]:
+    def _step_cache(self) -> dict[tuple[int, int], StepDraws]:
         return {}
 
     @cached_property
-    def _keys(self) -> dict[int, Rows]:
+    def _key_cache(self) -> dict[int, StructArray]:
         """Of the durations at all touchpoints, by occurrence."""
         return {}
 
     @cached_property
-    def _named(self) -> dict[str, FloatArray]:
+    def _named_cache(self) -> dict[str, FloatArray]:
         return {}
 
     def _draw_step(self, touchpoint: int, occurrence: int) -> StepDraws:
         point = self.plan.touchpoint_plans[touchpoint]
-        table, of_points = durations_of(self.plan)
-        if occurrence not in self._keys:
-            self._keys[occurrence] = table.keys(self.luck, [str(occurrence)])
-        durations, keys = of_points[touchpoint], self._keys[occurrence]
-        place = f"{self.plan.touchpoints[touchpoint]}\0{occurrence}"
-        service, wrap_up = (self._ticks(table, keys, each) for each in (durations.service, durations.wrap_up))
-        if occurrence == 0 and touchpoint in self.recorded_lengths:
-            shorter = self.recorded_lengths[touchpoint]
-            noted = np.flatnonzero(~np.isnan(shorter))
-            number = np.array(durations.service)[self.class_of[noted]]
-            service[noted] = array_to_ticks(minutes_at(table, number, shorter[noted]))
+        table, point_durations = compile_durations(self.plan)
+        if occurrence not in self._key_cache:
+            self._key_cache[occurrence] = table.make_keys(self.streams, [str(occurrence)])
+        durations, keys = point_durations[touchpoint], self._key_cache[occurrence]
+        stream_suffix = f"{self.plan.touchpoints[touchpoint]}\0{occurrence}"
+        service, wrap_up = (
+            self._draw_ticks(table, keys, each) for each in (durations.service, durations.wrap_up)
+        )
+        if occurrence == 0 and touchpoint in self.service_quantiles:
+            quantile = self.service_quantiles[touchpoint]
+            recorded = np.flatnonzero(~np.isnan(quantile))
+            number = np.array(durations.service)[self.customer_class[recorded]]
+            service[recorded] = array_to_ticks(look_up_minutes(table, number, quantile[recorded]))
         return StepDraws(
             service=np.minimum(service, LONGEST),
-            wrap_up=np.where(self._has(durations.wrap_up), np.minimum(wrap_up, LONGEST), 0),
-            patience=self._ticks(table, keys, durations.patience),
-            fails=self._happens(f"failure\0{place}", point.fails),
-            balks=self._happens(f"balking\0{place}", self._balk_probability(point)),
-            goes_to=self._goes_to(f"route\0{place}", point),
+            wrap_up=np.where(self._has_duration(durations.wrap_up), np.minimum(wrap_up, LONGEST), 0),
+            patience=self._draw_ticks(table, keys, durations.patience),
+            fails=self._draw_bernoulli(f"failure\0{stream_suffix}", point.fails),
+            balks=self._draw_bernoulli(f"balking\0{stream_suffix}", self._get_balk_probability(point)),
+            destination=self._draw_destinations(f"route\0{stream_suffix}", point),
         )
 
-    def _has(self, by_class: list[int]) -> BoolArray:
-        has: BoolArray = np.array(by_class)[self.class_of] != NO_DURATION
+    def _has_duration(self, by_class: list[int]) -> BoolArray:
+        has: BoolArray = np.array(by_class)[self.customer_class] != NO_DURATION
         return has
 
-    def _ticks(self, table: DurationTable, keys: Rows, by_class: list[int]) -> IntArray:
+    def _draw_ticks(self, table: DurationTable, keys: StructArray, by_class: list[int]) -> IntArray:
         if all(number == NO_DURATION for number in by_class):
-            return np.full(self.class_of.size, NEVER)
-        number = np.array(by_class)[self.class_of]
-        return array_to_ticks(minutes_of(table, number, keys, self.arrivals.luck_address, self.luck))
+            return np.full(self.customer_class.size, NEVER)
+        number = np.array(by_class)[self.customer_class]
+        return array_to_ticks(draw_table_minutes(table, number, keys, self.arrivals.draw_id, self.streams))
 
-    def _balk_probability(self, point: TouchpointPlan) -> float:
+    def _get_balk_probability(self, point: TouchpointPlan) -> float:
         """Share that balks of those who consider it; all lines of a line group have the same."""
         return self.plan.queue_plans[point.queues[0]].balk_probability if point.queues else 0.0
 
-    def _happens(self, stream: str, probability: float) -> BoolArray:
-        return self.luck.uniforms(stream, self.arrivals.luck_address) < probability
+    def _draw_bernoulli(self, stream: str, probability: float) -> BoolArray:
+        return self.streams.uniforms(stream, self.arrivals.draw_id) < probability
 
-    def _goes_to(self, stream: str, point: TouchpointPlan) -> IntArray:
-        u = self.luck.uniforms(stream, self.arrivals.luck_address)
+    def _draw_destinations(self, stream: str, point: TouchpointPlan) -> IntArray:
+        u = self.streams.uniforms(stream, self.arrivals.draw_id)
         situations = range(point.route.situations + 1)
-        return np.array([point.route.choose(u, self.class_of, situation) for situation in situations])
+        return np.array([point.route.choose(u, self.customer_class, situation) for situation in situations])
 
 
 @lru_cache(maxsize=64)
-def _acceptable_waits(by_class: Same) -> tuple[DurationTable, list[int]]:
+def _compile_acceptable_waits(by_class: Same) -> tuple[DurationTable, list[int]]:
     table = DurationTable()
     return table, table.add_by_class(by_class.objects[0], table.add_stream("acceptable wait"))
 
 
-def durations_of(plan: Plan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
+def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
     """The durations of all touchpoints, worked out once for all days of a map."""
-    return _durations_of(Same(plan.touchpoints, plan.touchpoint_plans))
+    return _compile_durations(Same(plan.touchpoints, plan.touchpoint_plans))
 
 
 @lru_cache(maxsize=64)
-def _durations_of(names_and_plans: Same) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
+def _compile_durations(names_and_plans: Same) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
     table, durations = DurationTable(), []
     for name, point in zip(*names_and_plans.objects, strict=True):
-        first, *_ = [table.add_stream(f"{stream}\0{name}\0") for stream in STREAMS]
+        first, *_ = [table.add_stream(f"{stream}\0{name}\0") for stream in STEP_STREAMS]
         quantities = (point.service, point.wrap_up, point.patience)
         numbers = [table.add_by_class(by_class, stream) for stream, by_class in enumerate(quantities, first)]
         durations.append(TouchpointDurations(first, *numbers))
     return table, tuple(durations)
 
 
-def capacities(
-    plan: Plan, days: Sequence[OpenDay], luck: Luck, journey: Journey
-) -> tuple[tuple[Counts, ...], ...]:
+def draw_capacities(
+    plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, journey: Journey
+) -> tuple[tuple[ServerSchedule, ...], ...]:
     """Capacity of every staff group on every day of a batch: those of its roster that are up.
 
     People may be ill. Machines run and are repaired in opening time, which goes on from one day to the next.
@@ -220,44 +228,46 @@ def capacities(
     -------
     By day, then group.
     """
-    complete = dict(zip(plan.groups, plan.day.rosters, strict=True))
-    well = rosters_of_the_well(journey, complete, days, luck)
-    if not well and all(group.breakdown is None for group in plan.group_plans):
-        return _steady(Same(*plan.day.rosters), len(days))
-    begins = [opened_before(journey, day) for day in days]
+    full_rosters = dict(zip(plan.groups, plan.day.rosters, strict=True))
+    after_absence = rosters_after_absence(journey, full_rosters, days, streams)
+    if not after_absence and all(group.breakdown is None for group in plan.group_plans):
+        return _repeat_rosters(Same(*plan.day.rosters), len(days))
+    begins = [count_prior_open_ticks(journey, day) for day in days]
     groups = [
-        well.get(name, [roster] * len(days))
+        after_absence.get(name, [roster] * len(days))
         if group.breakdown is None
-        else _capacities(plan.day, name, group.breakdown, roster, begins, luck)
+        else _draw_machine_capacities(plan.day, name, group.breakdown, roster, begins, streams)
         for name, group, roster in zip(plan.groups, plan.group_plans, plan.day.rosters, strict=True)
     ]
     return tuple(zip(*groups, strict=True))
 
 
 @lru_cache(maxsize=1024)
-def _steady(rosters: Same, days: int) -> tuple[tuple[Counts, ...], ...]:
+def _repeat_rosters(rosters: Same, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
     """The same rosters on all days: one object for all replications."""
     return (rosters.objects,) * days
 
 
-def _capacities(
+def _draw_machine_capacities(
     day: DayPlan,
     name: str,
     breakdown: tuple[Distribution, Distribution],
-    roster: Counts,
+    roster: ServerSchedule,
     begins: Sequence[int],
-    luck: Luck,
-) -> list[Counts]:
+    streams: RandomStreams,
+) -> list[ServerSchedule]:
     """Capacity of one group on days that begin after so much opening time."""
     machines = max(roster.counts)
-    changes = machine_changes(name, breakdown, machines, max(begins) + day.closes - day.opens, luck)
+    changes = draw_machine_transitions(
+        name, breakdown, machines, max(begins) + day.closes - day.opens, streams
+    )
     capacities_by_day = []
     for begin in begins:
-        on_the_clock = [machine - begin + day.opens for machine in changes]
-        today = [machine[(machine > day.opens) & (machine < day.closes)] for machine in on_the_clock]
+        clock_ticks = [machine - begin + day.opens for machine in changes]
+        today = [machine[(machine > day.opens) & (machine < day.closes)] for machine in clock_ticks]
         ticks = np.unique(np.concatenate([np.array(roster.ticks), *today]))
         count = np.array(roster.counts)[np.searchsorted(np.array(roster.ticks), ticks, side="right") - 1]
-        broken = np.array([np.searchsorted(machine, ticks, side="right") % 2 for machine in on_the_clock])
+        broken = np.array([np.searchsorted(machine, ticks, side="right") % 2 for machine in clock_ticks])
         by_tick = broken.reshape(machines, ticks.size).T
         changes_of_day: list[tuple[int, int, frozenset[int]]] = []
         for tick, rostered, is_broken in zip(ticks.tolist(), count.tolist(), by_tick, strict=True):
@@ -265,16 +275,16 @@ def _capacities(
             now = (rostered - len(down), down)
             if not changes_of_day or changes_of_day[-1][1:] != now:
                 changes_of_day.append((tick, *now))
-        capacities_by_day.append(Counts(*zip(*changes_of_day, strict=True)))
+        capacities_by_day.append(ServerSchedule(*zip(*changes_of_day, strict=True)))
     return capacities_by_day
 
 
-_CYCLES_BEFORE = 20
+_WARM_UP_CYCLES = 20
 """Breakdowns that a machine has had, on average, when a run begins."""
 
 
-def machine_changes(
-    name: str, breakdown: tuple[Distribution, Distribution], machines: int, until: int, luck: Luck
+def draw_machine_transitions(
+    name: str, breakdown: tuple[Distribution, Distribution], machines: int, until: int, streams: RandomStreams
 ) -> list[IntArray]:
     """When machines break down and are up again, in turn, in ticks of opening time of the run.
 
@@ -292,23 +302,23 @@ def machine_changes(
     """
     uptime, repair = breakdown
     cycle = (uptime.mean_min() + repair.mean_min()) * TICKS_PER_MINUTE
-    tag = name_tag(f"machines\0{name}")
+    tag = hash_name(f"machines\0{name}")
     number = np.arange(machines)
-    phase = luck.uniforms("machines/new", Address.of(number, tag, np.zeros_like(number)))
-    new = -np.rint((_CYCLES_BEFORE + phase) * cycle).astype(np.int64)
-    turns = int(max(until, 0) / cycle) + 2 * _CYCLES_BEFORE
+    phase = streams.uniforms("machines/new", DrawId.of(number, tag, np.zeros_like(number)))
+    start_tick = -np.rint((_WARM_UP_CYCLES + phase) * cycle).astype(np.int64)
+    cycles = int(max(until, 0) / cycle) + 2 * _WARM_UP_CYCLES
     while True:
-        who = Address.of(np.repeat(number, turns), tag, np.tile(np.arange(turns), machines))
+        draw_id = DrawId.of(np.repeat(number, cycles), tag, np.tile(np.arange(cycles), machines))
         up, down = (
-            np.minimum(array_to_ticks(minutes), LONGEST).reshape(machines, turns)
+            np.minimum(array_to_ticks(minutes), LONGEST).reshape(machines, cycles)
             for minutes in (
-                draw_minutes(uptime, "uptime", who, luck),
-                draw_minutes(repair, "repair", who, luck),
+                draw_minutes(uptime, "uptime", draw_id, streams),
+                draw_minutes(repair, "repair", draw_id, streams),
             )
         )
         # At least a tick, or a machine that is always up again at once would never get further.
-        lengths = np.stack([up, np.maximum(down, 1)], axis=2).reshape(machines, 2 * turns)
-        changes = new[:, None] + np.cumsum(lengths, axis=1)
+        lengths = np.stack([up, np.maximum(down, 1)], axis=2).reshape(machines, 2 * cycles)
+        changes = start_tick[:, None] + np.cumsum(lengths, axis=1)
         if machines == 0 or changes[:, -1].min() >= until:
             return list(changes)
-        turns *= 2
+        cycles *= 2

@@ -13,8 +13,8 @@ from math import erfc, sqrt
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch.sampling.streams import Address, Luck
-from journeysim.compiled import DISTRIBUTION, Family, Rows
+from journeysim.branch.sampling.streams import DrawId, RandomStreams
+from journeysim.compiled import DISTRIBUTION_DTYPE, Family, StructArray
 from journeysim.identity_key import Same
 from journeysim.journey import Distribution
 from journeysim.units import FloatArray, IntArray
@@ -31,151 +31,163 @@ class DurationTable:
     """
 
     def __init__(self) -> None:
-        self.streams: list[tuple[str, str]] = []
+        self.stream_names: list[tuple[str, str]] = []
         self._rows: list[tuple[float, ...]] = []
         self._values: list[FloatArray] = []
-        self._places: dict[Same, int] = {}
+        self._offsets: dict[Same, int] = {}
         self._size = 0
 
-    def add_stream(self, before: str, after: str = "") -> int:
+    def add_stream(self, prefix: str, suffix: str = "") -> int:
         """Number of a new stream."""
-        self.streams.append((before, after))
-        return len(self.streams) - 1
+        self.stream_names.append((prefix, suffix))
+        return len(self.stream_names) - 1
 
     def add(self, distribution: Distribution, stream: int) -> int:
         """Number of a distribution that is resolved for segment and need."""
         number = len(self._rows)
         self._rows.append(())
-        self._fill(number, distribution, stream)
+        self._fill_row(number, distribution, stream)
         return number
 
     def add_by_class(self, by_class: Sequence[Distribution | None], stream: int) -> list[int]:
         """Number of each class's distribution; equal ones are kept once."""
         numbers: list[int] = []
-        for place, distribution in enumerate(by_class):
+        for position, distribution in enumerate(by_class):
             if distribution is None:
                 numbers.append(NO_DURATION)
-            elif (first := by_class.index(distribution)) < place:
+            elif (first := by_class.index(distribution)) < position:
                 numbers.append(numbers[first])
             else:
                 numbers.append(self.add(distribution, stream))
         return numbers
 
     @cached_property
-    def arrays(self) -> tuple[Rows, FloatArray]:
+    def arrays(self) -> tuple[StructArray, FloatArray]:
         """The distributions for the compiled library, and the values that some of them have."""
-        return np.array(self._rows, dtype=DISTRIBUTION), np.concatenate([*self._values, np.zeros(1)])
+        return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
-    def keys(self, luck: Luck, times: Sequence[str]) -> Rows:
-        """Keys of all streams, for each of ``times`` between the halves of their names."""
-        return luck.keys([f"{before}{time}{after}" for time in times for before, after in self.streams])
+    def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
+        """Keys of all streams, for each of ``occurrences`` between the halves of their names."""
+        return streams.keys(
+            [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
+        )
 
-    def _fill(self, number: int, distribution: Distribution, stream: int) -> None:
+    def _fill_row(self, number: int, distribution: Distribution, stream: int) -> None:
         if distribution.mixture is None:
-            family, parameters, values = _family_of(distribution)
+            family, parameters, values = _encode_distribution(distribution)
             begin = self._add_values(values)
             self._rows[number] = (family, stream, begin, values.size, 0, *parameters)
             return
         # Which part by a stream of its own, so that a person keeps their number within each part.
-        before, after = self.streams[stream]
+        prefix, suffix = self.stream_names[stream]
         shares = np.cumsum([part.share for part in distribution.mixture])
         first = len(self._rows)
         self._rows += [()] * shares.size
-        choice = self.add_stream(before, f"{after}\0part")
+        choice = self.add_stream(prefix, f"{suffix}\0part")
         begin = self._add_values(shares)
         self._rows[number] = (Family.MIXTURE, choice, begin, shares.size, first, 0.0, 0.0, 0.0)
-        for place, part in enumerate(distribution.mixture):
-            self._fill(first + place, part.of, self.add_stream(before, f"{after}\0{place}"))
+        for position, part in enumerate(distribution.mixture):
+            self._fill_row(first + position, part.of, self.add_stream(prefix, f"{suffix}\0{position}"))
 
     def _add_values(self, values: FloatArray) -> int:
         """Where they begin; distributions of one shape share them, and so a processor's cache."""
         key = Same(values)
-        if key not in self._places:
-            self._places[key] = self._size
+        if key not in self._offsets:
+            self._offsets[key] = self._size
             self._values.append(values)
             self._size += values.size
-        return self._places[key]
+        return self._offsets[key]
 
 
-_NOTHING = np.zeros(0)
-Parameters = tuple[float, float, float]
+_NO_VALUES = np.zeros(0)
+FamilyParameters = tuple[float, float, float]
 
 
-def _family_of(distribution: Distribution) -> tuple[Family, Parameters, FloatArray]:
+def _encode_distribution(distribution: Distribution) -> tuple[Family, FamilyParameters, FloatArray]:
     """Family, parameters and values of a distribution that is no mixture, in the form of durations.c."""
     d = distribution
     if d.exponential is not None:
-        return Family.EXPONENTIAL, (d.exponential.mean_min, 0.0, 0.0), _NOTHING
+        return Family.EXPONENTIAL, (d.exponential.mean_min, 0.0, 0.0), _NO_VALUES
     if d.uniform is not None:
-        return Family.UNIFORM, (d.uniform.low_min, d.uniform.high_min, 0.0), _NOTHING
+        return Family.UNIFORM, (d.uniform.low_min, d.uniform.high_min, 0.0), _NO_VALUES
     if d.triangular is not None:
         return (
             Family.TRIANGULAR,
             (d.triangular.low_min, d.triangular.mode_min, d.triangular.high_min),
-            _NOTHING,
+            _NO_VALUES,
         )
     if d.normal is not None:
         mean, sd = d.normal.location_min, d.normal.sd_min
         if sd == 0:
-            return Family.CONSTANT, (max(mean, 0.0), 0.0, 0.0), _NOTHING
-        return Family.NORMAL, (mean, sd, 1.0 - erfc(mean / sd / sqrt(2.0)) / 2.0), _NOTHING
+            return Family.CONSTANT, (max(mean, 0.0), 0.0, 0.0), _NO_VALUES
+        return Family.NORMAL, (mean, sd, 1.0 - erfc(mean / sd / sqrt(2.0)) / 2.0), _NO_VALUES
     if d.lognormal is not None:
-        return Family.LOGNORMAL, (d.lognormal.median_min, d.lognormal.sigma_log, 0.0), _NOTHING
+        return Family.LOGNORMAL, (d.lognormal.median_min, d.lognormal.sigma_log, 0.0), _NO_VALUES
     if d.gamma is not None or d.erlang is not None:
         parts = d.gamma or d.erlang
         assert parts is not None
-        return gamma(parts.mean_min, parts.shape_value)
+        return encode_gamma(parts.mean_min, parts.shape_value)
     if d.weibull is not None:
-        return Family.WEIBULL, (d.weibull.scale_min, 1.0 / d.weibull.shape_value, 0.0), _NOTHING
+        return Family.WEIBULL, (d.weibull.scale_min, 1.0 / d.weibull.shape_value, 0.0), _NO_VALUES
     if d.empirical is not None:
         return Family.EMPIRICAL, (0.0, 0.0, 0.0), np.sort(np.array(d.empirical.values_min, dtype=np.float64))
-    return Family.CONSTANT, (d.mean_min(), 0.0, 0.0), _NOTHING
+    return Family.CONSTANT, (d.mean_min(), 0.0, 0.0), _NO_VALUES
 
 
-_GRID_REACH = 8.5
-"""Standard normal deviate beyond which no number of `Luck` can lie (its smallest is 2**-53)."""
+_GRID_MAX_Z = 8.5
+"""Standard normal deviate beyond which no number of `RandomStreams` can lie (its smallest is 2**-53)."""
 _GRID_PIECES = 2047
 
 
-def gamma(mean: float, shape: float) -> tuple[Family, Parameters, FloatArray]:
+def encode_gamma(mean: float, shape: float) -> tuple[Family, FamilyParameters, FloatArray]:
     """The gamma distribution with the given mean and shape (1 / cv**2).
 
     Its quantile is read from a table of its logarithm over the normal deviate, where it is smooth, joined by
     cubic splines: relative error below 1e-9 for shapes from 0.05 to 1,000 (tested against SciPy's inverse of
     the incomplete gamma function, which takes a hundred times as long).
     """
-    width = 2 * _GRID_REACH / _GRID_PIECES
-    table = _gamma_table(shape, _GRID_PIECES, -_GRID_REACH, width)
-    return Family.GAMMA, (mean / shape, -_GRID_REACH, width), table
+    width = 2 * _GRID_MAX_Z / _GRID_PIECES
+    table = _gamma_table(shape, _GRID_PIECES, -_GRID_MAX_Z, width)
+    return Family.GAMMA, (mean / shape, -_GRID_MAX_Z, width), table
 
 
-_gamma_table = lru_cache(maxsize=256)(compiled.gamma_table)
+_gamma_table = lru_cache(maxsize=256)(compiled.tabulate_gamma)
 
 
-def draw_minutes(distribution: Distribution, stream: str, who: Address, luck: Luck) -> FloatArray:
+def draw_minutes(
+    distribution: Distribution, stream: str, draw_id: DrawId, streams: RandomStreams
+) -> FloatArray:
     """Durations in minutes, each person's from their number of the stream."""
     table = DurationTable()
     number = table.add(distribution, table.add_stream(stream))
-    return minutes_of(table, np.full(who.low.size, number), table.keys(luck, [""]), who, luck)
+    return draw_table_minutes(
+        table, np.full(draw_id.low.size, number), table.make_keys(streams, [""]), draw_id, streams
+    )
 
 
-def minutes_of(table: DurationTable, number: IntArray, keys: Rows, who: Address, luck: Luck) -> FloatArray:
+def draw_table_minutes(
+    table: DurationTable, number: IntArray, keys: StructArray, draw_id: DrawId, streams: RandomStreams
+) -> FloatArray:
     """Durations in minutes from a table's distributions by ``number``; NaN where that is `NO_DURATION`."""
-    return compiled.minutes(*table.arrays, keys, number, (who.low, who.high, who.day), luck.replication)
+    return compiled.draw_minutes(
+        *table.arrays, keys, number, (draw_id.low, draw_id.high, draw_id.day), streams.replication
+    )
 
 
-def minutes_at(table: DurationTable, number: IntArray, shorter: FloatArray) -> FloatArray:
+def look_up_minutes(table: DurationTable, number: IntArray, u: FloatArray) -> FloatArray:
     """Durations in minutes from a table's distributions by ``number``, of which a share is shorter."""
-    return compiled.minutes_at(shorter, *table.arrays, number)
+    return compiled.look_up_minutes(u, *table.arrays, number)
 
 
-def quantiles(distribution: Distribution, u: FloatArray) -> FloatArray:
+def compute_quantiles(distribution: Distribution, u: FloatArray) -> FloatArray:
     """Quantiles in minutes of a distribution that is no mixture."""
-    return quantiles_of(_family_of(distribution), u)
+    return compute_family_quantiles(_encode_distribution(distribution), u)
 
 
-def quantiles_of(plain: tuple[Family, Parameters, FloatArray], u: FloatArray) -> FloatArray:
+def compute_family_quantiles(
+    encoded: tuple[Family, FamilyParameters, FloatArray], u: FloatArray
+) -> FloatArray:
     """Quantiles of a family with its parameters and values."""
-    family, parameters, values = plain
-    row = np.array([(family, 0, 0, values.size, 0, *parameters)], dtype=DISTRIBUTION)
-    return compiled.minutes_at(u, row, np.append(values, 0.0), np.zeros(u.size, np.int64))
+    family, parameters, values = encoded
+    row = np.array([(family, 0, 0, values.size, 0, *parameters)], dtype=DISTRIBUTION_DTYPE)
+    return compiled.look_up_minutes(u, row, np.append(values, 0.0), np.zeros(u.size, np.int64))

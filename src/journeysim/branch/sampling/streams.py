@@ -21,12 +21,12 @@ from typing import Self
 import numpy as np
 
 from journeysim import compiled
-from journeysim.compiled import KEY, Key, Rows, WordArray
+from journeysim.compiled import KEY_DTYPE, Key, StructArray, WordArray
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 
-class Columns:
-    """Base of dataclasses whose fields are arrays of one length, or an `Address`."""
+class ColumnArrays:
+    """Base of dataclasses whose fields are arrays of one length, or an `DrawId`."""
 
     def __getitem__(self, which: IntArray | BoolArray | slice) -> Self:
         if isinstance(which, slice):
@@ -44,13 +44,11 @@ class Columns:
         if len(parts) == 1:
             return parts[0]
         columns = zip(*(vars(part).values() for part in parts), strict=True)
-        return cls(
-            *(Address.together(c) if isinstance(c[0], Address) else np.concatenate(c) for c in columns)
-        )
+        return cls(*(DrawId.together(c) if isinstance(c[0], DrawId) else np.concatenate(c) for c in columns))
 
 
 @dataclass(frozen=True)
-class Address(Columns):
+class DrawId(ColumnArrays):
     """Who a number belongs to."""
 
     # low, high: shape (people,), the person's 64-bit address in two words
@@ -59,7 +57,7 @@ class Address(Columns):
     day: WordArray  # shape (people,), days since the first day of the run
 
     @classmethod
-    def of(cls, low: IntArray, tag: int | IntArray | WordArray, day: IntArray) -> Address:
+    def of(cls, low: IntArray, tag: int | IntArray | WordArray, day: IntArray) -> DrawId:
         """Addresses from whole numbers of 32 bits; one ``tag`` stands for the high word of all."""
         high = np.broadcast_to(np.asarray(tag, dtype=np.uint32), low.shape)
         return cls(low.astype(np.uint32), np.ascontiguousarray(high), day.astype(np.uint32))
@@ -71,13 +69,13 @@ class Address(Columns):
 
 
 @dataclass(frozen=True)
-class Luck:
+class RandomStreams:
     """All the luck of one replication."""
 
     seed: int  # any whole number >= 0
     replication: int  # from 0
 
-    def uniforms(self, stream: str, address: Address) -> FloatArray:
+    def uniforms(self, stream: str, address: DrawId) -> FloatArray:
         """One number per person from a named stream.
 
         Parameters
@@ -89,56 +87,58 @@ class Luck:
         -------
         shape (people,), uniform on the open interval (0, 1).
         """
-        return compiled.uniforms(*self._counter(address), self._key_words(stream))
+        return compiled.draw_uniforms(*self._build_counter(address), self._get_key_words(stream))
 
-    def pairs(self, stream: str, address: Address) -> tuple[FloatArray, FloatArray]:
+    def pairs(self, stream: str, address: DrawId) -> tuple[FloatArray, FloatArray]:
         """Two independent numbers per person; the first is what `uniforms` gives."""
-        return compiled.pairs(*self._counter(address), self._key_words(stream))
+        return compiled.draw_uniform_pairs(*self._build_counter(address), self._get_key_words(stream))
 
-    def words(self, stream: str, address: Address) -> tuple[WordArray, WordArray]:
+    def words(self, stream: str, address: DrawId) -> tuple[WordArray, WordArray]:
         """Two 32-bit words per person from a named stream: new addresses for visitors who have none.
 
         Returns
         -------
         Two arrays of shape (people,).
         """
-        first, second, *_ = compiled.words(*self._counter(address), self._key_words(stream))
+        first, second, *_ = compiled.draw_words(*self._build_counter(address), self._get_key_words(stream))
         return first, second
 
-    def keys(self, streams: Iterable[str]) -> Rows:
+    def keys(self, streams: Iterable[str]) -> StructArray:
         """Keys of several streams, for the compiled library."""
-        return np.frombuffer(b"".join(_digest(self.seed, stream) for stream in streams), dtype=KEY)
+        return np.frombuffer(
+            b"".join(_hash_stream_key(self.seed, stream) for stream in streams), dtype=KEY_DTYPE
+        )
 
     def key(self, stream: str) -> Key:
         """The replication and the two words of a stream's key, for the compiled library."""
-        return self.replication, *self._key_words(stream)
+        return self.replication, *self._get_key_words(stream)
 
-    def _key_words(self, stream: str) -> tuple[int, int]:
-        digest = _digest(self.seed, stream)
+    def _get_key_words(self, stream: str) -> tuple[int, int]:
+        digest = _hash_stream_key(self.seed, stream)
         return int.from_bytes(digest[:4], "little"), int.from_bytes(digest[4:], "little")
 
-    def _counter(self, address: Address) -> tuple[WordArray, WordArray, WordArray, int]:
-        parts = (address.low, address.high, address.day)
+    def _build_counter(self, draw_id: DrawId) -> tuple[WordArray, WordArray, WordArray, int]:
+        parts = (draw_id.low, draw_id.high, draw_id.day)
         low, high, day = (np.ascontiguousarray(part, dtype=np.uint32) for part in parts)
         return low, high, day, self.replication
 
 
 @lru_cache(maxsize=1 << 16)
-def _digest(seed: int, stream: str) -> bytes:
+def _hash_stream_key(seed: int, stream: str) -> bytes:
     """Key of a stream: eight bytes."""
     return blake2b(f"{seed}\0{stream}".encode(), digest_size=8).digest()
 
 
-def name_tag(name: str) -> int:
+def hash_name(name: str) -> int:
     """A 32-bit number that stands for a name in an address, the same wherever the name is used."""
     return int.from_bytes(blake2b(name.encode(), digest_size=4).digest(), "little")
 
 
-def normal(u: FloatArray, mean: float, sd: float) -> FloatArray:
+def normal_quantile(u: FloatArray, mean: float, sd: float) -> FloatArray:
     """Quantile of the normal distribution; negative values are allowed."""
     return mean + sd * compiled.normal_deviates(u)
 
 
-def lognormal(u: FloatArray, median: float, sigma: float) -> FloatArray:
+def lognormal_quantile(u: FloatArray, median: float, sigma: float) -> FloatArray:
     """Quantile of the lognormal distribution; ``sigma`` is the deviation of its logarithm."""
     return median * np.exp(sigma * compiled.normal_deviates(u))

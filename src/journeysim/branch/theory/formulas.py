@@ -21,8 +21,8 @@ import numpy as np
 from journeysim.branch.theory.offered_load import (
     MINUTES_PER_HOUR,
     offered_load,
-    require_not_negative,
-    require_whole,
+    require_integer,
+    require_non_negative,
 )
 from journeysim.units import FloatArray
 
@@ -60,7 +60,7 @@ __all__ = [
     "single_server_priorities",
 ]
 
-_SIMULATED = [
+_REMOVED_NAMES = [
     "Line",
     "LinePeriod",
     "LinesDay",
@@ -136,7 +136,7 @@ class ExponentialWaiting(Waiting):
         ----------
         Gross, Shortle, Thompson & Harris (2008), Fundamentals of Queueing Theory, section 2.3.
         """
-        require_not_negative("wait_min", wait_min)
+        require_non_negative("wait_min", wait_min)
         return 1.0 - self.waited_fraction * math.exp(-wait_min / self.wait_if_waiting_mean_min)
 
     def wait_quantile_min(self, probability: float) -> float:
@@ -209,7 +209,7 @@ def erlang_b(arrivals_per_hour: float, service_mean_min: float, servers: int) ->
     Erlang (1917), by the recursion B(n) = a B(n-1) / (n + a B(n-1)), B(0) = 1, a the offered load.
     """
     load = offered_load(arrivals_per_hour, service_mean_min)
-    require_whole("servers", servers, 0)
+    require_integer("servers", servers, 0)
     blocked = 1.0
     for count in range(1, servers + 1):
         blocked = load * blocked / (count + load * blocked)
@@ -230,17 +230,17 @@ def erlang_c(arrivals_per_hour: float, service_mean_min: float, servers: int) ->
     Erlang (1917); C = B / (1 - (a/c)(1 - B)) with B of `erlang_b`, mean wait C s / (c - a), as in
     Gross, Shortle, Thompson & Harris (2008), section 2.3.
     """
-    load = _load_below_servers(arrivals_per_hour, service_mean_min, servers)
+    load = _compute_stable_load(arrivals_per_hour, service_mean_min, servers)
     blocked = erlang_b(arrivals_per_hour, service_mean_min, servers).rejected_fraction
-    use = load / servers
-    waited = blocked / (1.0 - use * (1.0 - blocked))
+    utilisation = load / servers
+    waited = blocked / (1.0 - utilisation * (1.0 - blocked))
     if_waiting_min = service_mean_min / (servers - load)
     return ExponentialWaiting(
         offered_load=load,
         waited_fraction=waited,
         wait_mean_min=waited * if_waiting_min,
         queue_length_mean=waited * if_waiting_min * arrivals_per_hour / MINUTES_PER_HOUR,
-        utilisation=use,
+        utilisation=utilisation,
         wait_if_waiting_mean_min=if_waiting_min,
     )
 
@@ -262,17 +262,17 @@ def limited_queue(
     Gross, Shortle, Thompson & Harris (2008), section 2.5, from the balance equations.
     """
     load = offered_load(arrivals_per_hour, service_mean_min)
-    require_whole("servers", servers, 1)
-    require_whole("waiting_places", waiting_places, 0)
+    require_integer("servers", servers, 1)
+    require_integer("waiting_places", waiting_places, 0)
     present = np.arange(servers + waiting_places + 1)
-    chance = _birth_death(load / np.minimum(present[1:], servers))
-    rejected = float(chance[-1])
-    length = float(np.maximum(present - servers, 0) @ chance)
+    probabilities = _solve_birth_death(load / np.minimum(present[1:], servers))
+    rejected = float(probabilities[-1])
+    length = float(np.maximum(present - servers, 0) @ probabilities)
     joined_per_min = arrivals_per_hour / MINUTES_PER_HOUR * (1.0 - rejected)
     return LimitedWaiting(
         offered_load=load,
         rejected_fraction=rejected,
-        waited_fraction=float(chance[servers:-1].sum()) / (1.0 - rejected),
+        waited_fraction=float(probabilities[servers:-1].sum()) / (1.0 - rejected),
         wait_mean_min=length / joined_per_min,
         queue_length_mean=length,
         utilisation=load * (1.0 - rejected) / servers,
@@ -311,25 +311,27 @@ def erlang_a(
             utilisation=patient.utilisation,
         )
     load = offered_load(arrivals_per_hour, service_mean_min)
-    require_whole("servers", servers, 1)
+    require_integer("servers", servers, 1)
     arrivals_per_min = arrivals_per_hour / MINUTES_PER_HOUR
     served_per_min = servers / service_mean_min
-    places = _places_needed(arrivals_per_min, served_per_min, 1.0 / patience_mean_min)
-    leaving_per_min = served_per_min + np.arange(1, places + 1) / patience_mean_min
-    ratios = np.concatenate((load / np.arange(1, servers + 1), arrivals_per_min / leaving_per_min))
-    chance = _birth_death(ratios)
-    length = float(np.arange(places + 1) @ chance[servers:])
-    served = served_per_min / leaving_per_min
-    wait_if_served = served * np.cumsum(1.0 / leaving_per_min)
+    places = _find_truncation_length(arrivals_per_min, served_per_min, 1.0 / patience_mean_min)
+    departure_per_min = served_per_min + np.arange(1, places + 1) / patience_mean_min
+    ratios = np.concatenate((load / np.arange(1, servers + 1), arrivals_per_min / departure_per_min))
+    probabilities = _solve_birth_death(ratios)
+    length = float(np.arange(places + 1) @ probabilities[servers:])
+    served = served_per_min / departure_per_min
+    wait_if_served = served * np.cumsum(1.0 / departure_per_min)
     reneged = length / patience_mean_min / arrivals_per_min
     return ImpatientWaiting(
         offered_load=load,
-        waited_fraction=float(chance[servers:].sum()),
+        waited_fraction=float(probabilities[servers:].sum()),
         reneged_fraction=reneged,
         wait_mean_min=length / arrivals_per_min,
-        wait_served_mean_min=float(chance[servers:-1] @ wait_if_served) / (1.0 - reneged),
+        wait_served_mean_min=float(probabilities[servers:-1] @ wait_if_served) / (1.0 - reneged),
         queue_length_mean=length,
-        utilisation=min(1.0, float(np.minimum(np.arange(chance.size), servers) @ chance) / servers),
+        utilisation=min(
+            1.0, float(np.minimum(np.arange(probabilities.size), servers) @ probabilities) / servers
+        ),
     )
 
 
@@ -346,16 +348,16 @@ def single_server(arrivals_per_hour: float, service_mean_min: float, service_cv:
     ----------
     Pollaczek (1930), Khinchine (1932): mean wait = u/(1-u) (1 + cv^2)/2 s, with utilisation u.
     """
-    load = _load_below_servers(arrivals_per_hour, service_mean_min, 1)
-    require_not_negative("service_cv", service_cv)
+    load = _compute_stable_load(arrivals_per_hour, service_mean_min, 1)
+    require_non_negative("service_cv", service_cv)
     wait_min = load / (1.0 - load) * (1.0 + service_cv**2) / 2.0 * service_mean_min
     return Waiting(load, load, wait_min, wait_min * arrivals_per_hour / MINUTES_PER_HOUR, load)
 
 
-def _load_below_servers(arrivals_per_hour: float, service_mean_min: float, servers: int) -> float:
+def _compute_stable_load(arrivals_per_hour: float, service_mean_min: float, servers: int) -> float:
     """Offered load, refused when the queue would grow for ever."""
     load = offered_load(arrivals_per_hour, service_mean_min)
-    require_whole("servers", servers, 1)
+    require_integer("servers", servers, 1)
     if load >= servers:
         raise ValueError(
             f"servers: must be above the offered load of {load:g} for the queue to have a steady state, "
@@ -364,14 +366,14 @@ def _load_below_servers(arrivals_per_hour: float, service_mean_min: float, serve
     return load
 
 
-def _birth_death(ratios: FloatArray) -> FloatArray:
+def _solve_birth_death(ratios: FloatArray) -> FloatArray:
     """Steady state of a birth-death chain from birth rate of each state over death rate of the next."""
     logarithms = np.concatenate(([0.0], np.cumsum(np.log(ratios))))
     weights = np.exp(logarithms - logarithms.max())
     return np.asarray(weights / weights.sum(), dtype=np.float64)
 
 
-def _places_needed(arrivals_per_min: float, served_per_min: float, reneging_per_min: float) -> int:
+def _find_truncation_length(arrivals_per_min: float, served_per_min: float, reneging_per_min: float) -> int:
     """Waiting places beyond which the steady state of an impatient queue holds a share near 1e-20."""
     places, logarithm, peak = 0, 0.0, 0.0
     while logarithm > peak - 46.0:
@@ -424,10 +426,10 @@ def single_server_priorities(
         )
     loads, remaining_min = [], 0.0
     for arrivals, mean, cv in zip(arrivals_per_hour, service_mean_min, service_cv, strict=True):
-        require_not_negative("service_cv", cv)
+        require_non_negative("service_cv", cv)
         loads.append(offered_load(arrivals, mean))
         remaining_min += loads[-1] * mean * (1.0 + cv**2) / 2.0
-    return _by_class(arrivals_per_hour, loads, 1, remaining_min)
+    return _compute_priority_waits(arrivals_per_hour, loads, 1, remaining_min)
 
 
 def many_server_priorities(
@@ -451,24 +453,24 @@ def many_server_priorities(
         raise ValueError("arrivals_per_hour: must have one number for each class, found none")
     waited = erlang_c(sum(arrivals_per_hour), service_mean_min, servers).waited_fraction
     loads = [offered_load(arrivals, service_mean_min) for arrivals in arrivals_per_hour]
-    return _by_class(arrivals_per_hour, loads, servers, waited * service_mean_min / servers)
+    return _compute_priority_waits(arrivals_per_hour, loads, servers, waited * service_mean_min / servers)
 
 
-def _by_class(
+def _compute_priority_waits(
     arrivals_per_hour: Sequence[float], loads: Sequence[float], servers: int, until_free_min: float
 ) -> PriorityWaiting:
     """Cobham's waits from each class's load and the mean time until the first server falls free."""
-    require_whole("servers", servers, 1)
-    up_to = np.concatenate(([0.0], np.cumsum(loads))) / servers
-    if up_to[-1] >= 1.0:
+    require_integer("servers", servers, 1)
+    cumulative_load = np.concatenate(([0.0], np.cumsum(loads))) / servers
+    if cumulative_load[-1] >= 1.0:
         raise ValueError(f"servers: must be above the offered load of {sum(loads):g}, found {servers}")
-    waits = until_free_min / ((1.0 - up_to[:-1]) * (1.0 - up_to[1:]))
+    waits = until_free_min / ((1.0 - cumulative_load[:-1]) * (1.0 - cumulative_load[1:]))
     arrivals = np.asarray(arrivals_per_hour, dtype=np.float64)
     return PriorityWaiting(
         wait_mean_by_class_min=tuple(waits.tolist()),
         queue_length_mean_by_class=tuple((waits * arrivals / MINUTES_PER_HOUR).tolist()),
         wait_mean_min=float(waits @ arrivals / arrivals.sum()),
-        utilisation=float(up_to[-1]),
+        utilisation=float(cumulative_load[-1]),
     )
 
 
@@ -479,7 +481,7 @@ def __getattr__(name: str) -> object:
 
         return getattr(of_a_day, name)
     message = f"module 'journeysim.formulas' has no attribute {name!r}"
-    if name in _SIMULATED:
+    if name in _REMOVED_NAMES:
         message += (
             " any more: simulate the queue with journeysim.run, on a map with its lines, routes and services"
         )

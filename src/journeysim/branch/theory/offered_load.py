@@ -20,13 +20,13 @@ def require_positive(name: str, value: float) -> None:
         raise ValueError(f"{name}: must be a number above 0, found {value}")
 
 
-def require_not_negative(name: str, value: float) -> None:
+def require_non_negative(name: str, value: float) -> None:
     """Refuse a number below 0."""
     if not 0.0 <= value < math.inf:
         raise ValueError(f"{name}: must be a number of at least 0, found {value}")
 
 
-def require_whole(name: str, value: float, least: int) -> None:
-    """Refuse what is no whole number of at least ``least``."""
-    if not least <= value < math.inf or value != int(value):
-        raise ValueError(f"{name}: must be a whole number of at least {least}, found {value}")
+def require_integer(name: str, value: float, minimum: int) -> None:
+    """Refuse what is no whole number of at least ``minimum``."""
+    if not minimum <= value < math.inf or value != int(value):
+        raise ValueError(f"{name}: must be a whole number of at least {minimum}, found {value}")

@@ -21,18 +21,18 @@ from scipy.sparse.linalg import splu
 from journeysim.branch.theory.offered_load import (
     MINUTES_PER_HOUR,
     offered_load,
-    require_not_negative,
+    require_integer,
+    require_non_negative,
     require_positive,
-    require_whole,
 )
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-_BLOCK = 16
+_TERMS_PER_BLOCK = 16
 """Terms that are summed together; `evolve` checks after each block whether the vector has settled."""
 
 
 @dataclass(frozen=True)
-class Moves:
+class ChainTransitions:
     """Transitions of one kind: from each ``source`` to the ``target`` at the same place."""
 
     # source, target: shape (moves,), numbers of states
@@ -42,28 +42,28 @@ class Moves:
 
 
 @dataclass(frozen=True)
-class Evolution:
+class TransientSolution:
     """What `evolve` returns, both of the shape of its vector."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes
 
 
-def generator(states: int, moves: Sequence[Moves]) -> sparse.csr_array:
+def build_generator(states: int, transitions: Sequence[ChainTransitions]) -> sparse.csr_array:
     """Generator of a chain: rates off the diagonal, minus each state's total rate on it, per minute."""
-    source = np.concatenate([move.source for move in moves])
-    target = np.concatenate([move.target for move in moves])
-    per_min = np.concatenate([move.per_min for move in moves])
-    leaving = np.bincount(source, weights=per_min, minlength=states)
-    everyone = np.arange(states)
-    rates = np.concatenate((per_min, -leaving))
-    places = (np.concatenate((source, everyone)), np.concatenate((target, everyone)))
+    source = np.concatenate([transition.source for transition in transitions])
+    target = np.concatenate([transition.target for transition in transitions])
+    per_min = np.concatenate([transition.per_min for transition in transitions])
+    exit_rate = np.bincount(source, weights=per_min, minlength=states)
+    all_states = np.arange(states)
+    rates = np.concatenate((per_min, -exit_rate))
+    places = (np.concatenate((source, all_states)), np.concatenate((target, all_states)))
     return sparse.csr_array((rates, places), shape=(states, states))
 
 
-def terms_needed(matrix: sparse.csr_array, minutes: float, deviations: float = 10.0) -> int:
+def count_series_terms(matrix: sparse.csr_array, minutes: float, deviations: float = 10.0) -> int:
     """Products of matrix and vector that `evolve` takes."""
-    expected = _fastest_per_min(matrix) * minutes
+    expected = _find_max_exit_rate(matrix) * minutes
     return int(expected + deviations * (math.sqrt(expected) + 4.0))
 
 
@@ -72,8 +72,8 @@ def evolve(
     vector: FloatArray,
     minutes: float,
     deviations: float = 10.0,
-    settled: float = 0.0,
-) -> Evolution:
+    tolerance: float = 0.0,
+) -> TransientSolution:
     """Solve y' = matrix y from ``vector`` over ``minutes``, exactly but for rounding.
 
     Uniformisation: the matrix exponential becomes a Poisson mixture of powers of I + matrix / r, r the
@@ -87,43 +87,43 @@ def evolve(
     vector : shape (states,), >= 0.
     minutes : >= 0.
     deviations : standard deviations of the Poisson mixture that are taken in.
-    settled : for probabilities: change still to come, summed over the states, below which the vector is taken
+    tolerance : for probabilities: change still to come, summed over the states, below which the vector is taken
         to have settled. The bound holds, for a step of a chain never makes a difference larger.
 
     References
     ----------
     Jensen (1953); Grassmann (1977), "Transient solutions in Markovian queueing systems".
     """
-    fastest_per_min = _fastest_per_min(matrix)
-    expected = fastest_per_min * minutes
-    terms = terms_needed(matrix, minutes, deviations)
+    max_rate_per_min = _find_max_exit_rate(matrix)
+    expected = max_rate_per_min * minutes
+    terms = count_series_terms(matrix, minutes, deviations)
     counts = np.arange(1, terms + 1)
     with np.errstate(divide="ignore"):
         exponents = counts * np.log(expected) - np.cumsum(np.log(counts))
     weights = np.exp(np.concatenate(([0.0], exponents)) - expected)
     weights /= weights.sum()
-    later = np.concatenate((np.cumsum(weights[:0:-1])[::-1], [0.0])) / fastest_per_min
-    step = sparse.csr_array(sparse.eye_array(matrix.shape[0]) + matrix / fastest_per_min)
+    later = np.concatenate((np.cumsum(weights[:0:-1])[::-1], [0.0])) / max_rate_per_min
+    step = sparse.csr_array(sparse.eye_array(matrix.shape[0]) + matrix / max_rate_per_min)
     shares = np.array([weights, later])
     sums = shares[:, :1] * vector
-    block = np.empty((_BLOCK, vector.size))
+    block = np.empty((_TERMS_PER_BLOCK, vector.size))
     current = vector
-    for first in range(1, weights.size, _BLOCK):
-        of_block = block[: min(_BLOCK, weights.size - first)]
-        for row in of_block:
+    for first in range(1, weights.size, _TERMS_PER_BLOCK):
+        block_rows = block[: min(_TERMS_PER_BLOCK, weights.size - first)]
+        for row in block_rows:
             current = step @ current
             row[:] = current
-        last = first + len(of_block)
-        sums += shares[:, first:last] @ of_block
-        if settled and last < weights.size:
+        last = first + len(block_rows)
+        sums += shares[:, first:last] @ block_rows
+        if tolerance and last < weights.size:
             change = float(np.abs(step @ current - current).sum())
-            if change * (weights.size - last) < settled:
+            if change * (weights.size - last) < tolerance:
                 sums += shares[:, last:].sum(axis=1, keepdims=True) * current
                 break
-    return Evolution(*sums)
+    return TransientSolution(*sums)
 
 
-def _fastest_per_min(matrix: sparse.csr_array) -> float:
+def _find_max_exit_rate(matrix: sparse.csr_array) -> float:
     return float(-matrix.diagonal().min(initial=0.0)) or 1.0
 
 
@@ -136,7 +136,7 @@ class QueueChain:
     Parameters
     ----------
     servers : on duty, >= 0.
-    most_busy : servers that can be busy at once, >= servers.
+    max_busy : servers that can be busy at once, >= servers.
     places : customers who can wait, >= 0.
     arrivals_per_min : >= 0.
     service_mean_min, patience_mean_min : means of exponentials, minutes, > 0; patience may be infinite.
@@ -150,7 +150,7 @@ class QueueChain:
     def __init__(
         self,
         servers: int,
-        most_busy: int,
+        max_busy: int,
         places: int,
         *,
         arrivals_per_min: float,
@@ -160,7 +160,7 @@ class QueueChain:
         self.servers, self.places = servers, places
         self.arrivals_per_min = arrivals_per_min
         self.reneging_per_min = 1.0 / patience_mean_min
-        full_busy = np.arange(servers, most_busy + 1)
+        full_busy = np.arange(servers, max_busy + 1)
         nobody = np.zeros(servers, dtype=np.int64)
         self.busy = np.concatenate((np.arange(servers), np.repeat(full_busy, places + 1)))
         self.waiting = np.concatenate((nobody, np.tile(np.arange(places + 1), full_busy.size)))
@@ -169,52 +169,60 @@ class QueueChain:
         self.has_free = self.busy < self.servers
         self.has_room = ~self.has_free & (self.waiting < places)
         self.has_waiting = self.waiting > 0
-        self.takes_next = self.has_waiting & (self.busy == self.servers)
+        self.starts_next_service = self.has_waiting & (self.busy == self.servers)
 
-    def state(self, busy: IntArray, waiting: IntArray) -> IntArray:
+    def get_state_index(self, busy: IntArray, waiting: IntArray) -> IntArray:
         """Number of the state with so many busy and waiting."""
         full = self.servers + (busy - self.servers) * (self.places + 1) + waiting
         return np.where(busy < self.servers, busy, full)
 
-    def successor(self, following: QueueChain) -> IntArray:
+    def map_to_next_period(self, following: QueueChain) -> IntArray:
         """State of the ``following`` period that each becomes: servers who come on duty take customers."""
         taken = np.clip(following.servers - self.busy, 0, self.waiting)
-        return following.state(self.busy + taken, self.waiting - taken)
+        return following.get_state_index(self.busy + taken, self.waiting - taken)
 
-    def queue_generator(self) -> sparse.csr_array:
+    def build_queue_generator(self) -> sparse.csr_array:
         """Rates of the queue."""
         arriving = np.full(self.states, self.arrivals_per_min)
-        moves = [
-            self._moves(self.has_free, arriving, busy=1),
-            self._moves(self.has_room, arriving, waiting=1),
-            self._moves(self.takes_next, self.service_per_min, waiting=-1),
-            self._moves(~self.takes_next & (self.busy > 0), self.service_per_min, busy=-1),
-            self._moves(self.has_waiting, self._giving_up(self.waiting), waiting=-1),
+        transitions = [
+            self._build_transitions(self.has_free, arriving, busy=1),
+            self._build_transitions(self.has_room, arriving, waiting=1),
+            self._build_transitions(self.starts_next_service, self.service_per_min, waiting=-1),
+            self._build_transitions(
+                ~self.starts_next_service & (self.busy > 0), self.service_per_min, busy=-1
+            ),
+            self._build_transitions(self.has_waiting, self._compute_reneging_rate(self.waiting), waiting=-1),
         ]
-        return generator(self.states, moves)
+        return build_generator(self.states, transitions)
 
-    def last_in_line_generator(self) -> sparse.csr_array:
+    def build_tagged_generator(self) -> sparse.csr_array:
         """Rates of the line up to one waiting customer; the customer's own giving up only drains."""
-        moves = [
-            self._moves(self.takes_next, self.service_per_min, waiting=-1),
-            self._moves(self.has_waiting & ~self.takes_next, self.service_per_min, busy=-1),
-            self._moves(self.waiting > 1, self._giving_up(self.waiting - 1), waiting=-1),
+        transitions = [
+            self._build_transitions(self.starts_next_service, self.service_per_min, waiting=-1),
+            self._build_transitions(
+                self.has_waiting & ~self.starts_next_service, self.service_per_min, busy=-1
+            ),
+            self._build_transitions(
+                self.waiting > 1, self._compute_reneging_rate(self.waiting - 1), waiting=-1
+            ),
         ]
         own_reneging = sparse.diags_array(self.has_waiting * self.reneging_per_min)
-        return sparse.csr_array(generator(self.states, moves) - own_reneging)
+        return sparse.csr_array(build_generator(self.states, transitions) - own_reneging)
 
-    def _giving_up(self, customers: IntArray) -> FloatArray:
+    def _compute_reneging_rate(self, customers: IntArray) -> FloatArray:
         """Rate at which so many waiting customers lose one, per minute."""
         return customers.astype(np.float64) * self.reneging_per_min
 
-    def _moves(self, where: BoolArray, per_min: FloatArray, busy: int = 0, waiting: int = 0) -> Moves:
+    def _build_transitions(
+        self, where: BoolArray, per_min: FloatArray, busy: int = 0, waiting: int = 0
+    ) -> ChainTransitions:
         """Transitions from the states ``where`` that change the numbers busy and waiting by so much."""
         source = np.flatnonzero(where)
-        target = self.state(self.busy[source] + busy, self.waiting[source] + waiting)
-        return Moves(source, target, per_min[source])
+        target = self.get_state_index(self.busy[source] + busy, self.waiting[source] + waiting)
+        return ChainTransitions(source, target, per_min[source])
 
 
-def after_closing(chain: QueueChain) -> FloatArray:
+def solve_after_closing(chain: QueueChain) -> FloatArray:
     """Value of the last in line, by state, once nobody comes any more and the servers stay.
 
     Returns
@@ -225,7 +233,7 @@ def after_closing(chain: QueueChain) -> FloatArray:
     values[1, ~chain.has_waiting] = 1.0
     line = np.flatnonzero(chain.has_waiting)
     if line.size:
-        rates = chain.last_in_line_generator()[line]
+        rates = chain.build_tagged_generator()[line]
         solve = splu(sparse.csc_array(-rates[:, line])).solve
         values[0, line] = solve(np.ones(line.size))
         values[1, line] = solve(rates @ values[1])
@@ -233,18 +241,18 @@ def after_closing(chain: QueueChain) -> FloatArray:
     return values
 
 
-def arrivals_and_line(chain: QueueChain) -> sparse.csr_array:
+def build_backward_matrix(chain: QueueChain) -> sparse.csr_array:
     """Backward equations of a period.
 
     Returns
     -------
-    shape (6 states + 1, 6 states + 1): for each state the three values of `after_closing` summed over the
+    shape (6 states + 1, 6 states + 1): for each state the three values of `solve_after_closing` summed over the
     arrivals still to come in the period, then the three values themselves, then the constant 1.
     """
-    queue, line = chain.queue_generator(), chain.last_in_line_generator()
+    queue, line = chain.build_queue_generator(), chain.build_tagged_generator()
     waits = sparse.diags_array(chain.has_waiting.astype(np.float64))
     joiners = np.flatnonzero(chain.has_room)
-    last = chain.state(chain.busy[joiners], chain.waiting[joiners] + 1)
+    last = chain.get_state_index(chain.busy[joiners], chain.waiting[joiners] + 1)
     per_min = np.full(joiners.size, chain.arrivals_per_min)
     joining = sparse.csr_array((per_min, (joiners, last)), shape=queue.shape)
     each = sparse.eye_array(3)
@@ -258,7 +266,7 @@ def arrivals_and_line(chain: QueueChain) -> sparse.csr_array:
     return sparse.csr_array(sparse.vstack([with_growth, sparse.csr_array((1, with_growth.shape[1]))]))
 
 
-LOST_FRACTION = 1e-13
+TRUNCATION_TOLERANCE = 1e-13
 """Share of arrivals that may fall off the end of a cut-off queue before it is made longer."""
 
 
@@ -340,7 +348,7 @@ class SingleServerDay:
 
 
 @dataclass(frozen=True)
-class _Sums:
+class _PeriodSums:
     """Expected totals over the customers of a period, and over its time."""
 
     minutes: float = 0.0
@@ -355,19 +363,21 @@ class _Sums:
     busy_rostered_min: float = 0.0
     rostered_min: float = 0.0
 
-    def __add__(self, other: _Sums) -> _Sums:
-        return _Sums(*(getattr(self, name) + getattr(other, name) for name in self.__dataclass_fields__))
+    def __add__(self, other: _PeriodSums) -> _PeriodSums:
+        return _PeriodSums(
+            *(getattr(self, name) + getattr(other, name) for name in self.__dataclass_fields__)
+        )
 
-    def waits(self) -> ArrivalWaits:
+    def to_arrival_waits(self) -> ArrivalWaits:
         return ArrivalWaits(
             arrivals_mean=self.arrivals,
-            rejected_fraction=_ratio(max(0.0, self.arrivals - self.joined), self.arrivals),
-            waited_fraction=_ratio(self.waited, self.joined),
-            reneged_fraction=_ratio(max(0.0, self.joined - self.served), self.arrivals),
-            wait_mean_min=_ratio(self.wait_min, self.joined),
-            wait_served_mean_min=_ratio(self.wait_served_min, self.served),
+            rejected_fraction=_divide_or_nan(max(0.0, self.arrivals - self.joined), self.arrivals),
+            waited_fraction=_divide_or_nan(self.waited, self.joined),
+            reneged_fraction=_divide_or_nan(max(0.0, self.joined - self.served), self.arrivals),
+            wait_mean_min=_divide_or_nan(self.wait_min, self.joined),
+            wait_served_mean_min=_divide_or_nan(self.wait_served_min, self.served),
             queue_length_mean=self.queue_min / self.minutes,
-            utilisation=_ratio(self.busy_rostered_min, self.rostered_min),
+            utilisation=_divide_or_nan(self.busy_rostered_min, self.rostered_min),
         )
 
 
@@ -404,22 +414,24 @@ def queue_day(
     _check_day(periods, service_mean_min, patience_mean_min, waiting_places)
     places = 50 if waiting_places is None else waiting_places
     staffed = max((number for number, period in enumerate(periods, start=1) if period.servers), default=0)
-    one_stays = [replace(period, arrivals_per_hour=0.0, servers=1) for period in periods[staffed:]]
+    drain_periods = [replace(period, arrivals_per_hour=0.0, servers=1) for period in periods[staffed:]]
     while True:
-        chains = _chains([*periods[:staffed], *one_stays], places, service_mean_min, patience_mean_min)
-        openings, sums = _forwards(periods, chains)
-        joinable = reduce(add, sums[:staffed], _Sums())
+        chains = _build_chains(
+            [*periods[:staffed], *drain_periods], places, service_mean_min, patience_mean_min
+        )
+        initial, sums = _solve_forward(periods, chains)
+        joinable = reduce(add, sums[:staffed], _PeriodSums())
         lost = joinable.arrivals - joinable.joined
-        if waiting_places is not None or lost <= LOST_FRACTION * joinable.arrivals:
+        if waiting_places is not None or lost <= TRUNCATION_TOLERANCE * joinable.arrivals:
             break
         places *= 2
-    waits = _backwards(periods, chains, openings)
+    waits = _solve_backward(periods, chains, initial)
     sums = [part + wait for part, wait in zip(sums, waits, strict=True)]
     total = reduce(add, sums)
     after_closing_min = total.served * service_mean_min - total.busy_min
     return QueueDay(
-        periods=tuple(part.waits() for part in sums),
-        day=total.waits(),
+        periods=tuple(part.to_arrival_waits() for part in sums),
+        day=total.to_arrival_waits(),
         overtime_min=total.busy_min - total.busy_rostered_min + after_closing_min,
     )
 
@@ -432,20 +444,20 @@ def _check_day(
         raise ValueError("periods: must be at least one, found none")
     for number, period in enumerate(periods):
         require_positive(f"periods[{number}].hours", period.hours)
-        require_not_negative(f"periods[{number}].arrivals_per_hour", period.arrivals_per_hour)
-        require_whole(f"periods[{number}].servers", period.servers, 0)
+        require_non_negative(f"periods[{number}].arrivals_per_hour", period.arrivals_per_hour)
+        require_integer(f"periods[{number}].servers", period.servers, 0)
     require_positive("service_mean_min", service_mean_min)
     if not patience_mean_min > 0.0:
         raise ValueError(f"patience_mean_min: must be above 0, found {patience_mean_min}")
     if waiting_places is not None:
-        require_whole("waiting_places", waiting_places, 0)
+        require_integer("waiting_places", waiting_places, 0)
 
 
-def _chains(
+def _build_chains(
     periods: Sequence[Period], places: int, service_mean_min: float, patience_mean_min: float
 ) -> list[QueueChain]:
     """Each period's chain, with room for the busy servers that earlier periods may leave behind."""
-    most_busy = accumulate((period.servers for period in periods), max)
+    max_busy = accumulate((period.servers for period in periods), max)
     return [
         QueueChain(
             period.servers,
@@ -455,62 +467,64 @@ def _chains(
             service_mean_min=service_mean_min,
             patience_mean_min=patience_mean_min,
         )
-        for period, busy in zip(periods, most_busy, strict=True)
+        for period, busy in zip(periods, max_busy, strict=True)
     ]
 
 
-def _forwards(
+def _solve_forward(
     periods: Sequence[Period], chains: Sequence[QueueChain]
-) -> tuple[list[FloatArray], list[_Sums]]:
+) -> tuple[list[FloatArray], list[_PeriodSums]]:
     """Distribution at the start of each period, and what can be summed while the clock runs."""
-    chance: FloatArray = np.eye(1, chains[0].states)[0]
-    openings, sums = [], []
+    probabilities: FloatArray = np.eye(1, chains[0].states)[0]
+    initial, sums = [], []
     for number, (period, chain) in enumerate(zip(periods, chains, strict=True)):
         minutes = period.hours * MINUTES_PER_HOUR
         if number:
-            becomes = chains[number - 1].successor(chain)
-            chance = np.bincount(becomes, weights=chance, minlength=chain.states).astype(np.float64)
-        openings.append(chance)
-        evolution = evolve(sparse.csr_array(chain.queue_generator().T), chance, minutes)
-        chance, during = evolution.end, evolution.integral
-        at_once = chain.arrivals_per_min * float(during[chain.has_free].sum())
+            successor = chains[number - 1].map_to_next_period(chain)
+            probabilities = np.bincount(successor, weights=probabilities, minlength=chain.states).astype(
+                np.float64
+            )
+        initial.append(probabilities)
+        evolution = evolve(sparse.csr_array(chain.build_queue_generator().T), probabilities, minutes)
+        probabilities, during = evolution.end, evolution.integral
+        immediate = chain.arrivals_per_min * float(during[chain.has_free].sum())
         waited = chain.arrivals_per_min * float(during[chain.has_room].sum())
         sums.append(
-            _Sums(
+            _PeriodSums(
                 minutes=minutes,
                 arrivals=period.arrivals_per_hour * period.hours,
-                joined=at_once + waited,
+                joined=immediate + waited,
                 waited=waited,
-                served=at_once,
+                served=immediate,
                 queue_min=float(chain.waiting @ during),
                 busy_min=float(chain.busy @ during),
                 busy_rostered_min=float(np.minimum(chain.busy, period.servers) @ during),
                 rostered_min=period.servers * minutes,
             )
         )
-    return openings, sums
+    return initial, sums
 
 
-def _backwards(
-    periods: Sequence[Period], chains: Sequence[QueueChain], openings: Sequence[FloatArray]
-) -> list[_Sums]:
+def _solve_backward(
+    periods: Sequence[Period], chains: Sequence[QueueChain], initial: Sequence[FloatArray]
+) -> list[_PeriodSums]:
     """What becomes of those who had to wait, by period of arrival.
 
     Three values are carried back from closing for the customer last in line: expected wait, probability of
     service, expected wait times whether served. Within a period their sums over its arrivals obey linear
     equations with constant coefficients together with them, so that one exponential gives both.
     """
-    sums: list[_Sums] = []
-    values = after_closing(chains[-1])
+    sums: list[_PeriodSums] = []
+    values = solve_after_closing(chains[-1])
     for number in reversed(range(len(chains))):
         chain = chains[number]
         if number + 1 < len(chains):
-            values = values[:, chain.successor(chains[number + 1])]
+            values = values[:, chain.map_to_next_period(chains[number + 1])]
         start = np.concatenate((np.zeros(3 * chain.states), values.ravel(), [1.0]))
-        end = evolve(arrivals_and_line(chain), start, periods[number].hours * MINUTES_PER_HOUR).end
+        end = evolve(build_backward_matrix(chain), start, periods[number].hours * MINUTES_PER_HOUR).end
         by_arrivals, values = end[:-1].reshape(2, 3, chain.states)
-        wait, served, wait_served = (by_arrivals @ openings[number]).tolist()
-        sums.append(_Sums(served=served, wait_min=wait, wait_served_min=wait_served))
+        wait, served, wait_served = (by_arrivals @ initial[number]).tolist()
+        sums.append(_PeriodSums(served=served, wait_min=wait, wait_served_min=wait_served))
     return sums[::-1]
 
 
@@ -538,11 +552,11 @@ def single_server_day(
     (constant for cv 0): in a day, unlike in the steady state, mean and cv alone do not fix the mean wait.
     """
     require_positive("hours", hours)
-    require_not_negative("service_cv", service_cv)
+    require_non_negative("service_cv", service_cv)
     load = offered_load(arrivals_per_hour, service_mean_min)
     minutes = hours * MINUTES_PER_HOUR
     nodes, weights = np.polynomial.legendre.leggauss(16)
-    edges = _panel_edges(minutes, service_mean_min)
+    edges = _compute_panel_edges(minutes, service_mean_min)
     halves = np.diff(edges)[:, np.newaxis] / 2.0
     moments = (edges[:-1, np.newaxis] + halves * (nodes + 1.0)).ravel()
     widths = (halves * weights).ravel()
@@ -556,7 +570,7 @@ def single_server_day(
     )
 
 
-def _panel_edges(minutes: float, service_mean_min: float) -> FloatArray:
+def _compute_panel_edges(minutes: float, service_mean_min: float) -> FloatArray:
     """Quadrature panels: kinks of a constant service fall on edges, and the first panels shrink towards 0."""
     regular = np.arange(1.0, math.ceil(2.0 * minutes / service_mean_min)) * service_mean_min / 2.0
     first = min(service_mean_min / 2.0, minutes) * 0.5 ** np.arange(40.0, 0.0, -1.0)
@@ -568,9 +582,9 @@ def _empty_probability(
 ) -> FloatArray:
     """Chance that an M/G/1 queue with gamma service, empty at 0, is empty at each of ``minutes``."""
     expected = arrivals_per_min * minutes
-    most = expected.max()
-    chance = np.exp(-expected)
-    for count in range(1, int(most + 10.0 * math.sqrt(most) + 40.0)):
+    max_expected = expected.max()
+    probabilities = np.exp(-expected)
+    for count in range(1, int(max_expected + 10.0 * math.sqrt(max_expected) + 40.0)):
         weight = np.exp(count * np.log(expected) - expected - math.lgamma(count + 1.0))
         if service_cv:
             shape, scale = count / service_cv**2, service_mean_min * service_cv**2
@@ -578,9 +592,9 @@ def _empty_probability(
             idle = below - shape * scale / minutes * special.gammainc(shape + 1.0, minutes / scale)
         else:
             idle = np.maximum(0.0, 1.0 - count * service_mean_min / minutes)
-        chance = chance + weight * idle
-    return chance
+        probabilities = probabilities + weight * idle
+    return probabilities
 
 
-def _ratio(numerator: float, denominator: float) -> float:
+def _divide_or_nan(numerator: float, denominator: float) -> float:
     return numerator / denominator if denominator > 0.0 else math.nan

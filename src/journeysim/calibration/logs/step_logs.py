@@ -11,7 +11,7 @@ from xml.parsers import expat
 
 import polars as pl
 
-from journeysim.branch import STEPS_COLUMNS, were_booked
+from journeysim.branch import STEPS_COLUMNS, is_booked_visit
 from journeysim.calibration.estimation.arrival_rates import FEWEST_ALIKE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
 from journeysim.calibration.estimation.log_times import LONGEST_S
@@ -358,7 +358,7 @@ def read_cases(paths: Sequence[Path], **asked: Unpack[Asked]) -> Log:
         outcome = (asked.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, asked.get("place"), asked.get("until"), outcome)
         reading = [filled("steps that journeysim exported; of several options, the first")]
-        booked = were_booked(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
+        booked = is_booked_visit(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
         if booked:
             reading.append(
                 filled("{:,} customers had an appointment; the map treats them like all others", booked)

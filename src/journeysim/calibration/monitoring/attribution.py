@@ -21,7 +21,7 @@ import numpy as np
 import polars as pl
 
 from journeysim import compiled
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.calibration.estimation.change_points import Change
 from journeysim.calibration.monitoring.month_causes import (
     ODD,
@@ -251,16 +251,16 @@ class _PoolAgain:
         """Customers served in time, and all of them, without some causes; shape (2, times, days)."""
         causes = frozenset(map(id, undone))
         if causes not in self._lived:
-            times = [self._lived_once(Luck(1, luck), undone) for luck in range(LUCKS)]
+            times = [self._lived_once(RandomStreams(1, luck), undone) for luck in range(LUCKS)]
             self._lived[causes] = np.stack(times, 1)
         return self._lived[causes]
 
-    def _lived_once(self, luck: Luck, undone: Sequence[Cause]) -> FloatArray:
+    def _lived_once(self, luck: RandomStreams, undone: Sequence[Cause]) -> FloatArray:
         """Customers served in time, and all of them, by day."""
         day, wait, served, work = (
             self._customers[name].to_numpy() for name in ("day", "wait", "served", "work")
         )
-        everybody = Address.of(np.arange(day.size), 0, day)
+        everybody = DrawId.of(np.arange(day.size), 0, day)
         # Of each is known whether his patience was longer than his wait.
         (scale, shape), u = self._patience, luck.uniforms("patience", everybody)
         left = np.exp(-((np.maximum(wait, _SHORTEST_MIN) / scale) ** shape))
@@ -276,7 +276,7 @@ class _PoolAgain:
                 copies = np.where(days[day], among, copies).astype(np.int64)
         which = np.repeat(np.arange(copies.size), copies)
         numbers = np.arange(len(self._dates))
-        chances = luck.uniforms("shifts", Address.of(numbers, 1, np.zeros(numbers.size, dtype=np.int64)))
+        chances = luck.uniforms("shifts", DrawId.of(numbers, 1, np.zeros(numbers.size, dtype=np.int64)))
         shifts = [self._shifts_without(at, undone, chance) for at, chance in enumerate(chances.tolist())]
         in_time = _served_in_time(
             self._customers[which],
@@ -340,23 +340,23 @@ def _served_in_time(
     everybody = [shift for of_day in days for shift in of_day]
     spans = np.array([span for shift in everybody for span in shift.spans]).reshape(-1, 2)
     in_time = np.zeros(len(days), dtype=np.int64)
-    compiled.serve_again(
-        compiled.ServedAgain(
+    compiled.replay_queue(
+        compiled.ReplayArgs(
             days=len(days),
             customer=np.searchsorted(customers["day"].to_numpy(), np.arange(len(days) + 1)).astype(np.int64),
             arrived=customers["arrived"].to_numpy(),
             work_min=work_min,
             patience_min=patience_min,
             shift=_begins(days),
-            pace=np.array([shift.pace for shift in everybody], dtype=np.float64),
+            time_factor=np.array([shift.pace for shift in everybody], dtype=np.float64),
             span=_begins([shift.spans for shift in everybody]),
             begin=np.ascontiguousarray(spans[:, 0], dtype=np.float64),
             end=np.ascontiguousarray(spans[:, 1], dtype=np.float64),
             no_show_min=_NO_SHOW_MIN,
             between_min=_BETWEEN_MIN,
             target_min=target_min,
-            free=np.zeros(len(everybody)),
-            in_time=in_time,
+            free_since=np.zeros(len(everybody)),
+            within_target=in_time,
         )
     )
     return in_time

@@ -21,7 +21,14 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import IN_TIME, LEAST_SHARE, WORTH, Adviser, InWorlds, Run
-from journeysim.branch import Address, Counts, Luck, open_days, plan_day, simulate_replication
+from journeysim.branch import (
+    DrawId,
+    RandomStreams,
+    ServerSchedule,
+    list_open_days,
+    plan_day,
+    simulate_replication,
+)
 from journeysim.calibration.estimation.change_points import ENOUGH_DAYS
 from journeysim.calibration.estimation.fit import fit_branch
 from journeysim.calibration.maps.bank_folder import SETTINGS, folder_for, is_bank
@@ -369,7 +376,11 @@ class _Days:
         arrivals = replace(recorded_arrivals(journey, self.customers, dates), service=service)
         replay = replayed(journey, arrivals, self.rosters)
         result = simulate_replication(
-            replay, open_days(replay, dates[0]), seed=1, replication=number, target_wait_min=self.target_min
+            replay,
+            list_open_days(replay, dates[0]),
+            seed=1,
+            replication=number,
+            target_wait_min=self.target_min,
         )
         return next(each.value for each in result.metrics if (each.scope, each.metric) == ("all", IN_TIME))
 
@@ -381,14 +392,14 @@ class _Days:
 def _rosters_on(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, Steps]]:
     """Who is on duty on some dates, by group."""
 
-    def steps(counts: Counts) -> Steps:
+    def steps(counts: ServerSchedule) -> Steps:
         return tuple(
             (tick // to_ticks(1), count) for tick, count in zip(counts.ticks, counts.counts, strict=True)
         )
 
     plans = {day: plan for day in dates if (plan := plan_day(journey, day)) is not None}
     return {
-        name: {day: steps(plan.paid[number]) for day, plan in plans.items()}
+        name: {day: steps(plan.paid_rosters[number]) for day, plan in plans.items()}
         for number, name in enumerate(journey.staff)
     }
 
@@ -469,4 +480,6 @@ def _month_as_before(
 
 def _luck(number: int, what: str, size: int) -> FloatArray:
     """Numbers between 0 and 1 for a month."""
-    return Luck(1, number).uniforms(what, Address.of(np.arange(size), 0, np.zeros(size, dtype=np.int64)))
+    return RandomStreams(1, number).uniforms(
+        what, DrawId.of(np.arange(size), 0, np.zeros(size, dtype=np.int64))
+    )

@@ -17,7 +17,7 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 
-from journeysim.branch import erlang_a, open_days, plan_day, simulate_replication
+from journeysim.branch import erlang_a, list_open_days, plan_day, simulate_replication
 from journeysim.calibration.estimation.change_points import Change
 from journeysim.calibration.estimation.fit import with_segments
 from journeysim.calibration.estimation.presence import (
@@ -292,7 +292,7 @@ class ReplayedDays:
         counts += [max(counts[0] // 4, 1)] if replay.rivals else []
         done, count = (0, counts[0]) if service_factor is None else counts
         journey = replayed(self.journey, self.arrivals, _rosters(self.presence), service_factor or 1.0)
-        days, measured = open_days(journey, self.arrivals.dates[0]), []
+        days, measured = list_open_days(journey, self.arrivals.dates[0]), []
         for number in range(count):
             result = simulate_replication(
                 journey, days, seed=replay.seed, replication=number, target_wait_min=10.0, keep_steps=True
@@ -533,14 +533,14 @@ def against_usual_day(
             continue
         quarters = np.arange(plan.opens, plan.closes, to_ticks(_QUARTER_MIN))
         counts = np.histogram(minutes[day], np.append(quarters, plan.closes) / to_ticks(1))[0]
-        rates = plan.rate_at(quarters) * _QUARTER_MIN / 60
+        rates = plan.get_rate(quarters) * _QUARTER_MIN / 60
         usual = rates * counts.sum() / max(rates.sum(), 1e-9)
         beyond_chance += float(((counts - usual) ** 2).sum()) * counts.size / max(counts.size - 1, 1)
         came, expected = came + float(counts.sum()), expected + float(rates.sum())
         start = to_ticks(1) / 60 * (presence.open_s + STEP_S * np.arange(presence.people.shape[2]))
         is_open = (start >= plan.opens) & (start < plan.closes)
         present += float(presence.people[:, number, is_open].sum()) * STEP_S / 60
-        rostered += sum(roster.total(plan.closes) for roster in plan.paid) / to_ticks(1)
+        rostered += sum(roster.sum_server_ticks(plan.closes) for roster in plan.paid_rosters) / to_ticks(1)
     kinds = customers.group_by("segment", "need").len()
     work = sum(count * busy_s[segment, need] for segment, need, count in kinds.iter_rows()) / customers.height
     shares = {

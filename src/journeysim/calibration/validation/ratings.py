@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 import polars as pl
 
-from journeysim.branch import open_days
+from journeysim.branch import list_open_days
 from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, share
 from journeysim.calibration.estimation.service_times import parts_by
 from journeysim.calibration.validation.prediction import enough_replications
@@ -107,7 +107,7 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None
 def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
     """Served customers of the recorded days as the model has them, in the columns of those who rated."""
     days_that_were = journey_from(on_recorded_days(journey.document))
-    days = open_days(days_that_were, days_that_were.open_dates[0])
+    days = list_open_days(days_that_were, days_that_were.open_dates[0])
     tables = []
     for replication in range(enough_replications(visits)):
         scored = score_replication(

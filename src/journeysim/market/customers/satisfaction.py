@@ -14,7 +14,7 @@ from enum import IntEnum
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import market_loops
 from journeysim.experience import CAUSES, DETRACTOR, PROMOTER, SATISFIED
 from journeysim.market.customers.state import State
@@ -48,7 +48,7 @@ class Visits:
     served: BoolArray  # whether nobody turned the visitor away and no wait was given up
     begins: BoolArray  # whether each is the first contact of its case
     time: IntArray  # whole number by which visits are ordered
-    luck_address: Address  # whose luck each visit has
+    luck_address: DrawId  # whose luck each visit has
 
     @classmethod
     def together(cls, parts: list[Visits]) -> Visits:
@@ -67,7 +67,7 @@ class Visits:
             for f in fields(cls)
             if f.name != "luck_address"
         }
-        who = Address.together([part.luck_address for part in parts])
+        who = DrawId.together([part.luck_address for part in parts])
         return cls(**columns, luck_address=who)
 
     @classmethod
@@ -76,7 +76,7 @@ class Visits:
         nobody = np.zeros(0, dtype=np.int64)
         never = np.zeros(0, dtype=bool)
         harm = np.zeros((len(CAUSES), 0))
-        return cls(nobody, nobody, harm[0], harm, never, never, nobody, Address.of(nobody, 0, nobody))
+        return cls(nobody, nobody, harm[0], harm, never, never, nobody, DrawId.of(nobody, 0, nobody))
 
     def __getitem__(self, which: IntArray) -> Visits:
         columns = [f.name for f in fields(self) if f.name != "luck_address"]
@@ -118,7 +118,7 @@ def learnt_from(resolved: int, customers: int, before: float, rules: ComplaintRu
 
 
 def live_through(
-    state: State, visits: Visits, behaviour: Behaviour, recovered: FloatArray, luck: Luck
+    state: State, visits: Visits, behaviour: Behaviour, recovered: FloatArray, luck: RandomStreams
 ) -> IntArray:
     """Let everybody's visits of a month move what they think and remember; changes ``state``.
 
@@ -131,8 +131,8 @@ def live_through(
     Shape (visits,), `Temper` after each visit.
     """
     rules, complaints, who = behaviour.satisfaction, behaviour.complaints, visits.luck_address
-    return market_loops.live_through(
-        market_loops.Lived(
+    return market_loops.update_satisfaction(
+        market_loops.SatisfactionArgs(
             satisfaction=state.satisfaction,
             memory=state.memory,
             visits=state.visits,
@@ -176,7 +176,7 @@ def join(state: State, places: IntArray, bank: IntArray, disposition: FloatArray
         for known in state.known:
             known[places] = np.nan
         state.disposition[places] = disposition
-    state.satisfaction[places] = market_loops.find_thoughts(
+    state.satisfaction[places] = market_loops.compute_opinions(
         state.heard[bank, places], state.known[bank, places]
     )
     state.bank[places] = bank
@@ -199,7 +199,7 @@ def rungs(state: State, people: IntArray, usual_gap_months: FloatArray, rules: B
     ladder = rules.ladder
     lines = np.array([ladder.indifferent, ladder.stable, ladder.active, ladder.enthusiast])
     of_each = state.satisfaction, state.tenure, state.idle, usual_gap_months
-    return market_loops.find_rungs(
+    return market_loops.assign_loyalty_tiers(
         people, of_each, lines, rules.leaving.newcomer_months, ladder.freezing_gaps
     )
 

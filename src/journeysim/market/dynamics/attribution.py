@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.branch import Luck, Memo
+from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market.dynamics.bank_choice import Banks
 from journeysim.market.dynamics.flows import Flows
 from journeysim.market.dynamics.moves import move_model
@@ -46,8 +46,8 @@ def expect_without_word_of_mouth(
     banks: Banks,
     treatment: Treatment | None,
     month: int,
-    luck: Luck,
-    memo: Memo,
+    luck: RandomStreams,
+    memo: DrawCache,
 ) -> Flows | None:
     """Return an option's expected moves had people heard what they hear on the baseline.
 
@@ -57,7 +57,7 @@ def expect_without_word_of_mouth(
     -------
     None where people have heard the same anyway.
     """
-    usual: Reputation = memo.once(("reputation", month), lambda: Reputation.copy_from(world))
+    usual: Reputation = memo.get_or_compute(("reputation", month), lambda: Reputation.copy_from(world))
     if usual.source is world or usual.matches(world):
         return None
     state = replace(world.state, heard=usual.heard, left_bank=usual.left_bank, left_month=usual.left_month)

@@ -13,7 +13,7 @@ from functools import cache
 
 import numpy as np
 
-from journeysim.branch import name_tag
+from journeysim.branch import hash_name
 from journeysim.compiled import market_loops
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.churn import Losses
@@ -53,7 +53,7 @@ class Banks:
     def of(cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray) -> Banks:
         """Banks with the given shares of the market at the start."""
         strength = np.log(np.maximum(shares, LEAST_STRENGTH))
-        return cls(tuple(map(name_tag, names)), strength, is_open, image)
+        return cls(tuple(map(hash_name, names)), strength, is_open, image)
 
 
 def reputation(state: State) -> FloatArray:
@@ -63,7 +63,7 @@ def reputation(state: State) -> FloatArray:
     -------
     Shape (banks, people).
     """
-    return market_loops.find_thoughts(state.heard, state.known)
+    return market_loops.compute_opinions(state.heard, state.known)
 
 
 def preferred(state: State, image: FloatArray, is_open: BoolArray, rules: ChoosingRules) -> FloatArray:
@@ -80,7 +80,7 @@ def preferred(state: State, image: FloatArray, is_open: BoolArray, rules: Choosi
     -------
     Shape (banks,); sums to less than 1.
     """
-    return market_loops.find_preferred(reputation(state), image, is_open, rules.reputation)
+    return market_loops.compute_preference_shares(reputation(state), image, is_open, rules.reputation)
 
 
 def images(
@@ -110,11 +110,13 @@ def images(
     if (is_open & ~is_named).any():
         return np.where(is_named, named - thoughts.mean(axis=1), 0.0)
     as_named = np.where(is_named, named, 0.0)[:, None]
-    wanted = market_loops.find_preferred(as_named, np.zeros(is_named.size), is_named, rules.reputation)
+    wanted = market_loops.compute_preference_shares(
+        as_named, np.zeros(is_named.size), is_named, rules.reputation
+    )
     for _ in range(_ROUNDS_OF_IMAGES):
         # Odds against nobody: where all people think alike, one round is enough.
         ratio = _odds(wanted) / _odds(
-            market_loops.find_preferred(thoughts, image, is_named, rules.reputation)
+            market_loops.compute_preference_shares(thoughts, image, is_named, rules.reputation)
         )
         step = np.where(is_named, np.log(ratio) / rules.reputation, 0.0)
         image = image + step
@@ -128,16 +130,16 @@ def _odds(share: FloatArray) -> FloatArray:
     return np.asarray(np.maximum(share, _LEAST) / max(1 - share.sum(), _LEAST))
 
 
-def attraction(state: State, banks: Banks, rules: ChoosingRules) -> market_loops.Attraction:
+def attraction(state: State, banks: Banks, rules: ChoosingRules) -> market_loops.BankAttraction:
     """What draws people to each bank: the utility of those who choose by reputation."""
-    return market_loops.Attraction(
-        heard=state.heard,
+    return market_loops.BankAttraction(
+        reputation=state.heard,
         image=banks.image,
         is_open=banks.open,
         people=state.people,
         banks=state.banks,
-        reputation=rules.reputation,
-        most=_LARGEST_UTILITY,
+        reputation_weight=rules.reputation,
+        limit=_LARGEST_UTILITY,
     )
 
 
@@ -149,7 +151,7 @@ def choice_inputs(
     distance: FloatArray | None = None,
     *,
     has_closed: bool = False,
-) -> market_loops.Choosing:
+) -> market_loops.ChoiceInputs:
     """Collect what decides the choice of bank, beside `attraction`, for the compiled code.
 
     A leaver who has no other bank to go to stays.
@@ -168,11 +170,11 @@ def choice_inputs(
     otherwise = rules.by_strength * by_strength / by_strength.sum(axis=-1, keepdims=True)
     convenient = max(1 - rules.by_reputation - rules.by_strength, 0.0)
     otherwise += convenient * by_convenience / by_convenience.sum(axis=-1, keepdims=True)
-    return market_loops.Choosing(
-        known=state.known,
+    return market_loops.ChoiceInputs(
+        experience=state.known,
         distance=distance,
         factor=np.ascontiguousarray(by_reputation),
-        otherwise=np.ascontiguousarray(otherwise),
+        other_criteria=np.ascontiguousarray(otherwise),
         by_reputation=rules.by_reputation,
     )
 
@@ -238,7 +240,7 @@ class Choosers:
     def come(self, constants: FloatArray) -> FloatArray:
         """How many are expected to come to each bank, by its constants; both of shape (banks, segments)."""
         people = self.bank, self.leaves, self.goes
-        return market_loops.expect_choices(self.weight, np.exp(constants), self.begin, people)
+        return market_loops.compute_expected_choices(self.weight, np.exp(constants), self.begin, people)
 
 
 def balanced(

@@ -13,25 +13,25 @@ import numpy as np
 import polars as pl
 
 from journeysim.branch import (
-    Address,
-    Attendance,
+    BranchCustomers,
     BranchInMarket,
+    BranchPlan,
+    CandidateArrivals,
     CaseTotals,
-    Crowd,
-    Luck,
-    Memo,
+    Catchment,
+    DrawCache,
+    DrawId,
     OpenDay,
     OwnRules,
     PendingContacts,
-    Plan,
-    Points,
+    RandomStreams,
     SimulatedDays,
-    day_batches,
-    in_day_order,
-    normal,
-    plan_with_slots_taken,
-    repeating,
-    simulated_days,
+    assign_log_day,
+    compile_plan_with_bookings,
+    concat_by_day,
+    normal_quantile,
+    simulate_batches,
+    split_into_batches,
 )
 from journeysim.experience import (
     CAUSES,
@@ -60,7 +60,7 @@ class Guests(NamedTuple):
     With ``learn`` its doors are open, and they go there once to find nobody who serves them.
     """
 
-    crowd: Crowd
+    crowd: Catchment
     absent: BoolArray | bool
     learn: bool
 
@@ -71,7 +71,7 @@ class BranchAtWork:
 
     bank: int  # number of its bank
     branch: Branch  # its maps
-    crowd: Crowd  # the people of its part of town
+    crowd: Catchment  # the people of its part of town
     rules: Behaviour  # how its visitors judge
     timeline: Timeline  # all months
     target_wait_min: float  # minutes within which a customer should be served
@@ -96,7 +96,7 @@ class BranchAtWork:
     _withdrawals: Withdrawals = field(default_factory=Withdrawals)
     _pending: PendingContacts | None = None
     _valued: dict[int, BoolArray] = field(default_factory=dict)  # by the id of a map, see `_valued_needs`
-    _plans: dict[int, tuple[Journey, Plan, ExperiencePlan]] = field(default_factory=dict)
+    _plans: dict[int, tuple[Journey, BranchPlan, ExperiencePlan]] = field(default_factory=dict)
 
     def changed(self, branch: Branch, rules: Behaviour, keep_steps: bool) -> BranchAtWork:
         """The branch in an option, from here on: with other maps, other rules and sums of its own."""
@@ -105,7 +105,7 @@ class BranchAtWork:
             sums=DaySums(), tables=[], staff_cost={}, cases={}, _pending=None, _plans={}, _valued={},
         )  # fmt: skip
         if self._pending is not None:
-            other._pending = self._pending.carried_over(list(chain.from_iterable(other.open_days)))
+            other._pending = self._pending.carry_over(list(chain.from_iterable(other.open_days)))
         return other
 
     @cached_property
@@ -125,12 +125,12 @@ class BranchAtWork:
     @property
     def expects_contacts(self) -> bool:
         """Whether a case is still to go on."""
-        return self._pending is not None and self._pending.any()
+        return self._pending is not None and self._pending.has_pending()
 
     def forget(self, is_gone: BoolArray) -> None:
         """Drop the contacts still to come of people in whose places somebody new lives."""
         if self._pending is not None:
-            self._pending.forget(is_gone)
+            self._pending.drop_people(is_gone)
         self._withdrawals = self._withdrawals.without(is_gone)
 
     def steps_table(self, *, named: bool) -> pl.DataFrame | None:
@@ -143,10 +143,10 @@ class BranchAtWork:
         if not self.tables:
             return None
         first = self.timeline.first_number
-        table = in_day_order(self.tables).with_columns(pl.col("day") - first)
+        table = concat_by_day(self.tables).with_columns(pl.col("day") - first)
         return table.with_columns(pl.lit(self.branch.name).alias("branch")) if named else table
 
-    def month(self, state: State, month: int, luck: Luck, memo: Memo) -> Visits:
+    def month(self, state: State, month: int, luck: RandomStreams, memo: DrawCache) -> Visits:
         """Simulate the days of a month for the people who are customers now, and add their withdrawals."""
         visits = [
             self._visits(batch, experience, self._valued_needs(journey), state, luck)
@@ -160,7 +160,7 @@ class BranchAtWork:
             visits.append(due)
         return Visits.together(visits) if visits else Visits.none()
 
-    def _by_map(self, month: int, luck: Luck) -> list[tuple[Journey, list[OpenDay]]]:
+    def _by_map(self, month: int, luck: RandomStreams) -> list[tuple[Journey, list[OpenDay]]]:
         """The month's days in runs on which one map holds; in order, as contacts follow on earlier days."""
         usual = self.branch.journey
         if self.branch.period is None and usual.arrivals.recorded is None:
@@ -168,14 +168,20 @@ class BranchAtWork:
         days_by_map: list[tuple[Journey, list[OpenDay]]] = []
         for open_day in self.open_days[month]:
             journey = self.branch.on(open_day.date)
-            day = repeating(open_day, journey.arrivals.recorded, luck)
+            day = assign_log_day(open_day, journey.arrivals.recorded, luck)
             if not days_by_map or days_by_map[-1][0] is not journey:
                 days_by_map.append((journey, []))
             days_by_map[-1][1].append(day)
         return days_by_map
 
     def _simulated(
-        self, journey: Journey, days: Sequence[OpenDay], state: State, month: int, luck: Luck, memo: Memo
+        self,
+        journey: Journey,
+        days: Sequence[OpenDay],
+        state: State,
+        month: int,
+        luck: RandomStreams,
+        memo: DrawCache,
     ) -> Iterator[tuple[SimulatedDays, ExperiencePlan]]:
         if self._pending is None:
             days_of_all = list(chain.from_iterable(self.open_days))
@@ -188,18 +194,21 @@ class BranchAtWork:
         knows = state.idle <= month - (self.who_comes.unserved_since or self.timeline.horizon)
         if month in expected:
             often = self.who_comes.coming[month].crowding(self.kept)
-            crowd = replace(crowd, excess=crowd.excess * often)
+            crowd = replace(crowd, members_per_customer=crowd.members_per_customer * often)
             # Who still comes takes the appointments that there are.
-            bookers = replace(bookers, excess=bookers.excess / np.where(self.kept > 0, self.kept, 1.0))
+            bookers = replace(
+                bookers,
+                members_per_customer=bookers.members_per_customer / np.where(self.kept > 0, self.kept, 1.0),
+            )
             if expected[month].unserved.any():
                 surprised = np.where(knows, 0.0, (1 / often)[state.segment])
                 is_here = ours & (is_here | ~knows)
         guests = tuple(
-            Attendance(people, ours & np.logical_not(absent) & (knows | (not learn)))
+            BranchCustomers(people, ours & np.logical_not(absent) & (knows | (not learn)))
             for people, absent, learn in self.guests
         )
-        market = BranchInMarket(Attendance(bookers, is_here), crowd, memo, guests, surprised)
-        batches = simulated_days(
+        market = BranchInMarket(BranchCustomers(bookers, is_here), crowd, memo, guests, surprised)
+        batches = simulate_batches(
             journey,
             days,
             luck,
@@ -207,34 +216,36 @@ class BranchAtWork:
             engine=self.engine,
             pending=self._pending,
             market=market,
-            of_map=plan,
+            map_plan=plan,
             baseline=None if self.usual is None else self.usual.branch.on(days[0].date),
         )
         for batch in batches:
             yield batch, experience
 
-    def points(self, month: int, luck: Luck, memo: Memo) -> Points:
+    def points(self, month: int, luck: RandomStreams, memo: DrawCache) -> CandidateArrivals:
         """Everything that may become a visit in a month, to this bank or another."""
-        points: Points = memo.once((month, id(self)), lambda: self._points(month, luck, memo))
+        points: CandidateArrivals = memo.get_or_compute(
+            (month, id(self)), lambda: self._points(month, luck, memo)
+        )
         return points
 
-    def _points(self, month: int, luck: Luck, memo: Memo) -> Points:
+    def _points(self, month: int, luck: RandomStreams, memo: DrawCache) -> CandidateArrivals:
         """Draw them, in the order of time."""
         parts = [
-            self.crowd.points(plan, batch, luck, memo)
+            self.crowd.draw_candidates(plan, batch, luck, memo)
             for journey, days in self._by_map(month, luck)
-            for plan, batch in day_batches(journey, days, of_map=self._compiled(journey)[0])
+            for plan, batch in split_into_batches(journey, days, map_plan=self._compiled(journey)[0])
         ]
         if len(parts) == 1:
             return parts[0]
-        points = Points.together(parts) if parts else Points.none()
-        return points[np.argsort(times(points.luck_address.day.astype(np.int64), points.tick), kind="stable")]
+        points = CandidateArrivals.together(parts) if parts else CandidateArrivals.empty()
+        return points[np.argsort(times(points.draw_id.day.astype(np.int64), points.tick), kind="stable")]
 
-    def _compiled(self, journey: Journey) -> tuple[Plan, ExperiencePlan]:
+    def _compiled(self, journey: Journey) -> tuple[BranchPlan, ExperiencePlan]:
         if id(journey) not in self._plans:
             month = self.timeline.months[self.timeline.horizon]
             usual = journey if self.usual is None else self.usual.branch.journey
-            plan = plan_with_slots_taken(usual, journey, [day for _, day in month.days])
+            plan = compile_plan_with_bookings(usual, journey, [day for _, day in month.days])
             self._plans[id(journey)] = journey, plan, compile_experience(journey, plan, self.rules)
         _, plan, experience = self._plans[id(journey)]
         return plan, experience
@@ -252,7 +263,12 @@ class BranchAtWork:
         return self._valued[id(journey)]
 
     def _visits(
-        self, batch: SimulatedDays, experience: ExperiencePlan, is_valued: BoolArray, state: State, luck: Luck
+        self,
+        batch: SimulatedDays,
+        experience: ExperiencePlan,
+        is_valued: BoolArray,
+        state: State,
+        luck: RandomStreams,
     ) -> Visits:
         person = batch.arrivals.person
         scores = score_visits(
@@ -274,14 +290,14 @@ class BranchAtWork:
             harm=np.maximum(scores.harm - self.learnt, 0.0),
             served=scores.served & ~is_valued[batch.arrivals.need] if is_valued.any() else scores.served,
             begins=batch.arrivals.contact == 1,
-            time=times(batch.arrivals.luck_address.day.astype(np.int64), batch.arrivals.tick),
-            luck_address=batch.arrivals.luck_address,
+            time=times(batch.arrivals.draw_id.day.astype(np.int64), batch.arrivals.tick),
+            luck_address=batch.arrivals.draw_id,
         )
 
     def _sum(self, batch: SimulatedDays, scores: VisitScores) -> None:
         felt = sum_scores(batch.plan, batch.arrivals, batch.steps, scores)
         felt = with_withdrawals(felt, batch, self.rules.waiting.given_up)
-        totals = batch.totals(self.target_wait_min)
+        totals = batch.compute_totals(self.target_wait_min)
         self.sums.add(batch.days[0].kind, totals, felt)
         month = bisect_right(self.timeline.first_numbers, batch.days[0].number) - 1
         self.staff_cost[month] = self.staff_cost.get(month, 0.0) + totals.staff_cost
@@ -335,7 +351,7 @@ class _DrawnVisits:
     score: FloatArray  # without the visitor's disposition
     harm: FloatArray
     time: IntArray
-    luck_address: Address
+    luck_address: DrawId
 
     def __getitem__(self, rows: IntArray) -> _DrawnVisits:
         person, score, time = self.person.take(rows), self.score.take(rows), self.time.take(rows)
@@ -357,21 +373,27 @@ class ScoredBank:
         """The bank in an option, in which its visits may score otherwise."""
         return replace(self, shape=shape)
 
-    def month(self, state: State, month: int, luck: Luck, memo: Memo) -> Visits:
+    def month(self, state: State, month: int, luck: RandomStreams, memo: DrawCache) -> Visits:
         """Score the visits of a month."""
         return Visits.together([self._part(at_work, state, month, luck, memo) for at_work in self.arrivals])
 
-    def _part(self, at_work: BranchAtWork, state: State, month: int, luck: Luck, memo: Memo) -> Visits:
+    def _part(
+        self, at_work: BranchAtWork, state: State, month: int, luck: RandomStreams, memo: DrawCache
+    ) -> Visits:
         def of_everybody() -> _DrawnVisits:
             points = at_work.points(month, luck, memo)
-            time = times(points.luck_address.day.astype(np.int64), points.tick)
-            return self._drawn(points.person, state.segment, points.luck_address, time, luck)
+            time = times(points.draw_id.day.astype(np.int64), points.tick)
+            return self._drawn(points.person, state.segment, points.draw_id, time, luck)
 
-        drawn: _DrawnVisits = memo.once((month, id(at_work), id(self.sample), self.shape), of_everybody)
+        drawn: _DrawnVisits = memo.get_or_compute(
+            (month, id(at_work), id(self.sample), self.shape), of_everybody
+        )
         rows = np.flatnonzero((state.bank == self.bank).take(drawn.person))
         return self._judged(drawn[rows], state)
 
-    def visits(self, person: IntArray, state: State, who: Address, time: IntArray, luck: Luck) -> Visits:
+    def visits(
+        self, person: IntArray, state: State, who: DrawId, time: IntArray, luck: RandomStreams
+    ) -> Visits:
         """Visits of people, scored; by rising luck from bad to good.
 
         Parameters
@@ -382,7 +404,7 @@ class ScoredBank:
         return self._judged(self._drawn(person, state.segment, who, time, luck), state)
 
     def _drawn(
-        self, person: IntArray, segment: IntArray, who: Address, time: IntArray, luck: Luck
+        self, person: IntArray, segment: IntArray, who: DrawId, time: IntArray, luck: RandomStreams
     ) -> _DrawnVisits:
         """Visits with the scores of people who add nothing to them.
 
@@ -395,7 +417,7 @@ class ScoredBank:
         else:
             # The named spread is that of all visits, dispositions included.
             rest = float(np.sqrt(self.shape.sd**2 - self._spread_of_people(self.shape) ** 2))
-            score = normal(u, self.shape.mean, rest)
+            score = normal_quantile(u, self.shape.mean, rest)
             harm = self.sample.harm_of(score)
         return _DrawnVisits(person, score, harm, time, who)
 

@@ -20,7 +20,7 @@ from typing import Literal, get_args
 
 import numpy as np
 
-from journeysim.compiled import Attraction, market_loops
+from journeysim.compiled import BankAttraction, market_loops
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.tenure import TenureCurve
 from journeysim.market.network.graph import Network
@@ -106,7 +106,7 @@ def contagion(state: State, network: Network, month: int, rules: LeavingRules) -
         network.strong,
         _tie_weights(network, rules.contagion_strong),
     )
-    return market_loops.feel_leavings(ties, state.bank, left, month - 1, weight)
+    return market_loops.compute_churn_contagion(ties, state.bank, left, month - 1, weight)
 
 
 def _tie_weights(network: Network, ratio: float) -> FloatArray:
@@ -118,7 +118,7 @@ def _tie_weights(network: Network, ratio: float) -> FloatArray:
 
 
 def hazards(
-    state: State, felt: FloatArray, attraction: Attraction, usual: Usual, rules: LeavingRules
+    state: State, felt: FloatArray, attraction: BankAttraction, usual: Usual, rules: LeavingRules
 ) -> FloatArray:
     """Hazard of each reason within a month.
 
@@ -131,42 +131,42 @@ def hazards(
     -------
     Shape (reasons, people).
     """
-    return market_loops.find_hazards(leanings(state, felt, usual, rules), attraction)
+    return market_loops.compute_hazards(leanings(state, felt, usual, rules), attraction)
 
 
-def leanings(state: State, felt: FloatArray, usual: Usual, rules: LeavingRules) -> market_loops.Leanings:
+def leanings(state: State, felt: FloatArray, usual: Usual, rules: LeavingRules) -> market_loops.HazardInputs:
     """Collect the inputs of the hazards for the compiled code; see `hazards`."""
     propensity = state.propensity
     if propensity is not None:
         propensity = propensity * usual.by_tenure[_tenure_band(state.tenure)]
-    return market_loops.Leanings(
+    return market_loops.HazardInputs(
         bank=state.bank,
         segment=state.segment,
         tenure=state.tenure,
         satisfaction=state.satisfaction,
         memory=state.memory,
-        felt=felt,
+        contagion=felt,
         yearly=usual.by_reason * np.array([getattr(rules, reason) for reason in REASONS]),
-        usual_pull=usual.pull,
+        typical_pull=usual.pull,
         scale=usual.scale,
         propensity=propensity,
         segments=usual.scale.shape[1],
         newcomer_months=rules.newcomer_months,
         newcomer=rules.newcomer,
         praise=rules.heard,
-        usual_heard=rules.usual_heard,
+        typical_reputation=rules.usual_heard,
         satisfied=rules.satisfied,
-        usual_satisfied=rules.usual_satisfied,
+        typical_satisfaction=rules.usual_satisfied,
         pull=rules.pull,
         pull_if_satisfied=rules.pull_if_satisfied,
-        most=_LARGEST_LOG,
+        limit=_LARGEST_LOG,
     )
 
 
 def usual_now(
     state: State,
     felt: FloatArray,
-    attraction: Attraction,
+    attraction: BankAttraction,
     rules: LeavingRules,
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
@@ -175,7 +175,7 @@ def usual_now(
 
     ``curves`` gives the churn of some segments, by number, in place of `LeavingRules.per_year`.
     """
-    pull = _mean_pull(state, market_loops.find_pull(attraction, state.bank))
+    pull = _mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
     before = Usual(pull, np.ones((state.banks, segments)))
     # The propensities average far below 1 among those who have stayed, which is no sign of good service.
     hazard = hazards(replace(state, propensity=None), felt, attraction, before, rules)

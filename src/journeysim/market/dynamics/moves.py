@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Address, Luck, Memo
-from journeysim.compiled import Attraction, WordArray, market_loops
+from journeysim.branch import DrawCache, DrawId, RandomStreams
+from journeysim.compiled import BankAttraction, WordArray, market_loops
 from journeysim.market.customers.satisfaction import join
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.bank_choice import Banks, attraction, choice_inputs
@@ -76,9 +76,9 @@ class MoveModel:
     state: State
     is_retained: BoolArray  # shape (people,), who has been our customer since the horizon began
     banks: Banks
-    leanings: market_loops.Leanings
-    attraction: Attraction
-    choosing: market_loops.Choosing
+    leanings: market_loops.HazardInputs
+    attraction: BankAttraction
+    choosing: market_loops.ChoiceInputs
     interventions: market_loops.Interventions
 
     def expect(self) -> Flows:
@@ -89,10 +89,10 @@ class MoveModel:
         """Return everybody's probabilities."""
         return self._evaluate(np.full(self.state.people, -1.0))[1]
 
-    def sample(self, month: int, luck: Luck, memo: Memo) -> MonthEnd:
+    def sample(self, month: int, luck: RandomStreams, memo: DrawCache) -> MonthEnd:
         """Draw who leaves, why, and for which bank, with common random numbers, and sum the probabilities."""
         state = self.state
-        u = memo.once(
+        u = memo.get_or_compute(
             ("leaving", month), lambda: _uniforms(luck, "leaving", np.arange(state.people), 0, month)
         )
         expected, movers = self._evaluate(u)
@@ -116,19 +116,19 @@ class MoveModel:
         """Return the expected moves, and the probabilities of those who move at the random numbers ``u``."""
         banks, reasons, room = self.state.banks, len(ALL_REASONS), 0 if u is None else u.size
         cells = banks + 1, self.leanings.segments
-        out = market_loops.Evaluation(
+        out = market_loops.MoveOutputs(
             is_retained=self.is_retained,
             u=u,
             size=np.zeros(cells),
             by_reason=np.zeros((*cells, reasons)),
             to_bank=np.zeros((*cells, banks)),
             mover=np.empty(room, dtype=np.int64),
-            of_mover=np.empty((room, reasons + 2 * banks)),
+            mover_probabilities=np.empty((room, reasons + 2 * banks)),
         )
         count = market_loops.evaluate_moves(
             out, self.leanings, self.attraction, self.choosing, self.interventions
         )
-        rows = out.of_mover[:count].T
+        rows = out.mover_probabilities[:count].T
         movers = MoveProbabilities(
             out.mover[:count].copy(), rows[:reasons], rows[reasons:-banks], rows[-banks:]
         )
@@ -153,8 +153,10 @@ class MoveModel:
         }
 
 
-def _uniforms(luck: Luck, stream: str, person: IntArray, tag: int | WordArray, month: int) -> FloatArray:
-    return luck.uniforms(stream, Address.of(person, tag, np.full(person.size, month)))
+def _uniforms(
+    luck: RandomStreams, stream: str, person: IntArray, tag: int | WordArray, month: int
+) -> FloatArray:
+    return luck.uniforms(stream, DrawId.of(person, tag, np.full(person.size, month)))
 
 
 def move_model(
@@ -164,7 +166,7 @@ def move_model(
     constants: FloatArray,
     treatment: Treatment | None,
     month: int,
-    luck: Luck,
+    luck: RandomStreams,
 ) -> MoveModel:
     """Collect everything that decides churn and the choice of bank in a month; changes nothing.
 
@@ -212,7 +214,7 @@ def interventions(
 
 
 def own_hazard_factor(
-    world: World, state: State, felt: FloatArray, pull: Attraction, month: int, luck: Luck
+    world: World, state: State, felt: FloatArray, pull: BankAttraction, month: int, luck: RandomStreams
 ) -> FloatArray | None:
     """Return the factor that turns the built-in voluntary hazards into an analyst's own; None without any."""
     if not overrides(world.alternative.rules, "churn_hazard"):
@@ -221,7 +223,7 @@ def own_hazard_factor(
     return custom_hazard_factor(world, state, built_in[FIRST_VOLUNTARY:].sum(axis=0), month, luck)
 
 
-def apply_moves(world: World, moves: Moves, month: int, luck: Luck) -> None:
+def apply_moves(world: World, moves: Moves, month: int, luck: RandomStreams) -> None:
     """Make leavers and newcomers customers of the banks that they chose; changes ``world``."""
     state, voluntary = world.state, moves.is_voluntary
     leavers, newcomers = moves.person[voluntary], moves.person[~voluntary]
@@ -235,6 +237,6 @@ def apply_moves(world: World, moves: Moves, month: int, luck: Luck) -> None:
     for branch in (operation for operations in world.operations for operation in operations):
         if isinstance(branch, BranchAtWork):
             branch.forget(is_new)
-    who = Address.of(newcomers, 0, np.full(newcomers.size, month + 1))
+    who = DrawId.of(newcomers, 0, np.full(newcomers.size, month + 1))
     join(state, leavers, moves.destination[voluntary])
     join(state, newcomers, moves.destination[~voluntary], dispositions(world.behaviour, who, luck))

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Address, Crowd, Luck, normal
+from journeysim.branch import Catchment, DrawId, RandomStreams, normal_quantile
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.node_attributes import UNKNOWN, find_attributes
 from journeysim.market.parameters.behaviour import Behaviour
@@ -25,7 +25,7 @@ class Places:
     # shape (segments,), the mix of customers that the maps' arrivals assume; None: that of ``segment``
     usual_share: FloatArray | None = None
 
-    def crowd(self, bank: Bank, number: int, branch: int, segments: int) -> Crowd:
+    def crowd(self, bank: Bank, number: int, branch: int, segments: int) -> Catchment:
         """The people from whom a branch's visitors come.
 
         Parameters
@@ -42,8 +42,8 @@ class Places:
         excess = size / np.maximum(customers * share, 1e-12)
         only = number == OURS and len(bank.branches) <= 1
         place = "" if only else f"{bank.name}\0{branch_name(bank, branch)}\0"
-        crowd = Crowd(place, np.concatenate(members), np.concatenate([[0], np.cumsum(size)]), excess)
-        return crowd.on_recorded_days(self.bank == number)
+        crowd = Catchment(place, np.concatenate(members), np.concatenate([[0], np.cumsum(size)]), excess)
+        return crowd.with_recorded_customers(self.bank == number)
 
 
 def branch_name(bank: Bank, branch: int) -> str:
@@ -51,7 +51,7 @@ def branch_name(bank: Bank, branch: int) -> str:
     return bank.branches[branch].name if bank.branches else ""
 
 
-def settle_in(market: Market, luck: Luck) -> Places:
+def settle_in(market: Market, luck: RandomStreams) -> Places:
     """Give everybody a segment, a part of town and a bank: exact shares, in an order by luck.
 
     Banks and parts of town have every segment in the same share. The order in which banks are named does not
@@ -61,7 +61,7 @@ def settle_in(market: Market, luck: Luck) -> Places:
     people = market.people
     everybody = np.arange(people)
     order = np.argsort(
-        luck.uniforms("places", Address.of(everybody, 0, np.zeros_like(everybody))), kind="stable"
+        luck.uniforms("places", DrawId.of(everybody, 0, np.zeros_like(everybody))), kind="stable"
     )
     segment = np.empty(people, dtype=np.int64)
     bank = np.empty(people, dtype=np.int64)
@@ -117,6 +117,6 @@ def exact_counts(total: int, shares: Sequence[float] | FloatArray) -> IntArray:
     return np.asarray(counts, dtype=np.int64)
 
 
-def dispositions(behaviour: Behaviour, who: Address, luck: Luck) -> FloatArray:
+def dispositions(behaviour: Behaviour, who: DrawId, luck: RandomStreams) -> FloatArray:
     """Amount that each person adds to every score of a visit, shape (people,)."""
-    return normal(luck.uniforms("disposition", who), 0.0, behaviour.visits.disposition_sd)
+    return normal_quantile(luck.uniforms("disposition", who), 0.0, behaviour.visits.disposition_sd)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.settings import SETTLED_MONTHS, Market, months_between
@@ -106,7 +106,7 @@ def remember_movers(world: World, person: IntArray) -> None:
 
 
 def mark_referred(
-    world: World, treated: Treatment, joiners: IntArray, joins: FloatArray, month: int, luck: Luck
+    world: World, treated: Treatment, joiners: IntArray, joins: FloatArray, month: int, luck: RandomStreams
 ) -> None:
     """Lower the churn of the joiners whom a referral programme has won; changes ``world``.
 
@@ -120,7 +120,7 @@ def mark_referred(
     if not treated.persuaded or not joiners.size:
         return
     factor = world.memory.setdefault(_REFERRED_CHURN, np.ones(world.state.people))
-    u = luck.uniforms("referred", Address.of(joiners, 0, np.full(joiners.size, month))) * joins[joiners]
+    u = luck.uniforms("referred", DrawId.of(joiners, 0, np.full(joiners.size, month))) * joins[joiners]
     for name, persuaded in treated.persuaded.items():
         factor[joiners[(u >= 0) & (u < persuaded[joiners])]] = world.market.programmes[name].referred_churn
         u -= persuaded[joiners]

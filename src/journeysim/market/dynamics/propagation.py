@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.errors import RuleError
 from journeysim.language import filled
 from journeysim.market.customers.satisfaction import Visits
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 
 def propagate(
-    world: World, stories: Stories, visits: Visits, temper: IntArray, month: int, since: int, luck: Luck,
+    world: World, stories: Stories, visits: Visits, temper: IntArray, month: int, since: int, luck: RandomStreams,
     shared: list[Any],
 ) -> tuple[Heard, tuple[IntArray, IntArray]]:  # fmt: skip
     """Spread a month's stories, events and public complaints; updates ``world.public`` and ``world.memory``.
@@ -130,7 +130,7 @@ def _recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArra
 
 
 def custom_hazard_factor(
-    world: World, state: State, voluntary: FloatArray, month: int, luck: Luck
+    world: World, state: State, voluntary: FloatArray, month: int, luck: RandomStreams
 ) -> FloatArray:
     """Return the factor on everybody's voluntary hazards that gives our customers the analyst's hazard.
 

@@ -18,7 +18,7 @@ from functools import cached_property
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import UNKNOWN, LeavingRules
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
@@ -119,25 +119,25 @@ def solve_curves(market: Market, rules: LeavingRules) -> dict[int, TenureCurve]:
 
 
 def draw_initial_tenures(
-    state: State, curves: dict[int, TenureCurve], rules: LeavingRules, luck: Luck
+    state: State, curves: dict[int, TenureCurve], rules: LeavingRules, luck: RandomStreams
 ) -> None:
     """Give the segments that have a curve their steady-state tenures and propensities; changes ``state``."""
     if rules.spread != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():
         members = np.flatnonzero(state.segment == segment)
-        who = Address.of(members, 0, np.zeros_like(members))
+        who = DrawId.of(members, 0, np.zeros_like(members))
         state.tenure[members] = curve.sample_tenure(1 - luck.uniforms("tenure", who))
         if state.propensity is not None:
             u = luck.uniforms("propensity/initial", who)
             state.propensity[members] = curve.sample_propensity(u, state.tenure[members])
 
 
-def draw_propensities(state: State, curves: dict[int, TenureCurve], month: int, luck: Luck) -> None:
+def draw_propensities(state: State, curves: dict[int, TenureCurve], month: int, luck: RandomStreams) -> None:
     """Draw the propensities of everybody who has just joined a bank; changes ``state``."""
     if state.propensity is None:
         return
     joiners = np.flatnonzero(state.tenure == 0)
-    u = luck.uniforms("propensity", Address.of(joiners, 0, np.full_like(joiners, month)))
+    u = luck.uniforms("propensity", DrawId.of(joiners, 0, np.full_like(joiners, month)))
     # All segments have the same spread, and the level does not matter at a tenure of 0.
     state.propensity[joiners] = curves[0].sample_propensity(u, state.tenure[joiners])

@@ -10,7 +10,12 @@ from itertools import chain
 
 import numpy as np
 
-from journeysim.branch import ExpectedVisits, ever_deserted, on_days_near, takes_customers
+from journeysim.branch import (
+    ExpectedVisits,
+    has_unstaffed_touchpoints,
+    is_accepting_customers,
+    shift_visits_to_open_days,
+)
 from journeysim.identity_key import Same
 from journeysim.market.settings import Branch, Month
 from journeysim.units import FloatArray
@@ -37,7 +42,7 @@ class WhoComes:
         if usual.document.data | {"staff": None} != option.document.data | {"staff": None}:
             return False
         days = tuple(day for month in self.months for _, day in month.days)
-        return usual is option or not ever_deserted(usual, option, days)
+        return usual is option or not has_unstaffed_touchpoints(usual, option, days)
 
     @property
     def expected(self) -> dict[int, ExpectedVisits]:
@@ -86,10 +91,11 @@ class WhoComes:
         if last is None:
             return False
         at_last = self.branch.on(last)
-        is_shut = not takes_customers(at_last, last)
+        is_shut = not is_accepting_customers(at_last, last)
         later = (last + timedelta(days=number) for number in range(1, 366))
         return any(
-            takes_customers(self.branch.on(day), day) and (is_shut or self.branch.on(day) is not at_last)
+            is_accepting_customers(self.branch.on(day), day)
+            and (is_shut or self.branch.on(day) is not at_last)
             for day in later
         )
 
@@ -109,7 +115,7 @@ class WhoComes:
             dates = [[day for _, day in month.days] for month in self.months]
             is_over = self.branch.is_over(self.usual, chain.from_iterable(dates))
             compared = self._compared(passes=is_over)
-            expected, coming = on_days_near(compared, dates, self.branch.beside(self.usual))
+            expected, coming = shift_visits_to_open_days(compared, dates, self.branch.beside(self.usual))
         numbers = [month.number for month in self.months]
         return dict(zip(numbers, expected, strict=True)), dict(zip(numbers, coming, strict=True))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.customers.satisfaction import survey_scale
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.bank_choice import attraction, balanced, images
@@ -20,7 +20,7 @@ _LEAST_FACTOR = 0.01
 
 
 def calibrate_constants(
-    world: World, treated: Treatment | None, month: int, since: int, luck: Luck
+    world: World, treated: Treatment | None, month: int, since: int, luck: RandomStreams
 ) -> FloatArray:
     """Fit the banks' images and ``world.constants`` to a month of the warm-up; changes ``world``.
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Address, Luck, SimulatedDays
+from journeysim.branch import DrawId, RandomStreams, SimulatedDays
 from journeysim.experience import CAUSES
 from journeysim.market.customers.satisfaction import Visits, times
 from journeysim.units import BoolArray
@@ -22,11 +22,11 @@ class Withdrawals:
 
     pending: tuple[Visits, ...] = ()
 
-    def add(self, batch: SimulatedDays, bank: int, score: float, luck: Luck) -> Withdrawals:
+    def add(self, batch: SimulatedDays, bank: int, score: float, luck: RandomStreams) -> Withdrawals:
         """Return these withdrawals and those that follow the visits of some days, with a ``score``."""
-        if batch.ends is None or not (rows := np.flatnonzero(batch.withdrawn)).size:
+        if batch.endings is None or not (rows := np.flatnonzero(batch.withdrawn)).size:
             return self
-        origin = batch.arrivals.luck_address[rows]
+        origin = batch.arrivals.draw_id[rows]
         day = origin.day_number + batch.withdrawal_days[rows]
         harm, never = np.zeros((len(CAUSES), rows.size)), np.zeros(rows.size, dtype=bool)
         harm[CAUSES.index("waiting")] = max(-score, 0.0)
@@ -38,7 +38,7 @@ class Withdrawals:
             served=never,
             begins=never,
             time=times(day, np.zeros_like(day)),
-            luck_address=Address(*luck.words("withdrawal", origin), day.astype(np.uint32)),
+            luck_address=DrawId(*luck.words("withdrawal", origin), day.astype(np.uint32)),
         )
         return Withdrawals((*self.pending, added))
 

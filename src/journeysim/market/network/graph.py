@@ -5,7 +5,7 @@ once for each of its ends (a *half-tie*). A million people with 16 ties each tak
 
 Networks made by luck: small worlds, scale-free networks, blocks by segment, and those of the textbooks.
 
-Each is a function of its size and of `Luck` alone, in whole numbers, so it is the same on every machine. Luck
+Each is a function of its size and of `RandomStreams` alone, in whole numbers, so it is the same on every machine. Luck
 is addressed by (person, number of the tie, try).
 """
 
@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, market_loops
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -107,7 +107,7 @@ def small_world(
     people: int,
     ties: int,
     rewire: float,
-    luck: Luck,
+    luck: RandomStreams,
     *,
     weak_share: float = 0.0,
     rewired_are_weak: bool = False,
@@ -133,7 +133,7 @@ def small_world(
     return _of_table(out, luck, weak_share, rewired if rewired_are_weak else None)
 
 
-def scale_free(people: int, ties: int, luck: Luck, *, weak_share: float = 0.0) -> Network:
+def scale_free(people: int, ties: int, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
     """Scale-free network: newcomers tie to people in proportion to the ties that these have.
 
     Starts from ``ties / 2 + 1`` people who all know each other; everybody later makes ``ties / 2`` ties.
@@ -149,11 +149,13 @@ def scale_free(people: int, ties: int, luck: Luck, *, weak_share: float = 0.0) -
     Barabási & Albert (1999), Emergence of scaling in random networks.
     """
     _check(people, ties, weak_share=weak_share)
-    person, other = market_loops.grow(people, ties // 2, luck.key("network/scale free"))
+    person, other = market_loops.grow_scale_free(people, ties // 2, luck.key("network/scale free"))
     return network_of(people, person, other, strengths(person, other, luck, weak_share))
 
 
-def blocks(segment: IntArray, ties: int, within: float, luck: Luck, *, weak_share: float = 0.0) -> Network:
+def blocks(
+    segment: IntArray, ties: int, within: float, luck: RandomStreams, *, weak_share: float = 0.0
+) -> Network:
     """Block model: a share of ties is made within one's own segment, the rest with anybody.
 
     Parameters
@@ -176,7 +178,7 @@ def blocks(segment: IntArray, ties: int, within: float, luck: Luck, *, weak_shar
         raise ValueError("segments are numbered from 0")
     order = np.argsort(segment, kind="stable").astype(np.int32)
     begin = np.concatenate([[0], np.cumsum(np.bincount(segment))])
-    out = market_loops.tie_within(
+    out = market_loops.draw_homophily_ties(
         segment, order, begin, ties // 2, _threshold(within), luck.key("network/blocks")
     )
     return _of_table(out, luck, weak_share)
@@ -199,7 +201,9 @@ def _threshold(share: float) -> int:
     return round(share * 2**32)
 
 
-def _of_table(out: PersonArray, luck: Luck, weak_share: float, weak: BoolArray | None = None) -> Network:
+def _of_table(
+    out: PersonArray, luck: RandomStreams, weak_share: float, weak: BoolArray | None = None
+) -> Network:
     """Network of everybody's row of people tied to; -1 is nobody."""
     people, ties = out.shape
     person, other = np.repeat(np.arange(people, dtype=np.int32), ties), out.ravel()
@@ -209,11 +213,11 @@ def _of_table(out: PersonArray, luck: Luck, weak_share: float, weak: BoolArray |
     return network_of(people, person, other, strong)
 
 
-def strengths(person: PersonArray, other: PersonArray, luck: Luck, weak_share: float) -> BoolArray:
+def strengths(person: PersonArray, other: PersonArray, luck: RandomStreams, weak_share: float) -> BoolArray:
     """Whether each tie is strong: the luck of its two ends, whoever drew it."""
     if weak_share == 0:
         return np.ones(person.size, dtype=np.bool_)
-    address = Address.of(
+    address = DrawId.of(
         np.minimum(person, other),
         np.maximum(person, other).astype(np.int64),
         np.zeros(person.size, dtype=np.int64),

@@ -7,7 +7,7 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field, model_validator
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.journey import PositiveCount, Share, Strictly, Text, by_shape, fault, tag
 from journeysim.language import and_listed, filled
 from journeysim.market.network.graph import Network, TieNumbers, blocks, scale_free, small_world
@@ -171,7 +171,7 @@ NetworkChoice = Annotated[
 
 
 def made_network(
-    choice: NetworkForm | Literal["none"], people: int, segment: IntArray, luck: Luck
+    choice: NetworkForm | Literal["none"], people: int, segment: IntArray, luck: RandomStreams
 ) -> Network:
     """The network that a scenario asks for, for those that luck makes; a file is read by `read_edge_list`.
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar
 import numpy as np
 from pydantic import BaseModel
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.journey import Distribution, Journey, scaled_distribution
 from journeysim.market.parameters.behaviour import OF_MODEL
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
@@ -171,11 +171,11 @@ def _places(seed: int, replication: int, drawing: Drawing) -> list[float]:
     Another seed has other worlds, spread as evenly: its own order of the rows, and of the columns. The next
     sixteen mirror the first, so that 32 have none of the mean's odd errors.
     """
-    numbers = Address.of(np.arange(len(_RANKS)), 0, np.zeros(len(_RANKS), dtype=np.int64))
+    numbers = DrawId.of(np.arange(len(_RANKS)), 0, np.zeros(len(_RANKS), dtype=np.int64))
     if drawing == "random":
-        return list(Luck(seed, replication).uniforms("world", numbers))
+        return list(RandomStreams(seed, replication).uniforms("world", numbers))
     block, row = divmod(replication, SPREAD)
-    luck = Luck(seed, block // 2)
+    luck = RandomStreams(seed, block // 2)
     rows = np.argsort(luck.uniforms("world/rows", numbers), kind="stable")
     columns = np.argsort(luck.uniforms("world/columns", numbers)[:-1], kind="stable")
     ranks = _RANKS[int(rows[row])]

@@ -8,7 +8,7 @@ from math import ceil
 
 import numpy as np
 
-from journeysim.branch import CaseTotals, warm_up_days
+from journeysim.branch import CaseTotals, count_warm_up_days
 from journeysim.journey import Journey, has_values
 from journeysim.market.customers.state import OURS
 from journeysim.market.projection.money import LATELY, MONTHS_AHEAD, extrapolate
@@ -56,7 +56,7 @@ class CaseMoney:
 def count_case_months(market: Market) -> int:
     """Return the months that the slowest need of any bank takes to reach its steady state."""
     maps = (journey for bank in range(len(market.banks)) for journey in _maps(market, bank))
-    days = max(map(warm_up_days, maps), default=0)
+    days = max(map(count_warm_up_days, maps), default=0)
     return ceil(days / _DAYS_PER_MONTH)
 
 
@@ -69,7 +69,7 @@ def has_unsettled_cases(option: Market, baseline: Market) -> bool:
     maps = (*_maps(option, OURS), *_maps(baseline, OURS))
     if option is baseline or not any(has_values(each) or _has_step_costs(each) for each in maps):
         return False
-    months = ceil(max(map(warm_up_days, maps)) / _DAYS_PER_MONTH)
+    months = ceil(max(map(count_warm_up_days, maps)) / _DAYS_PER_MONTH)
     has_period = any(branch.period is not None for branch in option.banks[OURS].branches)
     return months > 0 and (has_period or option.months < months + LATELY)
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from journeysim.branch import Luck, Memo
+from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.churn import solve_factor
 from journeysim.market.dynamics.flows import RETAINED
@@ -27,7 +27,7 @@ _MAX_FACTOR = 3.0
 """Limit of one correction, for segments whose churn hardly responds, as under a custom hazard."""
 
 
-def calibrate_segment_churn(world: World, luck: Luck) -> None:
+def calibrate_segment_churn(world: World, luck: RandomStreams) -> None:
     """Scale the frozen constants so that the baseline loses what `churn_per_year` says; changes ``world``."""
     market, state = world.market, world.state
     numbers = [market.segments.index(name) for name in market.churn_per_year]
@@ -52,12 +52,12 @@ def calibrate_segment_churn(world: World, luck: Luck) -> None:
             break
 
 
-def _run_pilot(world: World, months: int, luck: Luck) -> World:
+def _run_pilot(world: World, months: int, luck: RandomStreams) -> World:
     """Return a copy of the baseline after some months of the horizon."""
     pilot = world.branch_out(replace(world.alternative, market=_without_plans(world.market)))
     timeline = world.market.timeline
     for month in range(timeline.horizon, timeline.horizon + months):
-        simulate_month(pilot, timeline, month, luck, Memo())
+        simulate_month(pilot, timeline, month, luck, DrawCache())
     return pilot
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.satisfaction import join
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.banks import BranchAtWork, Guests
@@ -20,7 +20,7 @@ TO_ANOTHER_BRANCH = 0.4
 """How far customers of a closed branch have to another one of ours, where 1 is too far: assumption."""
 
 
-def welcome(world: World, luck: Luck, month: int) -> None:
+def welcome(world: World, luck: RandomStreams, month: int) -> None:
     """Make people of other banks our customers as a month of the horizon begins, each as likely as any other.
 
     Everybody has the same luck in all options: where more people join, those of the others are among them.
@@ -41,7 +41,7 @@ def welcome(world: World, luck: Luck, month: int) -> None:
     world.joined[month] = np.bincount(state.segment[joining], minlength=len(world.market.segments))
 
 
-def suit_month(world: World, luck: Luck, month: int, since: int) -> None:
+def suit_month(world: World, luck: RandomStreams, month: int, since: int) -> None:
     """Set what customers pay in a month, and let those stay away whom it does not suit; changes ``world``.
 
     Parameters
@@ -58,7 +58,7 @@ def suit_month(world: World, luck: Luck, month: int, since: int) -> None:
     _send_on(branches, month)
 
 
-def _find_distances(world: World, luck: Luck, month: int, *, always: bool) -> None:
+def _find_distances(world: World, luck: RandomStreams, month: int, *, always: bool) -> None:
     """Find whom an option's branches and hours suit no longer, or newly; the first no longer come.
 
     Parameters
@@ -116,7 +116,7 @@ def _as_often_as_before(closed: BranchAtWork, other: BranchAtWork) -> Guests:
     assert before is not None
     assert there is not None
     often = np.divide(before.usual, there.usual, out=np.zeros_like(there.usual), where=there.usual > 0)
-    crowd = replace(closed.crowd, excess=closed.crowd.excess * often)
+    crowd = replace(closed.crowd, members_per_customer=closed.crowd.members_per_customer * often)
     return Guests(crowd, closed.absent, learn=bool(before.unserved.any()))
 
 
@@ -136,7 +136,7 @@ def visits_more_often(world: World) -> FloatArray:
     return np.asarray(frequency * np.divide(coming, usual, out=np.ones_like(usual), where=usual > 0))
 
 
-def _places_in_line(cell: IntArray, luck: Luck) -> FloatArray:
+def _places_in_line(cell: IntArray, luck: RandomStreams) -> FloatArray:
     """Place of each person among those of the same cell, from 0 to 1 and in an order by luck."""
     order = np.lexsort((_luck_of(np.arange(cell.size), "stays away", luck), cell))
     size = np.bincount(cell)
@@ -146,5 +146,5 @@ def _places_in_line(cell: IntArray, luck: Luck) -> FloatArray:
     return place
 
 
-def _luck_of(people: IntArray, what: str, luck: Luck, month: int = 0) -> FloatArray:
-    return luck.uniforms(what, Address.of(people, 0, np.full_like(people, month)))
+def _luck_of(people: IntArray, what: str, luck: RandomStreams, month: int = 0) -> FloatArray:
+    return luck.uniforms(what, DrawId.of(people, 0, np.full_like(people, month)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
-from journeysim.branch import Luck, Memo
+from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market.customers.satisfaction import Temper, Visits, learnt_from, live_through
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.attribution import expect_without_word_of_mouth
@@ -26,7 +26,9 @@ HEARD_OF_SCORE = 0.5
 assumption."""
 
 
-def simulate_month(world: World, timeline: Timeline, month: int, luck: Luck, memo: Memo) -> MonthRecord:
+def simulate_month(
+    world: World, timeline: Timeline, month: int, luck: RandomStreams, memo: DrawCache
+) -> MonthRecord:
     """Simulate a month of an option and return its record; changes ``world``.
 
     Parameters
@@ -50,7 +52,7 @@ def simulate_month(world: World, timeline: Timeline, month: int, luck: Luck, mem
 
     # 3. Word of mouth
     stories = stories_of(visits, behaviour.telling, luck)
-    reached = memo.once(("stories", month, behaviour.telling.relay), list)
+    reached = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)
     heard, recommended = propagate(world, stories, visits, temper, month, since, luck, reached)
     take_in(state, heard, behaviour.hearing)
     record = MonthRecord.of_experiences(world, visits, temper, stories, heard)
@@ -96,7 +98,7 @@ def _trace_moves(trace: Trace, moves: Moves, since: int) -> None:
     )
 
 
-def visits_of(world: World, month: int, luck: Luck, memo: Memo) -> Visits:
+def visits_of(world: World, month: int, luck: RandomStreams, memo: DrawCache) -> Visits:
     """Visits of all banks' customers in a month, by bank: nobody is a customer of two."""
 
     def visits(operation: Operation) -> Visits:

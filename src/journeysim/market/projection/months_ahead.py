@@ -14,7 +14,7 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch import Counts, pay_on, plan_day
+from journeysim.branch import ServerSchedule, compute_daily_staff_cost, plan_day
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.market.projection.money import MONTHS_AHEAD
@@ -78,7 +78,10 @@ def _of_branch(branch: Branch, usual: Branch, market: Market) -> MonthsAhead:
         known.append(
             MonthsAhead(
                 pay=np.array(
-                    [sum(sum(pay_on(branch.on(day), day).values()) for day in dates) for dates in months]
+                    [
+                        sum(sum(compute_daily_staff_cost(branch.on(day), day).values()) for day in dates)
+                        for dates in months
+                    ]
                 ),
                 changed=np.array([_share_changed(branch, usual, dates) for dates in months]),
             )
@@ -164,10 +167,10 @@ def _at_work(journey: Journey, day: date) -> object:
         name: (roster, {key: value for key, value in groups[name].items() if key not in _ROSTER})
         for name, roster in _on_duty(journey, day)
     }
-    return plan.opens, plan.closes, plan.pauses, plan.serves_out, plan.rate_ticks, plan.rates, how
+    return plan.opens, plan.closes, plan.pauses, plan.serves_after_close, plan.rate_ticks, plan.rates, how
 
 
-def _on_duty(journey: Journey, day: date) -> Iterator[tuple[str, Counts]]:
+def _on_duty(journey: Journey, day: date) -> Iterator[tuple[str, ServerSchedule]]:
     """Names and rosters of the groups that are there at any time of a date."""
     plan = plan_day(journey, day)
     if plan is not None:

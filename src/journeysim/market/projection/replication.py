@@ -17,8 +17,8 @@ from itertools import chain
 import numpy as np
 import polars as pl
 
-from journeysim.branch import Address, Luck, Memo
-from journeysim.branch.engines.custom_rules import written_rules
+from journeysim.branch import DrawCache, DrawId, RandomStreams
+from journeysim.branch.engines.custom_rules import list_overridden_rules
 from journeysim.experience import CAUSES
 from journeysim.market.customers.satisfaction import Visits, harm_left, live_through
 from journeysim.market.customers.state import OURS, State
@@ -102,7 +102,7 @@ def project(
     -------
     In the order of the options, or of ``only``. An option's numbers do not depend on the others.
     """
-    luck, alternatives = Luck(seed, replication), _lengthen_warm_up(alternatives, baseline)
+    luck, alternatives = RandomStreams(seed, replication), _lengthen_warm_up(alternatives, baseline)
     timeline = alternatives[baseline].market.timeline
     usual = _with_churn_level(alternatives[baseline], luck, target_wait_min)
     world = replace(world_at_start(usual, timeline, luck, target_wait_min), threads=threads)
@@ -117,7 +117,7 @@ def project(
         at_start = {"person": ours, "tenure": world.state.tenure[ours]}
         world.trace = Trace([] if trace == "stories" else None, at_start=at_start)
     months: list[list[MonthRecord]] = [[] for _ in worlds]
-    memo = Memo()
+    memo = DrawCache()
     for month in range(timeline.horizon, len(timeline.months)):
         for world, records in zip(worlds, months, strict=True):
             suit_month(world, luck, month, month - timeline.horizon)
@@ -143,7 +143,7 @@ def _lengthen_warm_up(alternatives: Sequence[Alternative], baseline: int) -> Seq
     return [replace(option, market=replace(option.market, burn_in_months=months)) for option in alternatives]
 
 
-def _with_churn_level(baseline: Alternative, luck: Luck, target_wait_min: float) -> Alternative:
+def _with_churn_level(baseline: Alternative, luck: RandomStreams, target_wait_min: float) -> Alternative:
     """Return a baseline that has a spread but no churn rate with the rate that it has without the spread."""
     behaviour, market = baseline.behaviour, baseline.market
     rules, timeline = behaviour.leaving, market.timeline
@@ -157,7 +157,7 @@ def _with_churn_level(baseline: Alternative, luck: Luck, target_wait_min: float)
 
     world = world_at_start(with_rules(spread=UNKNOWN), timeline, luck, target_wait_min)
     _burn_in(world, timeline, luck)
-    month = [simulate_month(world, timeline, timeline.horizon, luck, Memo())]
+    month = [simulate_month(world, timeline, timeline.horizon, luck, DrawCache())]
     lost, customers = (
         sum(total(month, metric, "segment", name) for name in segments)
         for metric in ("lost", "customer_months")
@@ -165,12 +165,12 @@ def _with_churn_level(baseline: Alternative, luck: Luck, target_wait_min: float)
     return with_rules(per_year=1 - (1 - lost / max(customers, 1.0)) ** MONTHS_PER_YEAR)
 
 
-def _burn_in(world: World, timeline: Timeline, luck: Luck) -> FloatArray:
+def _burn_in(world: World, timeline: Timeline, luck: RandomStreams) -> FloatArray:
     """Let the baseline find its constants, and freeze them; returns its `Projected.usual_cases`.
 
     One burn-in for all replications would share its noise among them, and make their intervals too short.
     """
-    memo, records, constants = Memo(), [], []
+    memo, records, constants = DrawCache(), [], []
     for month in range(timeline.horizon):
         records.append(simulate_month(world, timeline, month, luck, memo))
         restore_banks(world.market, world.state, world.places.bank)
@@ -180,7 +180,7 @@ def _burn_in(world: World, timeline: Timeline, luck: Luck) -> FloatArray:
     world.stayers = world.state.bank == OURS
     for at_work in chain.from_iterable(world.operations):
         if isinstance(at_work, BranchAtWork):
-            at_work.crowd = at_work.crowd.on_recorded_days(world.state.bank == at_work.bank)
+            at_work.crowd = at_work.crowd.with_recorded_customers(world.state.bank == at_work.bank)
     world.customers = world.count()
     world.at_start = world.customers[RETAINED].astype(np.int64)
     return np.array(
@@ -192,7 +192,9 @@ def _burn_in(world: World, timeline: Timeline, luck: Luck) -> FloatArray:
     )
 
 
-def world_at_start(alternative: Alternative, timeline: Timeline, luck: Luck, target_wait_min: float) -> World:
+def world_at_start(
+    alternative: Alternative, timeline: Timeline, luck: RandomStreams, target_wait_min: float
+) -> World:
     """The baseline before its burn-in.
 
     Parameters
@@ -203,7 +205,7 @@ def world_at_start(alternative: Alternative, timeline: Timeline, luck: Luck, tar
     market, behaviour = alternative.market, alternative.behaviour
     places = settle_in(market, luck)
     network = build_network(market, luck, places)
-    past = Luck(_seed_of_past(luck.seed), luck.replication)
+    past = RandomStreams(_seed_of_past(luck.seed), luck.replication)
     state = _strangers(market, places, behaviour, luck)
     curves = solve_curves(market, behaviour.leaving)
     draw_initial_tenures(state, curves, behaviour.leaving, luck)
@@ -246,19 +248,19 @@ def world_at_start(alternative: Alternative, timeline: Timeline, luck: Luck, tar
     )
 
 
-def build_network(market: Market, luck: Luck, places: Places | None = None) -> Network:
+def build_network(market: Market, luck: RandomStreams, places: Places | None = None) -> Network:
     """Return the network of a replication; ``places`` are its people, if they are known already."""
     if isinstance(market.network, Network):
         return market.network
     return made_network(market.network, market.people, (places or settle_in(market, luck)).segment, luck)
 
 
-def _address(people: int, number: int = 0) -> Address:
+def _address(people: int, number: int = 0) -> DrawId:
     """Whose luck everybody has; ``number`` sets several numbers of a person apart."""
-    return Address.of(np.arange(people), 0, np.full(people, number, dtype=np.int64))
+    return DrawId.of(np.arange(people), 0, np.full(people, number, dtype=np.int64))
 
 
-def _strangers(market: Market, places: Places, behaviour: Behaviour, luck: Luck) -> State:
+def _strangers(market: Market, places: Places, behaviour: Behaviour, luck: RandomStreams) -> State:
     """Everybody where they live and bank, before they have lived through anything."""
     people, banks = market.people, len(market.banks)
     who = _address(people)
@@ -284,7 +286,7 @@ def _branches(
 ) -> list[list[BranchAtWork]]:
     """The branches of every bank that has maps, by bank."""
     segments, rules = len(alternative.market.segments), alternative.rules
-    if isinstance(rules, MarketRules) and not written_rules(rules):
+    if isinstance(rules, MarketRules) and not list_overridden_rules(rules):
         rules = None
     return [
         [
@@ -305,10 +307,10 @@ def _branches(
 
 
 def _first_visits(
-    branches: list[list[BranchAtWork]], state: State, timeline: Timeline, luck: Luck
+    branches: list[list[BranchAtWork]], state: State, timeline: Timeline, luck: RandomStreams
 ) -> list[Visits]:
     """Visits to each bank in the first month that has any to us; where cases go on, in a later one."""
-    memo, first_visits, since = Memo(), [Visits.none() for _ in branches], 0
+    memo, first_visits, since = DrawCache(), [Visits.none() for _ in branches], 0
     for month in range(len(timeline.months)):
         of_month = [
             Visits.together([Visits.none(), *(branch.month(state, month, luck, memo) for branch in of_bank)])
@@ -353,7 +355,7 @@ def _live_past(
     visits_a_month: FloatArray,
     behaviour: Behaviour,
     recovered: FloatArray,
-    luck: Luck,
+    luck: RandomStreams,
 ) -> None:
     """Let everybody live through their last visits to their bank; changes ``state``."""
     for bank in banks:
@@ -366,7 +368,7 @@ def _live_past(
     for still_to_come in range(_REMEMBERED, 0, -1):
         for bank in banks:
             mine = np.flatnonzero((count >= still_to_come) & (state.bank == bank.bank))
-            who = Address.of(mine, 0, np.full_like(mine, still_to_come))
+            who = DrawId.of(mine, 0, np.full_like(mine, still_to_come))
             live_through(state, bank.visits(mine, state, who, mine, luck), behaviour, recovered, luck)
 
 

@@ -23,7 +23,7 @@ from itertools import count
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import Key, PersonArray, market_loops
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.network.graph import Network
@@ -49,7 +49,7 @@ class Cascade:
 
 
 def reference_cascade(
-    stories: StoryBatch, network: Network, relay: float, luck: Luck
+    stories: StoryBatch, network: Network, relay: float, luck: RandomStreams
 ) -> Iterator[tuple[int, int, int, bool, int]]:
     """Yield (story, sender, recipient, strong, hops) for every exposure; slow, and meant to be read."""
     threshold = _relay_threshold(network, relay)
@@ -79,12 +79,12 @@ def reference_cascade(
                     yield story, person, friend, bool(network.strong[tie]), hops[friend]
 
 
-def _generator(story: Address, key: Key) -> Callable[[int, int], bytes]:
+def _generator(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
     """Return one story's random stream: 16 bytes for each (counter, attempt)."""
-    low, high, *own_key = compiled.words(story.low, story.high, story.day, key[0], key[1:])
+    low, high, *own_key = compiled.draw_words(story.low, story.high, story.day, key[0], key[1:])
 
     def draw(counter: int, attempt: int) -> bytes:
-        words = compiled.words(
+        words = compiled.draw_words(
             low, high, np.array([counter], dtype=np.uint32), attempt, (own_key[0].item(), own_key[1].item())
         )
         return words.astype("<u4").tobytes()
@@ -107,7 +107,7 @@ def relayed(
     hearings: Hearings,
     teller: PersonArray,
     relay: float,
-    address: Address,
+    address: DrawId,
     key: Key,
     parents: list[PersonArray] | None = None,
 ) -> Hearings:
@@ -121,7 +121,7 @@ def relayed(
     relay : mean number of people whom a hearer passes a story on to, >= 0, those who have heard it already
         included: along each of their ties with probability ``relay / network.mean_ties``, at most 1.
     address : shape (stories,), whose luck a story has.
-    key : of the stream of this luck (`Luck.key`).
+    key : of the stream of this luck (`RandomStreams.key`).
     parents : if given, receives the source of each new exposure; see `market_loops.pass_on`.
 
     Returns
@@ -138,10 +138,10 @@ def relayed(
         nobody = np.empty(0, dtype=np.int32)
         return Hearings(np.zeros_like(hearings.count), nobody, nobody.astype(np.bool_))
     telling = telling_struct(network, teller, hearings.begin, address, key)
-    return Hearings(*market_loops.pass_on(telling, hearings.listener, threshold, parents))
+    return Hearings(*market_loops.relay_stories(telling, hearings.listener, threshold, parents))
 
 
-def _trace_cascade(stories: StoryBatch, network: Network, relay: float, luck: Luck) -> Exposures:
+def _trace_cascade(stories: StoryBatch, network: Network, relay: float, luck: RandomStreams) -> Exposures:
     """Run the cascade with the exact sender and number of hops of each exposure."""
     first = listeners(network, stories.sender, stories.audience, stories.key, luck.key("telling/listeners"))
     parents: list[PersonArray] = []
@@ -166,7 +166,7 @@ def _trace_cascade(stories: StoryBatch, network: Network, relay: float, luck: Lu
 class Reached:
     """Stories of a month and whom they reached."""
 
-    tellings: market_loops.Told  # the stories
+    tellings: market_loops.StoryKeys  # the stories
     # begin, count: shape (2, stories), place in the lists of the first who heard each, and how many
     # did: from its teller, then from others
     begin: IntArray
@@ -177,35 +177,44 @@ class Reached:
 
 
 def _run_cascade(
-    stories: StoryBatch, network: Network, relay: float, luck: Luck, cache: list[Reached]
+    stories: StoryBatch, network: Network, relay: float, luck: RandomStreams, cache: list[Reached]
 ) -> Exposures:
     """Run the cascade without senders, and with 2 hops for everything that was passed on.
 
     Most stories of a month are the same in all options, so ``cache`` keeps whom the last option's reached.
     """
     key, size = stories.key, stories.sender.size
-    told = market_loops.Told(
-        low=key.low, high=key.high, day=key.day, teller=stories.sender, told=stories.audience, stories=size
+    told = market_loops.StoryKeys(
+        low=key.low,
+        high=key.high,
+        day=key.day,
+        sender=stories.sender,
+        audience=stories.audience,
+        stories=size,
     )
     reached = _reached(told, cache[-1] if cache else None, network, relay, luck)
     cache[:] = [reached]
     hops, row = np.divmod(np.arange(size, 3 * size), max(size, 1))
-    recipient, story, hops_of_each, strong = market_loops.list_hearings(
+    recipient, story, hops_of_each, strong = market_loops.list_exposures(
         (reached.listener, reached.strong), (reached.begin.ravel(), reached.count.ravel()), (row, hops)
     )
     return Exposures(story, recipient, strong, hops=hops_of_each)
 
 
 def _reached(
-    tellings: market_loops.Told, others: Reached | None, network: Network, relay: float, luck: Luck
+    tellings: market_loops.StoryKeys,
+    others: Reached | None,
+    network: Network,
+    relay: float,
+    luck: RandomStreams,
 ) -> Reached:
     """Whom stories reach; only those are followed that are not among the others."""
     place = np.full(tellings.stories, -1)
     if others is not None:
-        place = market_loops.find_told(tellings, others.tellings, network.people)
+        place = market_loops.match_stories(tellings, others.tellings, network.people)
     new = np.flatnonzero(place < 0)
-    teller, who = tellings.teller[new], Address(tellings.low, tellings.high, tellings.day)[new]
-    first = listeners(network, teller, tellings.told[new], who, luck.key("telling/listeners"))
+    teller, who = tellings.sender[new], DrawId(tellings.low, tellings.high, tellings.day)[new]
+    first = listeners(network, teller, tellings.audience[new], who, luck.key("telling/listeners"))
     further = relayed(network, first, teller, relay, who, luck.key("telling/relay"))
     begin = np.stack([first.begin[:-1], first.listener.size + further.begin[:-1]])
     count = np.stack([first.count, further.count])
@@ -224,7 +233,7 @@ def spread(
     temper: IntArray,
     network: Network,
     behaviour: Behaviour,
-    luck: Luck,
+    luck: RandomStreams,
     others: list[Reached] | None = None,
 ) -> Heard:
     """Run the cascade and the media on some visits, for programs that have no market around them."""

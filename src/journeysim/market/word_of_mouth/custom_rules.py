@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from journeysim.branch import Address, Luck, OwnRules
+from journeysim.branch import DrawId, OwnRules, RandomStreams
 from journeysim.errors import RuleError
 from journeysim.language import filled
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
@@ -42,7 +42,7 @@ class Customers:
     heard: FloatArray
     hazard_per_year: FloatArray
     horizon_month: int
-    luck: Luck = field(repr=False)
+    luck: RandomStreams = field(repr=False)
 
     def uniform(self, stream: str, *, monthly: bool = True) -> FloatArray:
         """Draw one common random number in (0, 1) for each customer: the same in every option.
@@ -53,7 +53,7 @@ class Customers:
         monthly : whether the numbers are new each month. If not, each person keeps one, as a lasting trait.
         """
         month = np.full(self.person.size, self.horizon_month if monthly else 0)
-        return self.luck.uniforms(f"hazard/{stream}", Address.of(self.person, int(monthly), month))
+        return self.luck.uniforms(f"hazard/{stream}", DrawId.of(self.person, int(monthly), month))
 
 
 class MarketRules(OwnRules):

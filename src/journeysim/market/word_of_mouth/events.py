@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from journeysim.branch import Address
+from journeysim.branch import DrawId
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, MarketMonth, StoryBatch
 from journeysim.market.word_of_mouth.reputation import Broadcast
 from journeysim.market.word_of_mouth.stories import told_at_most
@@ -71,7 +71,7 @@ def advance_events(
 
 def _uniform(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
     """Draw one number for each person and event, whatever the month."""
-    return month.luck.uniforms(stream, Address.of(person, event.tag, np.zeros_like(person)))
+    return month.luck.uniforms(stream, DrawId.of(person, event.tag, np.zeros_like(person)))
 
 
 def _publish(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
@@ -81,7 +81,7 @@ def _publish(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[St
     )
     readers, zero = order[: event.reach], np.zeros(1, dtype=np.int64)
     story = StoryBatch(
-        key=Address.of(zero, event.tag, zero),
+        key=DrawId.of(zero, event.tag, zero),
         sender=np.full(1, -1, dtype=np.int32),
         bank=zero + event.bank,
         sign=zero + event.sign,
@@ -100,8 +100,8 @@ def _retell(month: MarketMonth, stories: StoryBatch, heard: Exposures, tag: int)
     _, first = np.unique(kind * month.network.people + heard.recipient, return_index=True)
     heard = heard[first]
     source, day = stories[heard.story.astype(np.int64)], np.full(first.size, month.number)
-    low, high = luck.words(f"retold/{tag}", Address.of(heard.recipient.astype(np.int64), kind[first], day))
-    key = Address(low, high, day.astype(np.uint32))
+    low, high = luck.words(f"retold/{tag}", DrawId.of(heard.recipient.astype(np.int64), kind[first], day))
+    key = DrawId(low, high, day.astype(np.uint32))
     u = luck.uniforms("retold/audience", key)
     good, bad = (
         np.searchsorted(told_at_most(mean, telling.dispersion), u, side="right")

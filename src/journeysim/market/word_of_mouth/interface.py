@@ -12,8 +12,8 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.branch import Address, Luck
-from journeysim.branch.sampling.streams import Columns
+from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.streams import ColumnArrays
 from journeysim.compiled import PersonArray
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State
@@ -27,7 +27,7 @@ NO_EVENT = -1
 
 
 @dataclass(frozen=True)
-class StoryBatch(Columns):
+class StoryBatch(ColumnArrays):
     """The stories told in a month; arrays of shape (stories,).
 
     Attributes
@@ -42,7 +42,7 @@ class StoryBatch(Columns):
     event : number of the scenario's event that it retells, or -1.
     """
 
-    key: Address
+    key: DrawId
     sender: PersonArray
     bank: IntArray
     sign: IntArray
@@ -57,12 +57,12 @@ class StoryBatch(Columns):
         key, zero = visits.luck_address[stories.visit], np.zeros(stories.sign.size, dtype=np.int64)
         return cls(key, stories.teller, stories.bank, stories.sign, stories.told, zero, zero, zero + NO_EVENT)
 
-    def ids(self, luck: Luck) -> IntArray:
+    def ids(self, luck: RandomStreams) -> IntArray:
         """Return an id for each story, which all its retellings share."""
         return np.where(self.depth > 0, self.origin, story_ids(self.key, luck))
 
 
-def story_ids(key: Address, luck: Luck) -> IntArray:
+def story_ids(key: DrawId, luck: RandomStreams) -> IntArray:
     """Hash the draw ids of stories to 63-bit numbers."""
     low, high = luck.words("story/id", key)
     return (high.astype(np.int64) >> 1) << 32 | low.astype(np.int64)
@@ -139,7 +139,7 @@ class MarketMonth:
     people: State
     behaviour: Behaviour
     memory: dict[str, Any]
-    luck: Luck = field(repr=False)
+    luck: RandomStreams = field(repr=False)
     trace: bool = False  # whether exact senders and hops are wanted
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
 
@@ -158,10 +158,10 @@ class MarketMonth:
         """
         person = np.asarray(person, dtype=np.int64)
         if story is None:
-            key = Address.of(person, 0, np.full(person.size, self.number))
+            key = DrawId.of(person, 0, np.full(person.size, self.number))
         else:
             low, high = self.luck.words("model/story", self.stories.key)
-            key = Address(low.take(story), high.take(story), person.astype(np.uint32))
+            key = DrawId(low.take(story), high.take(story), person.astype(np.uint32))
         return self.luck.uniforms(f"model/{stream}", key)
 
     def first_hand(self) -> Exposures:

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, SignArray, market_loops
 from journeysim.market.customers.satisfaction import Temper, Visits
 from journeysim.market.customers.state import State
@@ -29,20 +29,22 @@ from journeysim.units import BoolArray, IntArray
 class Broadcast:
     """Stories that reach people through the media, without a sender."""
 
-    key: Address  # shape (stories,), draw id of each story
+    key: DrawId  # shape (stories,), draw id of each story
     bank: IntArray  # shape (stories,)
     sign: int  # +1 or -1
     readers: PersonArray  # shape (stories, reach)
     event: int = NO_EVENT  # number of the scenario's event
 
 
-def broadcast_complaints(visits: Visits, temper: IntArray, people: int, reach: int, luck: Luck) -> Broadcast:
+def broadcast_complaints(
+    visits: Visits, temper: IntArray, people: int, reach: int, luck: RandomStreams
+) -> Broadcast:
     """Draw the readers of this month's public complaints; everybody is equally likely to read one."""
     public = np.flatnonzero(temper == Temper.GOES_PUBLIC)
     key = visits.luck_address[public]
     low, high = luck.words("media", key)
     nth = np.arange(min(reach, people), dtype=np.uint32)
-    each = Address((low[:, None] + nth).ravel(), np.repeat(high, nth.size), np.repeat(key.day, nth.size))
+    each = DrawId((low[:, None] + nth).ravel(), np.repeat(high, nth.size), np.repeat(key.day, nth.size))
     readers = (luck.uniforms("media/reader", each) * people).astype(np.int32)
     return Broadcast(key, visits.bank[public], -1, readers.reshape(low.size, nth.size))
 
@@ -86,7 +88,7 @@ def take_in(state: State, heard: Heard, rules: HearingRules) -> None:
     heard goes to (1 - w) · before + w · S/L with w = 1 - exp(-L), whatever the order of the stories.
     A good story pulls to 1, not to the visit's score: else a mildly good one would lower a good name.
     """
-    market_loops.take_in(
+    market_loops.update_reputation(
         state.heard,
         (
             np.asarray(heard.listener, dtype=np.int32),

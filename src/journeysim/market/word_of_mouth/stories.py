@@ -21,7 +21,7 @@ from functools import lru_cache
 import numpy as np
 
 from journeysim import compiled
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import Key, PersonArray, market_loops
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.network.graph import Network
@@ -62,14 +62,14 @@ def told_at_most(mean: float, dispersion: float) -> FloatArray:
     return np.cumsum(terms)
 
 
-def stories_of(visits: Visits, rules: TellingRules, luck: Luck) -> Stories:
+def stories_of(visits: Visits, rules: TellingRules, luck: RandomStreams) -> Stories:
     """Which visits are told, and to how many people."""
     who, score, probability = visits.luck_address, visits.score, rules.probability
     if rules.intensity:
         # The C loop has one probability for all, so visits that are not told get a score that nobody tells.
         chance = probability * (np.abs(score) / _TYPICAL_SCORE) ** rules.intensity
         score, probability = np.where(luck.uniforms("telling", who) < chance, score, rules.good_above), 1.0
-    visit, people_told = market_loops.choose_told(
+    visit, people_told = market_loops.sample_stories(
         score,
         (who.low, who.high, who.day),
         (rules.good_above, rules.bad_below),
@@ -108,7 +108,7 @@ class Hearings:
 
 
 def listeners(
-    network: Network, teller: PersonArray, people_told: PersonArray, address: Address, key: Key
+    network: Network, teller: PersonArray, people_told: PersonArray, address: DrawId, key: Key
 ) -> Hearings:
     """Whom each story is told to: people tied to the teller in random order, then anybody.
 
@@ -120,7 +120,7 @@ def listeners(
     teller : shape (stories,), who tells it.
     people_told : shape (stories,), how many people are told, >= 0; at most all others are.
     address : shape (stories,), whose luck a story has; no two stories share one.
-    key : of the stream of this luck (`Luck.key`).
+    key : of the stream of this luck (`RandomStreams.key`).
 
     Returns
     -------
@@ -130,20 +130,22 @@ def listeners(
     nobody = np.empty(0, dtype=np.int32)
     count = np.clip(people_told, 0, network.people - 1).astype(np.int64)
     begin = Hearings(count, nobody, nobody.astype(np.bool_)).begin
-    return Hearings(count, *market_loops.tell(telling_struct(network, teller, begin, address, key)))
+    return Hearings(
+        count, *market_loops.draw_recipients(telling_struct(network, teller, begin, address, key))
+    )
 
 
 def telling_struct(
-    network: Network, teller: PersonArray, begin: IntArray, address: Address, key: Key
-) -> market_loops.Telling:
+    network: Network, teller: PersonArray, begin: IntArray, address: DrawId, key: Key
+) -> market_loops.CascadeInputs:
     """Pack stories and the network for ``compiled/telling.c``."""
-    return market_loops.Telling(
+    return market_loops.CascadeInputs(
         first=network.first,
         tie=network.tie,
         strong=network.strong,
         people=network.people,
-        teller=np.ascontiguousarray(teller, dtype=np.int32),
+        sender=np.ascontiguousarray(teller, dtype=np.int32),
         begin=begin,
-        words=compiled.words(address.low, address.high, address.day, key[0], key[1:]),
+        words=compiled.draw_words(address.low, address.high, address.day, key[0], key[1:]),
         stories=teller.size,
     )

@@ -15,7 +15,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import MetricKey, Run, values_by_metric
-from journeysim.branch import deciding_steps
+from journeysim.branch import find_deciding_steps
 from journeysim.journey import (
     LEAVE,
     Journey,
@@ -265,7 +265,7 @@ def lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> Lost
         chosen = next(each for each in run.scenario.options if each.name == option)
         steps = steps_of_branch(run.scenario, chosen, replication)
     ends = steps[
-        deciding_steps(
+        find_deciding_steps(
             steps["step"].to_numpy(),
             steps["queue"].is_not_null().to_numpy(),
             (steps["outcome"] == "served").to_numpy(),

@@ -17,7 +17,7 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer import Run, estimate_document
-from journeysim.branch import paid_hours_per_week
+from journeysim.branch import compute_weekly_paid_hours
 from journeysim.errors import InputError, nearest
 from journeysim.journey import (
     MOST_DAYS,
@@ -425,7 +425,7 @@ class Staffing:
         return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(FOUND))
 
     def cost_per_week(self, option: str) -> float:
-        """Cost of all staff in a week with every weekday that is open; see `paid_hours_per_week`."""
+        """Cost of all staff in a week with every weekday that is open; see `compute_weekly_paid_hours`."""
         staff = self.journey.staff
         return math.fsum(n * staff[name].cost_per_hour for name, n in self._paid_hours(option).items())
 
@@ -444,7 +444,7 @@ class Staffing:
     def _paid_hours(self, option: str) -> dict[str, float]:
         today = self.run.scenario.baseline_option
         journey = today.journey if option == TODAY else self.journey
-        return paid_hours_per_week(journey, [day.date for day in today.days])
+        return compute_weekly_paid_hours(journey, [day.date for day in today.days])
 
     def usual_week(self) -> dict[str, Roster]:
         """Shifts found for each weekday that is open, by its name; without those that busier dates add."""

@@ -12,7 +12,7 @@ import polars as pl
 import pytest
 from tests.support.branch.days import MONDAY, batches_of, changed, journey_of
 
-from journeysim.branch import ReplicationResult, days_before, open_days, simulate_replication
+from journeysim.branch import ReplicationResult, list_open_days, list_warm_up_days, simulate_replication
 from journeysim.journey import RecordedArrivals
 from journeysim.units import TICKS_PER_MINUTE
 
@@ -44,7 +44,7 @@ def calls(after: Any = "2 days", **changes: Any) -> dict[str, Any]:
 
 def run(data: dict[str, Any], days: int, closed: Collection[date] = (), seed: int = 1) -> ReplicationResult:
     journey = journey_of(data)
-    opened = open_days(journey, MONDAY, days, closed)
+    opened = list_open_days(journey, MONDAY, days, closed)
     return simulate_replication(journey, opened, seed=seed, replication=0, target_wait_min=5, keep_steps=True)
 
 
@@ -70,8 +70,8 @@ class TestDaysBefore:
 
     def settled(self, data: dict[str, Any], days: int) -> ReplicationResult:
         journey = journey_of(data)
-        opened = open_days(journey, MONDAY, days)
-        all_days = (*days_before(journey, opened[0]), *opened)
+        opened = list_open_days(journey, MONDAY, days)
+        all_days = (*list_warm_up_days(journey, opened[0]), *opened)
         return simulate_replication(
             journey, all_days, seed=1, replication=0, target_wait_min=5, keep_steps=True
         )
@@ -100,7 +100,7 @@ class TestDaysBefore:
     def test_there_are_none_without_later_contacts(self) -> None:
         data = calls(touchpoints__counter__next=[{"to": "desk"}])
         journey = journey_of(data)
-        assert days_before(journey, open_days(journey, MONDAY, 1)[0]) == ()
+        assert list_warm_up_days(journey, list_open_days(journey, MONDAY, 1)[0]) == ()
 
 
 @pytest.mark.parametrize(
@@ -295,7 +295,7 @@ class TestTimeOfDay:
         hours["tue"]["open"] = f"{minutes[0] // 60:02}:00"
         _, tuesday = batches_of(journey_of(calls("1 day", hours=hours, arrivals=changes)), 2)
         again = tuesday.arrivals[tuesday.arrivals.contact == 2]
-        numbers = tuesday.draws.luck.uniforms("follow-up/time", again.luck_address)
+        numbers = tuesday.draws.streams.uniforms("follow-up/time", again.draw_id)
         expected = np.interp(numbers * contacts[-1], contacts, minutes)
         assert expected.size > 10
         assert again.tick / TICKS_PER_MINUTE == pytest.approx(expected, abs=1e-6)
@@ -307,7 +307,7 @@ class TestTimeOfDay:
         journey.arrivals._recorded = RecordedArrivals(dates, day, minute, None, None, None, None)
         _, tuesday = batches_of(journey, 2)
         again = tuesday.arrivals[tuesday.arrivals.contact == 2]
-        numbers = tuesday.draws.luck.uniforms("follow-up/time", again.luck_address)
+        numbers = tuesday.draws.streams.uniforms("follow-up/time", again.draw_id)
         edges = [540, *sorted(minute[minute > 540]), 660]
         expected = np.interp(numbers * (len(edges) - 1), range(len(edges)), edges)
         assert again.tick / TICKS_PER_MINUTE == pytest.approx(expected, abs=1e-6)

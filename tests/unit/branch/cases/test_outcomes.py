@@ -9,14 +9,14 @@ import pytest
 from tests.support.mortgage import AFTER, DROPS, MORTGAGE, PATIENCE, mortgage
 
 from journeysim.branch import (
-    Luck,
     PendingContacts,
-    days_before,
-    open_days,
-    short_log,
+    RandomStreams,
+    count_warm_up_days,
+    detect_short_log,
+    list_open_days,
+    list_warm_up_days,
+    simulate_batches,
     simulate_replication,
-    simulated_days,
-    warm_up_days,
 )
 from journeysim.journey import expected_case_visits, load_journey
 
@@ -28,8 +28,8 @@ BUSY = {"arrivals.scale": SCALE, "staff.advisers.count": 1000}
 
 def simulate(journey, days=None, engine="compiled"):
     """Return the metrics of cases by name: that of the metric, the outcome, the step or the exit."""
-    opened = open_days(journey, MONDAY, days)
-    all_days = (*days_before(journey, opened[0]), *opened)
+    opened = list_open_days(journey, MONDAY, days)
+    all_days = (*list_warm_up_days(journey, opened[0]), *opened)
     result = simulate_replication(journey, all_days, seed=1, replication=0, target_wait_min=10, engine=engine)
     scopes = ("all", "outcome", "funnel", "exit")
     return {row.name or row.metric: row.value for row in result.metrics if row.scope in scopes}
@@ -140,12 +140,12 @@ def test_warm_up_covers_the_slowest_need_and_other_needs_do_not_dilute_the_succe
 
 @pytest.mark.parametrize("changes", [QUERY, {AFTER: "56 days", DROPS: 0.995}], ids=["beside a query", "rare"])
 def test_warm_up_covers_the_slowest_need_in_a_map_without_outcomes(changes):
-    assert 56 <= warm_up_days(mortgage(changes, NO_OUTCOMES)) <= 70
+    assert 56 <= count_warm_up_days(mortgage(changes, NO_OUTCOMES)) <= 70
 
 
 def test_a_warm_up_that_was_long_enough_keeps_its_length():
     """The estimate is 15 days between contacts, times ln 0.02 / ln (1 - 1 / 1.7), plus one."""
-    assert warm_up_days(mortgage({AFTER: "14 days"}, NO_OUTCOMES)) == 67
+    assert count_warm_up_days(mortgage({AFTER: "14 days"}, NO_OUTCOMES)) == 67
 
 
 def recorded(tmp_path, days, changes):
@@ -164,7 +164,7 @@ def recorded(tmp_path, days, changes):
 @pytest.mark.parametrize("delay", [7, 28])
 def test_a_faster_decision_creates_no_sales_on_recorded_arrivals(tmp_path, delay):
     journey, applicants = recorded(tmp_path, 42, {AFTER: f"{delay} days"})
-    assert short_log(journey, open_days(journey, MONDAY)) is None
+    assert detect_short_log(journey, list_open_days(journey, MONDAY)) is None
     found = simulate(journey)
     assert found["success_fraction"] == 1
     assert found["successes_per_day"] == pytest.approx(applicants)
@@ -173,7 +173,7 @@ def test_a_faster_decision_creates_no_sales_on_recorded_arrivals(tmp_path, delay
 
 def test_a_log_shorter_than_a_case_is_reported(tmp_path):
     journey, _ = recorded(tmp_path, 12, {})
-    assert short_log(journey, open_days(journey, MONDAY)) == (12, 14)
+    assert detect_short_log(journey, list_open_days(journey, MONDAY)) == (12, 14)
 
 
 def test_open_cases_go_on_under_a_map_without_the_delay_or_count_as_withdrawn():
@@ -182,12 +182,14 @@ def test_open_cases_go_on_under_a_map_without_the_delay_or_count_as_withdrawn():
     no_signing = at_once.patched(
         {"touchpoints.talk.next": [{"to": "leave", "outcome": "signed"}]}, ["touchpoints.sign"]
     )
-    days, luck = open_days(before, MONDAY, 20), Luck(1, 0)
+    days, luck = list_open_days(before, MONDAY, 20), RandomStreams(1, 0)
     pending = PendingContacts(days)
-    began = sum(batch.arrivals.tick.size for batch in simulated_days(before, days[:5], luck, pending=pending))
+    began = sum(
+        batch.arrivals.tick.size for batch in simulate_batches(before, days[:5], luck, pending=pending)
+    )
     for journey, outcome in ((at_once, "signed"), (no_signing, "withdrawn")):
-        batches = simulated_days(journey, days[5:], luck, pending=pending.carried_over(days))
-        assert sum(batch.totals(10).cases.ended[outcome] for batch in batches) == began > 0
+        batches = simulate_batches(journey, days[5:], luck, pending=pending.carry_over(days))
+        assert sum(batch.compute_totals(10).cases.cases_by_outcome[outcome] for batch in batches) == began > 0
 
 
 @pytest.mark.parametrize(
@@ -205,10 +207,10 @@ def test_open_cases_go_on_under_a_map_without_the_delay_or_count_as_withdrawn():
 def test_expected_visits_allow_for_withdrawals(patience):
     delay = {"uniform": {"low": "1 day", "high": "14 days"}}
     journey = mortgage(BUSY | {"hours": {"every day": "09:00-17:00"}, AFTER: delay, PATIENCE: patience})
-    (batch,) = simulated_days(
-        journey.patched({"arrivals.scale": 1000}), open_days(journey, MONDAY, 1), Luck(1, 0)
+    (batch,) = simulate_batches(
+        journey.patched({"arrivals.scale": 1000}), list_open_days(journey, MONDAY, 1), RandomStreams(1, 0)
     )
-    waiting = 1 - np.mean(batch.ends.outcome >= 0)
+    waiting = 1 - np.mean(batch.endings.outcome >= 0)
     assert expected_case_visits(journey)[1, 0] == pytest.approx(waiting, abs=0.015)
 
 

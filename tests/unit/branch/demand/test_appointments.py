@@ -9,7 +9,7 @@ import pytest
 from tests.support.branch.days import changed, journey_of
 from tests.support.market.small_markets import SMALL
 
-from journeysim.branch import plan_with_slots_taken, slots_beside
+from journeysim.branch import compare_slots, compile_plan_with_bookings
 
 WEEKS = [date(2027, 1, 4) + timedelta(days=day) for day in range(28)]
 BOOKED = {"arrivals.appointments": {"every": "1 h", "taken": 0.5}}
@@ -20,10 +20,10 @@ def slots_of(changes: dict[str, Any], taken: float = 0.5):
     """Slots today and with changes, and the share taken of the plan's."""
     usual = changed(SMALL, BOOKED | {"arrivals.appointments.taken": taken})
     maps = journey_of(usual), journey_of(changed(usual, changes))
-    slots, rule = slots_beside(*maps, WEEKS), plan_with_slots_taken(*maps, WEEKS).appointments
+    slots, rule = compare_slots(*maps, WEEKS), compile_plan_with_bookings(*maps, WEEKS).appointments
     assert slots is not None
     assert rule is not None
-    assert rule.taken == pytest.approx(slots[1].taken)
+    assert rule.taken == pytest.approx(slots[1].booked_share)
     return *slots, rule.taken
 
 
@@ -60,10 +60,10 @@ def test_where_all_slots_are_taken_so_are_more_of_them():
 def test_with_fewer_slots_one_is_free_later():
     # Who asks on a Monday comes the next day, on a Tuesday after six; without Tuesdays after 7 and 6.
     usual, now, _ = slots_of({"arrivals.day_of_week.tue": 0}, taken=0.4)
-    assert (usual.days_until_free(), now.days_until_free()) == pytest.approx((3.5, 6.5), rel=0.05)
+    assert (usual.compute_lead_days(), now.compute_lead_days()) == pytest.approx((3.5, 6.5), rel=0.05)
 
 
 def test_without_slots_there_is_nothing_to_compare():
     without = journey_of(SMALL)
-    assert slots_beside(without, without, WEEKS) is None
-    assert slots_beside(journey_of(changed(SMALL, BOOKED)), without, WEEKS) is None
+    assert compare_slots(without, without, WEEKS) is None
+    assert compare_slots(journey_of(changed(SMALL, BOOKED)), without, WEEKS) is None

@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from tests.support.branch.days import batches_of, journey_of, one_queue
 
-from journeysim.branch import OwnRules, VisitSoFar, metrics_of
+from journeysim.branch import OwnRules, VisitSoFar, compute_metrics
 
 ALWAYS = {"open": "00:00", "close": "24:00"}
 DAY_MIN = 24 * 60
@@ -23,7 +23,7 @@ def machines(count: int = 5, back_after: Any = "90 min", **changes: Any) -> dict
 
 def visits(data: dict[str, Any], days: int = 1, **options: Any) -> pl.DataFrame:
     """Who was there, from when to when, in minutes from the first midnight on."""
-    steps = pl.concat([batch.table() for batch in batches_of(journey_of(data), days, **options)])
+    steps = pl.concat([batch.to_table() for batch in batches_of(journey_of(data), days, **options)])
     since_first = pl.col("joined_min", "ended_min") + DAY_MIN * pl.col("day")
     return steps.select("customer_id", "segment", since_first)
 
@@ -43,7 +43,7 @@ def test_a_visit_counts_on_the_day_on_which_it_begins() -> None:
     """Machines are in the branch most of the time, so that few of the visits that were drawn take place."""
     data = machines(hours=ALWAYS, touchpoints__counter__service={"constant": "6 h"})
     (batch,) = batches_of(journey_of(data), 14)
-    table = batch.table()
+    table = batch.to_table()
     assert table["joined_min"].is_between(0, DAY_MIN, closed="left").all()
     # Two servers mend four a day each.
     assert table.group_by("day").len()["len"].to_list() == [8] * 14
@@ -75,10 +75,14 @@ def test_they_come_beside_the_others() -> None:
     data = machines()
     data["arrivals"]["per_hour"] = 20
     (batch,) = batches_of(journey_of(data))
-    metrics = {metric.metric: metric.value for metric in metrics_of(batch.totals(5)) if metric.scope == "all"}
-    table = batch.table().filter(pl.col("customer_id").is_not_null())
+    metrics = {
+        metric.metric: metric.value
+        for metric in compute_metrics(batch.compute_totals(5))
+        if metric.scope == "all"
+    }
+    table = batch.to_table().filter(pl.col("customer_id").is_not_null())
     here = (table["ended_min"].clip(upper_bound=660) - table["joined_min"]).sum()
-    assert 0 < table.height < batch.table().height
+    assert 0 < table.height < batch.to_table().height
     assert metrics["away_fraction"] == pytest.approx(1 - here / (5 * 120))
 
 

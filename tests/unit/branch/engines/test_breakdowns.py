@@ -10,7 +10,7 @@ import pytest
 from tests.support.branch.days import batch_of, bounds, changed, journey_of
 from tests.support.branch.worked_days import counter, rows, times
 
-from journeysim.branch import NONE, Counts, GroupSum, SimulatedDays, metrics_of
+from journeysim.branch import NONE, GroupSum, ServerSchedule, SimulatedDays, compute_metrics
 from journeysim.units import TICKS_PER_MINUTE, to_ticks
 
 EVERY_TWENTY = {"uptime": {"constant": "20 min"}, "repair": {"constant": "5 min"}}
@@ -26,16 +26,18 @@ def machines(count: Any, breakdown: dict[str, Any] = EVERY_TWENTY, **changes: An
     return counter(**{"staff": {"machines": staff}} | changes)
 
 
-def capacity(data: dict[str, Any], days: int = 1, group: int = 0) -> list[Counts]:
+def capacity(data: dict[str, Any], days: int = 1, group: int = 0) -> list[ServerSchedule]:
     return [day[group] for day in batch_of(journey_of(data), days).draws.capacity]
 
 
-def counts(*changes: tuple[float, int]) -> Counts:
+def counts(*changes: tuple[float, int]) -> ServerSchedule:
     """Counts from minutes after opening."""
-    return Counts(tuple(to_ticks(540 + minute) for minute, _ in changes), tuple(n for _, n in changes))
+    return ServerSchedule(
+        tuple(to_ticks(540 + minute) for minute, _ in changes), tuple(n for _, n in changes)
+    )
 
 
-def at(of_day: Counts, ticks: np.ndarray) -> np.ndarray:
+def at(of_day: ServerSchedule, ticks: np.ndarray) -> np.ndarray:
     """What the counts are at each tick."""
     return np.array(of_day.counts)[np.searchsorted(of_day.ticks, ticks, side="right") - 1]
 
@@ -146,7 +148,7 @@ def test_a_shorter_roster_keeps_the_first_machines() -> None:
 
 
 def luck_of(batch: SimulatedDays) -> list[list[int]]:
-    return [batch.arrivals.tick.tolist(), batch.draws.step(0, 0).service.tolist()]
+    return [batch.arrivals.tick.tolist(), batch.draws.get_step_draws(0, 0).service.tolist()]
 
 
 def test_breakdowns_move_nobody_and_are_moved_by_nobody() -> None:
@@ -166,7 +168,7 @@ def test_breakdowns_move_nobody_and_are_moved_by_nobody() -> None:
 def test_a_breakdown_is_neither_overtime_nor_less_to_pay() -> None:
     data = changed(machines(1), {"staff.machines.cost_per_hour": 60, "arrivals.per_hour": 30})
     batch = batch_of(journey_of(data), 20)
-    totals, steps = batch.totals(5), batch.steps
+    totals, steps = batch.compute_totals(5), batch.steps
     assert totals.staff[0, GroupSum.ROSTERED_TICKS] == 20 * to_ticks(60)
     # Some are served by a machine that has broken down.
     assert any(
@@ -177,7 +179,7 @@ def test_a_breakdown_is_neither_overtime_nor_less_to_pay() -> None:
     )
     after_closing = (steps.ended - np.clip(steps.started, to_ticks(600), steps.ended)).sum()
     assert totals.staff[0, GroupSum.OVERTIME_TICKS] == after_closing
-    values = {(m.name, m.metric): m.value for m in metrics_of(totals)}
+    values = {(m.name, m.metric): m.value for m in compute_metrics(totals)}
     assert values["machines", "staff_cost_per_day"] == pytest.approx(
         60 + values["machines", "overtime_min_per_day"]
     )

@@ -11,7 +11,14 @@ import pytest
 from tests.support.branch.days import MONDAY, batches_of, journey_of, with_log
 from tests.support.branch.worked_days import counter
 
-from journeysim.branch import Luck, OwnRules, VisitSoFar, metrics_of, open_days, simulated_days
+from journeysim.branch import (
+    OwnRules,
+    RandomStreams,
+    VisitSoFar,
+    compute_metrics,
+    list_open_days,
+    simulate_batches,
+)
 from journeysim.journey import Journey
 from journeysim.units import TICKS_PER_MINUTE
 
@@ -31,7 +38,7 @@ def came(data: dict[str, Any], *minutes: float) -> Journey:
 
 def starts(journey: Journey, engine: str) -> list[tuple[float, float | None]]:
     """When each joined and was served, by the clock of the day on which the visit began."""
-    tables = [batch.table() for batch in batches_of(journey, 2, engine=engine)]
+    tables = [batch.to_table() for batch in batches_of(journey, 2, engine=engine)]
     return [row for table in tables for row in table.select("joined_min", "started_min").rows()]
 
 
@@ -49,7 +56,7 @@ def test_long_run_waits_are_those_of_a_queue_that_never_ends() -> None:
     """M/M/1 with a load of .8: E[W] is four services. Days that begin with nobody inside have 33 minutes."""
     service = {"exponential": {"mean": "10 min"}}
     data = counter(hours=ALWAYS, arrivals__per_hour=4.8, touchpoints__counter__service=service)
-    waits = np.concatenate([batch.steps.wait() for batch in batches_of(journey_of(data), 500)])
+    waits = np.concatenate([batch.steps.compute_waits() for batch in batches_of(journey_of(data), 500)])
     assert waits.mean() / TICKS_PER_MINUTE == pytest.approx(40, rel=0.1)
 
 
@@ -60,7 +67,9 @@ def test_who_goes_at_midnight_serves_who_waits(engine: str) -> None:
 
 def test_nobody_works_overtime_at_midnight() -> None:
     (both,) = batches_of(came(counter(hours=ALWAYS, staff__tellers__cost_per_hour=1), -1, 9), 2)
-    metrics = {(metric.name, metric.metric): metric.value for metric in metrics_of(both.totals(5))}
+    metrics = {
+        (metric.name, metric.metric): metric.value for metric in compute_metrics(both.compute_totals(5))
+    }
     assert metrics["tellers", "overtime_min_per_day"] == 0
     assert metrics["tellers", "utilisation"] == 5 / 1440
 
@@ -68,7 +77,7 @@ def test_nobody_works_overtime_at_midnight() -> None:
 def test_a_run_does_not_begin_with_nobody_inside() -> None:
     # Each hour brings more work than one teller does, so that the line only grows.
     journey = journey_of(counter(hours=ALWAYS, arrivals__per_hour=13))
-    first = batches_of(journey)[0].table()
+    first = batches_of(journey)[0].to_table()
     assert first["date"].unique().to_list() == [MONDAY]
     assert first["started_min"][0] > 60
 
@@ -82,7 +91,7 @@ def test_rules_go_by_the_clock_of_the_day() -> None:
             return None
 
     journey = came(counter(hours=ALWAYS), -2, 1)
-    list(simulated_days(journey, open_days(journey, MONDAY), Luck(1, 0), rules=Watching()))
+    list(simulate_batches(journey, list_open_days(journey, MONDAY), RandomStreams(1, 0), rules=Watching()))
     assert seen == [(1438, 1438), (1, 3)]
 
 

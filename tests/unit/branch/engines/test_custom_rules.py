@@ -15,11 +15,11 @@ from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_lo
 from tests.support.branch.worked_days import OPENS, by_segment, counter, with_desk
 
 from journeysim.branch import (
+    CompletedStep,
     OwnRules,
     ReplicationResult,
-    StepSoFar,
     VisitSoFar,
-    open_days,
+    list_open_days,
     simulate_replication,
 )
 from journeysim.errors import JourneySimError, RouteError, RuleError
@@ -41,7 +41,7 @@ def rules(
 
 
 def simulated(journey: Journey, own: OwnRules | None, days: int = 1) -> ReplicationResult:
-    opened = open_days(journey, MONDAY, days)
+    opened = list_open_days(journey, MONDAY, days)
     return simulate_replication(
         journey, opened, seed=1, replication=0, target_wait_min=5, keep_steps=True, rules=own
     )
@@ -116,7 +116,7 @@ class TestRouting:
 
     def test_steps_that_are_over_are_written_down_once(self) -> None:
         # A thousand steps, each shown with all before it, would take minutes.
-        calls: list[tuple[StepSoFar, ...]] = []
+        calls: list[tuple[CompletedStep, ...]] = []
 
         def goes_to(visit: VisitSoFar, touchpoint: str) -> str:
             calls.append(visit.steps)
@@ -263,8 +263,8 @@ class TestWhatRulesSee:
             ("goes_to", "desk", 12, 4),
         ]
         assert {(v.need, v.arrived_min, v.has_failed) for _, _, v in second} == {("cash", OPENS + 1, False)}
-        counted = StepSoFar("counter", OPENS + 1, OPENS + 5, OPENS + 9, "served")
-        desk = StepSoFar("desk", OPENS + 9, OPENS + 9, OPENS + 12, "served")
+        counted = CompletedStep("counter", OPENS + 1, OPENS + 5, OPENS + 9, "served")
+        desk = CompletedStep("desk", OPENS + 9, OPENS + 9, OPENS + 12, "served")
         assert [v.steps for _, _, v in second] == [(), (counted,), (counted,), (counted, desk)]
 
     def test_failures_and_waits_that_were_given_up(self) -> None:
@@ -284,9 +284,9 @@ class TestWhatRulesSee:
         (visit,) = calls
         assert (visit.segment, visit.waited_min, visit.has_failed) == ("b", 2, True)
         assert visit.steps == (
-            StepSoFar("counter", OPENS + 1, None, OPENS + 3, "reneged"),
-            StepSoFar("desk", OPENS + 3, OPENS + 3, OPENS + 6, "failed"),
-            StepSoFar("form", OPENS + 6, OPENS + 6, OPENS + 7, "served"),
+            CompletedStep("counter", OPENS + 1, None, OPENS + 3, "reneged"),
+            CompletedStep("desk", OPENS + 3, OPENS + 3, OPENS + 6, "failed"),
+            CompletedStep("form", OPENS + 6, OPENS + 6, OPENS + 7, "served"),
         )
 
     def test_priority_is_asked_of_who_has_to_wait(self) -> None:

@@ -9,7 +9,7 @@ import pytest
 from tests.support.branch.days import MONDAY, batch_of, changed, compile_plan, journey_of, with_log
 from tests.support.branch.worked_days import Row, by_segment, counter, rows, times
 
-from journeysim.branch import Rank, open_days, simulate_replication
+from journeysim.branch import Rank, list_open_days, simulate_replication
 
 
 def tills(**changes: Any) -> dict[str, Any]:
@@ -297,7 +297,7 @@ class TestStartingLines:
             touchpoints__counter__service={"constant": "1 s"},
         )
         journey = journey_of(data)
-        days = open_days(journey, MONDAY, 200)
+        days = list_open_days(journey, MONDAY, 200)
         steps = simulate_replication(
             journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
         ).steps
@@ -334,5 +334,5 @@ class TestStartingLines:
             assert one.arrivals.tick.size == 3
             for name in ("segment", "need"):
                 assert getattr(one.arrivals, name).tolist() == getattr(other.arrivals, name)[mine].tolist()
-            services = one.draws.step(0, 0).service, other.draws.step(0, 0).service[mine]
+            services = one.draws.get_step_draws(0, 0).service, other.draws.get_step_draws(0, 0).service[mine]
             assert services[0].tolist() == services[1].tolist()

@@ -11,7 +11,7 @@ import pytest
 from tests.support.branch.days import batch_of, changed, journey_of, with_log
 from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
-from journeysim.branch import LEAVE, NONE, Outcome, compile_map
+from journeysim.branch import LEAVE, NONE, StepOutcome, compile_map
 from journeysim.errors import RouteError
 from journeysim.units import TICKS_PER_MINUTE
 
@@ -598,7 +598,7 @@ class TestClosing:
         data = with_desk(counter(hours__at_close="leave"))
         journey = with_log(journey_of(data), [(OPENS + 57, "a", "cash"), (OPENS + 58, "a", "cash")])
         steps = batch_of(journey, engine=engine).steps
-        assert steps.outcome.tolist() == [Outcome.SERVED, Outcome.CLOSED, Outcome.CLOSED]
+        assert steps.outcome.tolist() == [StepOutcome.SERVED, StepOutcome.CLOSED, StepOutcome.CLOSED]
         assert steps.queue_length_seen.tolist() == [0, NONE, 0]
 
     def test_who_still_waits_when_nothing_can_happen_leaves_as_closed(self, engine: str) -> None:

@@ -8,7 +8,7 @@ import pytest
 from tests.support.branch.days import batch_of, changed, journey_of, with_log
 from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
-from journeysim.branch import GroupSum, metrics_of
+from journeysim.branch import GroupSum, compute_metrics
 from journeysim.units import to_ticks
 
 
@@ -349,7 +349,7 @@ class TestWork:
 
     def metrics(self, data: dict[str, Any], *came: float) -> dict[tuple[str, str], float]:
         journey = with_log(journey_of(data), [(OPENS + minute, "a", "cash") for minute in came])
-        return {(m.name, m.metric): m.value for m in metrics_of(batch_of(journey).totals(5))}
+        return {(m.name, m.metric): m.value for m in compute_metrics(batch_of(journey).compute_totals(5))}
 
     def test_wrap_up_is_work(self) -> None:
         metrics = self.metrics(wrapping(staff__tellers__cost_per_hour=60), 0, 55)
@@ -370,6 +370,6 @@ class TestWork:
     def test_wrap_up_beyond_a_fallen_roster_is_overtime(self) -> None:
         data = wrapping(staff__tellers__count={"09:00": 1, "09:06": 0})
         journey = with_log(journey_of(data), [(OPENS, "a", "cash")])
-        totals = batch_of(journey).totals(5)
+        totals = batch_of(journey).compute_totals(5)
         assert totals.staff[0, GroupSum.ROSTERED_TICKS] == totals.staff[0, GroupSum.BUSY_TICKS] == to_ticks(6)
         assert totals.staff[0, GroupSum.OVERTIME_TICKS] == to_ticks(1)

@@ -6,7 +6,7 @@ import polars as pl
 import pytest
 from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of, one_queue, with_log
 
-from journeysim.branch import OUTCOMES, STEPS_COLUMNS, open_days, simulate_replication, visits_from_steps
+from journeysim.branch import OUTCOMES, STEPS_COLUMNS, list_open_days, simulate_replication, visits_from_steps
 
 TABLE_COLUMNS = [name for name in STEPS_COLUMNS if name not in ("option", "replication")]
 
@@ -26,7 +26,7 @@ def by_hand() -> pl.DataFrame:
             "form": {"stage": "T", "service": {"constant": "2 min"}},
         },
     )
-    return batch_of(with_log(journey_of(data), [(541, "all", "any"), (540, "all", "any")])).table()
+    return batch_of(with_log(journey_of(data), [(541, "all", "any"), (540, "all", "any")])).to_table()
 
 
 def test_the_table_says_all_that_happened() -> None:
@@ -45,8 +45,8 @@ def test_the_table_says_all_that_happened() -> None:
 
 
 def test_columns_have_the_same_types_on_every_day() -> None:
-    full = batch_of(journey_of(BUSY), 3).table()
-    nothing = batch_of(journey_of(changed(BUSY, {"arrivals.scale": 0})), 3).table()
+    full = batch_of(journey_of(BUSY), 3).to_table()
+    nothing = batch_of(journey_of(changed(BUSY, {"arrivals.scale": 0})), 3).to_table()
     assert nothing.height == 0
     assert nothing.schema == full.schema == by_hand().schema
     assert visits_from_steps(nothing).schema == visits_from_steps(full).schema
@@ -78,7 +78,7 @@ def test_visits_keep_option_and_replication() -> None:
 
 def test_rows_are_by_day_then_arrival_then_step() -> None:
     journey = journey_of(changed(BUSY, {"arrivals.day_of_week": {"tue": 2, "sun": 0}}))
-    days = open_days(journey, MONDAY, 9)
+    days = list_open_days(journey, MONDAY, 9)
     steps = simulate_replication(
         journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
     ).steps
@@ -97,7 +97,7 @@ def test_outcomes_have_the_words_of_the_table() -> None:
 
 def test_unknown_engines_and_days_that_are_none_are_refused() -> None:
     journey = journey_of(BUSY)
-    days = open_days(journey, MONDAY, 1)
+    days = list_open_days(journey, MONDAY, 1)
     with pytest.raises(ValueError, match="simpy or auto is required, found 'fast'"):
         simulate_replication(journey, days, seed=1, replication=0, target_wait_min=5, engine="fast")
     with pytest.raises(ValueError, match="at least one open day"):

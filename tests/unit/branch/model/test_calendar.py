@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_log
 
-from journeysim.branch import OpenDay, is_open, open_days
+from journeysim.branch import OpenDay, is_open, list_open_days
 from journeysim.journey import Journey
 
 WEEKDAYS_ONLY = journey_of(changed(BUSY, {"arrivals.day_of_week": {"sat": 0, "sun": 0}}))
@@ -21,7 +21,7 @@ def days_after_monday(days: tuple[OpenDay, ...]) -> list[int]:
 
 
 def test_shut_weekdays_are_passed_over_and_numbers_count_dates() -> None:
-    days = open_days(WEEKDAYS_ONLY, MONDAY, 7)
+    days = list_open_days(WEEKDAYS_ONLY, MONDAY, 7)
     assert days_after_monday(days) == [0, 1, 2, 3, 4, 7, 8]
     assert [day.number for day in days] == [0, 1, 2, 3, 4, 7, 8]
     assert {day.log_day for day in days} == {None}
@@ -29,20 +29,20 @@ def test_shut_weekdays_are_passed_over_and_numbers_count_dates() -> None:
 
 def test_numbers_count_from_the_first_day_even_if_shut() -> None:
     saturday = MONDAY + timedelta(days=5)
-    days = open_days(WEEKDAYS_ONLY, saturday, 2)
+    days = list_open_days(WEEKDAYS_ONLY, saturday, 2)
     assert [(day.number, day.date.weekday()) for day in days] == [(2, 0), (3, 1)]
 
 
 def test_closed_dates_are_shut_and_move_nobody_elses_number() -> None:
     closed = [MONDAY + timedelta(days=1), MONDAY + timedelta(days=6)]
-    days = open_days(WEEKDAYS_ONLY, MONDAY, 5, closed)
+    days = list_open_days(WEEKDAYS_ONLY, MONDAY, 5, closed)
     assert [day.number for day in days] == [0, 2, 3, 4, 7]
 
 
 @pytest.mark.parametrize(("factors", "weeks"), [({}, 4), ({"sat": 0, "sun": 0}, 4), ({"mon-fri": 0}, 10)])
 def test_whole_weeks_unless_told(factors: dict[str, float], weeks: int) -> None:
     journey = journey_of(changed(BUSY, {"arrivals.day_of_week": factors} if factors else {}))
-    opened = Counter(day.date.weekday() for day in open_days(journey, MONDAY + timedelta(days=2)))
+    opened = Counter(day.date.weekday() for day in list_open_days(journey, MONDAY + timedelta(days=2)))
     assert set(opened.values()) == {weeks}
 
 
@@ -52,12 +52,12 @@ def test_weekdays_without_hours_are_shut() -> None:
     assert [is_open(journey, MONDAY + timedelta(days=k)) for k in range(7)] == [False] * 2 + [True] + [
         False
     ] * 4
-    assert [day.number for day in open_days(journey, MONDAY, 3)] == [2, 9, 16]
+    assert [day.number for day in list_open_days(journey, MONDAY, 3)] == [2, 9, 16]
 
 
 def test_a_branch_that_never_opens_gives_no_days() -> None:
     every_day = [MONDAY + timedelta(days=k) for k in range(1000)]
-    assert open_days(WEEKDAYS_ONLY, MONDAY, 3, every_day) == ()
+    assert list_open_days(WEEKDAYS_ONLY, MONDAY, 3, every_day) == ()
 
 
 @pytest.fixture
@@ -74,13 +74,13 @@ def logged() -> Journey:
 
 
 def test_a_log_has_its_own_dates(logged: Journey) -> None:
-    days = open_days(logged, MONDAY)
+    days = list_open_days(logged, MONDAY)
     # A factor of 0 acts on rates, never on recorded arrivals.
     assert [(day.number, day.date.day, day.log_day) for day in days] == [(0, 5, 0), (1, 6, 1), (4, 9, 2)]
-    assert open_days(logged, MONDAY, 2) == days[:2]
-    assert open_days(logged, MONDAY, 99) == days
+    assert list_open_days(logged, MONDAY, 2) == days[:2]
+    assert list_open_days(logged, MONDAY, 99) == days
 
 
 def test_a_shut_date_of_a_log_is_left_out(logged: Journey) -> None:
-    days = open_days(logged, MONDAY, None, {date(1999, 7, 6)})
+    days = list_open_days(logged, MONDAY, None, {date(1999, 7, 6)})
     assert [(day.number, day.log_day) for day in days] == [(0, 0), (4, 2)]

@@ -9,7 +9,7 @@ import pytest
 from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import open_run
-from journeysim.branch import kinds_of_dates
+from journeysim.branch import classify_dates
 from journeysim.journey import parse_journey
 
 MAP = """\
@@ -45,7 +45,7 @@ def ran(tmp_path_factory):
 
 
 def kinds(text, days=28):
-    by_date = kinds_of_dates(
+    by_date = classify_dates(
         parse_journey(text), [date(2027, 1, 4) + timedelta(days=number) for number in range(days)]
     )
     return {f"{day:%d}": kind for day, kind in by_date.items()}

@@ -10,8 +10,8 @@ import numpy as np
 import pytest
 from tests.support.branch.days import BUSY, MONDAY, changed, compile_plan, journey_of, one_queue, with_log
 
-from journeysim.branch import LEAVE, Counts, Rank, open_days, simulate_replication
-from journeysim.branch.model.routing import GAVE_UP
+from journeysim.branch import LEAVE, Rank, ServerSchedule, list_open_days, simulate_replication
+from journeysim.branch.model.routing import RENEGED_SITUATION
 from journeysim.journey import Journey
 from journeysim.units import to_ticks
 
@@ -55,9 +55,9 @@ def test_the_roster_starts_at_opening_and_ends_before_closing() -> None:
     }
     data = changed(BUSY, {"hours": hours})
     monday, tuesday = plan_of(data).day, plan_of(data, TUESDAY).day
-    assert monday.rosters[2] == Counts((to_ticks(570), to_ticks(585)), (2, 3))
-    assert tuesday.rosters[2] == Counts(tuple(to_ticks(m) for m in (540, 585, 660)), (2, 3, 2))
-    assert (monday.serves_out, tuesday.serves_out) == (True, False)
+    assert monday.rosters[2] == ServerSchedule((to_ticks(570), to_ticks(585)), (2, 3))
+    assert tuesday.rosters[2] == ServerSchedule(tuple(to_ticks(m) for m in (540, 585, 660)), (2, 3, 2))
+    assert (monday.serves_after_close, tuesday.serves_after_close) == (True, False)
     assert (monday.opens, monday.closes) == (to_ticks(570), to_ticks(660))
 
 
@@ -75,7 +75,7 @@ def test_touchpoints() -> None:
     door, machine, counter, advice, form = plan_of(BUSY).touchpoint_plans
     assert [point.queues for point in (door, machine, counter, advice, form)] == [(0,), (1,), (2,), (3,), ()]
     assert (machine.if_failed, machine.if_balked, machine.if_rejected) == (2, 2, 2)
-    assert set(machine.route.targets[:, GAVE_UP, 0]) == {LEAVE}
+    assert set(machine.route.targets[:, RENEGED_SITUATION, 0]) == {LEAVE}
 
 
 def test_patience_is_the_queues_own_else_the_segments() -> None:
@@ -150,22 +150,22 @@ class TestRostersByDate:
     def test_the_plan_has_the_roster_of_the_date(self, tmp_path: Path) -> None:
         journey = self.dated(tmp_path)
 
-        def roster(day: int) -> Counts:
+        def roster(day: int) -> ServerSchedule:
             plan = compile_plan(journey, date(2027, 1, day))
             assert plan is not None
             return plan.day.rosters[0]
 
-        assert roster(4) == Counts((to_ticks(540), to_ticks(600)), (1, 3))
+        assert roster(4) == ServerSchedule((to_ticks(540), to_ticks(600)), (1, 3))
         # What holds at opening may have begun before.
-        assert roster(5) == Counts((to_ticks(540),), (2,))
-        assert roster(11) == Counts((to_ticks(540), to_ticks(570)), (0, 4))
+        assert roster(5) == ServerSchedule((to_ticks(540),), (2,))
+        assert roster(11) == ServerSchedule((to_ticks(540), to_ticks(570)), (0, 4))
         # A date that the file does not have is like another of its weekday.
         assert roster(18) == roster(4)
         assert roster(12) == roster(5)
 
     def test_a_replication_simulates_each_date_with_its_own(self, tmp_path: Path) -> None:
         journey = self.dated(tmp_path)
-        days = open_days(journey, MONDAY, 4)
+        days = list_open_days(journey, MONDAY, 4)
         steps = simulate_replication(
             journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
         ).steps

@@ -9,7 +9,7 @@ import pytest
 from tests.support.branch.days import MONDAY, changed, compile_plan, journey_of
 
 from journeysim.branch import LEAVE
-from journeysim.branch.model.routing import GAVE_UP
+from journeysim.branch.model.routing import RENEGED_SITUATION
 from journeysim.units import to_ticks
 
 NAMES = ["hub", "a", "b", "c"]
@@ -79,9 +79,9 @@ def test_a_rule_applies_when_its_condition_holds() -> None:
 
 def test_who_gives_up_may_go_on_by_shares() -> None:
     route = route_of([{"to": "c"}], queue="line", if_reneged={"a": 0.3, "leave": 0.7})
-    assert shares(route, situation=GAVE_UP) == pytest.approx({A: 0.3, LEAVE: 0.7})
+    assert shares(route, situation=RENEGED_SITUATION) == pytest.approx({A: 0.3, LEAVE: 0.7})
     assert shares(route) == {C: 1}
-    assert shares(route_of([{"to": "c"}]), situation=GAVE_UP) == {LEAVE: 1}
+    assert shares(route_of([{"to": "c"}]), situation=RENEGED_SITUATION) == {LEAVE: 1}
 
 
 def test_situations_tell_failures_and_waits_apart() -> None:
@@ -98,7 +98,7 @@ def test_situations_tell_failures_and_waits_apart() -> None:
         (False, 0, C), (False, 5, C), (False, 5.01, B), (False, 10, B), (False, 11, B),
         (True, 0, LEAVE), (True, 5, LEAVE), (True, 10, B), (True, 10.01, A),
     ]:  # fmt: skip
-        assert shares(route, situation=route.situation(failed, to_ticks(minutes))) == {place: 1}, (
+        assert shares(route, situation=route.find_situation(failed, to_ticks(minutes))) == {place: 1}, (
             failed,
             minutes,
         )
@@ -107,7 +107,11 @@ def test_situations_tell_failures_and_waits_apart() -> None:
 def test_failures_are_not_asked_for_where_no_rule_does() -> None:
     route = route_of([{"to": "a", "when": {"waited_over": "5 min"}}, {"to": "leave"}])
     assert route.situations == 2
-    assert route.situation(has_failed=True, waited=0) == route.situation(has_failed=False, waited=0) == 0
+    assert (
+        route.find_situation(has_failed=True, waited=0)
+        == route.find_situation(has_failed=False, waited=0)
+        == 0
+    )
 
 
 def test_the_last_share_takes_what_rounding_leaves() -> None:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from tests.support.branch.days import batch_of, changed, journey_of, one_queue
 
-from journeysim.branch import Counts, GroupSum
+from journeysim.branch import GroupSum, ServerSchedule
 from journeysim.errors import InputError
 
 DAYS = 200
@@ -19,7 +19,7 @@ DESK: dict[str, Any] = {
 }
 
 
-def capacity(data: dict[str, Any], group: int = 0, days: int = DAYS) -> list[Counts]:
+def capacity(data: dict[str, Any], group: int = 0, days: int = DAYS) -> list[ServerSchedule]:
     return [day[group] for day in batch_of(journey_of(data), days).draws.capacity]
 
 
@@ -41,7 +41,7 @@ def test_who_is_ill_is_ill_in_every_option_and_paid() -> None:
 
 def test_the_ill_are_paid() -> None:
     batches = [batch_of(journey_of(one_queue(staff__tellers__sick=chance)), 10) for chance in (0, 0.5)]
-    well, ill = (batch.totals(5).staff[0, GroupSum.ROSTERED_TICKS] for batch in batches)
+    well, ill = (batch.compute_totals(5).staff[0, GroupSum.ROSTERED_TICKS] for batch in batches)
     assert well == ill
 
 

@@ -8,13 +8,13 @@ import numpy as np
 import pytest
 from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
 
-from journeysim.branch import Arrivals, name_tag
+from journeysim.branch import ArrivalArrays, hash_name
 from journeysim.units import TICKS_PER_MINUTE, to_ticks
 
 HOUR = to_ticks(60)
 
 
-def assert_in_order(arrivals: Arrivals) -> None:
+def assert_in_order(arrivals: ArrivalArrays) -> None:
     keys = list(zip(arrivals.day, arrivals.tick, arrivals.order, strict=True))
     assert keys == sorted(keys)
 
@@ -34,7 +34,7 @@ def test_an_address_is_segment_hour_layer_and_index() -> None:
     arrivals = batch_of(journey_of(BUSY), 50).arrivals
     assert np.unique(np.stack([arrivals.day, arrivals.order]), axis=1).shape[1] == arrivals.day.size
     assert np.array_equal(arrivals.order >> 32, arrivals.segment)
-    low = arrivals.luck_address.low.astype(np.int64)
+    low = arrivals.draw_id.low.astype(np.int64)
     assert np.array_equal(arrivals.order & 0xFFFFFFFF, low)
     assert np.array_equal(low >> 27, arrivals.tick // HOUR)
     # 40 an hour of regulars before 10:30 and 64 after: four layers, then seven.
@@ -43,7 +43,7 @@ def test_an_address_is_segment_hour_layer_and_index() -> None:
     assert set(layer[regular & early]) == set(range(4))
     assert set(layer[regular & ~early]) == set(range(7))
     # Luck goes with the segment's name, wherever it stands in the map.
-    assert set(arrivals.luck_address.high[regular]) == {name_tag("regular")}
+    assert set(arrivals.draw_id.high[regular]) == {hash_name("regular")}
 
 
 def test_visit_ids_are_distinct_over_days_and_segments() -> None:

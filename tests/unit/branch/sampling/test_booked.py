@@ -11,7 +11,7 @@ from scipy import stats
 from tests.support.branch.days import MONDAY, batch_of, changed, journey_of
 from tests.support.branch.worked_days import counter
 
-from journeysim.branch import OUTCOMES, SimulatedDays, open_days, simulate_replication
+from journeysim.branch import OUTCOMES, SimulatedDays, list_open_days, simulate_replication
 from journeysim.units import TICKS_PER_MINUTE, to_ticks
 
 
@@ -61,7 +61,7 @@ def test_lateness_is_the_quantile_at_the_bookings_own_number(tmp_path: Path) -> 
     lines = [f"09:{minute:02}" for minute in range(20, 40)]
     batch = booked(tmp_path, *lines, days=2, lateness=late_by("-2 min", "5 min"))
     arrivals = batch.arrivals
-    u = batch.draws.luck.uniforms("appointments/lateness", arrivals.luck_address)
+    u = batch.draws.streams.uniforms("appointments/lateness", arrivals.draw_id)
     slot = 20 + (arrivals.order & 0xFFFFFFFF)
     expected = slot + stats.norm(-2, 5).ppf(u)
     assert np.abs(np.array(minutes(batch)) - expected).max() < 1e-6
@@ -147,7 +147,7 @@ def test_they_come_beside_the_others_and_move_none_of_them(tmp_path: Path) -> No
     more = changed(data, {"arrivals.appointments": rule})
     tables = []
     for journey in (journey_of(data), journey_of(more, tmp_path)):
-        days = open_days(journey, MONDAY, 20)
+        days = list_open_days(journey, MONDAY, 20)
         result = simulate_replication(
             journey, days, seed=2, replication=0, target_wait_min=5, keep_steps=True
         )

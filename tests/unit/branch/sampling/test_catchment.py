@@ -10,14 +10,14 @@ import pytest
 from tests.support.branch.days import MONDAY, changed, journey_of
 from tests.support.market.small_markets import SMALL
 
-from journeysim.branch import Arrivals, Attendance, Crowd, Luck, open_days
-from journeysim.branch.sampling.catchment import Memo, Prospects
-from journeysim.branch.simulate import day_batches
+from journeysim.branch import ArrivalArrays, BranchCustomers, Catchment, RandomStreams, list_open_days
+from journeysim.branch.sampling.catchment import DrawCache, PotentialVisits
+from journeysim.branch.simulate import split_into_batches
 from journeysim.units import to_minutes
 
-LUCK = Luck(3, 1)
+LUCK = RandomStreams(3, 1)
 PEOPLE = 600
-CROWD = Crowd("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
+CROWD = Catchment("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
 """Twice as many as the branch has customers; the first 200 numbers are VIPs."""
 EVERYBODY = np.ones(PEOPLE, dtype=bool)
 
@@ -28,21 +28,21 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def prospects(folder: Path, memo: Memo, **changes: Any) -> Prospects:
+def prospects(folder: Path, memo: DrawCache, **changes: Any) -> PotentialVisits:
     """All who may come on the Mondays of ten weeks, sixty of them with an appointment."""
     booked = {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
     journey = journey_of(changed(SMALL, booked | changes), folder)
-    days = [day for day in open_days(journey, MONDAY, 20) if day.date.weekday() == 0]
-    ((plan, batch),) = day_batches(journey, days)
-    return CROWD.prospects(plan, batch, LUCK, memo)
+    days = [day for day in list_open_days(journey, MONDAY, 20) if day.date.weekday() == 0]
+    ((plan, batch),) = split_into_batches(journey, days)
+    return CROWD.draw_potential_visits(plan, batch, LUCK, memo)
 
 
-def arrivals(possible: Prospects, is_customer: np.ndarray[Any, Any]) -> Arrivals:
-    return Attendance(CROWD, is_customer).arrivals(possible, LUCK)
+def arrivals(possible: PotentialVisits, is_customer: np.ndarray[Any, Any]) -> ArrivalArrays:
+    return BranchCustomers(CROWD, is_customer).select_arrivals(possible, LUCK)
 
 
 def test_customers_come_and_nobody_else(folder: Path) -> None:
-    possible = prospects(folder, Memo())
+    possible = prospects(folder, DrawCache())
     customers = np.arange(PEOPLE) % 2 == 0
     everybody, some = arrivals(possible, EVERYBODY), arrivals(possible, customers)
     assert customers[some.person].all()
@@ -55,12 +55,12 @@ def test_customers_come_and_nobody_else(folder: Path) -> None:
 
 
 def test_visits_are_in_order(folder: Path) -> None:
-    visits = arrivals(prospects(folder, Memo()), EVERYBODY)
+    visits = arrivals(prospects(folder, DrawCache()), EVERYBODY)
     assert np.array_equal(np.lexsort((visits.order, visits.tick, visits.day)), np.arange(visits.tick.size))
 
 
 def test_fewer_customers_take_fewer_bookings_and_more_no_more(folder: Path) -> None:
-    possible = prospects(folder, Memo())
+    possible = prospects(folder, DrawCache())
     taken = [
         np.count_nonzero(arrivals(possible, np.arange(PEOPLE) % 20 < twentieths).order >> 32 == 510)
         for twentieths in (0, 5, 10, 20)
@@ -71,7 +71,7 @@ def test_fewer_customers_take_fewer_bookings_and_more_no_more(folder: Path) -> N
 
 
 def test_who_leaves_moves_no_booking_but_their_own(folder: Path) -> None:
-    possible = prospects(folder, Memo())
+    possible = prospects(folder, DrawCache())
     before = arrivals(possible, EVERYBODY)
     gone = before.person[before.order >> 32 == 510][0]
     after = arrivals(possible, np.arange(PEOPLE) != gone)
@@ -81,7 +81,7 @@ def test_who_leaves_moves_no_booking_but_their_own(folder: Path) -> None:
 
 
 def test_options_share_draws_unless_others_come(folder: Path) -> None:
-    memo = Memo()
+    memo = DrawCache()
     usual = prospects(folder, memo)
     assert prospects(folder, memo, **{"staff.tellers.count": 3}) is usual
     for change in (
@@ -105,10 +105,10 @@ def test_a_market_begins_with_the_recorded_customers(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(f"arrived,segment,need\n{rows}")
     log = {"file": "log.csv", "time": "arrived", "segment": "segment", "need": "need"}
     journey = journey_of(SMALL | {"arrivals": {"from_log": log}}, tmp_path)
-    ((plan, batch),) = day_batches(journey, open_days(journey, MONDAY))
+    ((plan, batch),) = split_into_batches(journey, list_open_days(journey, MONDAY))
     customers = np.arange(PEOPLE) % 2 == 0
-    crowd = CROWD.on_recorded_days(customers)
-    possible = crowd.prospects(plan, batch, LUCK, Memo())
-    came = Attendance(crowd, customers).arrivals(possible, LUCK)
+    crowd = CROWD.with_recorded_customers(customers)
+    possible = crowd.draw_potential_visits(plan, batch, LUCK, DrawCache())
+    came = BranchCustomers(crowd, customers).select_arrivals(possible, LUCK)
     assert possible.arrivals.tick.size == 2 * len(minutes)
     assert to_minutes(came.tick).tolist() == [540 + minute for minute in minutes]

@@ -23,7 +23,7 @@ def drawn(data: dict[str, Any], days: int = 5) -> tuple[SimulatedDays, Draws]:
 
 def one_service(service: dict[str, Any], days: int = 100) -> tuple[SimulatedDays, np.ndarray]:
     batch, draws = drawn(one_queue(touchpoints__counter__service=service), days)
-    return batch, draws.step(0, 0).service / TICKS_PER_MINUTE
+    return batch, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
 
 
 def same(first: StepDraws, second: StepDraws, whom: np.ndarray | slice = slice(None)) -> bool:
@@ -35,7 +35,7 @@ def same(first: StepDraws, second: StepDraws, whom: np.ndarray | slice = slice(N
 
 def test_each_time_at_a_touchpoint_has_luck_of_its_own() -> None:
     _, draws = drawn(BUSY)
-    first, second, tenth = (draws.step(COUNTER, occurrence) for occurrence in (0, 1, 9))
+    first, second, tenth = (draws.get_step_draws(COUNTER, occurrence) for occurrence in (0, 1, 9))
     assert not np.array_equal(first.service, second.service)
     assert not np.array_equal(second.service, tenth.service)
 
@@ -44,17 +44,17 @@ def test_the_order_of_asking_does_not_matter() -> None:
     _, first = drawn(BUSY)
     _, second = drawn(BUSY)
     places = [(touchpoint, occurrence) for touchpoint in range(5) for occurrence in range(3)]
-    before = [first.step(*place) for place in places]
-    after = [second.step(*place) for place in reversed(places)]
+    before = [first.get_step_draws(*place) for place in places]
+    after = [second.get_step_draws(*place) for place in reversed(places)]
     assert all(same(a, b) for a, b in zip(before, reversed(after), strict=True))
 
 
 def test_service_is_the_quantile_at_the_persons_number() -> None:
     batch, draws = drawn(BUSY)
-    u = batch.draws.luck.uniforms("service\0machine\0" + "0", batch.arrivals.luck_address)
+    u = batch.draws.streams.uniforms("service\0machine\0" + "0", batch.arrivals.draw_id)
     expected = stats.lognorm(np.sqrt(np.log1p(0.36)), scale=3 / np.sqrt(1.36)).ppf(u) * TICKS_PER_MINUTE
     cash = batch.arrivals.need == 0
-    assert abs(draws.step(MACHINE, 0).service - expected)[cash].max() < 0.6
+    assert abs(draws.get_step_draws(MACHINE, 0).service - expected)[cash].max() < 0.6
 
 
 def test_service_and_patience_are_those_of_the_class() -> None:
@@ -69,7 +69,7 @@ def test_service_and_patience_are_those_of_the_class() -> None:
     )
     batch, draws = drawn(data)
     a = batch.arrivals.segment == 0
-    step = draws.step(0, 0)
+    step = draws.get_step_draws(0, 0)
     assert set(step.service[a]) == {to_ticks(3)}
     assert set(step.service[~a]) == {to_ticks(4)}
     assert set(step.patience[a]) == {to_ticks(1)}
@@ -107,7 +107,7 @@ def test_durations_are_whole_ticks_and_not_negative() -> None:
         changed(BUSY, {"touchpoints.form.service": {"normal": {"mean": "1 min", "sd": "3 min"}}})
     )
     for touchpoint in range(5):
-        step = draws.step(touchpoint, 0)
+        step = draws.get_step_draws(touchpoint, 0)
         assert step.service.dtype == np.int64
         assert step.service.min() >= 0
         assert step.patience.min() >= 0
@@ -131,7 +131,7 @@ def test_the_slow_stay_slow_in_every_family() -> None:
 @pytest.mark.parametrize("fails", [0.0, 0.3, 1.0])
 def test_services_fail_as_often_as_the_map_says(fails: float) -> None:
     _, draws = drawn(one_queue(touchpoints__counter__fails=fails), 100)
-    failed = draws.step(0, 0).fails
+    failed = draws.get_step_draws(0, 0).fails
     assert failed.mean() == pytest.approx(fails, abs=4 * (fails * (1 - fails) / failed.size) ** 0.5)
 
 
@@ -139,7 +139,7 @@ def test_services_fail_as_often_as_the_map_says(fails: float) -> None:
 def test_customers_balk_as_often_as_the_map_says(probability: float) -> None:
     balk = {"at_length": 1, "probability": probability}
     _, draws = drawn(one_queue(queues__line__balk=balk), 100)
-    balks = draws.step(0, 0).balks
+    balks = draws.get_step_draws(0, 0).balks
     assert balks.mean() == pytest.approx(
         probability, abs=4 * (probability * (1 - probability) / balks.size) ** 0.5
     )
@@ -158,10 +158,10 @@ def test_decisions_are_unrelated() -> None:
     )
     batch, draws = drawn(data, 100)
     cash = batch.arrivals.need == 0
-    first, second = draws.step(COUNTER, 0), draws.step(COUNTER, 1)
+    first, second = draws.get_step_draws(COUNTER, 0), draws.get_step_draws(COUNTER, 1)
     columns = [
-        first.service, first.patience, first.fails, first.balks, first.goes_to[0] == LEAVE,
-        second.service, second.fails, draws.step(DOOR, 0).service,
+        first.service, first.patience, first.fails, first.balks, first.destination[0] == LEAVE,
+        second.service, second.fails, draws.get_step_draws(DOOR, 0).service,
     ]  # fmt: skip
     ranks = np.array([stats.rankdata(column[cash]) for column in columns])
     correlation = np.corrcoef(ranks)[np.triu_indices(len(columns), 1)]
@@ -171,23 +171,23 @@ def test_decisions_are_unrelated() -> None:
 def test_ways_on_follow_the_situation_with_one_number() -> None:
     batch, draws = drawn(BUSY, 100)
     route = batch.plan.touchpoint_plans[COUNTER].route
-    step = draws.step(COUNTER, 0)
-    assert step.goes_to.shape == (route.situations + 1, batch.arrivals.tick.size)
+    step = draws.get_step_draws(COUNTER, 0)
+    assert step.destination.shape == (route.situations + 1, batch.arrivals.tick.size)
     assert route.situations == 4
     cash = batch.arrivals.need == 0
-    fresh, waited, failed, both, _ = step.goes_to[:, cash]
+    fresh, waited, failed, both, _ = step.destination[:, cash]
     assert np.mean(fresh == FORM) == pytest.approx(0.3, abs=4 * (0.21 / cash.sum()) ** 0.5)
     assert set(fresh) == {FORM, LEAVE}
     assert set(waited) == {LEAVE}
     assert set(failed) == set(both) == {FORM}
-    advice = step.goes_to[0, ~cash]
+    advice = step.destination[0, ~cash]
     assert np.mean(advice == ADVICE) == pytest.approx(0.6, abs=4 * (0.24 / (~cash).sum()) ** 0.5)
 
 
 def test_another_way_to_a_touchpoint_leaves_the_luck_there() -> None:
     _, before = drawn(BUSY)
     _, after = drawn(changed(BUSY, {"touchpoints.door.next": [{"to": {"machine": 0.8, "counter": 0.2}}]}))
-    assert same(before.step(MACHINE, 0), after.step(MACHINE, 0))
+    assert same(before.get_step_draws(MACHINE, 0), after.get_step_draws(MACHINE, 0))
 
 
 @pytest.mark.parametrize(
@@ -207,9 +207,9 @@ def test_the_heaviest_tails_that_a_map_may_ask_for_run_to_the_end(heavy: dict[st
         touchpoints__counter__next=[{"to": "counter", "probability": 0.5}, {"to": "leave"}],
     )
     batch, draws = drawn(data)
-    step = draws.step(0, 0)
+    step = draws.get_step_draws(0, 0)
     assert 0 <= step.service.min() <= step.service.max() <= LONGEST
     assert ((step.patience <= LONGEST) | (step.patience == NEVER)).all()
-    totals = batch.totals(5)
+    totals = batch.compute_totals(5)
     assert totals.sums.min() >= 0
     assert totals.staff.min() >= 0

@@ -6,15 +6,15 @@ import numpy as np
 import pytest
 from numpy.testing import assert_array_equal
 
-from journeysim.branch import Address, Luck
-from journeysim.branch.sampling.durations import NO_DURATION, DurationTable, minutes_of
+from journeysim.branch import DrawId, RandomStreams
+from journeysim.branch.sampling.durations import NO_DURATION, DurationTable, draw_table_minutes
 from journeysim.journey import Distribution
 
 
 @pytest.mark.parametrize("streams", [("wait", "wait"), ("wait", "other")])
 @pytest.mark.parametrize("people", [1, 256, 10_001])
 def test_durations_in_bulk_equal_those_drawn_one_at_a_time(people, streams):
-    table, luck = DurationTable(), Luck(5, 2)
+    table, luck = DurationTable(), RandomStreams(5, 2)
     stream = {name: table.add_stream(name) for name in dict.fromkeys(streams)}
     shapes = {"median": "5 min", "sigma": 0.5}, {"median": "12 min", "sigma": 1.2}
     numbers = [
@@ -23,7 +23,7 @@ def test_durations_in_bulk_equal_those_drawn_one_at_a_time(people, streams):
     ]
     # A last person without a duration makes the library draw everybody's separately.
     number = np.append(np.resize(numbers, people), NO_DURATION)
-    who, keys = Address.of(np.arange(people + 1), 0, np.full(people + 1, 3)), table.keys(luck, [""])
-    separately = minutes_of(table, number, keys, who, luck)
+    who, keys = DrawId.of(np.arange(people + 1), 0, np.full(people + 1, 3)), table.keys(luck, [""])
+    separately = draw_table_minutes(table, number, keys, who, luck)
     assert (separately[:-1] > 0).all()
-    assert_array_equal(minutes_of(table, number[:-1], keys, who[:-1], luck), separately[:-1])
+    assert_array_equal(draw_table_minutes(table, number[:-1], keys, who[:-1], luck), separately[:-1])

@@ -16,8 +16,8 @@ from journeysim.units import TICKS_PER_MINUTE, FloatArray
 def drawn(service: dict[str, Any]) -> tuple[FloatArray, FloatArray]:
     """Numbers on (0, 1) of some 8,000 people, and the minutes of their services."""
     draws = batch_of(journey_of(one_queue(touchpoints__counter__service=service)), 100).draws
-    numbers = draws.luck.uniforms("service\0counter\0" + "0", draws.arrivals.luck_address)
-    return numbers, draws.step(0, 0).service / TICKS_PER_MINUTE
+    numbers = draws.streams.uniforms("service\0counter\0" + "0", draws.arrivals.draw_id)
+    return numbers, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
 
 
 GIVEN: dict[str, tuple[dict[str, Any], Any]] = {

@@ -9,14 +9,14 @@ import pytest
 from scipy import stats
 
 from journeysim import compiled
-from journeysim.branch import Address, Luck, name_tag
+from journeysim.branch import DrawId, RandomStreams, hash_name
 
 ALL_ONES = 0xFFFFFFFF
 
 
-def address(size: int, day: int = 0, high: int = 0) -> Address:
+def address(size: int, day: int = 0, high: int = 0) -> DrawId:
     ones = np.ones(size, dtype=np.uint32)
-    return Address(np.arange(size, dtype=np.uint32), np.uint32(high) * ones, np.uint32(day) * ones)
+    return DrawId(np.arange(size, dtype=np.uint32), np.uint32(high) * ones, np.uint32(day) * ones)
 
 
 @pytest.mark.parametrize(
@@ -35,11 +35,11 @@ def address(size: int, day: int = 0, high: int = 0) -> Address:
 def test_philox_answers_as_its_authors_say(counter: list[int], key: list[int], words: list[int]) -> None:
     """Known-answer vectors of Random123 (Salmon et al. 2011), philox4x32-10."""
     low, high, day = (np.array([word], dtype=np.uint32) for word in counter[:3])
-    assert compiled.words(low, high, day, counter[3], (key[0], key[1]))[:, 0].tolist() == words
+    assert compiled.draw_words(low, high, day, counter[3], (key[0], key[1]))[:, 0].tolist() == words
 
 
 def test_numbers_lie_strictly_between_0_and_1() -> None:
-    u = Luck(0, 0).uniforms("any", address(1_000_000))
+    u = RandomStreams(0, 0).uniforms("any", address(1_000_000))
     assert u.min() > 0
     assert u.max() < 1
     # The outermost numbers that the 52 bits can make.
@@ -49,7 +49,7 @@ def test_numbers_lie_strictly_between_0_and_1() -> None:
 
 @pytest.mark.parametrize("stream", ["service\0counter\0000", "arrivals/time", "排队"])
 def test_numbers_are_uniform(stream: str) -> None:
-    u = Luck(3, 1).uniforms(stream, address(200_000))
+    u = RandomStreams(3, 1).uniforms(stream, address(200_000))
     assert stats.kstest(u, "uniform").pvalue > 0.001
     # Also in the last of their digits.
     assert stats.kstest(np.modf(u * 2.0**40)[0], "uniform").pvalue > 0.001
@@ -60,14 +60,14 @@ def test_numbers_of_neighbours_are_unrelated() -> None:
     size = 100_000
     who = address(size)
     columns = {
-        "person": Luck(1, 0).uniforms("a", who),
-        "next person": np.roll(Luck(1, 0).uniforms("a", who), 1),
-        "other stream": Luck(1, 0).uniforms("b", who),
-        "next occurrence": Luck(1, 0).uniforms("a\0001", who),
-        "next day": Luck(1, 0).uniforms("a", address(size, day=1)),
-        "next replication": Luck(1, 1).uniforms("a", who),
-        "next seed": Luck(2, 0).uniforms("a", who),
-        "other segment": Luck(1, 0).uniforms("a", address(size, high=1)),
+        "person": RandomStreams(1, 0).uniforms("a", who),
+        "next person": np.roll(RandomStreams(1, 0).uniforms("a", who), 1),
+        "other stream": RandomStreams(1, 0).uniforms("b", who),
+        "next occurrence": RandomStreams(1, 0).uniforms("a\0001", who),
+        "next day": RandomStreams(1, 0).uniforms("a", address(size, day=1)),
+        "next replication": RandomStreams(1, 1).uniforms("a", who),
+        "next seed": RandomStreams(2, 0).uniforms("a", who),
+        "other segment": RandomStreams(1, 0).uniforms("a", address(size, high=1)),
     }
     for (name, x), (other_name, y) in itertools.combinations(columns.items(), 2):
         assert abs(np.corrcoef(x, y)[0, 1]) < 4.5 / np.sqrt(size), (name, other_name)
@@ -76,21 +76,21 @@ def test_numbers_of_neighbours_are_unrelated() -> None:
 
 
 def test_a_number_depends_on_its_address_alone() -> None:
-    luck = Luck(5, 2)
+    luck = RandomStreams(5, 2)
     everybody = luck.uniforms("any", address(1000, day=3))
     some = np.array([999, 3, 3, 17])
-    chosen = Address(*(getattr(address(1000, day=3), name)[some] for name in ("low", "high", "day")))
+    chosen = DrawId(*(getattr(address(1000, day=3), name)[some] for name in ("low", "high", "day")))
     assert np.array_equal(luck.uniforms("any", chosen), everybody[some])
     assert luck.uniforms("any", address(0)).size == 0
 
 
 def test_seeds_and_names_that_run_together_are_told_apart() -> None:
-    assert Luck(1, 0).uniforms("1", address(1)) != Luck(11, 0).uniforms("", address(1))
-    assert Luck(2**70, 0).uniforms("1", address(1)) != Luck(0, 0).uniforms("1", address(1))
+    assert RandomStreams(1, 0).uniforms("1", address(1)) != RandomStreams(11, 0).uniforms("", address(1))
+    assert RandomStreams(2**70, 0).uniforms("1", address(1)) != RandomStreams(0, 0).uniforms("1", address(1))
 
 
 def test_pairs_are_two_unrelated_numbers_of_each_person() -> None:
-    luck, everybody = Luck(5, 2), address(20_000)
+    luck, everybody = RandomStreams(5, 2), address(20_000)
     first, second = luck.pairs("a", everybody)
     assert np.array_equal(first, luck.uniforms("a", everybody))
     assert ((second > 0) & (second < 1)).all()
@@ -100,9 +100,9 @@ def test_pairs_are_two_unrelated_numbers_of_each_person() -> None:
 
 def test_the_luck_of_a_seed_never_changes() -> None:
     """Frozen: if this moves, every stored result moves (raise RESULTS and say so in results.md)."""
-    u = Luck(7, 3).uniforms("service\0counter\0000", address(3, day=2, high=name_tag("regular")))
+    u = RandomStreams(7, 3).uniforms("service\0counter\0000", address(3, day=2, high=hash_name("regular")))
     assert u.tolist() == FROZEN
-    assert name_tag("regular") == FROZEN_TAG
+    assert hash_name("regular") == FROZEN_TAG
 
 
 FROZEN = [0.08376948160704811, 0.5925547029023598, 0.7697427606078665]

@@ -8,7 +8,7 @@ import pytest
 from tests.support.records.known_branch import tickets
 
 from journeysim.answer import run
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, maps_from_log, predict_days, read_log, write_map
 from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
 from journeysim.calibration.validation.judgement import trust_in
@@ -114,7 +114,7 @@ def test_the_last_days_are_predicted_from_the_days_before(tmp_path):
 
 def test_the_recorded_days_run_with_everybody_who_came(made, log):
     journey = load_journey(made.recorded_days)
-    days = open_days(journey, log["date"][0])
+    days = list_open_days(journey, log["date"][0])
     assert len(days) == 25
     result = simulate_replication(journey, days, seed=1, replication=0, target_wait_min=5)
     come = {(metric.scope, metric.metric): metric.value for metric in result.metrics}

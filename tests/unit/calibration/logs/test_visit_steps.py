@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.logs.step_logs import read_cases
 from journeysim.journey import load_journey, parse_journey
@@ -44,7 +44,7 @@ touchpoints:
 def exported(text, days, path):
     """Steps of some days, as `journeysim export` writes them."""
     journey = parse_journey(text)
-    days = open_days(journey, datetime(2027, 1, 4).date(), days)  # noqa: DTZ001
+    days = list_open_days(journey, datetime(2027, 1, 4).date(), days)  # noqa: DTZ001
     result = simulate_replication(journey, days, seed=1, replication=0, target_wait_min=10, keep_steps=True)
     result.steps.with_columns(option=pl.lit("Today"), replication=pl.lit(0)).write_csv(path)
     return path

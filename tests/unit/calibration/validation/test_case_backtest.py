@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 from tests.support.commands import journeysim
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import CaseVerdict, predict_days
 from journeysim.errors import InputError
 from journeysim.journey import parse_journey
@@ -37,7 +37,7 @@ touchpoints:
 def exported(tmp_path_factory):
     """Steps of sixty days, as `journeysim export` writes them."""
     journey = parse_journey(MAP)
-    days = open_days(journey, date(2027, 1, 4), 60)
+    days = list_open_days(journey, date(2027, 1, 4), 60)
     result = simulate_replication(journey, days, seed=1, replication=1, target_wait_min=10, keep_steps=True)
     path = tmp_path_factory.mktemp("export") / "steps.parquet"
     result.steps.with_columns(option=pl.lit("Today"), replication=pl.lit(0)).write_parquet(path)

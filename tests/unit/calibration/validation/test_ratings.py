@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 
 from journeysim.answer import essentials, run
-from journeysim.branch import open_days
+from journeysim.branch import list_open_days
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.validation.ratings import satisfying
 from journeysim.experience import SATISFIED, score_replication
@@ -50,7 +50,7 @@ def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
 
 def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
     journey = journey_from(parse_document(COUNTER, "counter.yaml"))
-    days = open_days(journey, journey.open_dates[0], 20)
+    days = list_open_days(journey, journey.open_dates[0], 20)
     scored = score_replication(
         journey, days, default_behaviour(), seed=3, replication=0, target_wait_min=10, keep_steps=True
     )

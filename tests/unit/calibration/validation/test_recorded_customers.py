@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import tickets
 
-from journeysim.branch import open_days, simulate_replication
+from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, write_map
 from journeysim.calibration.validation.backtest import Counters, known_tickets, recorded_arrivals
 from journeysim.errors import InputError
@@ -41,7 +41,7 @@ def services(journey: Journey, replication: int = 0) -> pl.DataFrame:
     """Simulated services in minutes, by the row of the customer in the log."""
     steps = simulate_replication(
         journey,
-        open_days(journey, journey.arrivals.recorded.dates[0]),
+        list_open_days(journey, journey.arrivals.recorded.dates[0]),
         seed=1,
         replication=replication,
         target_wait_min=10,

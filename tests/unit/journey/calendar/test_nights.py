@@ -164,8 +164,8 @@ def test_a_night_may_have_a_break_before_at_or_after_midnight(
     plan = plan_day(journey, FRIDAY)
     assert plan is not None
     open_hours = [hour for opens, closes in spans for hour in range(opens, closes)]
-    assert plan.cumulated_rate[1][-1] == pytest.approx(sum(hour % 24 + 1 for hour in open_hours))
-    assert plan.paid_ticks(0) == to_ticks(60) * sum(1 + (hour % 24 >= 12) for hour in open_hours)
+    assert plan.cumulative_arrivals[1][-1] == pytest.approx(sum(hour % 24 + 1 for hour in open_hours))
+    assert plan.sum_paid_ticks(0) == to_ticks(60) * sum(1 + (hour % 24 >= 12) for hour in open_hours)
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import behaviour_with, state_of, told_quantile, visits_of
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market import State
 from journeysim.market.customers.satisfaction import RUNGS, Temper, Visits, join, live_through, rungs
 from journeysim.market.word_of_mouth import Heard, stories_of, take_in
@@ -22,7 +22,7 @@ PLAIN = behaviour_with(
     complaints__media=0.0,
     telling__bad_below=-0.2,
 )
-LUCK = Luck(3, 0)
+LUCK = RandomStreams(3, 0)
 
 
 def lived(state: State, visits: Visits, behaviour=PLAIN, left: float = 1.0) -> np.ndarray:

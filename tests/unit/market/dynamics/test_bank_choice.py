@@ -6,8 +6,8 @@ import numpy as np
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import behaviour_with, move_model_of, sample_choices, state_of
 
-from journeysim.branch import Luck, name_tag
-from journeysim.compiled.market_loops import find_pull
+from journeysim.branch import RandomStreams, hash_name
+from journeysim.compiled.market_loops import compute_rival_pull
 from journeysim.market import State
 from journeysim.market.dynamics.bank_choice import (
     Banks,
@@ -22,7 +22,7 @@ from journeysim.units import FloatArray
 
 RULES = behaviour_with()
 CHOOSING = RULES.choosing
-LUCK = Luck(3, 0)
+LUCK = RandomStreams(3, 0)
 NAMES = ("", "Rival A", "Rival B")
 PEOPLE, SHARES = 6000, np.array([0.35, 0.4, 0.25])
 BANKS = Banks.of(NAMES, SHARES, np.ones(3, dtype=bool), np.array([0.1, 0.0, -0.2]))
@@ -81,7 +81,7 @@ def expected_losses(state: State) -> Losses:
 
 def pull(state: State, banks: Banks) -> FloatArray:
     """How much the other banks draw each person."""
-    return find_pull(attraction(state, banks, CHOOSING), state.bank)
+    return compute_rival_pull(attraction(state, banks, CHOOSING), state.bank)
 
 
 def test_reputation_is_what_was_heard_or_the_mean_with_what_was_lived_through():
@@ -205,4 +205,4 @@ def test_where_some_banks_have_no_named_reputation_the_others_are_thought_of_as_
 
 
 def test_tags_of_banks_are_those_of_their_names():
-    assert BANKS.tags == tuple(map(name_tag, NAMES))
+    assert BANKS.tags == tuple(map(hash_name, NAMES))

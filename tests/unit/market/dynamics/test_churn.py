@@ -7,7 +7,7 @@ import pytest
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import behaviour_with, move_model_of, others, state_of
 
-from journeysim.branch import Luck, Memo
+from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import State
 from journeysim.market.dynamics.churn import (
     FIRST_VOLUNTARY,
@@ -24,13 +24,13 @@ from journeysim.market.parameters.behaviour import LeavingRules
 from journeysim.units import IntArray
 
 LEAVING, CHOOSING = behaviour_with().leaving, behaviour_with().choosing
-LUCK = Luck(3, 0)
+LUCK = RandomStreams(3, 0)
 STAYS = -1
 
 
 def leavers(state: State, usual: Usual, month: int = 0, rules: LeavingRules = LEAVING) -> IntArray:
     """Reasons of those who leave where nobody feels the leaving of friends."""
-    moves = move_model_of(state, usual=usual, leaving=rules).sample(month, LUCK, Memo()).moves
+    moves = move_model_of(state, usual=usual, leaving=rules).sample(month, LUCK, DrawCache()).moves
     reason = np.full(state.people, STAYS)
     reason[moves.person] = moves.reason
     return reason

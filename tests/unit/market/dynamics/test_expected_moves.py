@@ -7,7 +7,7 @@ import pytest
 from numpy.testing import assert_allclose
 from tests.support.market.small_markets import move_model_of, scenario_of, state_of
 
-from journeysim.branch import Luck, Memo
+from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, Alternative
 from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, Usual
 from journeysim.market.dynamics.flows import RETAINED, Flows, by_bank
@@ -50,7 +50,7 @@ def influences(name, state):
 def test_expected_moves_are_the_mean_of_many_sampled_months(name):
     state, months = varied_people(), 300
     model = move_model_of(state, usual=Usual(np.ones(3), np.ones((3, 2))), **influences(name, state))
-    ends = [model.sample(month, Luck(3, 0), Memo()) for month in range(months)]
+    ends = [model.sample(month, RandomStreams(3, 0), DrawCache()) for month in range(months)]
     for table in ("by_reason", "to_bank"):
         expected = months * getattr(model.expect(), table)
         sampled = sum(getattr(end.sampled, table) for end in ends)

@@ -9,7 +9,7 @@ import pytest
 from tests.support.market.diffusion import cascade_sizes
 from tests.support.market.networks import random_ties, star
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import Network, scale_free, small_world
 from journeysim.market.projection.metrics import Reproduction, reproduction
 
@@ -28,7 +28,7 @@ def hearers(network: Network, relay: float) -> float:
 
 def test_contagion_by_hand():
     # Who leaves has another fifteen ties beside the one along which it came.
-    ring = small_world(100, 16, 0, Luck(1, 0))
+    ring = small_world(100, 16, 0, RandomStreams(1, 0))
     months = sum(math.exp(-age / 1.0) for age in range(60))
     assert leavers(ring, 0.35, 0.0135, 0.8, 1.0) == pytest.approx(15 * 0.35 * 0.0135 * 0.8 * months)
     # Hardly any of it is left after the month itself.
@@ -37,7 +37,7 @@ def test_contagion_by_hand():
 
 
 def test_relay_is_itself_with_poisson_ties_and_more_where_few_know_many():
-    luck = Luck(1, 0)
+    luck = RandomStreams(1, 0)
     poisson = random_ties(100_000, 16, luck)
     assert hearers(poisson, 0.1) == pytest.approx(0.1, rel=0.01)
     hubs = scale_free(100_000, 16, luck)
@@ -49,9 +49,9 @@ def test_relay_is_itself_with_poisson_ties_and_more_where_few_know_many():
 
 
 def test_relay_says_how_large_cascades_are():
-    network = random_ties(50_000, 16, Luck(2, 0))
+    network = random_ties(50_000, 16, RandomStreams(2, 0))
     number = hearers(network, 0.5)
-    sizes = cascade_sizes(network, np.arange(50_000), 0.5 / network.mean_ties, Luck(2, 1))
+    sizes = cascade_sizes(network, np.arange(50_000), 0.5 / network.mean_ties, RandomStreams(2, 1))
     expected = 1 + 0.5 / (1 - number)
     assert abs(sizes.mean() - expected) < 3.5 * sizes.std() / np.sqrt(sizes.size)
 
@@ -84,12 +84,12 @@ def test_both_are_told():
 
 def test_leaving_spreads_over_the_ties_of_who_stands_at_the_end_of_one():
     """A wave of leavers on a network with hubs."""
-    network = scale_free(20_000, 8, Luck(3, 0))
+    network = scale_free(20_000, 8, RandomStreams(3, 0))
     rule = {"share": 1.0, "hazard_per_month": 0.01, "contagion": 0.8, "contagion_months": 0.5}
     growth = reproduction(network, **rule, relay=0.1)
     # Each tied customer follows with this probability in all, so leavers are a cascade along ties.
     follows = 0.01 * 0.8 / (1 - math.exp(-2))
     assert growth.contagion == pytest.approx(follows * network.onward_ties)
-    sizes = cascade_sizes(network, np.arange(20_000), follows, Luck(3, 1))
+    sizes = cascade_sizes(network, np.arange(20_000), follows, RandomStreams(3, 1))
     expected = 1 + follows * network.mean_ties / (1 - growth.contagion)
     assert abs(sizes.mean() - expected) < 3.5 * sizes.std() / np.sqrt(sizes.size)

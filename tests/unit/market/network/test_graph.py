@@ -14,11 +14,11 @@ from tests.support.market.networks import (
     star,
 )
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.compiled import market_loops
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 
-LUCK = Luck(7, 3)
+LUCK = RandomStreams(7, 3)
 
 
 def pairs(*ties: tuple[int, int]) -> tuple[np.ndarray, np.ndarray]:
@@ -173,7 +173,7 @@ def test_a_network_never_changes(make, frozen):
     network = make(LUCK)
     assert_proper(network)
     assert digest(network.first, network.tie, network.strong) == FROZEN[frozen]
-    other = make(Luck(7, 4))
+    other = make(RandomStreams(7, 4))
     assert digest(other.first, other.tie) != digest(network.first, network.tie)
 
 

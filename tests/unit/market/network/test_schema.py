@@ -11,12 +11,12 @@ import pytest
 from pydantic import ValidationError
 from tests.support.market.small_markets import scenario_of
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.journey import to_schema
 from journeysim.market import MarketFile, made_network
 from journeysim.market.network.graph import Network, blocks, scale_free, small_world
 
-LUCK = Luck(7, 3)
+LUCK = RandomStreams(7, 3)
 
 
 def read(data: Any) -> Any:

@@ -14,7 +14,7 @@ from tests.support.market.maps import SCENARIO, write_market
 from tests.support.market.small_markets import SMALL, others, scenario_of
 
 from journeysim import load_scenario, run
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market import Alternative, Timeline
 from journeysim.market.dynamics.banks import ScoreSample
 from journeysim.market.dynamics.churn import FOR_SERVICE, REASONS, hazards
@@ -31,7 +31,7 @@ def baseline(**changes: Any) -> Alternative:
 def begun(seed: int = 5, **changes: Any) -> World:
     alternative = baseline(**changes)
     timeline = Timeline.of(alternative.market, alternative.market.burn_in_months)
-    return world_at_start(alternative, timeline, Luck(seed, 0), 10.0)
+    return world_at_start(alternative, timeline, RandomStreams(seed, 0), 10.0)
 
 
 def projected(**changes: Any) -> Projected:

@@ -10,7 +10,7 @@ import pytest
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market import OURS, Branch, Market, Period, Timeline, months_later
 from journeysim.market.dynamics.people import exact_counts, settle_in
 
@@ -88,7 +88,7 @@ def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     market = scenario_of(market={"branches": branches}).options[0].market
     assert market is not None
-    places = settle_in(market, Luck(1, 0))
+    places = settle_in(market, RandomStreams(1, 0))
     assert market.people == 857
     assert_array_equal(np.bincount(places.segment), [686, 171])
     for segment, people in enumerate((686, 171)):
@@ -97,7 +97,7 @@ def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
         assert_allclose(shares, [0.35, 0.4, 0.25], atol=1 / people)
         ours = mine & (places.bank == OURS)
         assert_allclose(np.bincount(places.near[ours]) / ours.sum(), [2 / 3, 1 / 3], atol=1 / ours.sum())
-    other = settle_in(market, Luck(1, 1))
+    other = settle_in(market, RandomStreams(1, 1))
     assert (other.bank != places.bank).mean() > 0.5
 
 
@@ -106,7 +106,7 @@ def test_the_order_of_rivals_does_not_say_who_is_whose_customer():
     market, other = (scenario_of(market={"rivals": r}).options[0].market for r in (MARKET["rivals"], rivals))
     assert market is not None
     assert other is not None
-    places, other_places = settle_in(market, Luck(1, 0)), settle_in(other, Luck(1, 0))
+    places, other_places = settle_in(market, RandomStreams(1, 0)), settle_in(other, RandomStreams(1, 0))
     assert_array_equal(np.array([0, 2, 1])[places.bank], other_places.bank)
     assert_array_equal(places.near, other_places.near)
 
@@ -116,18 +116,18 @@ def test_the_crowd_of_a_branch_comes_as_often_as_its_customers_are_many():
     rivals = {"Simulated": {"share": 0.4, "journey": SMALL}, "Other": {"share": 0.25}}
     market = scenario_of(market={"branches": branches, "rivals": rivals}).options[0].market
     assert market is not None
-    places = settle_in(market, Luck(1, 0))
+    places = settle_in(market, RandomStreams(1, 0))
     crowds = [places.crowd(market.banks[OURS], OURS, k, 2) for k in (0, 1)]
     rival = places.crowd(market.banks[1], 1, 0, 2)
-    assert {crowd.place for crowd in crowds} == {"\0Centre\0", "\0Station\0"}
-    assert rival.place == "Simulated\0\0"
+    assert {crowd.branch_name for crowd in crowds} == {"\0Centre\0", "\0Station\0"}
+    assert rival.branch_name == "Simulated\0\0"
     for number, (crowd, customers) in enumerate(zip(crowds, (200, 100), strict=True)):
         near = crowd.members
         assert (places.near[near] == number).all()
         # Everybody who lives near comes to some bank: so many times as often as the map's own customers.
-        assert_allclose(crowd.excess, len(near) / customers, rtol=0.02)
+        assert_allclose(crowd.members_per_customer, len(near) / customers, rtol=0.02)
     assert_array_equal(np.sort(rival.members), np.arange(market.people))
-    assert_allclose(rival.excess, market.people / 343, rtol=0.01)
+    assert_allclose(rival.members_per_customer, market.people / 343, rtol=0.01)
 
 
 def test_margins_are_those_of_the_map():

@@ -11,12 +11,12 @@ from scipy import stats
 from tests.support.market.networks import cascade, complete, digest, of_pairs, star, stories
 from tests.support.market.small_markets import behaviour_with, visits_of
 
-from journeysim.branch import Luck
+from journeysim.branch import RandomStreams
 from journeysim.market.customers.satisfaction import Temper
 from journeysim.market.network.graph import Network, scale_free, small_world
 from journeysim.market.word_of_mouth import Hearings, listeners, relayed, spread, stories_of
 
-LUCK = Luck(7, 3)
+LUCK = RandomStreams(7, 3)
 KEY = LUCK.key("told")
 
 
@@ -119,7 +119,7 @@ def test_seed_replication_day_and_stream_change_who_is_told():
     teller, number = np.arange(500), np.full(500, 5)
     digests = {
         digest(listeners(network, teller, number, stories(500, first), key).listener)
-        for key in (KEY, Luck(7, 4).key("told"), Luck(8, 3).key("told"), LUCK.key("other"))
+        for key in (KEY, RandomStreams(7, 4).key("told"), RandomStreams(8, 3).key("told"), LUCK.key("other"))
         for first in (0, 1)
     }
     assert len(digests) == 8

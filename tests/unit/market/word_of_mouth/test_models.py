@@ -9,7 +9,7 @@ import pytest
 from tests.support.market.networks import of_pairs, star
 from tests.support.market.small_markets import behaviour_with, state_of, visits_of
 
-from journeysim.branch import Address, Luck
+from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.dynamics.churn import contagion
 from journeysim.market.network.graph import Network, scale_free, small_world
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
@@ -24,7 +24,7 @@ from journeysim.market.word_of_mouth import (
     stories_of,
 )
 
-LUCK = Luck(7, 3)
+LUCK = RandomStreams(7, 3)
 BEHAVIOUR = behaviour_with()
 
 
@@ -32,7 +32,7 @@ def month_of(network, senders, audience, *, sign=-1, bank=0, number=0, **changes
     """Return a month in which the senders tell one story each."""
     zero = np.zeros(len(senders), dtype=np.int64)
     stories = StoryBatch(
-        key=Address.of(np.arange(zero.size), 5, zero + number),
+        key=DrawId.of(np.arange(zero.size), 5, zero + number),
         sender=np.array(senders, dtype=np.int32),
         bank=zero + bank,
         sign=zero + sign,
