@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 import polars as pl
 
 import journeysim
-from journeysim.experience import SATISFIED
+from journeysim.experience import SATISFIED_THRESHOLD
 
 FOLDER = Path(__file__).parents[1] / "journeys/data"
 TARGET = FOLDER / "branch-tickets.csv"
@@ -101,7 +101,7 @@ def chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFrame:
         .then(pl.lit("未评价"))
         .when(score >= VERY_SATISFIED)
         .then(pl.lit("非常满意"))
-        .when(score >= SATISFIED)
+        .when(score >= SATISFIED_THRESHOLD)
         .then(pl.lit("满意"))
         .otherwise(pl.lit("不满意"))
     )

@@ -64,6 +64,18 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "union": "branch:merge_names",
         "were_booked": "branch:is_booked_visit",
     },
+    "experience": {
+        "CAUSES": "experience:HARM_CAUSES",
+        "DETRACTOR": "experience:DETRACTOR_THRESHOLD",
+        "DaySums": "experience:TotalsByDayKind",
+        "KANO": "experience:KANO_CATEGORIES",
+        "PROMOTER": "experience:PROMOTER_THRESHOLD",
+        "SATISFIED": "experience:SATISFIED_THRESHOLD",
+        "SCORE_STEPS": "experience:SCORE_SCALE",
+        "SELF_SERVICE": "experience:SELF_SERVICE_CHANNELS",
+        "score_metrics": "experience:compute_score_metrics",
+        "scored_table": "experience:build_scored_table",
+    },
     "experiment": {
         "Execution": "running:Execution",
         "Run": "answer:Run",

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
 
-from journeysim.experience import DETRACTOR, PROMOTER, SATISFIED
+from journeysim.experience import DETRACTOR_THRESHOLD, PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.market import default_behaviour
 
 
@@ -53,8 +53,8 @@ def test_constants_of_the_page_are_those_of_the_preset(root: Path, text: str) ->
         (found.visits.peak, "`{} × peak"),
         (found.visits.bad_weight, "bad ones count {} times"),
         (found.visits.moment_of_truth, "weigh {} times in the mean"),
-        (SATISFIED, "visits that score {} or more -"),
-        (PROMOTER, "visits that score {} or more, less those below 0"),
+        (SATISFIED_THRESHOLD, "visits that score {} or more -"),
+        (PROMOTER_THRESHOLD, "visits that score {} or more, less those below 0"),
     ):
         assert phrase.format(f"{value:g}".removeprefix("0") or "0") in told, phrase
-    assert DETRACTOR == 0
+    assert DETRACTOR_THRESHOLD == 0

@@ -10,7 +10,7 @@ from tests.support.market.claims import SURE, assert_share
 from tests.support.market.small_markets import others, sample_choices, state_of, visits_of as by_hand
 
 from journeysim.branch import RandomStreams
-from journeysim.experience import SATISFIED
+from journeysim.experience import SATISFIED_THRESHOLD
 from journeysim.market import State, default_behaviour
 from journeysim.market.customers.satisfaction import RUNGS, Visits, live_through, rungs
 from journeysim.market.dynamics.bank_choice import Banks
@@ -57,7 +57,7 @@ def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain()
     means = [state.satisfaction.mean() for state in (even, uneven, wild)]
     assert means[0] > means[1] + 0.02 > means[2] + 0.04
     assert means[0] == pytest.approx(0.2, abs=1e-3)
-    satisfied = [(state.satisfaction >= SATISFIED).mean() for state in (even, uneven, wild)]
+    satisfied = [(state.satisfaction >= SATISFIED_THRESHOLD).mean() for state in (even, uneven, wild)]
     assert satisfied[0] == 1
     assert satisfied[2] < satisfied[1] - 0.05
 

@@ -31,8 +31,8 @@ from journeysim.branch.sampling.draws import STEP_STREAMS
 from journeysim.compiled import build, market_loops
 from journeysim.compiled.binding import _get_data_pointer, parse_struct_fields
 from journeysim.examples import KINDS, shipped_names
-from journeysim.experience import CAUSES, KANO, SCORE_STEPS, ExperienceRules, ScoreSum
-from journeysim.experience.perception import Speaks
+from journeysim.experience import HARM_CAUSES, KANO_CATEGORIES, SCORE_SCALE, ExperienceRules, ScoreSum
+from journeysim.experience.perception import EncounterSubject
 from journeysim.market.customers.satisfaction import RUNGS, Temper
 from journeysim.market.dynamics.churn import ALL_REASONS, REASONS
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE
@@ -128,7 +128,7 @@ def test_sums_have_the_same_columns():
     assert enumeration("ScoreSum") == [*(member.name for member in ScoreSum), "SCORE_SUMS"]
     assert f"#define HALF_HOURS {HALF_HOURS}\n" in HEADERS
     assert "#define SCORE_SCALE 0x1p20\n" in HEADERS
-    assert SCORE_STEPS == 1 << 20
+    assert SCORE_SCALE == 1 << 20
 
 
 @pytest.mark.parametrize("model", experience_models())
@@ -137,9 +137,9 @@ def test_constants_of_experience_are_handed_over_in_the_order_of_their_structs(m
 
 
 def test_scores_know_the_same_kinds():
-    assert enumeration("Kano") == [kano.upper() for kano in KANO]
-    assert enumeration("Speaks") == [member.name for member in Speaks]
-    assert enumeration("Cause") == [*(f"BY_{cause.upper()}" for cause in CAUSES), "CAUSES"]
+    assert enumeration("Kano") == [kano.upper() for kano in KANO_CATEGORIES]
+    assert enumeration("EncounterSubject") == [member.name for member in EncounterSubject]
+    assert enumeration("Cause") == [*(f"BY_{cause.upper()}" for cause in HARM_CAUSES), "CAUSES"]
     assert enumeration("Reason") == [*(reason.upper() for reason in REASONS), "REASONS"]
     assert enumeration("OptionReason")[1:] == [ALL_REASONS[-1].upper(), "ALL_REASONS"]
     assert f"#define BLOCK {market_loops.BLOCK} " in HEADERS

@@ -33,7 +33,13 @@ from journeysim.branch import (
     list_warm_up_days,
     simulate_batches,
 )
-from journeysim.experience import CAUSES, SATISFIED, VisitScores, compile_experience, score_visits
+from journeysim.experience import (
+    HARM_CAUSES,
+    SATISFIED_THRESHOLD,
+    VisitScores,
+    compile_experience,
+    score_visits,
+)
 from journeysim.journey import Journey, Span
 from journeysim.market import OURS, Behaviour, State
 from journeysim.market.customers.satisfaction import Temper, Visits, live_through
@@ -92,7 +98,7 @@ def _strangers(people: int) -> State:
         visits=numbers[3],
         idle=numbers[4],
         satisfaction=scores[0],
-        memory=np.zeros((len(CAUSES), people)),
+        memory=np.zeros((len(HARM_CAUSES), people)),
         disposition=scores[1],
         heard=np.zeros((1, people)),
         known=np.full((1, people), np.nan),
@@ -144,7 +150,7 @@ class ShownDay:
         steps = self.simulated.steps
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
         gave_up = np.isin(steps.outcome[deciding], LEFT_THE_LINE)
-        served = np.where(self.scores.score >= SATISFIED, Pile.FINE, Pile.UNHAPPY)
+        served = np.where(self.scores.score >= SATISFIED_THRESHOLD, Pile.FINE, Pile.UNHAPPY)
         return np.where(gave_up, Pile.GAVE_UP, served)
 
     def is_counted(self, name: str) -> BoolArray:
@@ -194,7 +200,7 @@ def shown_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -
     judged = compile_experience(journey, batch.plan, behaviour)
     scores = score_visits(batch.plan, judged, batch.arrivals, batch.acceptable_wait, batch.steps, luck)
     evening = evening_after(batch.arrivals, scores, behaviour, luck)
-    score = np.where(evening.is_answered, np.maximum(scores.score, SATISFIED), scores.score)
+    score = np.where(evening.is_answered, np.maximum(scores.score, SATISFIED_THRESHOLD), scores.score)
     hours = journey.hours_on(day.date)
     breaks = tuple(
         tuple(chain.from_iterable(spans for _, spans in group.breaks_on(journey.calendar, day.date, hours)))

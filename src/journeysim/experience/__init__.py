@@ -5,10 +5,12 @@ their sums over visits. Must not know customers beyond the one visit, other bank
 anything is printed.
 """
 
+from typing import TYPE_CHECKING
+
 from journeysim.experience.parameters import ExperienceRules, Score
 from journeysim.experience.perception import (
-    KANO,
-    SELF_SERVICE,
+    KANO_CATEGORIES,
+    SELF_SERVICE_CHANNELS,
     ExperiencePlan,
     Kano,
     compile_experience,
@@ -18,25 +20,51 @@ from journeysim.experience.perception import (
     wait_score,
 )
 from journeysim.experience.score_metrics import (
-    DETRACTOR,
-    PROMOTER,
-    SATISFIED,
-    DaySums,
+    DETRACTOR_THRESHOLD,
+    PROMOTER_THRESHOLD,
+    SATISFIED_THRESHOLD,
     ScoredReplication,
     ScoreSum,
     ScoreTotals,
-    score_metrics,
+    TotalsByDayKind,
+    build_scored_table,
+    compute_score_metrics,
     score_replication,
-    scored_table,
     sum_scores,
     with_withdrawals,
 )
-from journeysim.experience.visits import CAUSES, SCORE_STEPS, VisitScores, score_visits
+from journeysim.experience.visits import HARM_CAUSES, SCORE_SCALE, VisitScores, score_visits
+from journeysim.former_names import forward_former_names
 
 __all__ = [
-    "CAUSES", "DETRACTOR", "KANO", "PROMOTER", "SATISFIED", "SCORE_STEPS", "SELF_SERVICE", "DaySums",
-    "ExperiencePlan", "ExperienceRules", "Kano", "Score", "ScoreSum", "ScoreTotals", "ScoredReplication",
-    "VisitScores", "compile_experience", "condition_factor", "encounter_score", "perceived_wait_min",
-    "score_metrics", "score_replication", "score_visits", "scored_table", "sum_scores", "wait_score",
+    "DETRACTOR_THRESHOLD",
+    "HARM_CAUSES",
+    "KANO_CATEGORIES",
+    "PROMOTER_THRESHOLD",
+    "SATISFIED_THRESHOLD",
+    "SCORE_SCALE",
+    "SELF_SERVICE_CHANNELS",
+    "ExperiencePlan",
+    "ExperienceRules",
+    "Kano",
+    "Score",
+    "ScoreSum",
+    "ScoreTotals",
+    "ScoredReplication",
+    "TotalsByDayKind",
+    "VisitScores",
+    "build_scored_table",
+    "compile_experience",
+    "compute_score_metrics",
+    "condition_factor",
+    "encounter_score",
+    "perceived_wait_min",
+    "score_replication",
+    "score_visits",
+    "sum_scores",
+    "wait_score",
     "with_withdrawals",
 ]  # fmt: skip
+
+if not TYPE_CHECKING:
+    __getattr__ = forward_former_names(__name__)

@@ -121,11 +121,11 @@ class ExperienceRules(Strictly):
     visits: VisitRules = Field(description="How moments become a score.")
 
 
-def numbers_of(*rules: Strictly) -> FloatArray:
+def flatten_parameters(*rules: Strictly) -> FloatArray:
     """All numbers of models in the order of their fields, for the compiled library."""
-    numbers: list[float] = []
+    values: list[float] = []
     for model in rules:
         for name in type(model).model_fields:
             value = getattr(model, name)
-            numbers += numbers_of(value).tolist() if isinstance(value, Strictly) else [value]
-    return np.array(numbers, dtype=np.float64)
+            values += flatten_parameters(value).tolist() if isinstance(value, Strictly) else [value]
+    return np.array(values, dtype=np.float64)

@@ -16,7 +16,7 @@ import numpy as np
 
 from journeysim import compiled
 from journeysim.branch import BranchPlan
-from journeysim.experience.parameters import EncounterRules, ExperienceRules, WaitingRules, numbers_of
+from journeysim.experience.parameters import EncounterRules, ExperienceRules, WaitingRules, flatten_parameters
 from journeysim.journey import Journey
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -81,11 +81,11 @@ def wait_score(perceived_min: FloatArray, acceptable_min: FloatArray, rules: Wai
     Assumption: the gap counts in parts of the acceptable wait, and the hyperbolic tangent keeps scores within
     -1..1.
     """
-    return compiled.score_waits(perceived_min, acceptable_min, numbers_of(rules))
+    return compiled.score_waits(perceived_min, acceptable_min, flatten_parameters(rules))
 
 
 Kano = Literal["linear", "attractive", "must_be"]
-KANO: tuple[Kano, ...] = ("linear", "attractive", "must_be")
+KANO_CATEGORIES: tuple[Kano, ...] = ("linear", "attractive", "must_be")
 
 
 def encounter_score(quality: FloatArray, kano: Kano, rules: EncounterRules) -> FloatArray:
@@ -107,19 +107,19 @@ def encounter_score(quality: FloatArray, kano: Kano, rules: EncounterRules) -> F
     ----------
     Kano et al. (1984) for the kinds; Wang & Ji (2010) for the curves.
     """
-    return compiled.score_encounters(quality, KANO.index(kano), numbers_of(rules))
+    return compiled.score_encounters(quality, KANO_CATEGORIES.index(kano), flatten_parameters(rules))
 
 
-SELF_SERVICE = frozenset({"self-service", "app"})
+SELF_SERVICE_CHANNELS = frozenset({"self-service", "app"})
 """Channels in which the customer meets only a machine, whichever group serves in the map."""
 
 
-class Speaks(IntEnum):
+class EncounterSubject(IntEnum):
     """Whom or what an encounter reflects on."""
 
     STAFF = 0
     PRODUCT = 1
-    AS_SERVED = 2
+    BY_SERVER = 2
     """The product if a machine or the back office served, else the staff."""
 
 
@@ -128,11 +128,11 @@ class ExperiencePlan:
     """A map and the constants of behaviour, compiled for scoring."""
 
     rules: ExperienceRules  # the constants
-    numbers: FloatArray  # the same for C, as `numbers_of` gives them
-    kano: IntArray  # shape (touchpoints,), place in `KANO`
+    parameters: FloatArray  # the same for C, as `flatten_parameters` gives them
+    kano: IntArray  # shape (touchpoints,), place in `KANO_CATEGORIES`
     is_back: BoolArray  # shape (touchpoints,), whether it is on the back lane
     is_self_service: BoolArray  # shape (touchpoints,), whether its channel has no staff
-    speaks: IntArray  # shape (touchpoints,), `Speaks`
+    subject: IntArray  # shape (touchpoints,), `EncounterSubject`
     weight: FloatArray  # shape (touchpoints,), of its moments in what is remembered
     encounter_weight: FloatArray  # shape (segments,), by which the weight of encounters is multiplied
     # shape (1 + queues,), perceived minutes of a minute's wait; the first is for no queue
@@ -152,22 +152,26 @@ def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRule
     """
     points = [journey.touchpoints[name] for name in plan.touchpoints]
     groups = [journey.staff[name] for name in plan.groups]
-    usual = rules.encounters.attentive_share
-    reasons = {"staff": Speaks.STAFF, "product": Speaks.PRODUCT, None: Speaks.AS_SERVED}
+    default_share = rules.encounters.attentive_share
+    reasons = {
+        "staff": EncounterSubject.STAFF,
+        "product": EncounterSubject.PRODUCT,
+        None: EncounterSubject.BY_SERVER,
+    }
     truth_weight = rules.visits.moment_of_truth
     conditions = [(), *(journey.queues[name].conditions for name in plan.queues)]
-    factors = np.array([condition_factor(of_queue, rules.waiting) for of_queue in conditions])
-    shares = [usual if group.attentive is None else group.attentive for group in groups]
+    factors = np.array([condition_factor(queue_conditions, rules.waiting) for queue_conditions in conditions])
+    shares = [default_share if group.attentive is None else group.attentive for group in groups]
     return ExperiencePlan(
         rules=rules,
-        numbers=numbers_of(rules.waiting, rules.encounters, rules.effort, rules.visits),
-        kano=np.array([KANO.index(point.kano) for point in points], dtype=np.int64),
+        parameters=flatten_parameters(rules.waiting, rules.encounters, rules.effort, rules.visits),
+        kano=np.array([KANO_CATEGORIES.index(point.kano) for point in points], dtype=np.int64),
         is_back=np.array([point.lane == "back" for point in points]),
-        is_self_service=np.array([point.channel in SELF_SERVICE for point in points]),
-        speaks=np.array([reasons[point.reason] for point in points], dtype=np.int64),
+        is_self_service=np.array([point.channel in SELF_SERVICE_CHANNELS for point in points]),
+        subject=np.array([reasons[point.reason] for point in points], dtype=np.int64),
         weight=np.array([truth_weight if point.moment_of_truth else 1.0 for point in points]),
         encounter_weight=np.array([segment.encounter_weight for segment in journey.segments.values()]),
         wait_factor=perceived_wait_min(np.ones(factors.size), factors, rules.waiting),
-        attentive=np.array([usual, *shares]),
+        attentive=np.array([default_share, *shares]),
         is_machine=np.array([False, *(group.kind == "machine" for group in groups)]),
     )

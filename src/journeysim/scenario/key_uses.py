@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from journeysim.experience import SELF_SERVICE
+from journeysim.experience import SELF_SERVICE_CHANNELS
 from journeysim.journey import Journey, Loc
 from journeysim.language import filled, marked, one_text
 from journeysim.market import MONTHS_AHEAD, OURS, Market, Network, yearly_hazard
@@ -194,7 +194,7 @@ _PRIORITY_QUEUE = Requirement(
     _hint(marked("also set queues.NAME.discipline: priority")),
 )
 _SELF_SERVICE = Requirement(
-    lambda change: (change.before in SELF_SERVICE) != (change.after in SELF_SERVICE),
+    lambda change: (change.before in SELF_SERVICE_CHANNELS) != (change.after in SELF_SERVICE_CHANNELS),
     marked("{key} only labels a touchpoint, unless it changes to or from self-service or app"),
     _hint(marked("change the touchpoint's service or queue as well")),
 )

@@ -18,7 +18,7 @@ from pydantic_core import PydanticCustomError
 from journeysim.answer import assumptions_of, days_for_a_year
 from journeysim.branch import compute_weekly_paid_hours, plan_day
 from journeysim.errors import InputError, nearest, read_all, show
-from journeysim.experience import SELF_SERVICE, ExperienceRules
+from journeysim.experience import SELF_SERVICE_CHANNELS, ExperienceRules
 from journeysim.journey import (
     Journey,
     look_up,
@@ -339,7 +339,9 @@ def _notch(parameter: Parameter, option: Option) -> Iterator[Notch]:
     if parameter.kind is Kind.ATTENTIVE:
         served = _points_with(journey, journey.staff[place].serves)
         front = [name for name in served if journey.touchpoints[name].lane == "front"]
-        touches = tuple(name for name in front if journey.touchpoints[name].channel not in SELF_SERVICE)
+        touches = tuple(
+            name for name in front if journey.touchpoints[name].channel not in SELF_SERVICE_CHANNELS
+        )
     else:
         groups = journey.groups_serving(journey.lines_of(journey.touchpoints[place]))
     if moved.patches and touches:

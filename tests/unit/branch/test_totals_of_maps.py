@@ -20,7 +20,13 @@ from journeysim.branch import (
     simulate_batches,
     simulate_replication,
 )
-from journeysim.experience import ScoreTotals, compile_experience, score_metrics, score_visits, sum_scores
+from journeysim.experience import (
+    ScoreTotals,
+    compile_experience,
+    compute_score_metrics,
+    score_visits,
+    sum_scores,
+)
 from journeysim.market import default_behaviour
 
 DEARER = changed(
@@ -104,5 +110,7 @@ def test_scores_of_two_maps_are_by_name() -> None:
     assert_array_equal(both.sums[3], small.sums[3] + dearer.sums[4])
     assert_array_equal(both.sums[4], small.sums[4])
     assert_array_equal(both.sums[5], dearer.sums[3])
-    values = {(metric.scope, metric.name, metric.metric): metric.value for metric in score_metrics(both)}
+    values = {
+        (metric.scope, metric.name, metric.metric): metric.value for metric in compute_score_metrics(both)
+    }
     assert np.isfinite(values["touchpoint", "desk", "score_mean"])

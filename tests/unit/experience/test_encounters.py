@@ -9,7 +9,7 @@ import pytest
 from scipy import stats
 from tests.support.branch.worked_visits import Step, by_hand, rules
 
-from journeysim.experience import KANO, Kano, encounter_score
+from journeysim.experience import KANO_CATEGORIES, Kano, encounter_score
 
 RULES = rules().encounters
 BEST = {"linear": 0.7, "attractive": 0.5, "must_be": 0.5}
@@ -25,7 +25,7 @@ def test_quality_is_even_between_the_bounds_of_its_kind() -> None:
         assert stats.kstest(mine, stats.uniform(low, high - low).cdf).pvalue > 0.001
 
 
-@pytest.mark.parametrize("kano", KANO)
+@pytest.mark.parametrize("kano", KANO_CATEGORIES)
 def test_curves_run_between_the_scores_of_their_kind(kano: Kano) -> None:
     score = encounter_score(np.array([0.0, 1.0]), kano, RULES)
     assert score == pytest.approx([WORST[kano], BEST[kano]])

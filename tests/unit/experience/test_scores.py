@@ -9,7 +9,14 @@ import pytest
 from tests.support.branch.worked_visits import PLAIN, ByHand, Step, by_hand, rules
 
 from journeysim.branch import RandomStreams, StepOutcome
-from journeysim.experience import SCORE_STEPS, ScoreSum, ScoreTotals, score_metrics, score_visits, sum_scores
+from journeysim.experience import (
+    SCORE_SCALE,
+    ScoreSum,
+    ScoreTotals,
+    compute_score_metrics,
+    score_visits,
+    sum_scores,
+)
 from journeysim.units import NEVER
 
 VISITS = [
@@ -51,7 +58,7 @@ def test_scores_are_whole_parts() -> None:
         scores.score, scores.harm, scores.wait_moment, scores.encounter_moment, scores.step_score,
     ):  # fmt: skip
         known = moments[~np.isnan(moments)]
-        assert np.array_equal(known * SCORE_STEPS, np.rint(known * SCORE_STEPS))
+        assert np.array_equal(known * SCORE_SCALE, np.rint(known * SCORE_SCALE))
         assert known.size
 
 
@@ -70,7 +77,7 @@ def test_sums_count_what_the_visits_show() -> None:
     totals = sum_scores(visits.plan, visits.arrivals, visits.steps, scores)
     every = totals.sums[0]
     assert every[ScoreSum.COUNT] == 200
-    assert every[ScoreSum.SCORE] == int(scores.score.sum() * SCORE_STEPS)
+    assert every[ScoreSum.SCORE] == int(scores.score.sum() * SCORE_SCALE)
     assert every[ScoreSum.SATISFIED] == (scores.score >= 0).sum()
     assert every[ScoreSum.PROMOTERS] == (scores.score >= 0.3).sum()
     assert every[ScoreSum.DETRACTORS] == (scores.score < 0).sum()
@@ -78,7 +85,7 @@ def test_sums_count_what_the_visits_show() -> None:
     counter = totals.sums[3 + visits.plan.touchpoints.index("counter")]
     mine = visits.steps.touchpoint == visits.plan.touchpoints.index("counter")
     assert counter[ScoreSum.COUNT] == mine.sum() == 160
-    assert counter[ScoreSum.SCORE] == int(scores.step_score[mine].sum() * SCORE_STEPS)
+    assert counter[ScoreSum.SCORE] == int(scores.step_score[mine].sum() * SCORE_SCALE)
     assert counter[ScoreSum.ENCOUNTERS] == 120
     menu = totals.sums[3 + visits.plan.touchpoints.index("menu")]
     assert not menu.any()
@@ -86,10 +93,11 @@ def test_sums_count_what_the_visits_show() -> None:
 
 def test_metrics_are_ratios_of_sums() -> None:
     sums = np.zeros((3, len(ScoreSum)), dtype=np.int64)
-    unit = SCORE_STEPS
+    unit = SCORE_SCALE
     sums[0] = sums[1] = [4, unit, 3, 2, 1, 2, -unit, 5, unit]
     metrics = {
-        (m.scope, m.name, m.metric): m.value for m in score_metrics(ScoreTotals(("all",), ("counter",), sums))
+        (m.scope, m.name, m.metric): m.value
+        for m in compute_score_metrics(ScoreTotals(("all",), ("counter",), sums))
     }
     assert metrics["all", "", "score_mean"] == 0.25
     assert metrics["all", "", "good_visits_fraction"] == 0.75

@@ -12,7 +12,7 @@ from journeysim.branch import list_open_days
 from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, share
 from journeysim.calibration.estimation.service_times import parts_by
 from journeysim.calibration.validation.prediction import enough_replications
-from journeysim.experience import SATISFIED, score_replication
+from journeysim.experience import SATISFIED_THRESHOLD, score_replication
 from journeysim.journey import Journey, journey_from, on_recorded_days
 from journeysim.market import default_behaviour
 from journeysim.tables import known_names, plain_name
@@ -124,7 +124,7 @@ def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
             scored.steps.filter(pl.col("started_min").is_not_null()).select(
                 touchpoint=pl.col("touchpoint").cast(pl.String),
                 wait_min=pl.col("started_min") - pl.col("joined_min"),
-                satisfied=pl.col("visit_score") >= SATISFIED,
+                satisfied=pl.col("visit_score") >= SATISFIED_THRESHOLD,
             )
         )
     return pl.concat(tables)

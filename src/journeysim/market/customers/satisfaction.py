@@ -16,7 +16,7 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import market_loops
-from journeysim.experience import CAUSES, DETRACTOR, PROMOTER, SATISFIED
+from journeysim.experience import DETRACTOR_THRESHOLD, HARM_CAUSES, PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import UNKNOWN, Behaviour, ComplaintRules, SurveyRules
 from journeysim.units import BoolArray, FloatArray, IntArray
@@ -44,7 +44,9 @@ class Visits:
     person: IntArray
     bank: IntArray
     score: FloatArray  # of the visit, -1..1
-    harm: FloatArray  # shape (causes, visits), how far below 0 its worst moment of each of `CAUSES` scored
+    harm: (
+        FloatArray  # shape (causes, visits), how far below 0 its worst moment of each of `HARM_CAUSES` scored
+    )
     served: BoolArray  # whether nobody turned the visitor away and no wait was given up
     begins: BoolArray  # whether each is the first contact of its case
     time: IntArray  # whole number by which visits are ordered
@@ -75,7 +77,7 @@ class Visits:
         """No visit at all."""
         nobody = np.zeros(0, dtype=np.int64)
         never = np.zeros(0, dtype=bool)
-        harm = np.zeros((len(CAUSES), 0))
+        harm = np.zeros((len(HARM_CAUSES), 0))
         return cls(nobody, nobody, harm[0], harm, never, never, nobody, DrawId.of(nobody, 0, nobody))
 
     def __getitem__(self, which: IntArray) -> Visits:
@@ -218,14 +220,16 @@ def survey_scale(satisfaction: FloatArray, rules: SurveyRules) -> FloatArray:
     -------
     Shape (3,).
     """
-    satisfied, moved = SATISFIED, 0.0
+    satisfied, moved = SATISFIED_THRESHOLD, 0.0
     if satisfaction.size and rules.satisfied != UNKNOWN:
         satisfied = float(np.quantile(satisfaction, 1 - float(rules.satisfied)))
     if satisfaction.size and rules.promoter_score != UNKNOWN:
         ordered, low, high = np.sort(satisfaction), -2.0, 2.0
         for _ in range(_HALVINGS):
             moved = (low + high) / 2
-            below, unconvinced = np.searchsorted(ordered, (DETRACTOR + moved, PROMOTER + moved))
+            below, unconvinced = np.searchsorted(
+                ordered, (DETRACTOR_THRESHOLD + moved, PROMOTER_THRESHOLD + moved)
+            )
             generous = ordered.size - unconvinced - below > float(rules.promoter_score) * ordered.size
             low, high = (moved, high) if generous else (low, moved)
-    return np.array([satisfied, PROMOTER + moved, DETRACTOR + moved])
+    return np.array([satisfied, PROMOTER_THRESHOLD + moved, DETRACTOR_THRESHOLD + moved])

@@ -34,13 +34,13 @@ from journeysim.branch import (
     split_into_batches,
 )
 from journeysim.experience import (
-    CAUSES,
-    DaySums,
+    HARM_CAUSES,
     ExperiencePlan,
+    TotalsByDayKind,
     VisitScores,
+    build_scored_table,
     compile_experience,
     score_visits,
-    scored_table,
     sum_scores,
     with_withdrawals,
 )
@@ -87,7 +87,7 @@ class BranchAtWork:
     # score that complaints have taught it to add to every visit's, and to take off its harm
     learnt: float = 0.0
     # sums, tables: what has been summed up and kept
-    sums: DaySums = field(default_factory=DaySums)
+    sums: TotalsByDayKind = field(default_factory=TotalsByDayKind)
     tables: list[pl.DataFrame] = field(default_factory=list)
     # of each month that has been summed up, by its number
     staff_cost: dict[int, float] = field(default_factory=dict)
@@ -102,7 +102,7 @@ class BranchAtWork:
         """The branch in an option, from here on: with other maps, other rules and sums of its own."""
         other = replace(
             self, branch=branch, rules=rules, keep=True, keep_steps=keep_steps, usual=self,
-            sums=DaySums(), tables=[], staff_cost={}, cases={}, _pending=None, _plans={}, _valued={},
+            sums=TotalsByDayKind(), tables=[], staff_cost={}, cases={}, _pending=None, _plans={}, _valued={},
         )  # fmt: skip
         if self._pending is not None:
             other._pending = self._pending.carry_over(list(chain.from_iterable(other.open_days)))
@@ -303,7 +303,7 @@ class BranchAtWork:
         self.staff_cost[month] = self.staff_cost.get(month, 0.0) + totals.staff_cost
         self.cases[month] = self.cases.get(month, CaseTotals()) + totals.cases
         if self.keep_steps:
-            self.tables.append(scored_table(batch, scores))
+            self.tables.append(build_scored_table(batch, scores))
 
 
 @dataclass(frozen=True)
@@ -339,7 +339,7 @@ class ScoreSample:
         """
         of_each = self.harm.sum(axis=1)
         total = of_each.sum()
-        parts = of_each / total if total > 0 else np.full(len(CAUSES), 1 / len(CAUSES))
+        parts = of_each / total if total > 0 else np.full(len(HARM_CAUSES), 1 / len(HARM_CAUSES))
         return np.asarray(parts[:, None] * np.maximum(-score, 0.0))
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams, SimulatedDays
-from journeysim.experience import CAUSES
+from journeysim.experience import HARM_CAUSES
 from journeysim.market.customers.satisfaction import Visits, times
 from journeysim.units import BoolArray
 
@@ -28,8 +28,8 @@ class Withdrawals:
             return self
         origin = batch.arrivals.draw_id[rows]
         day = origin.day_number + batch.withdrawal_days[rows]
-        harm, never = np.zeros((len(CAUSES), rows.size)), np.zeros(rows.size, dtype=bool)
-        harm[CAUSES.index("waiting")] = max(-score, 0.0)
+        harm, never = np.zeros((len(HARM_CAUSES), rows.size)), np.zeros(rows.size, dtype=bool)
+        harm[HARM_CAUSES.index("waiting")] = max(-score, 0.0)
         added = Visits(
             person=batch.arrivals.person[rows],
             bank=np.full(rows.size, bank),

@@ -17,7 +17,7 @@ from math import nan
 import numpy as np
 
 from journeysim.branch import CaseTotals, Metric
-from journeysim.experience import DaySums
+from journeysim.experience import TotalsByDayKind
 from journeysim.language import filled
 from journeysim.market.dynamics.banks import BranchAtWork
 from journeysim.market.dynamics.option_state import World
@@ -48,7 +48,7 @@ def projection_metrics(projected: Projected) -> list[Metric]:
     for branch in ours:
         if not branch.sums.by_kind:
             continue
-        metrics = branch.sums.metrics()
+        metrics = branch.sums.compute_metrics()
         of_all = {row.metric: row.value for row in metrics if row.scope == "all"}
         staff_cost += of_all["staff_cost_per_day"] * branch.sums.totals.days
         if len(ours) > 1:
@@ -84,7 +84,7 @@ def _of_all_branches(branches: Sequence[BranchAtWork]) -> list[Metric]:
     A day is one on which any of the branches is open; visits and costs a day are those of all together, and
     the mean length of queues is that of a branch.
     """
-    together = sum((branch.sums for branch in branches), start=DaySums())
+    together = sum((branch.sums for branch in branches), start=TotalsByDayKind())
     if not together.by_kind:
         return []
     timeline = branches[0].timeline
@@ -95,7 +95,7 @@ def _of_all_branches(branches: Sequence[BranchAtWork]) -> list[Metric]:
     days = Counter(kind_of.values())
     for kind, (totals, scores) in together.by_kind.items():
         together.by_kind[kind] = replace(totals, days=days[kind]), scores
-    return [row for row in together.metrics() if row.scope in ("all", "segment", *_COMMON)]
+    return [row for row in together.compute_metrics() if row.scope in ("all", "segment", *_COMMON)]
 
 
 def _of_branch(metric: Metric, branch: str) -> Metric:

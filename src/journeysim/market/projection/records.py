@@ -8,7 +8,7 @@ from typing import SupportsFloat
 
 import numpy as np
 
-from journeysim.experience import CAUSES
+from journeysim.experience import HARM_CAUSES
 from journeysim.market.customers.satisfaction import RUNGS, Temper, Visits, rungs
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.bank_choice import preferred
@@ -82,7 +82,7 @@ class MonthRecord:
         record._note(
             "score_sum", visits.score[ours].sum() - withdrawn[OURS] * world.behaviour.waiting.given_up
         )
-        for cause, harm, memory in zip(CAUSES, visits.harm, state.memory, strict=True):
+        for cause, harm, memory in zip(HARM_CAUSES, visits.harm, state.memory, strict=True):
             record._note("harmed_fraction", _fraction(harm[ours] > 0), "reason", cause)
             record._note("harm_remembered", _mean(memory.take(customers)), "reason", cause)
         cases = visits.person[ours][visits.begins[ours] & visits.served[ours]]

@@ -19,7 +19,7 @@ import polars as pl
 
 from journeysim.branch import DrawCache, DrawId, RandomStreams
 from journeysim.branch.engines.custom_rules import list_overridden_rules
-from journeysim.experience import CAUSES
+from journeysim.experience import HARM_CAUSES
 from journeysim.market.customers.satisfaction import Visits, harm_left, live_through
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.banks import BranchAtWork, Operation, ScoredBank, ScoreSample
@@ -272,7 +272,7 @@ def _strangers(market: Market, places: Places, behaviour: Behaviour, luck: Rando
         visits=np.zeros(people, dtype=np.int64),
         idle=np.zeros(people, dtype=np.int64),
         satisfaction=np.zeros(people),
-        memory=np.zeros((len(CAUSES), people)),
+        memory=np.zeros((len(HARM_CAUSES), people)),
         disposition=dispositions(behaviour, who, luck),
         heard=np.zeros((banks, people)),
         known=np.full((banks, people), np.nan),
@@ -330,7 +330,7 @@ def _samples(visits: list[Visits], state: State) -> list[ScoreSample]:
         ScoreSample.of(of_bank, state.disposition[of_bank.person], state.segment[of_bank.person])
         for of_bank in visits
     ]
-    nobody = ScoreSample(np.zeros(1), np.zeros((len(CAUSES), 1)), np.zeros(1, dtype=np.int64))
+    nobody = ScoreSample(np.zeros(1), np.zeros((len(HARM_CAUSES), 1)), np.zeros(1, dtype=np.int64))
     ours = samples[OURS] if samples[OURS].score.size else nobody
     return [sample if sample.score.size else ours for sample in samples]
 

@@ -11,7 +11,7 @@ from journeysim.answer import essentials, run
 from journeysim.branch import list_open_days
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.validation.ratings import satisfying
-from journeysim.experience import SATISFIED, score_replication
+from journeysim.experience import SATISFIED_THRESHOLD, score_replication
 from journeysim.journey import journey_from, parse_document
 from journeysim.market import default_behaviour
 
@@ -66,7 +66,9 @@ def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
         counter="server",
         # Every third customer rates.
         评价=pl.when(pl.col("visit_id") % 3 == 0).then(
-            pl.when(pl.col("visit_score") >= SATISFIED).then(pl.lit("满意")).otherwise(pl.lit("不满意"))
+            pl.when(pl.col("visit_score") >= SATISFIED_THRESHOLD)
+            .then(pl.lit("满意"))
+            .otherwise(pl.lit("不满意"))
         ),
     )
     log.write_csv(tmp_path / "log.csv")
