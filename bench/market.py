@@ -17,11 +17,11 @@ import numpy as np
 
 from bench.machine import peak_mb
 from journeysim.journey import load_journey
-from journeysim.market import Alternative, Bank, Branch, Market, default_behaviour
+from journeysim.market import Bank, Market, MarketBranch, MarketOption, default_behaviour
 from journeysim.market.dynamics import banks
-from journeysim.market.dynamics.option_state import World
+from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.projection import month as projection
-from journeysim.market.projection.replication import project
+from journeysim.market.projection.replication import project_options
 from journeysim.market.settings import DEFAULT_NETWORK
 
 MAP = Path(__file__).parents[1] / "journeys" / "measured-branch.yaml"
@@ -85,7 +85,7 @@ def measure_market(people: int) -> MarketMeasured:
     return MarketMeasured(**json.loads(done.stdout))
 
 
-def market_of(people: int) -> Alternative:
+def market_of(people: int) -> MarketOption:
     """A market with as many branches as its customers fill."""
     customers = round(people * OUR_SHARE)
     count = max(round(customers / CUSTOMERS_OF_MAP), 1)
@@ -100,7 +100,9 @@ def market_of(people: int) -> Alternative:
         segments=tuple(segments),
         segment_share=share,
         banks=(
-            Bank("", OUR_SHARE, tuple(Branch(*pair, journey) for pair in zip(names, sizes, strict=True))),
+            Bank(
+                "", OUR_SHARE, tuple(MarketBranch(*pair, journey) for pair in zip(names, sizes, strict=True))
+            ),
             Bank("Rival A", 0.4),
             Bank("Rival B", 0.25),
         ),
@@ -109,7 +111,7 @@ def market_of(people: int) -> Alternative:
         months=MONTHS,
         burn_in_months=1,
     )
-    return Alternative("Today", market, default_behaviour())
+    return MarketOption("Today", market, default_behaviour())
 
 
 def _measure(people: int) -> MarketMeasured:
@@ -120,7 +122,7 @@ def _measure(people: int) -> MarketMeasured:
     own = everybody = 0.0
     with _timed(clock):
         for replication in range(years):
-            done = project([option], 0, seed=7, replication=replication, target_wait_min=10.0)
+            done = project_options([option], 0, seed=7, replication=replication, target_wait_min=10.0)
             clock.stop()
             own += sum(record["visits"] for record in done[0].months)
             everybody += sum(record["visits_all_banks"] for record in done[0].months)
@@ -174,7 +176,7 @@ def _timed(clock: _Clock) -> Iterator[None]:
 
         return inner
 
-    simulate, branch_out = banks.simulate_batches, World.branch_out
+    simulate, branch_out = banks.simulate_batches, OptionState.fork
 
     def days(*args: Any, **kwargs: Any) -> Iterator[Any]:
         batches = simulate(*args, **kwargs)
@@ -182,17 +184,17 @@ def _timed(clock: _Clock) -> Iterator[None]:
         while (batch := following()) is not None:
             yield batch
 
-    def begin(*args: Any, **kwargs: Any) -> World:
+    def begin(*args: Any, **kwargs: Any) -> OptionState:
         clock.start()
         return branch_out(*args, **kwargs)
 
     changes: list[tuple[Any, str, Any]] = [
         (banks, "simulate_batches", days),
-        (World, "branch_out", begin),
+        (OptionState, "fork", begin),
         *((banks, name, timed("engine", getattr(banks, name))) for name in ("score_visits", "sum_scores")),
         *(
             (projection, name, timed("visits", getattr(projection, name)))
-            for name in ("visits_of", "live_through", "stories_of", "propagate")
+            for name in ("simulate_visits", "update_satisfaction", "sample_stories", "spread_word_of_mouth")
         ),
     ]
     before = [(owner, name, getattr(owner, name)) for owner, name, _ in changes]

@@ -11,7 +11,12 @@ import json
 import sys
 import time
 
-from journeysim.market import Alternative, in_world, project, projection_metrics
+from journeysim.market import (
+    MarketOption,
+    apply_parameter_sample,
+    compute_projection_metrics,
+    project_options,
+)
 from journeysim.scenario import load_scenario
 
 
@@ -19,7 +24,7 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
     """Return each option's NPV differences by parameter sample and seed, and CPU seconds per replication."""
     scenario = load_scenario(path)
     options = [
-        Alternative(option.name, option.market, option.behaviour, option.cost_per_year)
+        MarketOption(option.name, option.market, option.behaviour, option.cost_per_year)
         for option in scenario.options
         if option.market is not None
     ]
@@ -28,13 +33,13 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
     }
     began = time.process_time()
     for sample in range(samples):
-        sampled, _ = in_world(options, 0, scenario.seed, sample, scenario.worlds)
+        sampled, _ = apply_parameter_sample(options, 0, scenario.seed, sample, scenario.worlds)
         for seed in range(1, seeds + 1):
-            results = project(
+            results = project_options(
                 sampled, 0, seed=seed, replication=sample, target_wait_min=scenario.target_wait_min
             )
             baseline, *others = (
-                next(row.value for row in projection_metrics(result) if row.metric == "worth_3_years")
+                next(row.value for row in compute_projection_metrics(result) if row.metric == "worth_3_years")
                 for result in results
             )
             for by_sample, npv in zip(differences.values(), others, strict=True):

@@ -16,7 +16,7 @@ from bench.market import market_of
 from bench.models import FOLDER
 from bench.records import tickets
 from journeysim.calibration import maps_from_log
-from journeysim.market.projection.replication import project
+from journeysim.market.projection.replication import project_options
 
 TIMES = 8
 MOST = 16.0
@@ -88,7 +88,7 @@ def _run(days: int = 20, replications: int = 1, journey: object = FOLDER / "mode
 
 
 def _project(people: int) -> object:
-    return project([market_of(people)], 0, seed=7, replication=0, target_wait_min=10.0)
+    return project_options([market_of(people)], 0, seed=7, replication=0, target_wait_min=10.0)
 
 
 def _run_touchpoints(count: int) -> object:

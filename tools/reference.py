@@ -109,9 +109,12 @@ is in `evidence` what only service training teaches. Scores and satisfaction run
 def behaviour_reference() -> str:
     """Markdown page of every constant of a behaviour, with the presets' values and their sources."""
     from journeysim.journey import to_schema
-    from journeysim.market import PRESETS, Behaviour, constants, load_preset, sources
+    from journeysim.market import PRESETS, Behaviour, find_parameter_sources, list_parameters, load_preset
 
-    listed = [constants(preset.behaviour, sources(preset)) for preset in map(load_preset, PRESETS)]
+    listed = [
+        list_parameters(preset.behaviour, find_parameter_sources(preset))
+        for preset in map(load_preset, PRESETS)
+    ]
     lines = [_BEHAVIOUR.rstrip()]
     schema = to_schema(Behaviour, "behaviour")
     for section, rows in groupby(zip(*listed, strict=True), lambda row: row[0].path.split(".")[0]):

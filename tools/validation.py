@@ -262,7 +262,7 @@ def training() -> Rows:
 def presets() -> Rows:
     """A year of the city branch with the constants of either preset."""
     from journeysim import load_journey, run, what_if
-    from journeysim.market.dynamics.churn import REASONS
+    from journeysim.market.dynamics.churn import BASE_REASONS
 
     journey = load_journey(ROOT / "journeys/city-branch.yaml")
     options: dict[str, dict[str, Any]] = {
@@ -296,7 +296,11 @@ def presets() -> Rows:
             cells[label] = f"{one.mean / unit:.{digits}f} ± {one.half_width / unit:.{digits}f}"
             if metric == "lost":
                 for key, lost in today.estimates.items():
-                    if (key.scope, key.metric, key.month) == ("reason", "lost", 0) and key.name in REASONS:
+                    if (key.scope, key.metric, key.month) == (
+                        "reason",
+                        "lost",
+                        0,
+                    ) and key.name in BASE_REASONS:
                         cells[f"… {key.name.replace('_', ' ')}"] = f"{lost.mean / one.mean:.3f}"
         for option in others:
             label, metric, _, digits = shown[0]

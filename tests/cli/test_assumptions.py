@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from journeysim.market import constants, load_preset
+from journeysim.market import list_parameters, load_preset
 
 HEAD = "scenario: S\njourney: map.yaml\ndays: 1\nreplications: 2\n"
 
@@ -97,7 +97,7 @@ def test_check_knows_a_behaviour(cli):
     cli.write("bad.yaml", wrong)
     cli.write("bare.yaml", text.replace("# TARP: nine or ten", ""))
     good = cli("check", "own.yaml", "map.yaml", "scenario.yaml", "bare.yaml").stdout
-    count = len(constants(load_preset("evidence").behaviour))
+    count = len(list_parameters(load_preset("evidence").behaviour))
     assert f"own.yaml: ok, Evidence: {count} constants\n" in good
     assert f"bare.yaml: ok, Evidence: {count} constants, 1 without a source\n" in good
     bad = cli("check", "bad.yaml", "own.yaml")

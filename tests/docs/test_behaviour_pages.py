@@ -10,11 +10,11 @@ import pytest
 from tests.conftest import ROOT
 from tools.reference import behaviour_reference
 
-from journeysim.market import PRESETS, constants, load_preset
+from journeysim.market import PRESETS, list_parameters, load_preset
 from journeysim.scenario.scenario_loader import parse_scenario
 
 PAGE = (ROOT / "docs/explanation/training-and-evidence.md").read_text(encoding="utf-8")
-LISTED = {name: {one.path: one for one in constants(load_preset(name).behaviour)} for name in PRESETS}
+LISTED = {name: {one.path: one for one in list_parameters(load_preset(name).behaviour)} for name in PRESETS}
 DIFFERENT = [path for path in LISTED["evidence"] if len({LISTED[name][path].value for name in PRESETS}) > 1]
 
 

@@ -13,10 +13,10 @@ from tests.property.test_journey_mangled import TOKENS, VALUES, spots
 from journeysim.answer.remarks import assumptions_of
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
-from journeysim.market import PRESETS, constants, load_behaviour, load_preset
+from journeysim.market import PRESETS, list_parameters, load_behaviour, load_preset
 from journeysim.scenario.scenario_loader import parse_scenario
 
-PATHS = [one.path for one in constants(load_preset(PRESETS[0]).behaviour)]
+PATHS = [one.path for one in list_parameters(load_preset(PRESETS[0]).behaviour)]
 NUMBERS = st.one_of(
     VALUES, st.floats(allow_nan=False, allow_infinity=False), st.sampled_from(["fast", "1 min"])
 )

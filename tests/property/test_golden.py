@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from tests.support.market.maps import MAP, SCENARIO
 
-from journeysim.market.projection.money import MONTHS_AHEAD
+from journeysim.market.projection.money import NPV_MONTHS
 from journeysim.running.execution import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import golden
@@ -28,7 +28,7 @@ def test_a_notch_that_nobody_feels_loses_exactly_its_cost(tmp_path_factory, seed
     felt = [one for one in notches if one.touches == ("counter",)]
     by_name = {option.name: option.versus_baseline for option in found.screening.options}
     rules = scenario.baseline_option.behaviour.money
-    today = sum((1 + rules.discount) ** (-month / 12) / 12 for month in range(1, MONTHS_AHEAD + 1))
+    today = sum((1 + rules.discount) ** (-month / 12) / 12 for month in range(1, NPV_MONTHS + 1))
     for one in unfelt:
         gap = by_name[one.option]
         assert gap["customers_end"].difference.difference == gap["score_mean"].difference.difference == 0

@@ -15,9 +15,9 @@ from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import OwnRules, RandomStreams, VisitSoFar
-from journeysim.market import OURS, Alternative
-from journeysim.market.dynamics.people import settle_in
-from journeysim.market.projection.replication import Projected, project
+from journeysim.market import OURS, MarketOption
+from journeysim.market.dynamics.people import assign_population
+from journeysim.market.projection.replication import Projection, project_options
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario
 
@@ -71,9 +71,9 @@ def test_each_customer_comes_to_the_branch_that_is_near(two_branches: Run) -> No
     market = two_branches.scenario.options[0].market
     assert market is not None
     for replication in (0, 1):
-        places = settle_in(market, RandomStreams(two_branches.scenario.seed, replication))
+        places = assign_population(market, RandomStreams(two_branches.scenario.seed, replication))
         steps = of(two_branches, "Today").filter(pl.col("replication") == replication)
-        near = np.array([branch.name for branch in market.banks[OURS].branches])[places.near]
+        near = np.array([branch.name for branch in market.banks[OURS].branches])[places.nearest_branch]
         assert set(steps["branch"]) == {"Centre", "Station"}
         assert (near[steps["customer_id"].to_numpy()] == steps["branch"].to_numpy()).all()
         names = np.array(market.segments)[places.segment]
@@ -249,7 +249,7 @@ def test_cases_belong_to_one_customer(follow_ups: Run) -> None:
     assert people["customer_id"].max() == 1
 
 
-def two_months(**leaving: Any) -> tuple[Projected, list[Month]]:
+def two_months(**leaving: Any) -> tuple[Projection, list[Month]]:
     """Two months with all steps, contacts and bookings among them, and everybody at the begin of each."""
     plan = {**CALLS_BACK, "arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
     option = scenario_of(
@@ -259,14 +259,14 @@ def two_months(**leaving: Any) -> tuple[Projected, list[Month]]:
         folder=Path(__file__).parents[1] / "data",
     ).options[0]
     assert option.market is not None
-    today = Alternative("Today", option.market, option.behaviour)
+    today = MarketOption("Today", option.market, option.behaviour)
     with watched(2) as months:
-        (found,) = project([today], 0, seed=5, replication=0, target_wait_min=10.0, keep_steps=True)
+        (found,) = project_options([today], 0, seed=5, replication=0, target_wait_min=10.0, keep_steps=True)
     return found, list(months)
 
 
-def steps_by_month(found: Projected) -> list[pl.DataFrame]:
-    steps = found.steps()
+def steps_by_month(found: Projection) -> list[pl.DataFrame]:
+    steps = found.build_steps_table()
     assert steps is not None
     second = pl.col("date") >= date(2027, 2, 4)
     return [steps.filter(~second), steps.filter(second)]

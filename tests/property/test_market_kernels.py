@@ -22,12 +22,24 @@ from tests.support.market.small_markets import (
 )
 
 from journeysim.branch import RandomStreams
-from journeysim.market import Alternative, ScoreShape, State
-from journeysim.market.customers.satisfaction import live_through
-from journeysim.market.dynamics.bank_choice import Banks, attraction, balanced, images, preferred
-from journeysim.market.dynamics.churn import Losses, Usual, contagion, hazards, usual_now
-from journeysim.market.projection.replication import project
-from journeysim.market.word_of_mouth import Heard, take_in
+from journeysim.market import MarketOption, ScoreDistribution, State
+from journeysim.market.customers.satisfaction import update_satisfaction
+from journeysim.market.dynamics.bank_choice import (
+    BankChoiceSet,
+    build_attraction,
+    calibrate_choice_constants,
+    compute_preference_shares,
+    fit_images,
+)
+from journeysim.market.dynamics.churn import (
+    ChurnCalibration,
+    ChurnProbabilities,
+    calibrate_churn,
+    compute_contagion,
+    compute_hazards,
+)
+from journeysim.market.projection.replication import project_options
+from journeysim.market.word_of_mouth import CombinedExposures, update_reputation
 
 PEOPLE, BANKS = 60, 3
 LUCK = RandomStreams(3, 0)
@@ -57,10 +69,10 @@ def states(draw: st.DrawFn) -> State:
 
 
 @st.composite
-def heard_stories(draw: st.DrawFn) -> Heard:
+def heard_stories(draw: st.DrawFn) -> CombinedExposures:
     random = np.random.default_rng(draw(st.integers(0, 10_000)))
     count = draw(st.sampled_from([0, 1, 30, 2000]))
-    return Heard(
+    return CombinedExposures(
         random.integers(0, PEOPLE, count),
         random.integers(0, BANKS, count),
         random.choice([-1, 1], count),
@@ -96,49 +108,59 @@ BELOW_ONE = st.one_of(st.floats(0, 0.999999), st.sampled_from([0.0, 0.12]))
 @settings(max_examples=60)
 @given(states(), heard_stories(), BELOW_ONE, BELOW_ONE, SHARE)
 def test_hearing_stays_within_bounds(
-    state: State, heard: Heard, strong: float, weak: float, fading: float
+    state: State, heard: CombinedExposures, strong: float, weak: float, fading: float
 ) -> None:
     rules = behaviour_with(hearing__strong=strong, hearing__weak=weak, hearing__fading=fading).hearing
-    take_in(state, heard, rules)
+    update_reputation(state, heard, rules)
     assert (np.abs(state.heard) <= 1).all()
 
 
 @settings(max_examples=40)
 @given(states(), heard_stories(), st.randoms(use_true_random=False))
-def test_the_order_of_stories_does_not_matter(state: State, heard: Heard, random: Any) -> None:
-    order = np.array(random.sample(range(heard.told), heard.told), dtype=np.int64)
-    turned = Heard(
-        heard.listener[order], heard.bank[order], heard.sign[order], heard.strong[order], heard.told, 0
+def test_the_order_of_stories_does_not_matter(state: State, heard: CombinedExposures, random: Any) -> None:
+    order = np.array(random.sample(range(heard.first_hand_count), heard.first_hand_count), dtype=np.int64)
+    turned = CombinedExposures(
+        heard.recipient[order],
+        heard.bank[order],
+        heard.sign[order],
+        heard.strong[order],
+        heard.first_hand_count,
+        0,
     )
     other = state.copy()
     rules = behaviour_with().hearing
-    take_in(state, heard, rules)
-    take_in(other, turned, rules)
+    update_reputation(state, heard, rules)
+    update_reputation(other, turned, rules)
     assert_allclose(state.heard, other.heard, rtol=0, atol=1e-12)
 
 
 @settings(max_examples=40)
 @given(states(), heard_stories(), st.integers(0, 1999))
 def test_a_good_story_more_or_a_bad_one_less_never_lowers_what_is_heard(
-    state: State, heard: Heard, which: int
+    state: State, heard: CombinedExposures, which: int
 ) -> None:
     rules = behaviour_with().hearing
-    if heard.told == 0:
+    if heard.first_hand_count == 0:
         return
-    at = which % heard.told
-    less = np.arange(heard.told) != at
-    fewer = Heard(
-        heard.listener[less], heard.bank[less], heard.sign[less], heard.strong[less], heard.told - 1, 0
+    at = which % heard.first_hand_count
+    less = np.arange(heard.first_hand_count) != at
+    fewer = CombinedExposures(
+        heard.recipient[less],
+        heard.bank[less],
+        heard.sign[less],
+        heard.strong[less],
+        heard.first_hand_count - 1,
+        0,
     )
     with_it, without = state.copy(), state.copy()
-    take_in(with_it, heard, rules)
-    take_in(without, fewer, rules)
+    update_reputation(with_it, heard, rules)
+    update_reputation(without, fewer, rules)
     change = heard.sign[at] * (with_it.heard - without.heard)
     assert (change >= -1e-12).all()
     sign = heard.sign.copy()
     sign[at] = 1
     better = state.copy()
-    take_in(better, replace(heard, sign=sign), rules)
+    update_reputation(better, replace(heard, sign=sign), rules)
     assert (better.heard - with_it.heard >= -1e-12).all()
 
 
@@ -162,7 +184,7 @@ def test_opinions_and_memories_stay_within_bounds(
     harm = np.abs([score, other, score])
     visits = visits_of(person, score, state.bank[person].tolist(), harm)
     before = state.copy()
-    live_through(state, visits, behaviour, np.full(BANKS, left), LUCK)
+    update_satisfaction(state, visits, behaviour, np.full(BANKS, left), LUCK)
     assert (np.abs(state.satisfaction) <= 1).all()
     assert ((state.memory >= 0) & (state.memory <= 1)).all()
     untouched = np.setdiff1d(np.arange(PEOPLE), person)
@@ -186,26 +208,27 @@ def test_people_are_who_they_are_whatever_their_number(state: State, seed: int, 
     one, other = state.copy(), permuted(state, order)
     left = np.full(BANKS, 0.5)
     assert_array_equal(
-        live_through(one, visits, behaviour, left, LUCK), live_through(other, renamed, behaviour, left, LUCK)
+        update_satisfaction(one, visits, behaviour, left, LUCK),
+        update_satisfaction(other, renamed, behaviour, left, LUCK),
     )
     assert_equal_states(permuted(one, order), other)
     listener = random.integers(0, PEOPLE, 50)
-    heard = Heard(
+    heard = CombinedExposures(
         listener, random.integers(0, BANKS, 50), random.choice([-1, 1], 50), random.random(50) < 0.5, 50, 0
     )
-    take_in(one, heard, behaviour.hearing)
-    take_in(other, replace(heard, listener=number_now[listener]), behaviour.hearing)
+    update_reputation(one, heard, behaviour.hearing)
+    update_reputation(other, replace(heard, recipient=number_now[listener]), behaviour.hearing)
     assert_equal_states(permuted(one, order), other)
     ties = np.unique(np.sort(random.integers(0, PEOPLE, (80, 2)), axis=1), axis=0)
     ties = ties[ties[:, 0] != ties[:, 1]].astype(np.int32)
     network = of_pairs(PEOPLE, ties[:, 0], ties[:, 1])
     moved = of_pairs(PEOPLE, number_now[ties[:, 0]].astype(np.int32), number_now[ties[:, 1]].astype(np.int32))
-    felt = contagion(one, network, 9, behaviour.leaving)
-    assert_allclose(contagion(other, moved, 9, behaviour.leaving), felt[order], rtol=1e-12)
-    usual = Usual(np.ones(BANKS), np.ones((BANKS, 1)))
+    felt = compute_contagion(one, network, 9, behaviour.leaving)
+    assert_allclose(compute_contagion(other, moved, 9, behaviour.leaving), felt[order], rtol=1e-12)
+    usual = ChurnCalibration(np.ones(BANKS), np.ones((BANKS, 1)))
     assert_allclose(
-        hazards(other, felt[order], others(other), usual, behaviour.leaving),
-        hazards(one, felt, others(one), usual, behaviour.leaving)[:, order],
+        compute_hazards(other, felt[order], others(other), usual, behaviour.leaving),
+        compute_hazards(one, felt, others(one), usual, behaviour.leaving)[:, order],
         rtol=1e-12,
     )
 
@@ -231,29 +254,31 @@ def test_no_constant_leads_to_numbers_that_are_none(
         choosing__reputation=repute,
     )
     there = np.ones(BANKS, dtype=bool)
-    image = images(state, np.array(named), np.zeros(BANKS), there, rules.choosing)
+    image = fit_images(state, np.array(named), np.zeros(BANKS), there, rules.choosing)
     assert np.isfinite(image).all()
-    best = preferred(state, image, there, rules.choosing)
+    best = compute_preference_shares(state, image, there, rules.choosing)
     assert ((best >= 0) & (best <= 1)).all()
     assert best.sum() <= 1 + 1e-9
-    banks = Banks.of(("", "A", "B"), np.array([0.35, 0.4, 0.25]), there, image)
-    drawn = attraction(state, banks, rules.choosing)
+    banks = BankChoiceSet.from_shares(("", "A", "B"), np.array([0.35, 0.4, 0.25]), there, image)
+    drawn = build_attraction(state, banks, rules.choosing)
     felt = np.random.default_rng(1).uniform(0, 30, PEOPLE)
-    usual = usual_now(state, felt, drawn, rules.leaving, 1)
-    assert np.isfinite(usual.pull).all()
-    hazard = hazards(state, felt, drawn, usual, rules.leaving)
-    found = Losses.of(hazard)
-    for numbers in (usual.scale, found.leaves, found.goes):
+    usual = calibrate_churn(state, felt, drawn, rules.leaving, 1)
+    assert np.isfinite(usual.mean_pull).all()
+    hazard = compute_hazards(state, felt, drawn, usual, rules.leaving)
+    found = ChurnProbabilities.from_hazards(hazard)
+    for numbers in (usual.scale, found.voluntary, found.involuntary):
         assert np.isfinite(numbers).all()
         assert (numbers >= 0).all()
-    assert (found.leaves + found.goes <= 1 + 1e-12).all()
+    assert (found.voluntary + found.involuntary <= 1 + 1e-12).all()
     model = move_model_of(state, banks=banks, usual=usual, leaving=rules.leaving, choosing=rules.choosing)
-    probabilities = model.probabilities()
+    probabilities = model.compute_probabilities()
     assert (probabilities.churn.sum(axis=0) <= 1 + 1e-12).all()
-    for choice in (probabilities.as_leaver, probabilities.as_newcomer):
+    for choice in (probabilities.switcher_choice, probabilities.newcomer_choice):
         assert (choice >= 0).all()
         assert_allclose(choice.sum(axis=0), 1)
-    for constants in balanced(state, found, state.bank, banks, np.zeros((BANKS, 1)), rules.choosing):
+    for constants in calibrate_choice_constants(
+        state, found, state.bank, banks, np.zeros((BANKS, 1)), rules.choosing
+    ):
         assert (np.abs(constants) <= 20).all()
 
 
@@ -285,10 +310,12 @@ WILDLY: dict[str, dict[str, Any]] = {
 @pytest.mark.filterwarnings("error")
 def test_a_market_of_wild_people_is_projected_all_the_same(name: str) -> None:
     behaviour = behaviour_with(**WILDLY[name])
-    market = replace(scored_market(ScoreShape(0.0, 0.8), ScoreShape(0.2, 2.0), months=2), burn_in_months=1)
-    option = Alternative("Today", market, behaviour)
-    (found,) = project([option], 0, seed=1, replication=0, target_wait_min=10.0)
-    state = found.world.state
+    market = replace(
+        scored_market(ScoreDistribution(0.0, 0.8), ScoreDistribution(0.2, 2.0), months=2), burn_in_months=1
+    )
+    option = MarketOption("Today", market, behaviour)
+    (found,) = project_options([option], 0, seed=1, replication=0, target_wait_min=10.0)
+    state = found.option_state.state
     for opinion in (state.satisfaction, state.memory, state.heard):
         assert (np.abs(opinion) <= 1).all()
     assert (np.nan_to_num(np.abs(state.known)) <= 1).all()

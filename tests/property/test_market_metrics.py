@@ -11,7 +11,7 @@ import pytest
 from tests.support.market.small_markets import behaviour_with, scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.customers.satisfaction import RUNGS
+from journeysim.market.customers.satisfaction import LOYALTY_TIERS
 
 COST = 12_000.0
 SET = {"behaviour.leaving.per_year": 0.5, "behaviour.money.served_share": 0}
@@ -75,7 +75,7 @@ def test_metrics_are_what_the_months_come_to(found: Run, replication: int) -> No
         told, tellers = sum(by_month(f"first_told_{word}")), sum(by_month(f"tellers_{word}"))
         assert whole(f"told_per_{word}_story") == pytest.approx(told / tellers)
     assert whole("complaints") == sum(by_month("complaints", "complaint", "complain"))
-    for rung in RUNGS:
+    for rung in LOYALTY_TIERS:
         assert whole("customers_end", "rung", rung) == by_month("customers", "rung", rung)[-1]
     reasons = found.options[0].by("reason")
     assert sum(value["lost"].mean for value in reasons.values()) == pytest.approx(

@@ -11,7 +11,7 @@ from polars.testing import assert_frame_equal
 from tests.support.market.small_markets import MARKET, scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.projection.records import flow_name
+from journeysim.market.projection.records import format_flow_name
 
 SILENT = {
     "behaviour.telling.probability": 0,
@@ -111,7 +111,7 @@ def test_flows_between_banks_are_what_each_gains_and_loses(plain: Run) -> None:
     for metric, end in (("lost", 0), ("gained", 1)):
         for bank in banks:
             others = [(bank, other)[:: 1 - 2 * end] for other in banks if other != bank]
-            names = [flow_name(one, other) for one, other in others]
+            names = [format_flow_name(one, other) for one, other in others]
             of_bank = moves.filter(pl.col("name") == bank, pl.col("metric") == metric)["value"]
             by_pair = went.filter(pl.col("name").is_in(names))
             assert by_pair.height == of_bank.len() * len(names)

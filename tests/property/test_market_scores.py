@@ -9,14 +9,14 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from tests.support.market.small_markets import behaviour_with, scored_market
 
-from journeysim.market import OURS, Alternative, Market, ScoreShape
-from journeysim.market.projection.replication import project
+from journeysim.market import OURS, Market, MarketOption, ScoreDistribution
+from journeysim.market.projection.replication import project_options
 
 MEANS = st.floats(-0.8, 0.8)
 SDS = st.sampled_from([0.0, 0.1, 0.5, 1.0])
 
 
-def scoring(market: Market, shape: ScoreShape) -> Market:
+def scoring(market: Market, shape: ScoreDistribution) -> Market:
     return replace(market, banks=(replace(market.banks[OURS], scores=shape), *market.banks[1:]))
 
 
@@ -38,30 +38,35 @@ TALKING = behaviour_with(leaving__per_year=0.6)
 def test_better_scores_cost_nobody_as_a_customer(
     mean: float, sd: float, more: float, replication: int
 ) -> None:
-    market = scored_market(ScoreShape(mean, sd), ScoreShape(0.1, 0.5))
+    market = scored_market(ScoreDistribution(mean, sd), ScoreDistribution(0.1, 0.5))
     options = [
-        Alternative(name, scoring(market, ScoreShape(mean + shift, sd)), ALONE)
+        MarketOption(name, scoring(market, ScoreDistribution(mean + shift, sd)), ALONE)
         for name, shift in (("Worse", 0.0), ("Better", more))
     ]
-    worse, better = project(options, 0, seed=5, replication=replication, target_wait_min=10.0)
-    assert not (worse.world.stayers & ~better.world.stayers).any()
-    assert (better.world.state.satisfaction >= worse.world.state.satisfaction)[worse.world.stayers].all()
+    worse, better = project_options(options, 0, seed=5, replication=replication, target_wait_min=10.0)
+    assert not (worse.option_state.is_retained & ~better.option_state.is_retained).any()
+    assert (better.option_state.state.satisfaction >= worse.option_state.state.satisfaction)[
+        worse.option_state.is_retained
+    ].all()
 
 
 def test_better_scores_keep_some_who_would_have_left() -> None:
-    market = scored_market(ScoreShape(0.0, 0.5), ScoreShape(0.1, 0.5))
-    options = [Alternative(str(mean), scoring(market, ScoreShape(mean, 0.5)), ALONE) for mean in (0.0, 0.5)]
-    worse, better = project(options, 0, seed=5, replication=0, target_wait_min=10.0)
-    assert better.world.stayers.sum() > worse.world.stayers.sum() + 5
+    market = scored_market(ScoreDistribution(0.0, 0.5), ScoreDistribution(0.1, 0.5))
+    options = [
+        MarketOption(str(mean), scoring(market, ScoreDistribution(mean, 0.5)), ALONE) for mean in (0.0, 0.5)
+    ]
+    worse, better = project_options(options, 0, seed=5, replication=0, target_wait_min=10.0)
+    assert better.option_state.is_retained.sum() > worse.option_state.is_retained.sum() + 5
 
 
 @pytest.mark.parametrize("replication", range(4))
 def test_better_scores_keep_no_fewer_where_people_talk(replication: int) -> None:
-    market = scored_market(ScoreShape(0.0, 0.5), ScoreShape(0.1, 0.5), months=6)
+    market = scored_market(ScoreDistribution(0.0, 0.5), ScoreDistribution(0.1, 0.5), months=6)
     means = np.linspace(-0.4, 0.6, 6)
     options = [
-        Alternative(f"{mean:.1f}", scoring(market, ScoreShape(float(mean), 0.5)), TALKING) for mean in means
+        MarketOption(f"{mean:.1f}", scoring(market, ScoreDistribution(float(mean), 0.5)), TALKING)
+        for mean in means
     ]
-    found = project(options, 0, seed=5, replication=replication, target_wait_min=10.0)
-    retained = [int(one.world.stayers.sum()) for one in found]
+    found = project_options(options, 0, seed=5, replication=replication, target_wait_min=10.0)
+    retained = [int(one.option_state.is_retained.sum()) for one in found]
     assert retained == sorted(retained)

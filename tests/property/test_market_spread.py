@@ -7,8 +7,8 @@ from hypothesis import given, strategies as st
 from tests.support.market.networks import assert_proper, cascade, of_pairs, random_ties, stories
 
 from journeysim.branch import RandomStreams
-from journeysim.market.network.graph import Network, blocks, scale_free, small_world
-from journeysim.market.word_of_mouth import Hearings, listeners
+from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
+from journeysim.market.word_of_mouth import StoryAudience, sample_recipients
 
 seeds = st.integers(0, 2**63 - 1)
 shares = st.floats(0, 1)
@@ -26,7 +26,7 @@ def networks(draw: st.DrawFn) -> Network:
         return scale_free(people, 2 * half, luck, weak_share=weak)
     if kind == "blocks":
         segment = np.array(draw(st.lists(st.integers(0, 3), min_size=people, max_size=people)))
-        return blocks(segment, 2 * half, draw(shares), luck, weak_share=weak)
+        return generate_block_network(segment, 2 * half, draw(shares), luck, weak_share=weak)
     if kind == "random":
         return random_ties(people, half if half <= (people - 1) / 2 else 0, luck, weak_share=weak)
     return Network.without_ties(people)
@@ -73,9 +73,9 @@ def test_relabelling_and_reordering_ties_change_nothing_else(network, data):
 def test_everybody_told_is_somebody_else_and_ties_come_first(network, told, seed):
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
-    heard = listeners(network, teller, number, stories(len(told)), RandomStreams(seed, 0).key("told"))
+    heard = sample_recipients(network, teller, number, stories(len(told)), RandomStreams(seed, 0).key("told"))
     for story in range(len(told)):
-        mine = heard.listener[heard.story == story].tolist()
+        mine = heard.recipient[heard.story == story].tolist()
         assert len(mine) == max(0, min(number[story], network.people - 1))
         assert len({int(teller[story]), *mine}) == len(mine) + 1
         along = min(len(mine), int(network.ties[teller[story]]))
@@ -91,19 +91,19 @@ def test_stories_are_passed_on_along_ties_to_who_has_not_heard_them(network, tol
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
     luck, address = RandomStreams(seed, 0), stories(len(told))
-    begun = listeners(network, teller, number, address, luck.key("told"))
+    begun = sample_recipients(network, teller, number, address, luck.key("told"))
 
-    def passed(probability: float) -> Hearings:
+    def passed(probability: float) -> StoryAudience:
         return cascade(network, begun, teller, probability, address, luck.key("relay"))
 
     less, more = passed(min(one, other)), passed(max(one, other))
     assert np.all(np.diff(more.story) >= 0)
     for story in range(len(told)):
-        first = begun.listener[begun.story == story].tolist()
-        then = more.listener[more.story == story].tolist()
+        first = begun.recipient[begun.story == story].tolist()
+        then = more.recipient[more.story == story].tolist()
         assert len({int(teller[story]), *first, *then}) == 1 + len(first) + len(then)
         known = set(first)
         for person in then:
             assert known & set(network.of(person).tolist())
             known.add(person)
-        assert set(less.listener[less.story == story].tolist()) <= set(then)
+        assert set(less.recipient[less.story == story].tolist()) <= set(then)

@@ -52,7 +52,7 @@ def watched_customers(outcome: Outcome, number: int, year: tuple[Month, ...]) ->
     -------
     Columns ``gave_up`` (share of visits), ``wait_min`` (mean), ``visits``, and ``risk`` of leaving.
     """
-    steps = outcome.projected[number].steps()
+    steps = outcome.projected[number].build_steps_table()
     assert steps is not None
     first, then = year[:HALF], year[HALF:]
     stays = np.all([month.before.bank == OURS for month in (*first, then[0])], axis=0)
@@ -107,7 +107,7 @@ def test_waiting_costs_customers_as_it_did_a_call_centre(city: Town) -> None:
 
 def pool_of(town: Town, segment: int) -> Pool:
     """Visits of a segment to our bank in the first year that was projected."""
-    of, months = town.today.projected[0].world.places.segment, town.watched[0]
+    of, months = town.today.projected[0].option_state.layout.segment, town.watched[0]
     visits = [(month.visits, of[month.visits.person] == segment) for month in months]
     score = np.concatenate([(all_.score - all_.disposition)[own] for all_, own in visits])
     harm = np.concatenate([all_.harm[:, own] for all_, own in visits], axis=1)
@@ -117,7 +117,7 @@ def pool_of(town: Town, segment: int) -> Pool:
 
 def test_a_market_written_apart_agrees(city: Town) -> None:
     """The same visits, drawn in NumPy: as many stay, are satisfied and told, and leave for the service."""
-    of = city.today.projected[0].world.places.segment
+    of = city.today.projected[0].option_state.layout.segment
     pools, vip = [pool_of(city, 0), pool_of(city, 1)], float(of.mean())
     found = second_market(pools, [1 - vip, vip], of.size, seed=3)
     today = city.today

@@ -8,7 +8,7 @@ from scipy import sparse, stats
 from tests.support.market.networks import matrix, random_regular, random_ties
 
 from journeysim.branch import RandomStreams
-from journeysim.market.network.graph import Network, blocks, scale_free, small_world
+from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
 
 PEOPLE = 100_000
 
@@ -107,7 +107,7 @@ def test_the_tail_of_a_scale_free_network_has_exponent_3():
 def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
     """within + (1 - within) * s of the ties of a segment of share s lie in it (Coleman 1958)."""
     segment = np.repeat([0, 1, 2], [70_000, 20_000, 10_000])
-    network = blocks(segment, 16, 0.6, RandomStreams(5, 0))
+    network = generate_block_network(segment, 16, 0.6, RandomStreams(5, 0))
     owner = np.repeat(segment, network.ties)
     for kind, share in enumerate((0.7, 0.2, 0.1)):
         mine = owner == kind
@@ -126,7 +126,10 @@ def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
 
 def test_blocks_without_homophily_are_a_random_network_and_with_all_of_it_fall_apart():
     segment = np.arange(20_000) % 4
-    mixed, apart = blocks(segment, 16, 0, RandomStreams(5, 1)), blocks(segment, 16, 1, RandomStreams(5, 1))
+    mixed, apart = (
+        generate_block_network(segment, 16, 0, RandomStreams(5, 1)),
+        generate_block_network(segment, 16, 1, RandomStreams(5, 1)),
+    )
     owner = np.repeat(segment, mixed.ties)
     assert abs((segment[mixed.tie] == owner).mean() - 0.25) < 4 * np.sqrt(2 * 0.25 * 0.75 / owner.size)
     assert pieces(mixed) == 1

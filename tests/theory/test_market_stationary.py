@@ -7,12 +7,12 @@ import pytest
 from scipy import stats
 from tests.support.market.claims import town_of
 
-from journeysim.market.customers.satisfaction import RUNGS
+from journeysim.market.customers.satisfaction import LOYALTY_TIERS
 
 YEARS, REPLICATIONS = 3, 8
 DRIFTING = [
     *((metric, "all", "") for metric in ("share", "satisfaction_mean", "lost", "acquired")),
-    *(("customers", "rung", rung) for rung in RUNGS),
+    *(("customers", "rung", rung) for rung in LOYALTY_TIERS),
     *(("customers", "segment", segment) for segment in ("regular", "vip")),
 ]
 MOST = 0.15

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 from tests.support.market.small_town import town
 
-from journeysim.market import OURS, Alternative, project
+from journeysim.market import OURS, MarketOption, project_options
 
 _NO_INFLUENCE = "heard satisfied contagion pull product indifferent_staff waiting died moved rival"
 KEPT = 0.7  # share of the customers who stay for a year
@@ -22,9 +22,9 @@ def simulate(programme, replications=1, trace="", **market):
     """Return (baseline, option with the programme) for each replication."""
     options = {"Today": {}, "Option": {"market.programmes.P": programme}}
     scenario = town(options, settings={"set": CONSTANT_CHURN}, **{"customers": 700, **market})
-    both = [Alternative(each.name, each.market, each.behaviour) for each in scenario.options]
+    both = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
     return [
-        project(both, 0, seed=3, replication=number, target_wait_min=10.0, trace=trace)
+        project_options(both, 0, seed=3, replication=number, target_wait_min=10.0, trace=trace)
         for number in range(replications)
     ]
 
@@ -62,7 +62,7 @@ def test_filters_limit_effect_and_cost_to_their_segment_and_months(effect, stays
 
 def survive(result, months):
     """Return whether each customer who joined early enough stayed for at least so many months."""
-    moves = result.world.trace.moves
+    moves = result.option_state.trace.moves
     return [
         not any(person in later["left"] for later in moves[month + 1 : month + 1 + months])
         for month in range(len(moves) - months)
@@ -82,7 +82,7 @@ def test_onboarding_halves_the_hazard_of_the_first_six_months_only():
 def test_delayed_win_back_contacts_the_leavers_of_one_month_and_regains_its_share():
     programme = {"win_back": 0.4, "after_months": 2, "from": "2027-03-01"}
     ((today, option),) = simulate(programme, trace="customers", customers=3000)
-    left, left_again = (month["left"] for month in today.world.trace.moves[:2])
+    left, left_again = (month["left"] for month in today.option_state.trace.moves[:2])
     contacted = monthly(option, "programme_treated")
     # A few have moved on since, and the counts are scaled to the expected customers.
     assert contacted[:2].tolist() == [0, 0]
@@ -95,8 +95,8 @@ def test_delayed_win_back_contacts_the_leavers_of_one_month_and_regains_its_shar
 def test_delayed_win_back_filters_by_the_tenure_at_leaving():
     programme = {"win_back": 0.4, "after_months": 1, "first_months": 12}
     ((today, option),) = simulate(programme, trace="customers", customers=3000, months=2)
-    start = today.world.trace.at_start
-    left = np.isin(start["person"], today.world.trace.moves[0]["left"])
+    start = today.option_state.trace.at_start
+    left = np.isin(start["person"], today.option_state.trace.moves[0]["left"])
     recent = np.count_nonzero(left & (start["tenure"] < 12))
     assert 5 < recent < 0.6 * left.sum()
     assert monthly(option, "programme_treated")[1] == pytest.approx(recent, rel=0.03)
@@ -105,7 +105,7 @@ def test_delayed_win_back_filters_by_the_tenure_at_leaving():
 def test_referral_wins_its_share_of_the_recommendations_to_other_banks_customers():
     errors = []
     for today, option in simulate({"referral": 0.05}, 8, months=1, word_of_mouth={"model": "well_mixed"}):
-        people, told = option.world.market.people, option.months[0]["first_told_good"]
+        people, told = option.option_state.market.people, option.months[0]["first_told_good"]
         others = people - option.months[0]["customer_months"]
         expected = others * (1 - P / 2) * (1 - (1 - 0.05 / people) ** told)
         won = option.months[0]["acquired"] - today.months[0]["acquired"]
@@ -121,9 +121,9 @@ def test_customers_won_by_referral_churn_less_even_after_the_programme_has_ended
     programme = {"referral": 1, "until": "2027-01-31"} | key
     ((_, option),) = simulate(programme, months=2)
     ((_, plain),) = simulate(programme | {"referred_churn": 1}, months=2)
-    state = option.world.state
+    state = option.option_state.state
     won = option.months[0]["programme_treated"]
     saved = plain.months[1]["lost"] - option.months[1]["lost"]
     assert won > 30
     assert saved == pytest.approx(won * (P - (1 - (1 - P) ** factor)), rel=0.1)
-    assert (state.bank[option.world.memory["referred_churn"] < 1] == OURS).all()
+    assert (state.bank[option.option_state.memory["referred_churn"] < 1] == OURS).all()

@@ -14,7 +14,7 @@ import numpy as np
 import pytest
 from tests.support.market.claims import SURE, Town, assert_share
 
-from journeysim.market.customers.satisfaction import RUNGS
+from journeysim.market.customers.satisfaction import LOYALTY_TIERS
 
 KINDS = {"grumble": 0.87, "complain": 0.10, "media": 0.03}
 TOLD = {"bad": 9.0, "good": 4.5}
@@ -88,14 +88,14 @@ def test_selling_more_to_who_is_there_is_easier_than_finding_somebody_new(city: 
 def test_all_rungs_of_loyalty_are_peopled(city: Town) -> None:
     """Enthusiast, active, stable, indifferent, freezing, at risk."""
     customers = city.today.values("customers_end")
-    peopled = np.array([city.today.values("customers_end", "rung", rung) for rung in RUNGS])
+    peopled = np.array([city.today.values("customers_end", "rung", rung) for rung in LOYALTY_TIERS])
     assert peopled.sum(axis=0) == pytest.approx(customers, abs=1e-6)
     assert (peopled > 0.01 * customers).all()
 
 
 def test_customers_are_flowing_water(city: Town) -> None:
     """Every bank has a stable core, and an at-risk fringe that leaves more easily."""
-    ladder = city.today.projected[0].world.behaviour.ladder
+    ladder = city.today.projected[0].option_state.behaviour.ladder
     months = [month for year in city.watched for month in year]
     for bank in range(len(BANKS)):
         mine = [month.after.bank == bank for month in months]

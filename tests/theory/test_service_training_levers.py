@@ -61,7 +61,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
 def test_service_that_varies_displeases_more_than_evenly_plain_service_in_a_market(complaints: Town) -> None:
     """Banks alike but for the spread of their visits' scores: the steadier one has the happier customers."""
     for one in complaints.today.projected:
-        state = one.world.state
+        state = one.option_state.state
         even, uneven = (state.satisfaction[state.bank == bank] for bank in (1, 2))
         error = math.sqrt(even.var() / even.size + uneven.var() / uneven.size)
         assert even.mean() - uneven.mean() > 0.03

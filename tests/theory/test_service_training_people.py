@@ -12,11 +12,16 @@ from tests.support.market.small_markets import others, sample_choices, state_of,
 from journeysim.branch import RandomStreams
 from journeysim.experience import SATISFIED_THRESHOLD
 from journeysim.market import State, default_behaviour
-from journeysim.market.customers.satisfaction import RUNGS, Visits, live_through, rungs
-from journeysim.market.dynamics.bank_choice import Banks
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, Usual, hazards
+from journeysim.market.customers.satisfaction import (
+    LOYALTY_TIERS,
+    Visits,
+    assign_loyalty_tiers,
+    update_satisfaction,
+)
+from journeysim.market.dynamics.bank_choice import BankChoiceSet
+from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, ChurnCalibration, compute_hazards
 from journeysim.market.network.graph import small_world
-from journeysim.market.word_of_mouth import spread, stories_of, take_in
+from journeysim.market.word_of_mouth import sample_stories, simulate_cascade, update_reputation
 
 RULES = default_behaviour()
 LUCK = RandomStreams(11, 0)
@@ -38,7 +43,7 @@ def visits_of(score: np.ndarray, day: int, person: np.ndarray | None = None) -> 
 
 def lived(state: State, score: np.ndarray, day: int) -> None:
     """Let everybody live through a visit."""
-    live_through(state, visits_of(score, day), RULES, np.ones(1), LUCK)
+    update_satisfaction(state, visits_of(score, day), RULES, np.ones(1), LUCK)
 
 
 def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain() -> None:
@@ -68,10 +73,12 @@ def test_satisfaction_comes_before_loyalty() -> None:
     climbed = []
     for day in range(3):
         lived(state, np.ones(2), day)
-        climbed.append([RUNGS[rung] for rung in rungs(state, np.arange(2), np.ones(2), RULES)])
+        climbed.append(
+            [LOYALTY_TIERS[rung] for rung in assign_loyalty_tiers(state, np.arange(2), np.ones(2), RULES)]
+        )
     assert climbed == [["active", "stable"], ["active", "stable"], ["enthusiast", "stable"]]
     lived(state, -np.ones(2), 3)
-    assert RUNGS[rungs(state, np.arange(1), np.ones(2), RULES)[0]] != "enthusiast"
+    assert LOYALTY_TIERS[assign_loyalty_tiers(state, np.arange(1), np.ones(2), RULES)[0]] != "enthusiast"
 
 
 def test_the_first_impression_decides() -> None:
@@ -82,8 +89,8 @@ def test_the_first_impression_decides() -> None:
         first, later = state.satisfaction
         assert abs(first) >= 1.6 * abs(later)
         state.heard[1] = 1 / RULES.choosing.reputation
-        usual = Usual(np.ones(2), np.ones((2, 1)))
-        hazard = hazards(state, np.zeros(2), others(state), usual, RULES.leaving)
+        usual = ChurnCalibration(np.ones(2), np.ones((2, 1)))
+        hazard = compute_hazards(state, np.zeros(2), others(state), usual, RULES.leaving)
         leaves = hazard[FIRST_VOLUNTARY:].sum(axis=0)
         assert (leaves[0] > 1.7 * leaves[1]) == (score < 0)
 
@@ -94,8 +101,8 @@ def test_half_choose_the_bank_that_serves_best_three_in_ten_the_strongest_and_tw
     state = people(number, banks=3, bank=np.full(number, 2))
     state.heard[0], state.heard[1] = 1.0, -1.0
     shares = np.array([1e-6, 1 - 2e-6, 1e-6])
-    banks = Banks(
-        tags=(1, 2, 3), strength=np.log(shares), open=np.array([True, True, False]), image=np.zeros(3)
+    banks = BankChoiceSet(
+        tags=(1, 2, 3), strength=np.log(shares), is_open=np.array([True, True, False]), image=np.zeros(3)
     )
     to = sample_choices(state, banks, np.zeros((3, 1)), RULES.choosing, LUCK, newcomers=True)
     kinds = RULES.choosing
@@ -113,24 +120,27 @@ def test_what_one_lived_through_reaches_others_who_did_not() -> None:
     tellers = np.arange(0, number, 100)
     visits = visits_of(np.full(tellers.size, -0.9), 1, tellers)
     rules = RULES.model_copy(update={"telling": RULES.telling.model_copy(update={"probability": 1.0})})
-    temper = live_through(state, visits, rules, np.ones(1), LUCK)
-    heard = spread(stories_of(visits, rules.telling, LUCK), visits, temper, network, rules, LUCK)
-    assert heard.told > 0
+    temper = update_satisfaction(state, visits, rules, np.ones(1), LUCK)
+    heard = simulate_cascade(
+        sample_stories(visits, rules.telling, LUCK), visits, temper, network, rules, LUCK
+    )
+    assert heard.first_hand_count > 0
     # A tenth of a listener's audience: Poisson around .1 for each who heard, and for who heard from them.
-    expected = heard.told * 0.1 / 0.9
-    assert abs(heard.relayed - expected) < SURE * math.sqrt(expected / 0.9)
-    take_in(state, heard, rules.hearing)
+    expected = heard.first_hand_count * 0.1 / 0.9
+    assert abs(heard.relayed_count - expected) < SURE * math.sqrt(expected / 0.9)
+    update_reputation(state, heard, rules.hearing)
     others = np.setdiff1d(np.arange(number), tellers)
-    reached = np.intersect1d(np.unique(heard.listener), others)
+    reached = np.intersect1d(np.unique(heard.recipient), others)
     assert (state.heard[0, reached] < 0).all()
     assert (state.satisfaction[others] == 0).all()
     before = state.heard.copy()
-    nothing = spread(
-        stories_of(Visits.none(), rules.telling, LUCK), Visits.none(), temper[:0], network, rules, LUCK
+    nothing = simulate_cascade(
+        sample_stories(Visits.none(), rules.telling, LUCK), Visits.none(), temper[:0], network, rules, LUCK
     )
-    take_in(state, nothing, rules.hearing)
+    update_reputation(state, nothing, rules.hearing)
     assert state.heard == pytest.approx(before * (1 - RULES.hearing.fading))
     third = np.setdiff1d(
-        heard.listener[heard.told : heard.told + heard.relayed], heard.listener[: heard.told]
+        heard.recipient[heard.first_hand_count : heard.first_hand_count + heard.relayed_count],
+        heard.recipient[: heard.first_hand_count],
     )
     assert third.size > 0

@@ -15,10 +15,10 @@ from tests.support.market.claims import SURE, Town, assert_larger
 from tests.support.market.monthly_trace import Choices, Month
 
 from journeysim.market import OURS, default_behaviour
-from journeysim.market.customers.satisfaction import RUNGS, rungs
+from journeysim.market.customers.satisfaction import LOYALTY_TIERS, assign_loyalty_tiers
 
 RULES = default_behaviour()
-STABLE = RUNGS.index("stable")
+STABLE = LOYALTY_TIERS.index("stable")
 
 
 def months_of(town: Town) -> list[Month]:
@@ -80,16 +80,18 @@ def test_the_first_impression_decides_who_stays(city: Town) -> None:
 def test_satisfaction_comes_before_loyalty(city: Town) -> None:
     """Who stands above stable at the year's end was satisfied before, and is no newcomer."""
     for one, year in zip(city.today.projected, city.watched, strict=True):
-        world = one.world
-        ours = np.flatnonzero(world.stayers & (world.state.tenure >= 12 + RULES.leaving.newcomer_months))
-        loyal = rungs(world.state, ours, world.usual_gap_months, world.behaviour) < STABLE
+        world = one.option_state
+        ours = np.flatnonzero(world.is_retained & (world.state.tenure >= 12 + RULES.leaving.newcomer_months))
+        loyal = assign_loyalty_tiers(world.state, ours, world.mean_gap_months, world.behaviour) < STABLE
         before = year[len(year) // 2].after.satisfaction[ours]
         assert (before[loyal] >= RULES.ladder.stable).mean() > 0.95
         assert (before[~loyal] >= RULES.ladder.stable).mean() < 0.9
         new = np.flatnonzero(
             (world.state.bank == OURS) & (world.state.tenure < RULES.leaving.newcomer_months)
         )
-        assert (rungs(world.state, new, world.usual_gap_months, world.behaviour) >= STABLE).all()
+        assert (
+            assign_loyalty_tiers(world.state, new, world.mean_gap_months, world.behaviour) >= STABLE
+        ).all()
 
 
 def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain(city: Town) -> None:

@@ -33,8 +33,8 @@ from journeysim.compiled.binding import _get_data_pointer, parse_struct_fields
 from journeysim.examples import KINDS, shipped_names
 from journeysim.experience import HARM_CAUSES, KANO_CATEGORIES, SCORE_SCALE, ExperienceRules, ScoreSum
 from journeysim.experience.perception import EncounterSubject
-from journeysim.market.customers.satisfaction import RUNGS, Temper
-from journeysim.market.dynamics.churn import ALL_REASONS, REASONS
+from journeysim.market.customers.satisfaction import LOYALTY_TIERS, VisitReaction
+from journeysim.market.dynamics.churn import ALL_REASONS, BASE_REASONS
 from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE
 
 HEADERS = "\n".join(path.read_text() for path in sorted(build.SOURCE_DIR.glob("*.[ch]")))
@@ -103,7 +103,7 @@ def test_both_engines_have_the_same_constants():
     assert enumeration("StepOutcome") == [
         outcome.name for outcome in StepOutcome if outcome != StepOutcome.IN_PROGRESS
     ]
-    assert enumeration("VisitReaction") == [temper.name for temper in Temper]
+    assert enumeration("VisitReaction") == [temper.name for temper in VisitReaction]
     assert enumeration("Stream") == [stream.upper().replace("-", "_") for stream in STEP_STREAMS]
     assert enumeration("Discipline") == [word.upper() for word in DISCIPLINES]
     assert enumeration("Rule") == [f"CUSTOM_{name.upper()}" for name in RULE_NAMES]
@@ -140,10 +140,10 @@ def test_scores_know_the_same_kinds():
     assert enumeration("Kano") == [kano.upper() for kano in KANO_CATEGORIES]
     assert enumeration("EncounterSubject") == [member.name for member in EncounterSubject]
     assert enumeration("Cause") == [*(f"BY_{cause.upper()}" for cause in HARM_CAUSES), "CAUSES"]
-    assert enumeration("Reason") == [*(reason.upper() for reason in REASONS), "REASONS"]
+    assert enumeration("Reason") == [*(reason.upper() for reason in BASE_REASONS), "REASONS"]
     assert enumeration("OptionReason")[1:] == [ALL_REASONS[-1].upper(), "ALL_REASONS"]
     assert f"#define BLOCK {market_loops.BLOCK} " in HEADERS
-    assert enumeration("LoyaltyTier") == [rung.upper() for rung in RUNGS]
+    assert enumeration("LoyaltyTier") == [rung.upper() for rung in LOYALTY_TIERS]
 
 
 @pytest.fixture

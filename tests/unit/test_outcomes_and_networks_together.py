@@ -12,7 +12,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 import journeysim
 from journeysim.answer import recommendation
 from journeysim.journey import read_document
-from journeysim.market import NetworkForm, read_ties
+from journeysim.market import NetworkForm, read_network
 from journeysim.tables import guarded, unguarded
 
 EXITS = [
@@ -72,8 +72,8 @@ def test_read_ties_places_a_network_in_a_market_that_is_large_enough(tmp_path):
     (tmp_path / "ties.csv").write_text("from,to\na,b\nb,c\n", encoding="utf-8")
     (tmp_path / "s.yaml").write_text("network: {file: ties.csv}\n", encoding="utf-8")
     arguments = NetworkForm(file="ties.csv"), read_document(tmp_path / "s.yaml"), ("network",)
-    network, problems = read_ties(*arguments, 4)
+    network, problems = read_network(*arguments, 4)
     assert (network.ties.tolist(), problems) == ([1, 2, 1, 0], [])
-    network, (problem,) = read_ties(*arguments, 2)
+    network, (problem,) = read_network(*arguments, 2)
     assert network is None
     assert "at most 2 people" in problem.problem

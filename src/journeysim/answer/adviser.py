@@ -16,7 +16,7 @@ from journeysim.answer.metric_columns import as_sentence, listed
 from journeysim.answer.results import OptionResult
 from journeysim.answer.uncertainty import NOBODY, Verdict, learnable
 from journeysim.language import _, marked, plural
-from journeysim.market import WITH_OWN_COUNTS
+from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.statistics import FEWEST_ALIKE
 
 _PAYS: Mapping[Verdict, str] = {
@@ -271,7 +271,7 @@ class Adviser(Describer):
         before, after = (defined.journey.staff for defined in self.before_and_after(option))
         if all(group.attentive == before[name].attentive for name, group in after.items() if name in before):
             return False
-        return self.run.scenario.behaviour.behaviour.behaviour in (TAUGHT, WITH_OWN_COUNTS)
+        return self.run.scenario.behaviour.behaviour.behaviour in (TAUGHT, CALIBRATED_PRESET_LABEL)
 
     def _event_clause(self, option: OptionResult) -> str:
         """Return what something that nobody chooses does to money and customers, without a verdict."""

@@ -20,8 +20,8 @@ from journeysim.answer.results import MetricKey, OptionResult, values_by_metric
 from journeysim.answer.scorecard import Spread
 from journeysim.answer.uncertainty import InWorlds
 from journeysim.language import _, marked
-from journeysim.market.parameters.word_of_mouth_schema import NO_EFFECT, Programme
-from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_own_programmes
+from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
+from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_added_programmes
 from journeysim.statistics import paired_difference
 from journeysim.units import FloatArray
 
@@ -78,7 +78,7 @@ class BreakEven:
     def _largest_fraction(self) -> float:
         """The fraction at which the first programme has its full effect; negative if one does harm."""
         fractions = (
-            (_FULL_EFFECT[each.effect] - NO_EFFECT[each.effect]) / _change(each)
+            (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _change(each)
             for each in self.programmes.values()
             if _change(each)
         )
@@ -140,7 +140,9 @@ class BreakEven:
                     "effect": each.effect,
                     "assumed": each.size,
                     **{
-                        key: None if part is None else NO_EFFECT[each.effect] + part * _change(each)
+                        key: None
+                        if part is None
+                        else NEUTRAL_EFFECT_SIZES[each.effect] + part * _change(each)
                         for key, part in zip(
                             ("break_even", "easiest", "hardest"), (fraction, *ends), strict=True
                         )
@@ -153,7 +155,7 @@ class BreakEven:
 
 def _change(programme: Programme) -> float:
     """Return how far a programme's effect is from none."""
-    return programme.size - NO_EFFECT[programme.effect]
+    return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
 
 def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven | None:
@@ -166,7 +168,7 @@ def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven
     usual = comparer.values(comparer.baseline, WORTH)
     return BreakEven(
         option.name,
-        find_own_programmes(after.market, before.market),
+        find_added_programmes(after.market, before.market),
         comparer.values(option, WORTH) - usual,
         values_by_metric(rows, option.name)[key] - usual,
     )

@@ -23,7 +23,7 @@ from journeysim.answer.side_effects import format_percent
 from journeysim.answer.uncertainty import ENOUGH_TO_LEARN, LEARNABLE
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Journey, day_text, least_break, unplanned_hours
 from journeysim.language import _, marked, plural
-from journeysim.market import MONTHS_AHEAD, UNKNOWN, WITH_OWN_COUNTS
+from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import FEWEST_DAYS
 from journeysim.scenario import Option, Scenario, all_journeys
 from journeysim.statistics import FEWEST_ALIKE
@@ -374,7 +374,7 @@ class _CaveatWriter(Adviser):
             line = _("{leaving} of customers leave in a year, by {rules}, not by this bank's records")
         elif margin:
             line = _("assumed: a customer brings {margin} a year")
-        elif behaviour.behaviour == WITH_OWN_COUNTS:
+        elif behaviour.behaviour == CALIBRATED_PRESET_LABEL:
             line = _("{rules} on who stays and what that is worth")
         else:
             line = _("{rules} on who stays and what that is worth, not this bank's records")
@@ -461,7 +461,7 @@ class _CaveatWriter(Adviser):
     def not_simulated(self) -> str:
         """That money of later months than those simulated goes on as lately, and how to simulate them."""
         market = self.run.scenario.baseline_option.market
-        if self.reader != "terminal" or not self.in_money or market is None or market.months >= MONTHS_AHEAD:
+        if self.reader != "terminal" or not self.in_money or market is None or market.months >= NPV_MONTHS:
             return ""
         if self.others and {*list_long_options(self.run.scenario)} >= {option.name for option in self.others}:
             return ""
@@ -469,7 +469,7 @@ class _CaveatWriter(Adviser):
             "{months} of {all} months are simulated, and money goes on from them; to simulate all, add "
             "--set market.months={all}"
         )
-        return line.format(months=market.months, all=MONTHS_AHEAD)
+        return line.format(months=market.months, all=NPV_MONTHS)
 
     def effect_within_horizon(self, option: OptionResult) -> str:
         """How much of the option's effect on satisfaction the horizon shows."""

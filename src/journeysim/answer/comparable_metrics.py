@@ -19,12 +19,12 @@ from datetime import timedelta
 import polars as pl
 
 from journeysim.branch import OpenDay, compute_queueing_share, is_open, list_open_days
-from journeysim.market import MONTHS_AHEAD, MONTHS_PER_YEAR, OURS
+from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS, OURS
 from journeysim.scenario import Option, Scenario
 
 NET = "net_value_per_day"
 WEEKS_A_YEAR = 365.25 / 7
-PAYBACK_YEARS = MONTHS_AHEAD // MONTHS_PER_YEAR
+PAYBACK_YEARS = NPV_MONTHS // MONTHS_PER_YEAR
 """Years over which a one-off cost is spread in the net result of a day: the horizon of the NPV."""
 
 _OF_ALL = {

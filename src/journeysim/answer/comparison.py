@@ -16,7 +16,7 @@ from journeysim.answer.results import Comparison, MetricKey, OptionResult, value
 from journeysim.answer.uncertainty import InWorlds, in_worlds, only_prices
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, marked
-from journeysim.market import WITH_OWN_COUNTS
+from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
 from journeysim.scenario import Option, find_effect
 from journeysim.statistics import REAL_BELOW, paired_difference
@@ -53,7 +53,7 @@ _MINUS = "\N{MINUS SIGN}"
 TAUGHT = "Rules of thumb"
 _RULES = {
     TAUGHT: marked("rules of thumb"),
-    WITH_OWN_COUNTS: marked("rules of thumb with the bank's own counts"),
+    CALIBRATED_PRESET_LABEL: marked("rules of thumb with the bank's own counts"),
     "Evidence": marked("published research"),
 }
 """Names of the presets in a sentence."""

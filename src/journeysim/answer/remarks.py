@@ -24,7 +24,15 @@ from journeysim.branch import (
 from journeysim.errors import show
 from journeysim.journey import Journey, days_heading, look_up
 from journeysim.language import _, filled, marked, plural, says, spoken_language, translated
-from journeysim.market import NO_SOURCE, SET_HERE, Constant, LoadedBehaviour, constants, is_changed, sources
+from journeysim.market import (
+    NO_SOURCE,
+    OVERRIDE_SOURCE,
+    BehaviourParameter,
+    LoadedBehaviour,
+    find_parameter_sources,
+    is_modified_preset,
+    list_parameters,
+)
 from journeysim.scenario import Scenario
 from journeysim.statistics import CONFIDENCE, FEWEST_ALIKE
 from journeysim.units import FloatArray, duration_text
@@ -230,7 +238,7 @@ def year_text(months: int) -> str:
 
 def behaviour_text(scenario: Scenario) -> str:
     """Which behaviour a market follows, and how far to trust it; no full stop."""
-    name, changed = scenario.behaviour.behaviour.behaviour, is_changed(scenario.behaviour)
+    name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
         "Behaviour: {name}. Take customers and money as an illustration until you have calibrated them "
         "with the bank's own records"
@@ -288,7 +296,7 @@ class SourceKind(StrEnum):
 
 def kind_of(source: str) -> SourceKind:
     """Kind of a constant's source, by how comments in behaviour files begin, or as the program says it."""
-    if any(says(source, sentence) for sentence in (*SET_BY_SCENARIO, SET_HERE)):
+    if any(says(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO
     if source == NO_SOURCE:
         return SourceKind.NONE
@@ -305,8 +313,8 @@ class Changed:
 
     option: str  # the option's name
     # before, after: the constant in the scenario, and in this option
-    before: Constant
-    after: Constant
+    before: BehaviourParameter
+    after: BehaviourParameter
 
 
 @dataclass(frozen=True)
@@ -316,7 +324,7 @@ class Assumptions:
     # name, description: of the behaviour
     name: str
     description: str
-    constants: tuple[Constant, ...]  # all, in the order of the behaviour file
+    constants: tuple[BehaviourParameter, ...]  # all, in the order of the behaviour file
     changes: tuple[Changed, ...] = ()  # constants that options change, option by option
 
     def document(self) -> dict[str, Any]:
@@ -339,13 +347,16 @@ def assumptions_of(subject: Scenario | LoadedBehaviour) -> Assumptions:
     The source of a constant that the scenario sets for all options is the scenario, with the former value.
     """
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
-    rows = tuple(_with_setting(constant, loaded) for constant in constants(loaded.behaviour, sources(loaded)))
+    rows = tuple(
+        _with_setting(constant, loaded)
+        for constant in list_parameters(loaded.behaviour, find_parameter_sources(loaded))
+    )
     changes = _changes(subject, rows) if isinstance(subject, Scenario) else ()
     behaviour = loaded.behaviour
     return Assumptions(behaviour.behaviour, behaviour.description, rows, changes)
 
 
-def _with_setting(constant: Constant, loaded: LoadedBehaviour) -> Constant:
+def _with_setting(constant: BehaviourParameter, loaded: LoadedBehaviour) -> BehaviourParameter:
     loc = tuple(constant.path.split("."))
     if loaded.document.where(loc) == loaded.base.where(loc):
         return constant
@@ -355,11 +366,11 @@ def _with_setting(constant: Constant, loaded: LoadedBehaviour) -> Constant:
     return replace(constant, source=source)
 
 
-def _changes(scenario: Scenario, common: tuple[Constant, ...]) -> tuple[Changed, ...]:
+def _changes(scenario: Scenario, common: tuple[BehaviourParameter, ...]) -> tuple[Changed, ...]:
     return tuple(
         Changed(option.name, before, after)
         for option in scenario.options
-        for before, after in zip(common, constants(option.behaviour), strict=True)
+        for before, after in zip(common, list_parameters(option.behaviour), strict=True)
         if before.value != after.value
     )
 

@@ -26,7 +26,7 @@ from journeysim.branch import compare_slots, compute_daily_staff_cost
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
 from journeysim.language import _, plural
-from journeysim.market import MONTHS_PER_YEAR, OURS, Branch, months_later
+from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
 from journeysim.scenario import Option
 
 _HEARD = "customers_by_word_of_mouth"
@@ -272,13 +272,13 @@ def _pay_sentence(lines: Mapping[str, Sequence[str]]) -> str:
 
 def line_that_pays(option: Option, baseline: Option) -> str:
     """The line of a scenario that pays people for hours that an option closes; empty if it pays them."""
-    closing, others = list[tuple[Branch, Branch]](), list[tuple[Branch, Branch]]()
+    closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
     for branch, usual in zip(_branches(option), _branches(baseline), strict=True):
         closes = _open_as(Same(branch.journey, usual.journey)) is not branch.journey
         (closing if closes else others).append((branch, usual))
     if not closing:
         return ""
-    begins = [months_later(baseline.weeks[0], MONTHS_PER_YEAR * year) for year in range(_YEARS + 1)]
+    begins = [add_months(baseline.weeks[0], MONTHS_PER_YEAR * year) for year in range(_YEARS + 1)]
     unpaid = [_unpaid(closing, others, *year) for year in pairwise(begins)]
     lasts = unpaid[-1] > 0 and not option.passes
     key, missing = ("cost_per_year", unpaid[0]) if lasts else ("cost_once", sum(unpaid))
@@ -289,7 +289,10 @@ def line_that_pays(option: Option, baseline: Option) -> str:
 
 
 def _unpaid(
-    closing: Sequence[tuple[Branch, Branch]], others: Sequence[tuple[Branch, Branch]], begin: date, end: date
+    closing: Sequence[tuple[MarketBranch, MarketBranch]],
+    others: Sequence[tuple[MarketBranch, MarketBranch]],
+    begin: date,
+    end: date,
 ) -> float:
     """What people would cost more until ``end`` if branches were open whenever they usually are."""
     days = [begin + timedelta(days=number) for number in range((end - begin).days)]
@@ -306,9 +309,13 @@ def _unpaid(
     return unpaid if unpaid > _AS_MUCH * sum(pay for pay in by_day if pay > 0) else 0.0
 
 
-def _branches(option: Option) -> Sequence[Branch]:
+def _branches(option: Option) -> Sequence[MarketBranch]:
     """Our branches; without a market the only one."""
-    return (Branch("", 0, option.journey),) if option.market is None else option.market.banks[OURS].branches
+    return (
+        (MarketBranch("", 0, option.journey),)
+        if option.market is None
+        else option.market.banks[OURS].branches
+    )
 
 
 @lru_cache(maxsize=64)

@@ -16,7 +16,7 @@ import polars as pl
 from journeysim.compiled import two_sided_p
 from journeysim.errors import in_shell
 from journeysim.language import marked
-from journeysim.market import SPREAD
+from journeysim.market import HYPERCUBE_SIZE
 from journeysim.scenario import Scenario
 from journeysim.statistics import FEWEST_ALIKE, REAL_BELOW
 from journeysim.units import FloatArray
@@ -29,9 +29,9 @@ _RANGE = (0.1, 0.9)
 """Quantiles of the 80% range."""
 FEWEST_FOR_PERCENTILES = 10
 """Simulations needed for an 80% range; with fewer, no simulation lies in the outer tenths."""
-ENOUGH_TO_LEARN = 2 * SPREAD
+ENOUGH_TO_LEARN = 2 * HYPERCUBE_SIZE
 """Worlds from which on the number that tells most is named; with fewer it has to stand out."""
-_MOST_TO_ASK_FOR = 4 * SPREAD
+_MOST_TO_ASK_FOR = 4 * HYPERCUBE_SIZE
 _FEWEST_RANKED = 10
 """Worlds with which a number can stand out: the ranks of fewer go together too often by chance."""
 _MOST_OF_THE_DOUBT = 0.5
@@ -162,12 +162,12 @@ class InWorlds:
         if self.mean > 0 and (self.is_sure or self._in_nearly_all(self.better)):
             return True
         is_loss = self.mean < 0 and self.is_sure and self._in_nearly_all(self.worse)
-        return False if is_loss and (self.worlds >= SPREAD or self.moves_nobody) else None
+        return False if is_loss and (self.worlds >= HYPERCUBE_SIZE or self.moves_nobody) else None
 
     @property
     def verdict(self) -> Verdict | None:
         """The same by degrees; None with fewer worlds than can be spread evenly."""
-        return self.in_words if self.worlds >= SPREAD else None
+        return self.in_words if self.worlds >= HYPERCUBE_SIZE else None
 
     @property
     def in_words(self) -> Verdict | None:
@@ -175,7 +175,7 @@ class InWorlds:
         if self.worlds < FEWEST_ALIKE:
             return None
         if self.pays is None:
-            is_loss = self.worlds < SPREAD and self._in_nearly_all(self.worse)
+            is_loss = self.worlds < HYPERCUBE_SIZE and self._in_nearly_all(self.worse)
             return None if is_loss else "may or may not pay"
         if not self.pays:
             return "probably does not pay"
@@ -186,12 +186,12 @@ class InWorlds:
     @property
     def worlds_to_tell(self) -> int | None:
         """Worlds that may show whether the mean is chance; None where that is known or takes too many."""
-        if self.worlds < SPREAD:
-            return SPREAD
+        if self.worlds < HYPERCUBE_SIZE:
+            return HYPERCUBE_SIZE
         if self.is_sure:
             return None
         errors = 2 * float(self.gains.std(ddof=1)) / max(abs(self.mean), 1e-9)
-        needed = SPREAD * math.ceil(max(errors**2, self.worlds + 1) / SPREAD)
+        needed = HYPERCUBE_SIZE * math.ceil(max(errors**2, self.worlds + 1) / HYPERCUBE_SIZE)
         return needed if needed <= _MOST_TO_ASK_FOR else None
 
     def _in_nearly_all(self, some: int) -> bool:

@@ -32,7 +32,7 @@ from journeysim.journey import (
     read_leniently,
 )
 from journeysim.language import LANGUAGES, Language, filled, marked
-from journeysim.market.dynamics.churn import REASONS
+from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.scenario import Option, Scenario, extended, scenario_of
 from journeysim.units import MINUTES_PER_DAY, show_time
 
@@ -258,7 +258,7 @@ def _wrong_placeholder(inside: str, key: str, counted: tuple[str, ...]) -> tuple
     kind, _, rest = inside.partition(":")
     name, _, side = rest.partition(":")
     if kind == "of_100" and key == "year":
-        return None if rest in REASONS else (marked("no reason to leave"), nearest(rest, REASONS))
+        return None if rest in BASE_REASONS else (marked("no reason to leave"), nearest(rest, BASE_REASONS))
     is_median, comparison = kind == "median", f"{{{kind}:{name}}}"
     sides = f"{{median:{name}:today}}", f"{{median:{name}:changed}}"
     faults = (

@@ -42,26 +42,26 @@ from journeysim.experience import (
 )
 from journeysim.journey import Journey, Span
 from journeysim.market import OURS, Behaviour, State
-from journeysim.market.customers.satisfaction import Temper, Visits, live_through
-from journeysim.market.word_of_mouth import stories_of
+from journeysim.market.customers.satisfaction import VisitReaction, Visits, update_satisfaction
+from journeysim.market.word_of_mouth import sample_stories
 from journeysim.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, to_minutes, to_ticks
 
 COMPLAINTS = ("grumble", "complain", "media")
 """Who hears a complaint: the visitor's own circle, the bank, or everybody."""
-_TEMPERS = (Temper.GRUMBLES, Temper.COMPLAINS, Temper.GOES_PUBLIC)
+_TEMPERS = (VisitReaction.GRUMBLES, VisitReaction.COMPLAINS, VisitReaction.GOES_PUBLIC)
 
 
 @dataclass(frozen=True)
 class Evening:
     """What visitors do after their visit; all of shape (visits,)."""
 
-    temper: IntArray  # a `Temper`, by which each complains or does not
+    temper: IntArray  # a `VisitReaction`, by which each complains or does not
     is_answered: BoolArray  # whether the visitor complained to the bank and had an answer the same day
     told_bad: IntArray  # how many people each tells of a bad visit
 
     def counts(self, chosen: BoolArray) -> tuple[int, ...]:
         """People told of a bad visit, and visitors by `COMPLAINTS`, of the chosen visits."""
-        complaints = np.bincount(self.temper[chosen], minlength=len(Temper))
+        complaints = np.bincount(self.temper[chosen], minlength=len(VisitReaction))
         return int(self.told_bad[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
 
 
@@ -80,11 +80,11 @@ def evening_after(
         time=arrivals.tick,
         luck_address=arrivals.draw_id,
     )
-    temper = live_through(_strangers(size), visits, behaviour, np.ones(1), luck)
-    stories = stories_of(visits, behaviour.telling, luck)
+    temper = update_satisfaction(_strangers(size), visits, behaviour, np.ones(1), luck)
+    stories = sample_stories(visits, behaviour.telling, luck)
     told_bad = np.zeros(size, dtype=np.int64)
-    told_bad[stories.visit] = np.where(stories.sign < 0, stories.told, 0)
-    is_answered = (temper == Temper.COMPLAINS) & (behaviour.complaints.recovery == "fast")
+    told_bad[stories.visit] = np.where(stories.sign < 0, stories.audience_size, 0)
+    is_answered = (temper == VisitReaction.COMPLAINS) & (behaviour.complaints.recovery == "fast")
     return Evening(temper, is_answered, told_bad)
 
 

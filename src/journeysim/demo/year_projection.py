@@ -20,7 +20,7 @@ from journeysim.demo.lesson_loader import CHANGED, PLACEHOLDER, TODAY, UNTOLD, Y
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_whole
 from journeysim.language import marked
-from journeysim.market.dynamics.churn import REASONS
+from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.running import Progress
 from journeysim.scenario import Scenario, run_id
 
@@ -224,5 +224,5 @@ def _simulated(scenario: Scenario, identity: str, progress: Progress | None) -> 
             name: (round(difference.difference, 1), round(difference.low, 1), round(difference.high, 1))
             for name, difference in differences.items()
         },
-        reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in REASONS},
+        reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
     )

@@ -6,128 +6,134 @@ Take its functions from their modules: a map alone needs none, so that this pack
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
+from journeysim.former_names import forward_former_names
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.churn import ALL_REASONS, yearly_hazard
+from journeysim.market.dynamics.churn import ALL_REASONS, compute_annual_hazard
 from journeysim.market.dynamics.node_attributes import list_person_ids
 from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.market.network.conversion import attach_networks
-from journeysim.market.network.files import EdgeList, read_edge_list, read_ties
+from journeysim.market.network.files import EdgeList, read_edge_list, read_network
 from journeysim.market.network.graph import Network
-from journeysim.market.network.schema import NetworkForm, expected_ties, made_network
+from journeysim.market.network.schema import NetworkForm, estimate_degree_statistics, generate_network
 from journeysim.market.parameters.behaviour import MAX_SPREAD, UNKNOWN, Behaviour
-from journeysim.market.parameters.former_presets import unknown_constants, without
+from journeysim.market.parameters.former_presets import find_unknown_keys, remove_parameters
 from journeysim.market.parameters.presets import (
+    BEHAVIOUR_KEY,
+    CALIBRATED_PRESET_LABEL,
     DEFAULT_PRESET,
     NO_SOURCE,
+    OVERRIDE_SOURCE,
     PRESETS,
-    SECTION,
-    SET_HERE,
-    WITH_OWN_COUNTS,
+    BehaviourParameter,
     BehaviourSource,
-    Constant,
     LoadedBehaviour,
-    behaviour_from,
-    behaviour_of,
-    constants,
     default_behaviour,
     find_behaviour,
+    find_parameter_sources,
     is_behaviour,
-    is_changed,
     is_file_name,
+    is_modified_preset,
+    list_parameters,
     load_behaviour,
+    load_behaviour_document,
     load_preset,
-    sources,
-    with_todays_constants,
+    resolve_behaviour,
+    update_preset_values,
 )
-from journeysim.market.parameters.uncertainty import SPREAD, Drawing, in_world
-from journeysim.market.projection.metrics import projection_metrics, reproduction
-from journeysim.market.projection.money import MONTHS_AHEAD, discounts
-from journeysim.market.projection.records import FLOW_ARROW, OUR_NAME, flow_name
-from journeysim.market.projection.replication import Projected, build_network, project
+from journeysim.market.parameters.uncertainty import HYPERCUBE_SIZE, SamplingMethod, apply_parameter_sample
+from journeysim.market.projection.metrics import compute_projection_metrics, reproduction
+from journeysim.market.projection.money import NPV_MONTHS, compute_discount_factors
+from journeysim.market.projection.records import FLOW_ARROW, OUR_BANK_NAME, format_flow_name
+from journeysim.market.projection.replication import Projection, build_network, project_options
 from journeysim.market.settings import (
     MONTHS_PER_YEAR,
-    Alternative,
     Bank,
-    Branch,
-    Fading,
+    DateRange,
     Market,
+    MarketBranch,
     MarketFile,
-    Period,
+    MarketOption,
     PeriodFile,
     RivalFile,
-    ScoreShape,
+    ScoreDistribution,
     Timeline,
-    branch_names,
-    months_later,
+    TrainingDecay,
+    add_months,
+    expand_branch_names,
 )
 
 __all__ = [
     "ALL_REASONS",
+    "BEHAVIOUR_KEY",
+    "CALIBRATED_PRESET_LABEL",
     "DEFAULT_PRESET",
     "FLOW_ARROW",
+    "HYPERCUBE_SIZE",
     "LIFETIME_MONTHS",
     "MAX_SPREAD",
-    "MONTHS_AHEAD",
     "MONTHS_PER_YEAR",
     "NO_SOURCE",
+    "NPV_MONTHS",
     "OURS",
-    "OUR_NAME",
+    "OUR_BANK_NAME",
+    "OVERRIDE_SOURCE",
     "PRESETS",
-    "SECTION",
-    "SET_HERE",
-    "SPREAD",
     "UNKNOWN",
-    "WITH_OWN_COUNTS",
-    "Alternative",
     "Bank",
     "Behaviour",
+    "BehaviourParameter",
     "BehaviourSource",
-    "Branch",
-    "Constant",
-    "Drawing",
+    "DateRange",
     "EdgeList",
-    "Fading",
     "LoadedBehaviour",
     "Market",
+    "MarketBranch",
     "MarketFile",
+    "MarketOption",
     "Network",
     "NetworkForm",
-    "Period",
     "PeriodFile",
-    "Projected",
+    "Projection",
     "RivalFile",
-    "ScoreShape",
+    "SamplingMethod",
+    "ScoreDistribution",
     "State",
     "TenureCurve",
     "Timeline",
+    "TrainingDecay",
+    "add_months",
+    "apply_parameter_sample",
     "attach_networks",
-    "behaviour_from",
-    "behaviour_of",
-    "branch_names",
     "build_network",
-    "constants",
+    "compute_annual_hazard",
+    "compute_discount_factors",
+    "compute_projection_metrics",
     "default_behaviour",
-    "discounts",
-    "expected_ties",
+    "estimate_degree_statistics",
+    "expand_branch_names",
     "find_behaviour",
-    "flow_name",
-    "in_world",
+    "find_parameter_sources",
+    "find_unknown_keys",
+    "format_flow_name",
+    "generate_network",
     "is_behaviour",
-    "is_changed",
     "is_file_name",
+    "is_modified_preset",
+    "list_parameters",
     "list_person_ids",
     "load_behaviour",
+    "load_behaviour_document",
     "load_preset",
-    "made_network",
-    "months_later",
-    "project",
-    "projection_metrics",
+    "project_options",
     "read_edge_list",
-    "read_ties",
+    "read_network",
+    "remove_parameters",
     "reproduction",
-    "sources",
-    "unknown_constants",
-    "with_todays_constants",
-    "without",
-    "yearly_hazard",
+    "resolve_behaviour",
+    "update_preset_values",
 ]  # fmt: skip
+
+if not TYPE_CHECKING:
+    __getattr__ = forward_former_names(__name__)

@@ -12,7 +12,7 @@ from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run, part_text
 from journeysim.language import Language, _, marked, speaking
-from journeysim.market import flow_name
+from journeysim.market import format_flow_name
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
@@ -245,7 +245,9 @@ def bank_flows(
 def _between(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
     """People who went from each bank (row) to each (column); NaN on the diagonal."""
     went = dict(zip(flows["name"], flows["mean"], strict=True))
-    return np.array([[went.get(flow_name(source, target), np.nan) for target in banks] for source in banks])
+    return np.array(
+        [[went.get(format_flow_name(source, target), np.nan) for target in banks] for source in banks]
+    )
 
 
 def _net(moves: pl.DataFrame, banks: list[str]) -> FloatArray:

@@ -34,7 +34,7 @@ from journeysim.errors import Problem, whole
 from journeysim.experience import ExperienceRules
 from journeysim.journey import look_up
 from journeysim.language import _, marked, spoken_language, translated
-from journeysim.market import Constant
+from journeysim.market import BehaviourParameter
 from journeysim.scenario import Option, Scenario, drawn_numbers
 
 
@@ -144,7 +144,7 @@ def assumed_in(run: Run) -> Assumed:
     counts = Counter(kind_of(constant.source) for constant in used)
     kinds = tuple((_(kind.value), str(counts[kind])) for kind in SourceKind if counts[kind])
 
-    def table(caption: str, constants: Sequence[Constant]) -> DataTable:
+    def table(caption: str, constants: Sequence[BehaviourParameter]) -> DataTable:
         rows = tuple(
             (constant.path, constant.text, _(constant.meaning), source_text(constant.source))
             for constant in constants

@@ -17,7 +17,7 @@ from matplotlib.lines import Line2D
 from journeysim.answer import Run
 from journeysim.errors import nearest
 from journeysim.language import Language, _, speaking
-from journeysim.market import OUR_NAME, Market, Network, NetworkForm, list_person_ids, months_later
+from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
 from journeysim.report.caller_axes import AxesLike, current_target
 from journeysim.report.curve_figures import draw_curves, format_percent, select_curves
 from journeysim.report.run_inputs import choose_language
@@ -153,7 +153,7 @@ def _find_first_exposures(
     elif option.market is not None and story in option.market.events:
         rows = stories.filter(option=option.name, event=story)
     else:
-        rows = stories.filter(option=option.name, bank=OUR_NAME, sign=_SIGNS[story])
+        rows = stories.filter(option=option.name, bank=OUR_BANK_NAME, sign=_SIGNS[story])
     if rows.is_empty():
         raise ValueError(f"story: nobody hears {story} in option {option.name}, hint: see run.stories")
     first = rows.sort("month", "depth", maintain_order=True).filter(pl.col("recipient").is_first_distinct())
@@ -226,7 +226,7 @@ def _draw_town(axes: Axes, heard: pl.DataFrame, month: int, points: FloatArray, 
     share = count / market.people
     heading = _("Month {month} ({date})\n{count:,} have heard ({share})").format(
         month=month,
-        date=f"{months_later(market.first_day, month - 1):%Y-%m}",
+        date=f"{add_months(market.first_day, month - 1):%Y-%m}",
         count=count,
         share=f"{share:.0%}" if 0.01 <= share <= 0.99 else f"{share:.1%}",
     )

@@ -13,7 +13,14 @@ from typing import Any, TypeVar
 import polars as pl
 
 from journeysim.journey import Document, dotted
-from journeysim.market import SECTION, Behaviour, constants, default_behaviour, unknown_constants, without
+from journeysim.market import (
+    BEHAVIOUR_KEY,
+    Behaviour,
+    default_behaviour,
+    find_unknown_keys,
+    list_parameters,
+    remove_parameters,
+)
 
 Frame = TypeVar("Frame", pl.DataFrame, pl.LazyFrame)
 
@@ -51,10 +58,10 @@ def with_server(steps: Frame) -> Frame:
 
 def without_gone_words(scenario: Document) -> tuple[Document, tuple[str, ...]]:
     """A kept scenario as far as it can still be read, and the paths of what cannot."""
-    behaviour = scenario.part((SECTION,))
-    gone = tuple(unknown_constants(behaviour.data, Behaviour))
-    data = scenario.data | {SECTION: without(behaviour, frozenset(gone)).data}
-    paths = [f"{SECTION}.{dotted(loc)}" for loc in gone]
+    behaviour = scenario.part((BEHAVIOUR_KEY,))
+    gone = tuple(find_unknown_keys(behaviour.data, Behaviour))
+    data = scenario.data | {BEHAVIOUR_KEY: remove_parameters(behaviour, frozenset(gone)).data}
+    paths = [f"{BEHAVIOUR_KEY}.{dotted(loc)}" for loc in gone]
 
     def readable(changes: Mapping[str, Any]) -> dict[str, Any]:
         paths.extend(path for path in changes if _is_gone(path))
@@ -77,13 +84,15 @@ def with_nobody_moving(scenario: Document, results: int) -> Document:
     """A kept scenario that says so where all who found an option closed stayed away."""
     if results >= MOVED_IN or "market" in scenario.data:
         return scenario
-    behaviour = scenario.data[SECTION]
+    behaviour = scenario.data[BEHAVIOUR_KEY]
     choosing = {**behaviour.get("choosing", {}), "another_time": 0}
-    return replace(scenario, data=scenario.data | {SECTION: behaviour | {"choosing": choosing}})
+    return replace(scenario, data=scenario.data | {BEHAVIOUR_KEY: behaviour | {"choosing": choosing}})
 
 
 def _is_gone(path: str) -> bool:
     """Whether a change names a constant of behaviour that there is no more."""
     section, _, name = path.partition(".")
-    known = constants(default_behaviour())
-    return section == SECTION and not any(f"{constant.path}.".startswith(f"{name}.") for constant in known)
+    known = list_parameters(default_behaviour())
+    return section == BEHAVIOUR_KEY and not any(
+        f"{constant.path}.".startswith(f"{name}.") for constant in known
+    )

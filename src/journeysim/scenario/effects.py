@@ -18,7 +18,7 @@ from journeysim.experience import ExperienceRules
 from journeysim.identity_key import Same
 from journeysim.journey import Document, Journey, Loc, Patch, dotted, look_up, problem_at
 from journeysim.language import _, and_listed, filled, marked, says, translated
-from journeysim.market import MONTHS_AHEAD, OURS, Market, months_later
+from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import DESCRIPTIVE, NO_STORIES, Change, Requirement, find_unmet_requirement
 from journeysim.scenario.options import is_grid_name
 from journeysim.scenario.scenario import Option, Scenario
@@ -178,7 +178,7 @@ def _is_outside(option: Option) -> bool:
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
     first = option.market.first_day
-    return period.last < first or period.first >= months_later(first, max(option.market.months, MONTHS_AHEAD))
+    return period.last < first or period.first >= add_months(first, max(option.market.months, NPV_MONTHS))
 
 
 def _compare_markets(market: Market, usual: Market) -> Iterator[_Difference]:

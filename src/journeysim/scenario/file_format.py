@@ -30,21 +30,21 @@ from journeysim.journey import (
 )
 from journeysim.language import filled
 from journeysim.market import (
+    HYPERCUBE_SIZE,
     PRESETS,
-    SPREAD,
     Behaviour,
-    Drawing,
     MarketFile,
     PeriodFile,
-    constants,
+    SamplingMethod,
     default_behaviour,
+    list_parameters,
 )
 
 _MOST_VARIANTS = 20
 
 DEFAULT_FIRST_DAY = date(2027, 1, 4)
 DEFAULT_REPLICATIONS = 30
-REPLICATIONS_IN_MARKET = SPREAD
+REPLICATIONS_IN_MARKET = HYPERCUBE_SIZE
 DEFAULT_SEED = 1
 DEFAULT_TARGET_WAIT = "10 min"
 
@@ -183,7 +183,7 @@ PresetName = Annotated[str, Strict(), WithJsonSchema({"type": "string", "enum": 
 
 def _with_paths(schema: dict[str, Any]) -> None:
     """Let editors complete the paths of a behaviour; `check` says which values are allowed."""
-    known = constants(default_behaviour())
+    known = list_parameters(default_behaviour())
     schema["properties"] = {constant.path: {"description": constant.meaning} for constant in known}
 
 
@@ -260,7 +260,7 @@ class ScenarioFile(Strictly):
         f"{REPLICATIONS_IN_MARKET} with a market. Or until metrics are precise enough.",
         examples=[30, {"until": {"wait_mean_min": 0.2}, "at_most": 200}],
     )
-    worlds: Drawing = Field(
+    worlds: SamplingMethod = Field(
         "spread",
         description="How the replications of a market draw what nobody knows: `spread` evenly over what "
         "is plausible (default), each for itself (`random`), or `none`: the preset's own values.",

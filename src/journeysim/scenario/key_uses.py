@@ -14,10 +14,10 @@ from typing import Any
 from journeysim.experience import SELF_SERVICE_CHANNELS
 from journeysim.journey import Journey, Loc
 from journeysim.language import filled, marked, one_text
-from journeysim.market import MONTHS_AHEAD, OURS, Market, Network, yearly_hazard
-from journeysim.market.customers.satisfaction import resolves
+from journeysim.market import NPV_MONTHS, OURS, Market, Network, compute_annual_hazard
+from journeysim.market.customers.satisfaction import is_resolving_complaints
 from journeysim.market.dynamics.programmes import is_active
-from journeysim.market.settings import months_between
+from journeysim.market.settings import count_whole_months
 from journeysim.scenario.scenario import Option
 
 
@@ -70,8 +70,8 @@ def _suggest_programme(change: Change) -> str:
     """Return a hint with the programme that lowers or raises our churn as the option's churn rate would."""
     before, after = change.baseline.behaviour.leaving, change.option.behaviour.leaving
     involuntary = before.died + before.moved
-    voluntary = yearly_hazard(before) - involuntary
-    factor = max(yearly_hazard(after) - involuntary, 0.0) / voluntary if voluntary > 0 else 1.0
+    voluntary = compute_annual_hazard(before) - involuntary
+    factor = max(compute_annual_hazard(after) - involuntary, 0.0) / voluntary if voluntary > 0 else 1.0
     # A value that restates the preset's gives no direction.
     example = f"market.programmes.Retention: {{churn: {0.8 if factor == 1 else round(factor, 2):g}}}"
     hint = filled("to change our churn, write a factor on voluntary churn instead, such as {}", example)
@@ -115,7 +115,7 @@ def _any_programme(test: Callable[[Any, Market], bool]) -> Callable[[Change], bo
 
 def _months_that_count(market: Market) -> int:
     """Events and programmes after the horizon are still simulated for the NPV."""
-    return max(market.months, MONTHS_AHEAD)
+    return max(market.months, NPV_MONTHS)
 
 
 def _list_simulated_events(change: Change) -> list[str]:
@@ -123,7 +123,7 @@ def _list_simulated_events(change: Change) -> list[str]:
         name
         for market in change.markets
         for name, event in market.events.items()
-        if 0 <= months_between(market.first_day, event.date) < _months_that_count(market)
+        if 0 <= count_whole_months(market.first_day, event.date) < _months_that_count(market)
     ]
 
 
@@ -222,7 +222,8 @@ _RECOVERY = Requirement(
 )
 _NEW_RECOVERY = Requirement(
     lambda change: (
-        resolves(change.option.behaviour.complaints) and not resolves(change.baseline.behaviour.complaints)
+        is_resolving_complaints(change.option.behaviour.complaints)
+        and not is_resolving_complaints(change.baseline.behaviour.complaints)
     ),
     marked("{key} only applies where an option resolves complaints and the baseline does not"),
     _hint(marked("set behaviour.complaints.recovery: fast in the option and none in the baseline")),

@@ -18,7 +18,15 @@ from journeysim.journey import (
     weekdays_said,
 )
 from journeysim.language import filled, marked
-from journeysim.market import OURS, Behaviour, Market, Network, expected_ties, reproduction, yearly_hazard
+from journeysim.market import (
+    OURS,
+    Behaviour,
+    Market,
+    Network,
+    compute_annual_hazard,
+    estimate_degree_statistics,
+    reproduction,
+)
 from journeysim.scenario.options import our_customers
 from journeysim.scenario.scenario import Option
 from journeysim.units import WEEKDAYS, show_end, show_time
@@ -106,9 +114,9 @@ def _word_of_mouth(scenario: Document, market: Market, behaviour: Behaviour) -> 
     """Warn of word of mouth that feeds itself."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
-        network if isinstance(network, Network) else expected_ties(network, market.people),
+        network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
         share=max(bank.share for bank in market.banks),
-        hazard_per_month=yearly_hazard(rules) / 12,
+        hazard_per_month=compute_annual_hazard(rules) / 12,
         contagion=rules.contagion,
         contagion_months=rules.contagion_months,
         relay=behaviour.telling.relay,
@@ -123,7 +131,7 @@ def _dominance(scenario: Document, market: Market, behaviour: Behaviour) -> Iter
     ``(1 - s) v L + (1 - v) L``.
     """
     rules = behaviour.leaving
-    most = 1 / (2 - min((rules.died + rules.moved) / max(yearly_hazard(rules), 1e-12), 1.0))
+    most = 1 / (2 - min((rules.died + rules.moved) / max(compute_annual_hazard(rules), 1e-12), 1.0))
     for bank in market.banks:
         if most < bank.share < 1:
             whose = filled("rival {}", bank.name) if bank.name else filled("our own bank")

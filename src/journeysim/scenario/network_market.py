@@ -12,7 +12,15 @@ import numpy as np
 from journeysim.errors import Problem, nearest
 from journeysim.journey import Document, Journey, Loc, problem_at
 from journeysim.language import filled
-from journeysim.market import OUR_NAME, EdgeList, MarketFile, Network, NetworkForm, RivalFile, read_edge_list
+from journeysim.market import (
+    OUR_BANK_NAME,
+    EdgeList,
+    MarketFile,
+    Network,
+    NetworkForm,
+    RivalFile,
+    read_edge_list,
+)
 from journeysim.units import IntArray
 
 _LOC: Loc = ("market", "network")
@@ -77,7 +85,7 @@ class NetworkInMarket:
         crowded = []
         for name, nodes in self.edges.banks.items():
             if name not in shares:
-                hint = nearest(name, [known or OUR_NAME for known in shares])
+                hint = nearest(name, [known or OUR_BANK_NAME for known in shares])
                 yield self._report("a node has an unknown bank", name, hint)
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)
@@ -89,7 +97,9 @@ class NetworkInMarket:
             found = filled(
                 "{} nodes, {} customers", self.edges.banks[name].size, round(shares[name] * self.people)
             )
-            yield self._report(filled("bank {} has more nodes than customers", name or OUR_NAME), found, hint)
+            yield self._report(
+                filled("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
+            )
         if not crowded and self.edges.size > self.people:
             problem = filled("a network of at most {} people is required", self.people)
             yield self._report(problem, filled("{} people", self.edges.size), hint)
@@ -173,8 +183,8 @@ def _count_customers(people: int, our_share: float) -> int:
 
 def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
     """Rename our bank, in upper or lower case, to the empty name that it has in a market."""
-    ours = [nodes for name, nodes in banks.items() if name.lower() == OUR_NAME]
-    rivals = {name: nodes for name, nodes in banks.items() if name.lower() != OUR_NAME}
+    ours = [nodes for name, nodes in banks.items() if name.lower() == OUR_BANK_NAME]
+    rivals = {name: nodes for name, nodes in banks.items() if name.lower() != OUR_BANK_NAME}
     return ({"": np.concatenate(ours)} if ours else {}) | rivals
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from journeysim.journey import dotted
-from journeysim.market import NO_SOURCE, Alternative, LoadedBehaviour, load_preset, sources
-from journeysim.market.parameters.uncertainty import is_in_use, unknowns
+from journeysim.market import NO_SOURCE, LoadedBehaviour, MarketOption, find_parameter_sources, load_preset
+from journeysim.market.parameters.uncertainty import is_in_use, list_uncertain_parameters
 from journeysim.scenario.scenario import Scenario
 
 
@@ -26,7 +26,9 @@ class DrawnNumber:
 def drawn_numbers(subject: Scenario | LoadedBehaviour) -> tuple[DrawnNumber, ...]:
     """List what nobody knows of a scenario or a behaviour, in the order of the preset."""
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
-    comments = (sources(load_preset(loaded.preset)) if loaded.preset else {}) | sources(loaded)
+    comments = (
+        find_parameter_sources(load_preset(loaded.preset)) if loaded.preset else {}
+    ) | find_parameter_sources(loaded)
     drawn = _drawn_paths(subject)
     market = subject.baseline_option.market if isinstance(subject, Scenario) else None
     return tuple(
@@ -47,7 +49,7 @@ def drawn_numbers(subject: Scenario | LoadedBehaviour) -> tuple[DrawnNumber, ...
 def _drawn_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
     """Paths of what the baseline draws; without a market, of what it would."""
     if isinstance(subject, Scenario) and (market := subject.baseline_option.market) is not None:
-        baseline = Alternative(subject.baseline, market, subject.baseline_option.behaviour)
-        return {path for unknown in unknowns(baseline) for path in unknown.ranges}
+        baseline = MarketOption(subject.baseline, market, subject.baseline_option.behaviour)
+        return {path for unknown in list_uncertain_parameters(baseline) for path in unknown.ranges}
     behaviour = (subject.behaviour if isinstance(subject, Scenario) else subject).behaviour
     return {path for ranges in behaviour.worlds.values() for path in ranges} - set(behaviour.known)

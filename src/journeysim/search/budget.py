@@ -30,7 +30,7 @@ from journeysim.answer import (
 from journeysim.errors import InputError, Problem
 from journeysim.journey import MAX_NAME_LENGTH, Loc, day_text, path_of, show_span, split_path, touches
 from journeysim.language import Language, _, filled, marked, one_after_another, plural, speaking
-from journeysim.market import MONTHS_AHEAD, MONTHS_PER_YEAR
+from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, fresh_seed
 from journeysim.search.golden_point import refused_period
@@ -397,7 +397,7 @@ class _Search:
 def _cost_per_year(option: Option) -> float:
     """Cost of staff and option a year; what is paid once is spread over the three years of its worth."""
     groups = chain.from_iterable(costs.values() for costs in staff_costs(option).values())
-    return math.fsum(groups) + option.cost_per_year + option.cost_once * MONTHS_PER_YEAR / MONTHS_AHEAD
+    return math.fsum(groups) + option.cost_per_year + option.cost_once * MONTHS_PER_YEAR / NPV_MONTHS
 
 
 def _one_more(option: Option, more: MoreHours) -> Change:

@@ -26,7 +26,7 @@ from journeysim.journey import (
     scaled_duration,
 )
 from journeysim.language import filled, marked
-from journeysim.market import OURS, constants
+from journeysim.market import OURS, list_parameters
 from journeysim.scenario import Option
 
 _DECIMALS = 9
@@ -117,7 +117,7 @@ class Spot:
     def data(self, option: Option, default: Any = None) -> Any:
         """The plain data that an option has there, else ``default``; `CannotMove` where there is neither."""
         if self.loc[0] == "behaviour":
-            known = {constant.path: constant.value for constant in constants(option.behaviour)}
+            known = {constant.path: constant.value for constant in list_parameters(option.behaviour)}
             value: Any = known.get(path_of(*self.loc[1:]))
         else:
             journey = self.journey(option)

@@ -42,7 +42,7 @@ from journeysim.language import (
     spoken_language,
     translated,
 )
-from journeysim.market import SPREAD
+from journeysim.market import HYPERCUBE_SIZE
 from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import DEFAULT_EXECUTION, Execution, RunFolder
 from journeysim.scenario import Option, Scenario
@@ -258,9 +258,9 @@ def sensitivity(
     with speaking(language), execution.workers():
         unknowns = None
         if loaded.draws_worlds:
-            if finished is None or finished.worlds.height < SPREAD:
-                execution.watchers.begin(lambda: _("{n} plausible worlds").format(n=SPREAD))
-                in_worlds = loaded.with_options("plausible worlds", sides).overridden(SPREAD)
+            if finished is None or finished.worlds.height < HYPERCUBE_SIZE:
+                execution.watchers.begin(lambda: _("{n} plausible worlds").format(n=HYPERCUBE_SIZE))
+                in_worlds = loaded.with_options("plausible worlds", sides).overridden(HYPERCUBE_SIZE)
                 finished = run_scenario(in_worlds, execution)
             unknowns = unknowns_of(finished.on_equal_terms, metric, option or "")
         execution.watchers.begin(

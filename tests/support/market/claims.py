@@ -14,9 +14,9 @@ from pathlib import Path
 import numpy as np
 from scipy.special import stdtrit
 
-from journeysim.market import Alternative, Drawing, in_world
-from journeysim.market.projection.metrics import projection_metrics
-from journeysim.market.projection.replication import Projected, project
+from journeysim.market import MarketOption, SamplingMethod, apply_parameter_sample
+from journeysim.market.projection.metrics import compute_projection_metrics
+from journeysim.market.projection.replication import Projection, project_options
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from tests.conftest import ROOT
@@ -36,7 +36,7 @@ class Outcome:
     found : by replication, values by scope, name, metric and month (0: the whole horizon).
     """
 
-    projected: tuple[Projected, ...]
+    projected: tuple[Projection, ...]
     found: tuple[dict[tuple[str, str, str, int], float], ...]
 
     def values(self, metric: str, scope: str = "all", name: str = "", month: int = 0) -> np.ndarray:
@@ -83,7 +83,7 @@ def town_of(
     options: dict[str, object] | None = None,
     baseline: str = "Today",
     behaviour: str = "rules-of-thumb",
-    worlds: Drawing = "none",
+    worlds: SamplingMethod = "none",
     **market: object,
 ) -> Town:
     """Project a town with a shipped map; ``journey`` is its file under journeys/."""
@@ -107,21 +107,23 @@ def shipped_town(name: str, replications: int) -> Town:
     return projected_town(load_scenario(Path(ROOT / "scenarios" / name)), replications)
 
 
-def projected_town(scenario: Scenario, replications: int | None = None, worlds: Drawing = "none") -> Town:
+def projected_town(
+    scenario: Scenario, replications: int | None = None, worlds: SamplingMethod = "none"
+) -> Town:
     """Project every option of a scenario with a market, in this process."""
     alternatives = [
-        Alternative(option.name, option.market, option.behaviour, option.cost_per_year)
+        MarketOption(option.name, option.market, option.behaviour, option.cost_per_year)
         for option in scenario.options
         if option.market is not None
     ]
     baseline = [option.name for option in scenario.options].index(scenario.baseline)
     alone = len(alternatives) == 1
-    runs: list[list[Projected]] = []
+    runs: list[list[Projection]] = []
     seen: list[tuple[Month, ...]] = []
     for number in range(replications or scenario.replications):
         with watched(alternatives[0].market.months) if alone else nullcontext(()) as months:
-            run = project(
-                in_world(alternatives, baseline, scenario.seed, number, worlds)[0],
+            run = project_options(
+                apply_parameter_sample(alternatives, baseline, scenario.seed, number, worlds)[0],
                 baseline,
                 seed=scenario.seed,
                 replication=number,
@@ -134,7 +136,7 @@ def projected_town(scenario: Scenario, replications: int | None = None, worlds: 
     for number, alternative in enumerate(alternatives):
         projected = tuple(run[number] for run in runs)
         found = tuple(
-            {(m.scope, m.name, m.metric, m.month): m.value for m in projection_metrics(one)}
+            {(m.scope, m.name, m.metric, m.month): m.value for m in compute_projection_metrics(one)}
             for one in projected
         )
         outcomes[alternative.name] = Outcome(projected, found)

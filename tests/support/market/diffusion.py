@@ -7,14 +7,14 @@ import numpy as np
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled.binding import PersonArray
 from journeysim.market.network.graph import Network
-from journeysim.market.word_of_mouth import Hearings
+from journeysim.market.word_of_mouth import StoryAudience
 from journeysim.units import IntArray
 from tests.support.market.networks import cascade
 
 
 def independent_cascade(
     network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
-) -> Hearings:
+) -> StoryAudience:
     """Cascades, one from each seed: who is reached passes it on along each tie, once, with a probability.
 
     Parameters
@@ -32,7 +32,7 @@ def independent_cascade(
     """
     seeds = _some_of(network, seeds)
     number = np.arange(seeds.size)
-    begun = Hearings(np.ones_like(number), seeds, np.ones(seeds.size, dtype=np.bool_))
+    begun = StoryAudience(np.ones_like(number), seeds, np.ones(seeds.size, dtype=np.bool_))
     address = DrawId.of(number, 0, np.zeros(seeds.size, dtype=np.int64))
     return cascade(network, begun, seeds, probability, address, luck.key("diffusion/cascade"))
 

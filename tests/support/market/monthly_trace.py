@@ -17,9 +17,9 @@ import numpy as np
 
 from journeysim.market import OURS, State
 from journeysim.market.customers.satisfaction import Visits
-from journeysim.market.dynamics.bank_choice import Banks, reputation
+from journeysim.market.dynamics.bank_choice import BankChoiceSet, compute_opinions
 from journeysim.market.projection import month as projection
-from journeysim.market.word_of_mouth import Heard
+from journeysim.market.word_of_mouth import CombinedExposures
 
 
 @dataclass(frozen=True)
@@ -88,7 +88,7 @@ class Choices:
     own: np.ndarray
     to: np.ndarray
     thought: np.ndarray
-    banks: Banks
+    banks: BankChoiceSet
     constants: np.ndarray
 
 
@@ -127,33 +127,35 @@ def watched(months: int) -> Iterator[deque[Month]]:
         added = state.disposition[mine.person]
         visitors = np.unique(visits.person)
         now["visits"] = OurVisits(mine.person, mine.score, mine.harm, added, visitors)
-        return real["live_through"](state, visits, *others)
+        return real["update_satisfaction"](state, visits, *others)
 
     def propagate(*arguments: Any) -> Any:
-        result = real["propagate"](*arguments)
-        heard: Heard = result[0]
+        result = real["spread_word_of_mouth"](*arguments)
+        heard: CombinedExposures = result[0]
         ours = heard.bank == OURS
-        told = int(ours[: heard.told].sum())
-        relayed = int(ours[heard.told : heard.told + heard.relayed].sum())
-        now["stories"] = Stories(heard.listener[ours], heard.sign[ours].astype(np.int8), told, relayed)
+        told = int(ours[: heard.first_hand_count].sum())
+        relayed = int(ours[heard.first_hand_count : heard.first_hand_count + heard.relayed_count].sum())
+        now["stories"] = Stories(heard.recipient[ours], heard.sign[ours].astype(np.int8), told, relayed)
         return result
 
     def take_in(state: State, *others: Any) -> None:
-        real["take_in"](state, *others)
+        real["update_reputation"](state, *others)
         now["after"] = Moment.of(state)
 
-    def move_model(world: Any, state: State, banks: Banks, constants: np.ndarray, *others: Any) -> Any:
-        model = real["move_model"](world, state, banks, constants, *others)
-        now["risk"], now["choices"] = model.probabilities().churn.sum(axis=0), (banks, constants)
+    def move_model(
+        world: Any, state: State, banks: BankChoiceSet, constants: np.ndarray, *others: Any
+    ) -> Any:
+        model = real["build_churn_choice_model"](world, state, banks, constants, *others)
+        now["risk"], now["choices"] = model.compute_probabilities().churn.sum(axis=0), (banks, constants)
         return model
 
     def apply_moves(world: Any, moves: Any, *others: Any) -> None:
         state, people, (banks, constants) = world.state, moves.person, now["choices"]
-        thought = np.where(moves.is_voluntary, reputation(state)[:, people], state.heard[:, people]).T
+        thought = np.where(moves.is_voluntary, compute_opinions(state)[:, people], state.heard[:, people]).T
         own, of_each = np.where(moves.is_voluntary, moves.origin, -1), constants[:, state.segment[people]].T
         now["choices"] = Choices(people, own, moves.destination, thought, banks, of_each)
         found.append(Month(**now))
-        real["apply_moves"](world, moves, *others)
+        real["apply_bank_choices"](world, moves, *others)
 
     steps = live_through, propagate, take_in, move_model, apply_moves
     watching = {one.__name__: one for one in steps}

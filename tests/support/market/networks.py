@@ -10,8 +10,8 @@ from scipy import sparse
 
 from journeysim import compiled
 from journeysim.branch import DrawId, RandomStreams
-from journeysim.market.network.graph import Network, network_of
-from journeysim.market.word_of_mouth import Hearings, relayed
+from journeysim.market.network.graph import Network, build_network_from_pairs
+from journeysim.market.word_of_mouth import StoryAudience, relay_stories
 
 _TRIES = 100
 
@@ -29,20 +29,20 @@ def matrix(network: Network) -> Any:
 
 def cascade(
     network: Network,
-    begun: Hearings,
+    begun: StoryAudience,
     teller: np.ndarray[Any, Any],
     probability: float,
     who: DrawId,
     key: Any,
-) -> Hearings:
+) -> StoryAudience:
     """Who hears stories that every hearer passes on along each tie with a probability."""
-    return relayed(network, begun, teller, probability * network.mean_ties, who, key)
+    return relay_stories(network, begun, teller, probability * network.mean_ties, who, key)
 
 
 def of_pairs(people: int, one: Any, other: Any, strong: Any = None) -> Network:
     """Network of the ties between ``one`` and ``other``, each tie named once; all strong by default."""
     strong = np.ones(len(one), dtype=np.bool_) if strong is None else strong
-    return network_of(people, np.array(one, np.int32), np.array(other, np.int32), strong)
+    return build_network_from_pairs(people, np.array(one, np.int32), np.array(other, np.int32), strong)
 
 
 def star(leaves: int) -> Network:
@@ -80,7 +80,9 @@ def digest(*arrays: np.ndarray[Any, Any]) -> str:
 def complete(people: int) -> Network:
     """Network in which everybody knows everybody; for theory, with up to a few thousand people."""
     one, other = np.triu_indices(people, 1)
-    return network_of(people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_))
+    return build_network_from_pairs(
+        people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_)
+    )
 
 
 def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
@@ -109,7 +111,7 @@ def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: fl
         pairs = pairs[pairs // people != pairs % people]
     one, other = (pairs[:wanted] // people).astype(np.int32), (pairs[:wanted] % people).astype(np.int32)
     strong = np.arange(one.size) >= weak_share * one.size
-    return network_of(people, one, other, strong)
+    return build_network_from_pairs(people, one, other, strong)
 
 
 def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
@@ -138,7 +140,7 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
         kept[np.unique(pair, return_index=True)[1]] = True
         bad = np.flatnonzero(~kept | (one == other))
         if bad.size == 0:
-            return network_of(
+            return build_network_from_pairs(
                 people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_)
             )
         # Bad pairs are shuffled together with as many others.

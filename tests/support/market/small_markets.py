@@ -12,13 +12,13 @@ import numpy as np
 from journeysim.branch import DrawCache, DrawId, RandomStreams
 from journeysim.compiled.market_loops import BankAttraction
 from journeysim.files import to_yaml
-from journeysim.market import Behaviour, Market, ScoreShape, State, load_behaviour
+from journeysim.market import Behaviour, Market, ScoreDistribution, State, load_behaviour
 from journeysim.market.customers.satisfaction import Visits
-from journeysim.market.dynamics.bank_choice import Banks, attraction, choice_inputs
-from journeysim.market.dynamics.churn import Usual, leanings
-from journeysim.market.dynamics.moves import MoveModel, interventions
-from journeysim.market.parameters.behaviour import ChoosingRules, LeavingRules
-from journeysim.market.word_of_mouth import told_at_most
+from journeysim.market.dynamics.bank_choice import BankChoiceSet, build_attraction, build_choice_inputs
+from journeysim.market.dynamics.churn import ChurnCalibration, build_hazard_inputs
+from journeysim.market.dynamics.moves import ChurnChoiceModel, build_interventions
+from journeysim.market.parameters.behaviour import BankChoiceRules, ChurnRules
+from journeysim.market.word_of_mouth import audience_size_cdf
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.units import FloatArray, IntArray
@@ -96,7 +96,9 @@ def scenario_of(
     return parse_scenario(to_yaml(data | head), "scenario.yaml", folder)
 
 
-def scored_market(ours: ScoreShape, rival: ScoreShape, months: int = 3, **changes: Any) -> Market:
+def scored_market(
+    ours: ScoreDistribution, rival: ScoreDistribution, months: int = 3, **changes: Any
+) -> Market:
     """A market whose banks all have named scores; our branch only says who comes when."""
     found = scenario_of(market={"months": months}).options[0].market
     assert found is not None
@@ -138,46 +140,46 @@ def others(state: State) -> BankAttraction:
     """What the other banks of a state have to draw people, where all are open and as large."""
     count = state.banks
     names, there = tuple(map(str, range(count))), np.ones(count, dtype=bool)
-    banks = Banks.of(names, np.full(count, 1 / count), there, np.zeros(count))
-    return attraction(state, banks, behaviour_with().choosing)
+    banks = BankChoiceSet.from_shares(names, np.full(count, 1 / count), there, np.zeros(count))
+    return build_attraction(state, banks, behaviour_with().choosing)
 
 
 def move_model_of(
     state: State,
     *,
-    banks: Banks | None = None,
-    usual: Usual | None = None,
-    leaving: LeavingRules | None = None,
-    choosing: ChoosingRules | None = None,
+    banks: BankChoiceSet | None = None,
+    usual: ChurnCalibration | None = None,
+    leaving: ChurnRules | None = None,
+    choosing: BankChoiceRules | None = None,
     constants: FloatArray | None = None,
     distance: FloatArray | None = None,
     has_closed: bool = False,
     **changes: Any,
-) -> MoveModel:
+) -> ChurnChoiceModel:
     """Model the moves of a state in which nobody feels that friends left; ``changes`` are interventions."""
     count, segments = state.banks, int(state.segment.max()) + 1
-    banks = banks or Banks.of(
+    banks = banks or BankChoiceSet.from_shares(
         tuple(map(str, range(count))), np.ones(count), np.ones(count, bool), np.zeros(count)
     )
-    usual = usual or Usual(np.zeros(count), np.ones((count, segments)))
+    usual = usual or ChurnCalibration(np.zeros(count), np.ones((count, segments)))
     leaving, choosing = leaving or behaviour_with().leaving, choosing or behaviour_with().choosing
     constants = np.zeros((count, segments)) if constants is None else constants
-    return MoveModel(
+    return ChurnChoiceModel(
         state,
         (state.bank == 0) & (state.tenure >= 12),
         banks,
-        leanings(state, np.zeros(state.people), usual, leaving),
-        attraction(state, banks, choosing),
-        choice_inputs(state, banks, constants, choosing, distance, has_closed=has_closed),
-        interventions(**changes),
+        build_hazard_inputs(state, np.zeros(state.people), usual, leaving),
+        build_attraction(state, banks, choosing),
+        build_choice_inputs(state, banks, constants, choosing, distance, has_closed=has_closed),
+        build_interventions(**changes),
     )
 
 
 def sample_choices(
     state: State,
-    banks: Banks,
+    banks: BankChoiceSet,
     constants: FloatArray,
-    rules: ChoosingRules,
+    rules: BankChoiceRules,
     luck: RandomStreams,
     *,
     newcomers: bool,
@@ -191,7 +193,7 @@ def sample_choices(
     }
     leaving = behaviour_with().leaving.model_copy(update=certain)
     model = move_model_of(state, banks=banks, leaving=leaving, choosing=rules, constants=constants)
-    moves = model.sample(0, luck, DrawCache()).moves
+    moves = model.sample_churn_and_choice(0, luck, DrawCache()).moves
     assert moves.person.size == state.people
     return moves.destination
 
@@ -219,4 +221,4 @@ def visits_of(
 
 def told_quantile(u: np.ndarray[Any, Any], mean: float, dispersion: float) -> np.ndarray[Any, Any]:
     """How many are told at each ``u``."""
-    return np.searchsorted(told_at_most(mean, dispersion), u, side="right")
+    return np.searchsorted(audience_size_cdf(mean, dispersion), u, side="right")

@@ -8,7 +8,7 @@ from datetime import date
 import polars as pl
 
 from journeysim.branch import list_open_days, simulate_replication
-from journeysim.market.projection.records import flow_name
+from journeysim.market.projection.records import format_flow_name
 from tests.support.branch.days import journey_of, one_queue
 
 TWO = ("Today", "More")
@@ -71,7 +71,7 @@ def rows() -> Iterable[Row]:
         yield from (("bank", bank, metric, 0, following()) for metric in ("gained", "lost"))
         for other in BANKS:
             if other != bank:
-                yield "flow", flow_name(bank, other), "went", 0, following()
+                yield "flow", format_flow_name(bank, other), "went", 0, following()
     for at, point in enumerate(POINTS):
         yield "touchpoint", point, "score_mean", 0, (at % 3) / 4 - 0.2
         yield "touchpoint", point, "wait_mean_min", 0, 1.0 + at

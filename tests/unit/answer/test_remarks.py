@@ -19,7 +19,7 @@ from journeysim.answer.remarks import (
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.files import to_yaml
 from journeysim.language import filled
-from journeysim.market import SET_HERE
+from journeysim.market import OVERRIDE_SOURCE
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Difference
 
@@ -107,7 +107,7 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
         ("service training: half as many as for a bad one", SourceKind.TRAINING),
         ("assumption; measured at 1.30 to 1.36 (Stone 2012)", SourceKind.ASSUMPTION),
         (filled(SET_BY_SCENARIO[1], value="9.0"), SourceKind.SCENARIO),
-        (filled(SET_HERE, "9.0", "evidence"), SourceKind.SCENARIO),
+        (filled(OVERRIDE_SOURCE, "9.0", "evidence"), SourceKind.SCENARIO),
         ("no source given", SourceKind.NONE),
     ],
 )

@@ -11,7 +11,7 @@ from tests.support.pages.trainer_page import Open, go_to
 from journeysim.demo import Lesson, LessonPage, lesson_numbers, lesson_page
 from journeysim.demo.year_projection import YearLater, years_later
 from journeysim.errors import InputError
-from journeysim.market.dynamics.churn import REASONS
+from journeysim.market.dynamics.churn import BASE_REASONS
 
 TAUGHT = """right: 2
 market: {customers: 1000, months: 12}
@@ -32,7 +32,7 @@ NUMBERS = "[...document.querySelectorAll('section canvas')].map(canvas => canvas
 def a_year(_lesson: Lesson, _progress: object) -> list[YearLater]:
     """A year in which 11 of 100 who leave do so for indifferent staff, and 29 for waiting."""
     side = {"customers": [1000.0] * 12}
-    reasons = {**dict.fromkeys(REASONS, 12.0), "indifferent_staff": 11.4, "waiting": 28.6}
+    reasons = {**dict.fromkeys(BASE_REASONS, 12.0), "indifferent_staff": 11.4, "waiting": 28.6}
     nothing = dict.fromkeys(("customers_end", "told_bad", "lost"), (0.0, -1.0, 1.0))
     return [YearLater("", 10, side, side, dict.fromkeys(nothing, 1000.0), nothing, reasons)]
 

@@ -19,7 +19,7 @@ from tests.support.pages.figure_tables import (
     summary_of,
 )
 
-from journeysim.market.projection.records import flow_name
+from journeysim.market.projection.records import format_flow_name
 from journeysim.report import (
     bank_flows,
     churn_by_reason,
@@ -88,7 +88,7 @@ def test_flows_are_read_from_row_to_column() -> None:
             if row == column:
                 assert np.isnan(shown[row, column])
             else:
-                assert shown[row, column] == mean_of("flow", flow_name(bank, other), "went")
+                assert shown[row, column] == mean_of("flow", format_flow_name(bank, other), "went")
     net = mean_of("bank", "ours", "gained") - mean_of("bank", "ours", "lost")
     assert f"−{abs(net):.0f}" in [text.get_text() for text in figure.axes[0].texts]
 

@@ -15,7 +15,7 @@ import journeysim
 from journeysim.errors import InputWarning
 from journeysim.journey import Journey, parse_journey
 from journeysim.language import speaking
-from journeysim.market import Behaviour, MarketFile, constants, default_behaviour
+from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
 from journeysim.scenario import describe_changes_for_all_banks, find_effect, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
 from journeysim.search.ranking import loaded_again
@@ -118,7 +118,7 @@ def change_every_market_key():
     sections = ("satisfaction", "telling", "hearing", "complaints", "leaving", "choosing", "money")
     changes = {
         f"behaviour.{each.path}": each.value + 1 if isinstance(each.value, int) else each.value / 2 + 0.0123
-        for each in constants(default_behaviour())
+        for each in list_parameters(default_behaviour())
         if each.path.startswith(sections) and isinstance(each.value, int | float)
     }
     changes |= {f"behaviour.{name}.{key}": share for name in SHARES for key, share in SHARES[name].items()}

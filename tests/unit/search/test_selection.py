@@ -16,7 +16,7 @@ from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 from journeysim import OwnRules
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError, StoppedEarly
-from journeysim.market import Alternative, in_world
+from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
@@ -444,10 +444,12 @@ def test_a_market_goes_on_with_the_survivors_alone(market, tmp_path):
 
 def test_worlds_of_a_selection_are_independent_draws(market):
     """Means over sixteen scatter as those of independent draws do; spread worlds all have one mean."""
-    alternatives = [Alternative(option.name, option.market, option.behaviour) for option in market.options]
+    alternatives = [MarketOption(option.name, option.market, option.behaviour) for option in market.options]
 
     def scatter(drawing):
-        worlds = [in_world(alternatives[:1], 0, 3, number, drawing)[1] for number in range(16 * 12)]
+        worlds = [
+            apply_parameter_sample(alternatives[:1], 0, 3, number, drawing)[1] for number in range(16 * 12)
+        ]
         places = np.array([list(world.values()) for world in worlds]).argsort(axis=0).argsort(axis=0)
         return places.reshape(12, 16, -1).mean(axis=1).var(axis=0, ddof=1).mean() / (places.var() / 16)
 

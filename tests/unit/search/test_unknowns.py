@@ -63,7 +63,7 @@ def test_what_only_prices_customers_matters_for_money_alone(eight_worlds):
 
 
 def test_worlds_are_simulated_unless_a_finished_run_has_them(scenario, monkeypatch):
-    monkeypatch.setattr(sensitivity_analysis, "SPREAD", 4)
+    monkeypatch.setattr(sensitivity_analysis, "HYPERCUBE_SIZE", 4)
     stages = []
     execution = Execution(jobs=1, watchers=Watchers(stage=stages.append))
     today = scenario.with_options("alone", scenario.options[:1])

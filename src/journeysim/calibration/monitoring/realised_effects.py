@@ -52,7 +52,7 @@ from journeysim.journey import (
     value_at,
 )
 from journeysim.language import filled
-from journeysim.market import MONTHS_PER_YEAR, discounts
+from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.scenario import ALL_BRANCHES, load_scenario
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
@@ -118,7 +118,11 @@ def _promises(run: Run) -> Iterator[Promise]:
             continue
         cost, earned, spent = adviser.cost(option), list[float](), 0.0
         if adviser.in_money:
-            spent = cost / MONTHS_PER_YEAR * float(discounts(run.scenario.behaviour.behaviour.money).sum())
+            spent = (
+                cost
+                / MONTHS_PER_YEAR
+                * float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
+            )
             earned = (adviser.in_worlds(option, WORTH).gains + spent).tolist()
         yield Promise(
             option.name, today, shares[option.name], cost, adviser.span, adviser.currency, earned, spent

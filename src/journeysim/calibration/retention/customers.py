@@ -27,17 +27,17 @@ from journeysim.files import write_whole
 from journeysim.journey import parse_document, read_document
 from journeysim.language import Language, filled, marked, speaking, translated
 from journeysim.market import (
+    CALIBRATED_PRESET_LABEL,
     DEFAULT_PRESET,
     LIFETIME_MONTHS,
     MONTHS_PER_YEAR,
-    WITH_OWN_COUNTS,
     LoadedBehaviour,
     TenureCurve,
-    behaviour_of,
-    constants,
+    find_parameter_sources,
     is_file_name,
+    list_parameters,
     load_behaviour,
-    sources,
+    load_behaviour_document,
 )
 from journeysim.statistics import estimate, ratio_of_means
 from journeysim.tables import (
@@ -468,7 +468,7 @@ def _judge_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
 
 _NEW_FILE = f"""\
 # What your bank's own counts say. All else is the preset's: `journeysim assumptions` lists it.
-behaviour: {WITH_OWN_COUNTS}
+behaviour: {CALIBRATED_PRESET_LABEL}
 preset: {DEFAULT_PRESET}
 """
 
@@ -483,16 +483,16 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     InputError
         The file that is there is no behaviour, or none that can be added to; it stays as it is.
     """
-    text = behaviour_of(read_document(path), path).text if path.exists() else _NEW_FILE
+    text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE
     try:
         for constant in fit.found:
             text = _with_constant(text, constant)
-        behaviour_of(parse_document(text, str(path)), path)
+        load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
         hint = "write each constant on its own line, or name another file"
         raise InputError.at(str(path), "the counts cannot be added to this file", "", hint) from error
     write_whole(path, text.encode())
-    return behaviour_of(read_document(path), path)
+    return load_behaviour_document(read_document(path), path)
 
 
 def _with_constant(text: str, constant: OwnConstant) -> str:
@@ -514,7 +514,7 @@ def customers_text(
 ) -> str:
     """The results in sentences, where they are written, and what is still assumed."""
     with speaking(language):
-        listed = constants(loaded.behaviour, sources(loaded))
+        listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [constant.path for constant in listed if "assumption" in constant.source]
         in_leaving = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
         still = filled("{} of its {} constants are still assumptions", len(assumed), len(listed))

@@ -21,13 +21,13 @@ from journeysim.market.customers.state import State
 from journeysim.market.parameters.behaviour import UNKNOWN, Behaviour, ComplaintRules, SurveyRules
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-RUNGS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at_risk")
-_HALVINGS = 30
+LOYALTY_TIERS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at_risk")
+_BISECTIONS = 30
 _TIME_BITS = 40
 """Ticks of a day fit into so many bits; above them stands the day."""
 
 
-class Temper(IntEnum):
+class VisitReaction(IntEnum):
     """Reaction of a visitor to a visit."""
 
     CONTENT = 0
@@ -69,41 +69,43 @@ class Visits:
             for f in fields(cls)
             if f.name != "luck_address"
         }
-        who = DrawId.together([part.luck_address for part in parts])
-        return cls(**columns, luck_address=who)
+        draw_id = DrawId.together([part.luck_address for part in parts])
+        return cls(**columns, luck_address=draw_id)
 
     @classmethod
     def none(cls) -> Visits:
         """No visit at all."""
-        nobody = np.zeros(0, dtype=np.int64)
-        never = np.zeros(0, dtype=bool)
+        no_rows = np.zeros(0, dtype=np.int64)
+        no_flags = np.zeros(0, dtype=bool)
         harm = np.zeros((len(HARM_CAUSES), 0))
-        return cls(nobody, nobody, harm[0], harm, never, never, nobody, DrawId.of(nobody, 0, nobody))
+        return cls(
+            no_rows, no_rows, harm[0], harm, no_flags, no_flags, no_rows, DrawId.of(no_rows, 0, no_rows)
+        )
 
-    def __getitem__(self, which: IntArray) -> Visits:
+    def __getitem__(self, rows: IntArray) -> Visits:
         columns = [f.name for f in fields(self) if f.name != "luck_address"]
         # Twenty times as quick as an index behind a colon.
-        chosen = {name: np.take(getattr(self, name), which, axis=-1) for name in columns}
-        return Visits(**chosen, luck_address=self.luck_address[which])
+        chosen = {name: np.take(getattr(self, name), rows, axis=-1) for name in columns}
+        return Visits(**chosen, luck_address=self.luck_address[rows])
 
 
-def times(day: IntArray, tick: IntArray) -> IntArray:
+def encode_visit_times(day: IntArray, tick: IntArray) -> IntArray:
     """Whole numbers that order moments of different days."""
     return (day << _TIME_BITS) | tick
 
 
-def harm_left(rules: ComplaintRules) -> float:
+def get_residual_harm(rules: ComplaintRules) -> float:
     """Share of a bad visit's harm that is left after a complaint to the bank."""
     left: float = getattr(rules.harm_left, rules.recovery)
     return left
 
 
-def resolves(rules: ComplaintRules) -> bool:
+def is_resolving_complaints(rules: ComplaintRules) -> bool:
     """Whether complaints are resolved, and so can teach something."""
     return rules.recovery in ("slow", "fast")
 
 
-def learnt_from(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
+def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
     """Score that is learnt from complaints after a month, 0 to ``rules.lessons_most``.
 
     Parameters
@@ -119,20 +121,20 @@ def learnt_from(resolved: int, customers: int, before: float, rules: ComplaintRu
     return min(before + rules.lessons * 100 * resolved / max(customers, 1), rules.lessons_most)
 
 
-def live_through(
-    state: State, visits: Visits, behaviour: Behaviour, recovered: FloatArray, luck: RandomStreams
+def update_satisfaction(
+    state: State, visits: Visits, behaviour: Behaviour, residual_harm: FloatArray, streams: RandomStreams
 ) -> IntArray:
     """Let everybody's visits of a month move what they think and remember; changes ``state``.
 
     Parameters
     ----------
-    recovered : shape (banks,), share of a visit's harm that a complaint leaves, by bank.
+    residual_harm : shape (banks,), share of a visit's harm that a complaint leaves, by bank.
 
     Returns
     -------
-    Shape (visits,), `Temper` after each visit.
+    Shape (visits,), `VisitReaction` after each visit.
     """
-    rules, complaints, who = behaviour.satisfaction, behaviour.complaints, visits.luck_address
+    rules, complaints, draw_id = behaviour.satisfaction, behaviour.complaints, visits.luck_address
     return market_loops.update_satisfaction(
         market_loops.SatisfactionArgs(
             satisfaction=state.satisfaction,
@@ -145,11 +147,11 @@ def live_through(
             bank=visits.bank,
             score=visits.score,
             harm=np.ascontiguousarray(visits.harm),
-            low=who.low,
-            high=who.high,
-            day=who.day,
+            low=draw_id.low,
+            high=draw_id.high,
+            day=draw_id.day,
             size=visits.person.size,
-            recovered=recovered,
+            recovered=residual_harm,
             first_visit=rules.first_visit,
             later_visit=rules.later_visit,
             downwards=rules.downwards,
@@ -157,38 +159,40 @@ def live_through(
             complain=complaints.complain,
             media=complaints.media,
         ),
-        luck.key("complaint"),
+        streams.key("complaint"),
     )
 
 
-def join(state: State, places: IntArray, bank: IntArray, disposition: FloatArray | None = None) -> None:
+def join_bank(state: State, people: IntArray, bank: IntArray, disposition: FloatArray | None = None) -> None:
     """Make people customers of another bank; changes ``state``.
 
     They come with the opinion that they have heard, and remember how satisfied they were where they leave.
 
     Parameters
     ----------
-    places : shape (joining,), distinct.
+    people : shape (joining,), distinct.
     bank : shape (joining,), where they go.
     disposition : shape (joining,) of somebody new in the place, who remembers nothing; None for who switches.
     """
     if disposition is None:
-        state.known[state.bank[places], places] = state.satisfaction[places]
+        state.known[state.bank[people], people] = state.satisfaction[people]
     else:
         for known in state.known:
-            known[places] = np.nan
-        state.disposition[places] = disposition
-    state.satisfaction[places] = market_loops.compute_opinions(
-        state.heard[bank, places], state.known[bank, places]
+            known[people] = np.nan
+        state.disposition[people] = disposition
+    state.satisfaction[people] = market_loops.compute_opinions(
+        state.heard[bank, people], state.known[bank, people]
     )
-    state.bank[places] = bank
-    for remembered in state.memory:
-        remembered[places] = 0.0
-    state.tenure[places] = state.visits[places] = state.idle[places] = 0
+    state.bank[people] = bank
+    for harm in state.memory:
+        harm[people] = 0.0
+    state.tenure[people] = state.visits[people] = state.idle[people] = 0
 
 
-def rungs(state: State, people: IntArray, usual_gap_months: FloatArray, rules: Behaviour) -> IntArray:
-    """Rung of loyalty of each customer, as a number of `RUNGS`.
+def assign_loyalty_tiers(
+    state: State, people: IntArray, mean_gap_months: FloatArray, rules: Behaviour
+) -> IntArray:
+    """Rung of loyalty of each customer, as a number of `LOYALTY_TIERS`.
 
     Satisfaction earns it. A newcomer, who leaves more easily whatever they think, stands no higher than
     stable; who has not come for long is freezing, unless at risk already.
@@ -196,17 +200,17 @@ def rungs(state: State, people: IntArray, usual_gap_months: FloatArray, rules: B
     Parameters
     ----------
     people : shape (chosen,), whom.
-    usual_gap_months : shape (people,), mean time between two visits of everybody.
+    mean_gap_months : shape (people,), mean time between two visits of everybody.
     """
     ladder = rules.ladder
-    lines = np.array([ladder.indifferent, ladder.stable, ladder.active, ladder.enthusiast])
-    of_each = state.satisfaction, state.tenure, state.idle, usual_gap_months
+    thresholds = np.array([ladder.indifferent, ladder.stable, ladder.active, ladder.enthusiast])
+    columns = state.satisfaction, state.tenure, state.idle, mean_gap_months
     return market_loops.assign_loyalty_tiers(
-        people, of_each, lines, rules.leaving.newcomer_months, ladder.freezing_gaps
+        people, columns, thresholds, rules.leaving.newcomer_months, ladder.freezing_gaps
     )
 
 
-def survey_scale(satisfaction: FloatArray, rules: SurveyRules) -> FloatArray:
+def fit_survey_thresholds(satisfaction: FloatArray, rules: SurveyRules) -> FloatArray:
     """Satisfaction from which on customers are satisfied, would recommend, and below which advise against.
 
     Where the bank knows what its survey says, the scale is moved until these customers say the same. Of a
@@ -220,16 +224,16 @@ def survey_scale(satisfaction: FloatArray, rules: SurveyRules) -> FloatArray:
     -------
     Shape (3,).
     """
-    satisfied, moved = SATISFIED_THRESHOLD, 0.0
+    satisfied, shift = SATISFIED_THRESHOLD, 0.0
     if satisfaction.size and rules.satisfied != UNKNOWN:
         satisfied = float(np.quantile(satisfaction, 1 - float(rules.satisfied)))
     if satisfaction.size and rules.promoter_score != UNKNOWN:
         ordered, low, high = np.sort(satisfaction), -2.0, 2.0
-        for _ in range(_HALVINGS):
-            moved = (low + high) / 2
+        for _ in range(_BISECTIONS):
+            shift = (low + high) / 2
             below, unconvinced = np.searchsorted(
-                ordered, (DETRACTOR_THRESHOLD + moved, PROMOTER_THRESHOLD + moved)
+                ordered, (DETRACTOR_THRESHOLD + shift, PROMOTER_THRESHOLD + shift)
             )
-            generous = ordered.size - unconvinced - below > float(rules.promoter_score) * ordered.size
-            low, high = (moved, high) if generous else (low, moved)
-    return np.array([satisfied, PROMOTER_THRESHOLD + moved, DETRACTOR_THRESHOLD + moved])
+            is_too_high = ordered.size - unconvinced - below > float(rules.promoter_score) * ordered.size
+            low, high = (shift, high) if is_too_high else (low, shift)
+    return np.array([satisfied, PROMOTER_THRESHOLD + shift, DETRACTOR_THRESHOLD + shift])

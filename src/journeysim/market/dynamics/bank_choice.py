@@ -16,47 +16,49 @@ import numpy as np
 from journeysim.branch import hash_name
 from journeysim.compiled import market_loops
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.churn import Losses
-from journeysim.market.parameters.behaviour import ChoosingRules
+from journeysim.market.dynamics.churn import ChurnProbabilities
+from journeysim.market.parameters.behaviour import BankChoiceRules
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-LEAST_STRENGTH = 0.01
+MIN_STRENGTH_SHARE = 0.01
 """A bank that has just opened looks as strong as one with this share of the market. Assumption."""
-_LEAST = 1e-12
-_MADE_UP_FOR = 0.25
+_EPSILON = 1e-12
+_MAX_CORRECTION_SHARE = 0.25
 """Of a month's leavers, by how many more or fewer at most come to bring a bank back to its start."""
-_LARGEST_UTILITY = 100.0
+_MAX_UTILITY = 100.0
 """In the draw of other banks: beyond it exp runs over."""
 _NEARER, _FURTHER = 1, 2
 """How an option changes the distance to our bank; as `enum Reach` in moves.c."""
-_LARGEST_CONSTANT = 10.0
-_ROUNDS_OF_IMAGES = 20
-_SMALLEST_STEP = 1e-12
+_MAX_CONSTANT = 10.0
+_MAX_IMAGE_ITERATIONS = 20
+_IMAGE_TOLERANCE = 1e-12
 """In the search for images; what is left to go is a small part of it."""
-_MOST_ROUNDS = 200
+_MAX_ITERATIONS = 200
 _TOLERANCE = 1e-6
-_REMEMBERED = 5
+_ANDERSON_DEPTH = 5
 """Rounds of the search that the next one takes in."""
 
 
 @dataclass(frozen=True)
-class Banks:
+class BankChoiceSet:
     """The banks as choosers know them, beside reputation; all of shape (banks,)."""
 
     # numbers that stand for the names in addresses of luck, so that the banks' order cannot matter
     tags: tuple[int, ...]
     strength: FloatArray  # logarithm of the share of the market that each is known for
-    open: BoolArray  # whether it takes customers
+    is_open: BoolArray  # whether it takes customers
     image: FloatArray  # what it is thought of beside what has been heard of its visits and lived through
 
     @classmethod
-    def of(cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray) -> Banks:
+    def from_shares(
+        cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray
+    ) -> BankChoiceSet:
         """Banks with the given shares of the market at the start."""
-        strength = np.log(np.maximum(shares, LEAST_STRENGTH))
+        strength = np.log(np.maximum(shares, MIN_STRENGTH_SHARE))
         return cls(tuple(map(hash_name, names)), strength, is_open, image)
 
 
-def reputation(state: State) -> FloatArray:
+def compute_opinions(state: State) -> FloatArray:
     """Opinion of everybody on each bank: what they heard, or the mean of that and what they lived through.
 
     Returns
@@ -66,7 +68,9 @@ def reputation(state: State) -> FloatArray:
     return market_loops.compute_opinions(state.heard, state.known)
 
 
-def preferred(state: State, image: FloatArray, is_open: BoolArray, rules: ChoosingRules) -> FloatArray:
+def compute_preference_shares(
+    state: State, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
+) -> FloatArray:
     """Share of all people who think that each bank serves best; the rest are undecided.
 
     A logit of reputation alone among the banks and nothing, whose utility is 0.
@@ -80,11 +84,11 @@ def preferred(state: State, image: FloatArray, is_open: BoolArray, rules: Choosi
     -------
     Shape (banks,); sums to less than 1.
     """
-    return market_loops.compute_preference_shares(reputation(state), image, is_open, rules.reputation)
+    return market_loops.compute_preference_shares(compute_opinions(state), image, is_open, rules.reputation)
 
 
-def images(
-    state: State, named: FloatArray, image: FloatArray, is_open: BoolArray, rules: ChoosingRules
+def fit_images(
+    state: State, target: FloatArray, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
     """Images with which people prefer the banks as their named reputations say.
 
@@ -92,7 +96,7 @@ def images(
 
     Parameters
     ----------
-    named : shape (banks,), reputations that were named, -1..1; NaN for a bank without one.
+    target : shape (banks,), reputations that were named, -1..1; NaN for a bank without one.
     image : shape (banks,), where the search begins.
     is_open : shape (banks,), banks that are open already.
 
@@ -102,57 +106,59 @@ def images(
     what is named; where some are not, the mean of what people think of each named bank is what is named, and
     the others have no image.
     """
-    is_named = ~np.isnan(named) & is_open
-    image = np.where(is_named, image, 0.0)
-    if not is_named.any() or rules.reputation == 0:
+    has_target = ~np.isnan(target) & is_open
+    image = np.where(has_target, image, 0.0)
+    if not has_target.any() or rules.reputation == 0:
         return image
-    thoughts = reputation(state)
-    if (is_open & ~is_named).any():
-        return np.where(is_named, named - thoughts.mean(axis=1), 0.0)
-    as_named = np.where(is_named, named, 0.0)[:, None]
-    wanted = market_loops.compute_preference_shares(
-        as_named, np.zeros(is_named.size), is_named, rules.reputation
+    opinions = compute_opinions(state)
+    if (is_open & ~has_target).any():
+        return np.where(has_target, target - opinions.mean(axis=1), 0.0)
+    target_opinions = np.where(has_target, target, 0.0)[:, None]
+    target_shares = market_loops.compute_preference_shares(
+        target_opinions, np.zeros(has_target.size), has_target, rules.reputation
     )
-    for _ in range(_ROUNDS_OF_IMAGES):
+    for _ in range(_MAX_IMAGE_ITERATIONS):
         # Odds against nobody: where all people think alike, one round is enough.
-        ratio = _odds(wanted) / _odds(
-            market_loops.compute_preference_shares(thoughts, image, is_named, rules.reputation)
+        ratio = _odds_against_undecided(target_shares) / _odds_against_undecided(
+            market_loops.compute_preference_shares(opinions, image, has_target, rules.reputation)
         )
-        step = np.where(is_named, np.log(ratio) / rules.reputation, 0.0)
+        step = np.where(has_target, np.log(ratio) / rules.reputation, 0.0)
         image = image + step
-        if np.abs(step).max() < _SMALLEST_STEP:
+        if np.abs(step).max() < _IMAGE_TOLERANCE:
             break
     return image
 
 
-def _odds(share: FloatArray) -> FloatArray:
+def _odds_against_undecided(share: FloatArray) -> FloatArray:
     """How many times as likely as being undecided each bank is preferred, bounded away from 0."""
-    return np.asarray(np.maximum(share, _LEAST) / max(1 - share.sum(), _LEAST))
+    return np.asarray(np.maximum(share, _EPSILON) / max(1 - share.sum(), _EPSILON))
 
 
-def attraction(state: State, banks: Banks, rules: ChoosingRules) -> market_loops.BankAttraction:
+def build_attraction(
+    state: State, banks: BankChoiceSet, rules: BankChoiceRules
+) -> market_loops.BankAttraction:
     """What draws people to each bank: the utility of those who choose by reputation."""
     return market_loops.BankAttraction(
         reputation=state.heard,
         image=banks.image,
-        is_open=banks.open,
+        is_open=banks.is_open,
         people=state.people,
         banks=state.banks,
         reputation_weight=rules.reputation,
-        limit=_LARGEST_UTILITY,
+        limit=_MAX_UTILITY,
     )
 
 
-def choice_inputs(
+def build_choice_inputs(
     state: State,
-    banks: Banks,
+    banks: BankChoiceSet,
     constants: FloatArray,
-    rules: ChoosingRules,
+    rules: BankChoiceRules,
     distance: FloatArray | None = None,
     *,
     has_closed: bool = False,
 ) -> market_loops.ChoiceInputs:
-    """Collect what decides the choice of bank, beside `attraction`, for the compiled code.
+    """Collect what decides the choice of bank, beside `build_attraction`, for the compiled code.
 
     A leaver who has no other bank to go to stays.
 
@@ -163,8 +169,8 @@ def choice_inputs(
         makes it the most convenient. Those who choose by convenience then avoid it or take it.
     has_closed : whether all our branches are closed, so that everybody at a positive distance avoids us.
     """
-    available = _alternatives(tuple(banks.open.tolist()), has_closed=has_closed)
-    factor = np.exp(constants.T.clip(-_LARGEST_UTILITY, _LARGEST_UTILITY))  # a price can be extreme
+    available = _build_choice_sets(tuple(banks.is_open.tolist()), has_closed=has_closed)
+    factor = np.exp(constants.T.clip(-_MAX_UTILITY, _MAX_UTILITY))  # a price can be extreme
     by_reputation, by_strength, by_convenience = available[:, :, :, None] * factor
     by_strength = by_strength * np.exp(banks.strength)
     otherwise = rules.by_strength * by_strength / by_strength.sum(axis=-1, keepdims=True)
@@ -180,7 +186,7 @@ def choice_inputs(
 
 
 @cache
-def _alternatives(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
+def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
     """Return the banks that people consider, shape (kinds of chooser, distances, 1 + banks, banks).
 
     The third axis is the bank that the chooser leaves, with newcomers first.
@@ -196,7 +202,7 @@ def _alternatives(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
 
 
 @dataclass(frozen=True)
-class Choosers:
+class BankChoosers:
     """Who may choose a bank at a month's end, by segment; of shape (choosers,) unless said otherwise.
 
     Each person stands for the part of them that chooses by reputation. By strength and by convenience all
@@ -204,61 +210,70 @@ class Choosers:
     """
 
     weight: FloatArray  # shape (banks, choosers), exp(utility) of each bank, without constants
-    begin: IntArray  # shape (segments + 1,), first chooser of each segment, and the number of all
+    segment_offsets: IntArray  # shape (segments + 1,), first chooser of each segment, and the number of all
     bank: IntArray  # their bank
     # leaves, goes: how many of them are expected to leave for another bank, and to be replaced by
     # newcomers
-    leaves: FloatArray
-    goes: FloatArray
+    voluntary: FloatArray
+    involuntary: FloatArray
 
     @classmethod
-    def of(cls, state: State, losses: Losses, banks: Banks, segments: int, rules: ChoosingRules) -> Choosers:
+    def from_state(
+        cls,
+        state: State,
+        churn: ChurnProbabilities,
+        banks: BankChoiceSet,
+        segments: int,
+        rules: BankChoiceRules,
+    ) -> BankChoosers:
         """Everybody, as the month's end finds them."""
         cells = state.banks * segments
         cell = state.bank * segments + state.segment
         others = rules.by_strength, rules.by_convenience
-        liked = rules.reputation * (reputation(state) + banks.image[:, None])
-        liked -= liked.max(axis=0)
+        reputation_utility = rules.reputation * (compute_opinions(state) + banks.image[:, None])
+        reputation_utility -= reputation_utility.max(axis=0)
         strength = np.tile((banks.strength - banks.strength.max())[:, None], cells)
         bank, segment = np.divmod(np.arange(cells), segments)
         segment = np.concatenate([state.segment, segment, segment])
         order = np.argsort(segment.astype(np.int16), kind="stable")
-        leaves, goes = (
-            np.concatenate([rules.by_reputation * each, *(share * alike for share in others)])[order]
-            for each in (losses.leaves, losses.goes)
-            for alike in [np.bincount(cell, each, cells)]
+        voluntary, involuntary = (
+            np.concatenate([rules.by_reputation * each, *(share * cell_total for share in others)])[order]
+            for each in (churn.voluntary, churn.involuntary)
+            for cell_total in [np.bincount(cell, each, cells)]
         )
-        utility = np.concatenate([liked, strength, np.zeros_like(strength)], axis=1)
+        utility = np.concatenate([reputation_utility, strength, np.zeros_like(strength)], axis=1)
         return cls(
-            weight=np.exp(np.take(utility, order, axis=1)) * banks.open[:, None],
-            begin=np.searchsorted(segment[order], np.arange(segments + 1)),
+            weight=np.exp(np.take(utility, order, axis=1)) * banks.is_open[:, None],
+            segment_offsets=np.searchsorted(segment[order], np.arange(segments + 1)),
             bank=np.concatenate([state.bank, bank, bank])[order],
-            leaves=leaves,
-            goes=goes,
+            voluntary=voluntary,
+            involuntary=involuntary,
         )
 
-    def come(self, constants: FloatArray) -> FloatArray:
+    def predict_inflow(self, constants: FloatArray) -> FloatArray:
         """How many are expected to come to each bank, by its constants; both of shape (banks, segments)."""
-        people = self.bank, self.leaves, self.goes
-        return market_loops.compute_expected_choices(self.weight, np.exp(constants), self.begin, people)
+        people = self.bank, self.voluntary, self.involuntary
+        return market_loops.compute_expected_choices(
+            self.weight, np.exp(constants), self.segment_offsets, people
+        )
 
 
-def balanced(
+def calibrate_choice_constants(
     state: State,
-    losses: Losses,
-    at_start: IntArray,
-    banks: Banks,
+    churn: ChurnProbabilities,
+    initial_bank: IntArray,
+    banks: BankChoiceSet,
     constants: FloatArray,
-    rules: ChoosingRules,
+    rules: BankChoiceRules,
     recruited: FloatArray | None = None,
 ) -> tuple[FloatArray, FloatArray]:
     """Constants with which banks keep their customers: for this month, and for good.
 
     Parameters
     ----------
-    at_start : shape (people,), bank of each place at the start.
+    initial_bank : shape (people,), bank of each place at the start.
     constants : shape (banks, segments), where the search begins.
-    recruited : shape (people,), probability that a programme brings each to us, in addition to ``losses``.
+    recruited : shape (people,), probability that a programme brings each to us, in addition to ``churn``.
 
     Returns
     -------
@@ -267,33 +282,33 @@ def balanced(
     """
     segments = constants.shape[1]
 
-    def by_cell(bank: IntArray, weights: FloatArray | None = None) -> FloatArray:
+    def sum_by_cell(bank: IntArray, weights: FloatArray | None = None) -> FloatArray:
         cell = bank * segments + state.segment
         return (
             np.bincount(cell, weights, minlength=constants.size).reshape(constants.shape).astype(np.float64)
         )
 
-    out = by_cell(state.bank, losses.leaves + losses.goes)
-    most = _MADE_UP_FOR * out
-    missing = np.clip(by_cell(at_start) - by_cell(state.bank), -most, most)
+    outflow = sum_by_cell(state.bank, churn.voluntary + churn.involuntary)
+    max_correction = _MAX_CORRECTION_SHARE * outflow
+    missing = np.clip(sum_by_cell(initial_bank) - sum_by_cell(state.bank), -max_correction, max_correction)
     if recruited is not None:
         # Rivals must replace these customers too, and we need that many fewer by choice.
-        taken = by_cell(state.bank, recruited)
-        out += taken
-        out[OURS] -= taken.sum(axis=0)
-    choosers = Choosers.of(state, losses, banks, segments, rules)
-    lasting = balancing_constants(choosers, out, banks.open, constants)
-    return balancing_constants(choosers, out + missing, banks.open, lasting), lasting
+        taken = sum_by_cell(state.bank, recruited)
+        outflow += taken
+        outflow[OURS] -= taken.sum(axis=0)
+    choosers = BankChoosers.from_state(state, churn, banks, segments, rules)
+    steady = solve_choice_constants(choosers, outflow, banks.is_open, constants)
+    return solve_choice_constants(choosers, outflow + missing, banks.is_open, steady), steady
 
 
-def balancing_constants(
-    choosers: Choosers, wanted: FloatArray, is_open: BoolArray, constants: FloatArray
+def solve_choice_constants(
+    choosers: BankChoosers, target_inflow: FloatArray, is_open: BoolArray, constants: FloatArray
 ) -> FloatArray:
     """Constants with which as many people are expected to come to each bank as are wanted there.
 
     Parameters
     ----------
-    wanted : shape (banks, segments), people who should come.
+    target_inflow : shape (banks, segments), people who should come.
     is_open : shape (banks,), banks that take customers.
     constants : shape (banks, segments), where the search begins.
 
@@ -308,23 +323,28 @@ def balancing_constants(
     Anderson (1965), Iterative procedures for nonlinear integral equations: each step also takes in how the
     last ones changed, which needs a third of the rounds.
     """
-    wanted = np.where(is_open[:, None], np.maximum(wanted, 1e-6), 0.0)
+    target_inflow = np.where(is_open[:, None], np.maximum(target_inflow, 1e-6), 0.0)
     constants = np.where(is_open[:, None], constants, 0.0)
     targets: list[FloatArray] = []
     steps: list[FloatArray] = []
-    for _ in range(_MOST_ROUNDS):
-        expected = choosers.come(constants)
-        target = constants + np.log(np.where(wanted > 0, wanted / np.maximum(expected, _LEAST), 1.0))
-        target = np.clip(target, -_LARGEST_CONSTANT, _LARGEST_CONSTANT)
-        target -= (target * wanted).sum(axis=0) / wanted.sum(axis=0)
+    for _ in range(_MAX_ITERATIONS):
+        expected = choosers.predict_inflow(constants)
+        target = constants + np.log(
+            np.where(target_inflow > 0, target_inflow / np.maximum(expected, _EPSILON), 1.0)
+        )
+        target = np.clip(target, -_MAX_CONSTANT, _MAX_CONSTANT)
+        target -= (target * target_inflow).sum(axis=0) / target_inflow.sum(axis=0)
         target[~is_open] = 0.0
-        targets, steps = [*targets[-_REMEMBERED:], target], [*steps[-_REMEMBERED:], target - constants]
+        targets, steps = (
+            [*targets[-_ANDERSON_DEPTH:], target],
+            [*steps[-_ANDERSON_DEPTH:], target - constants],
+        )
         constants = target
         if np.abs(steps[-1]).max() < _TOLERANCE:
             break
         if len(steps) > 1:
             changes = np.diff(np.reshape(steps, (len(steps), -1)), axis=0).T
             parts = np.linalg.lstsq(changes, steps[-1].ravel(), rcond=None)[0]
-            further = target - np.tensordot(parts, np.diff(targets, axis=0), axes=1)
-            constants = np.clip(further, target - 1, target + 1)
+            accelerated = target - np.tensordot(parts, np.diff(targets, axis=0), axes=1)
+            constants = np.clip(accelerated, target - 1, target + 1)
     return constants

@@ -24,69 +24,71 @@ from journeysim.compiled import BankAttraction, market_loops
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.tenure import TenureCurve
 from journeysim.market.network.graph import Network
-from journeysim.market.parameters.behaviour import UNKNOWN, LeavingRules
+from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
 from journeysim.units import FloatArray, IntArray
 
-Reason = Literal["died", "moved", "other_relationships", "rival", "product", "indifferent_staff", "waiting"]
-REASONS: tuple[str, ...] = get_args(Reason)
-OF_OPTIONS = ("price", "branch")
+ChurnReason = Literal[
+    "died", "moved", "other_relationships", "rival", "product", "indifferent_staff", "waiting"
+]
+BASE_REASONS: tuple[str, ...] = get_args(ChurnReason)
+OPTION_REASONS = ("price", "branch")
 """Reasons that only an option gives: it costs more, or no branch is open where people need it."""
-ALL_REASONS = (*REASONS, *OF_OPTIONS)
+ALL_REASONS = (*BASE_REASONS, *OPTION_REASONS)
 FIRST_VOLUNTARY = 2
 """Reasons before it take people away from every bank; those from it on take them to another."""
-FOR_SERVICE = np.isin(REASONS, ("indifferent_staff", "waiting"))
-"""Which reasons `LeavingRules.for_service` counts."""
+IS_SERVICE_REASON = np.isin(BASE_REASONS, ("indifferent_staff", "waiting"))
+"""Which reasons `ChurnRules.for_service` counts."""
 
-USUAL_LOSS = 0.15
+DEFAULT_ANNUAL_CHURN = 0.15
 """Share of a bank's customers who leave within a year, where nothing else is known: industry surveys."""
-_LARGEST_LOG = 5.0
+_MAX_LOG_FACTOR = 5.0
 """Of a factor on a hazard: beyond it everybody leaves anyway."""
 _NEWTON_STEPS = 6
 _TENURE_BANDS = np.array([4, 12, 24, 48, 96])
-"""Tenures, in months, at which `Usual.by_tenure` changes."""
-_FORGOTTEN_BELOW = 0.01
+"""Tenures, in months, at which `ChurnCalibration.by_tenure` changes."""
+_MIN_CONTAGION_WEIGHT = 0.01
 """A leaving that counts less than this is no longer felt."""
 
 
 @dataclass(frozen=True)
-class Usual:
+class ChurnCalibration:
     """Usual values on the baseline, from which an option may differ."""
 
     # shape (banks,), how much the other banks draw the customers of each, from `choosing.pull`
-    pull: FloatArray
+    mean_pull: FloatArray
     # shape (banks, segments), factor on the voluntary hazards of each bank's customers. It is 1 for us,
-    # or what makes us lose as many as `LeavingRules.per_year` says; a rival loses the same share as we
+    # or what makes us lose as many as `ChurnRules.per_year` says; a rival loses the same share as we
     # do.
     scale: FloatArray
     # shape (reasons,), factor on the hazard of each reason, whatever the bank. It is 1, or what makes
-    # us lose the share for the service that `LeavingRules.for_service` says.
-    by_reason: FloatArray = field(default_factory=lambda: np.ones(len(REASONS)))
+    # us lose the share for the service that `ChurnRules.for_service` says.
+    by_reason: FloatArray = field(default_factory=lambda: np.ones(len(BASE_REASONS)))
     # shape (tenure bands,), factor on the voluntary hazards; used only where customers have propensities
     by_tenure: FloatArray = field(default_factory=lambda: np.ones(_TENURE_BANDS.size + 1))
 
 
 @dataclass(frozen=True)
-class Losses:
+class ChurnProbabilities:
     """Customers whom the banks are expected to lose at a month's end; both of shape (people,)."""
 
-    leaves: FloatArray  # probability that each leaves for another bank
-    goes: FloatArray  # that each dies or moves away
+    voluntary: FloatArray  # probability that each leaves for another bank
+    involuntary: FloatArray  # that each dies or moves away
 
     @classmethod
-    def of(cls, hazard: FloatArray) -> Losses:
+    def from_hazards(cls, hazard: FloatArray) -> ChurnProbabilities:
         """Those that hazards mean, which are of shape (reasons, people)."""
-        total, gone = hazard.sum(axis=0), hazard[:FIRST_VOLUNTARY].sum(axis=0)
-        somehow = -np.expm1(-total)
-        goes = somehow * np.divide(gone, total, out=np.zeros_like(total), where=total > 0)
-        return cls(somehow - goes, goes)
+        total, involuntary = hazard.sum(axis=0), hazard[:FIRST_VOLUNTARY].sum(axis=0)
+        p_any = -np.expm1(-total)
+        p_involuntary = p_any * np.divide(involuntary, total, out=np.zeros_like(total), where=total > 0)
+        return cls(p_any - p_involuntary, p_involuntary)
 
 
-def yearly_hazard(rules: LeavingRules) -> float:
+def compute_annual_hazard(rules: ChurnRules) -> float:
     """The yearly hazard at which customers leave, roughly, for all reasons together."""
-    return float(-np.log1p(-(USUAL_LOSS if rules.per_year == UNKNOWN else float(rules.per_year))))
+    return float(-np.log1p(-(DEFAULT_ANNUAL_CHURN if rules.per_year == UNKNOWN else float(rules.per_year))))
 
 
-def contagion(state: State, network: Network, month: int, rules: LeavingRules) -> FloatArray:
+def compute_contagion(state: State, network: Network, month: int, rules: ChurnRules) -> FloatArray:
     """Leavings that each person feels: tied people who left the person's own bank lately, by their age.
 
     One of last month counts 1, older ones exp(-months / time constant).
@@ -97,19 +99,19 @@ def contagion(state: State, network: Network, month: int, rules: LeavingRules) -
     """
     if rules.contagion == 0:
         return np.zeros(state.people)
-    remembered = min(int(-np.log(_FORGOTTEN_BELOW) * rules.contagion_months), max(month - 1, 0))
-    weight = np.log1p(rules.contagion) * np.exp(-np.arange(remembered + 1) / rules.contagion_months)
+    memory_months = min(int(-np.log(_MIN_CONTAGION_WEIGHT) * rules.contagion_months), max(month - 1, 0))
+    weight = np.log1p(rules.contagion) * np.exp(-np.arange(memory_months + 1) / rules.contagion_months)
     left = state.left_bank, state.left_month
     ties = (
         network.first,
         network.tie,
         network.strong,
-        _tie_weights(network, rules.contagion_strong),
+        _compute_tie_weights(network, rules.contagion_strong),
     )
     return market_loops.compute_churn_contagion(ties, state.bank, left, month - 1, weight)
 
 
-def _tie_weights(network: Network, ratio: float) -> FloatArray:
+def _compute_tie_weights(network: Network, ratio: float) -> FloatArray:
     """Return the weights of a weak and a strong tie, which have this ratio and average 1 over all ties."""
     if ratio == 1:
         return np.ones(2)
@@ -117,40 +119,46 @@ def _tie_weights(network: Network, ratio: float) -> FloatArray:
     return np.array([1.0, ratio]) / max(1 + strong * (ratio - 1), 1e-12)
 
 
-def hazards(
-    state: State, felt: FloatArray, attraction: BankAttraction, usual: Usual, rules: LeavingRules
+def compute_hazards(
+    state: State,
+    contagion: FloatArray,
+    attraction: BankAttraction,
+    calibration: ChurnCalibration,
+    rules: ChurnRules,
 ) -> FloatArray:
     """Hazard of each reason within a month.
 
     Parameters
     ----------
-    felt : shape (people,), from `contagion`.
+    contagion : shape (people,), from `compute_contagion`.
     attraction : of the other banks, from `choosing.attraction`; whom none of them would take stays.
 
     Returns
     -------
     Shape (reasons, people).
     """
-    return market_loops.compute_hazards(leanings(state, felt, usual, rules), attraction)
+    return market_loops.compute_hazards(build_hazard_inputs(state, contagion, calibration, rules), attraction)
 
 
-def leanings(state: State, felt: FloatArray, usual: Usual, rules: LeavingRules) -> market_loops.HazardInputs:
-    """Collect the inputs of the hazards for the compiled code; see `hazards`."""
+def build_hazard_inputs(
+    state: State, contagion: FloatArray, calibration: ChurnCalibration, rules: ChurnRules
+) -> market_loops.HazardInputs:
+    """Collect the inputs of the hazards for the compiled code; see `compute_hazards`."""
     propensity = state.propensity
     if propensity is not None:
-        propensity = propensity * usual.by_tenure[_tenure_band(state.tenure)]
+        propensity = propensity * calibration.by_tenure[_find_tenure_band(state.tenure)]
     return market_loops.HazardInputs(
         bank=state.bank,
         segment=state.segment,
         tenure=state.tenure,
         satisfaction=state.satisfaction,
         memory=state.memory,
-        contagion=felt,
-        yearly=usual.by_reason * np.array([getattr(rules, reason) for reason in REASONS]),
-        typical_pull=usual.pull,
-        scale=usual.scale,
+        contagion=contagion,
+        yearly=calibration.by_reason * np.array([getattr(rules, reason) for reason in BASE_REASONS]),
+        typical_pull=calibration.mean_pull,
+        scale=calibration.scale,
         propensity=propensity,
-        segments=usual.scale.shape[1],
+        segments=calibration.scale.shape[1],
         newcomer_months=rules.newcomer_months,
         newcomer=rules.newcomer,
         praise=rules.heard,
@@ -159,64 +167,70 @@ def leanings(state: State, felt: FloatArray, usual: Usual, rules: LeavingRules) 
         typical_satisfaction=rules.usual_satisfied,
         pull=rules.pull,
         pull_if_satisfied=rules.pull_if_satisfied,
-        limit=_LARGEST_LOG,
+        limit=_MAX_LOG_FACTOR,
     )
 
 
-def usual_now(
+def calibrate_churn(
     state: State,
-    felt: FloatArray,
+    contagion: FloatArray,
     attraction: BankAttraction,
-    rules: LeavingRules,
+    rules: ChurnRules,
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
-) -> Usual:
-    """Usual values if this month is as usual; see `hazards` and `Usual`.
+) -> ChurnCalibration:
+    """Usual values if this month is as usual; see `compute_hazards` and `ChurnCalibration`.
 
-    ``curves`` gives the churn of some segments, by number, in place of `LeavingRules.per_year`.
+    ``curves`` gives the churn of some segments, by number, in place of `ChurnRules.per_year`.
     """
-    pull = _mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
-    before = Usual(pull, np.ones((state.banks, segments)))
+    pull = _compute_mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
+    unscaled = ChurnCalibration(pull, np.ones((state.banks, segments)))
     # The propensities average far below 1 among those who have stayed, which is no sign of good service.
-    hazard = hazards(replace(state, propensity=None), felt, attraction, before, rules)
+    hazard = compute_hazards(replace(state, propensity=None), contagion, attraction, unscaled, rules)
     is_ours = state.bank == OURS
-    by_reason = _by_reason(
+    by_reason = _fit_reason_factors(
         hazard[:, is_ours].sum(axis=1) / max(np.count_nonzero(is_ours), 1),
         rules,
-        _overall_hazard(state, rules, curves or {}),
+        _compute_target_hazard(state, rules, curves or {}),
     )
     hazard = hazard * by_reason[:, None]
-    scale = _scale(state, hazard, segments)
+    scale = _fit_bank_factors(state, hazard, segments)
     voluntary, involuntary = hazard[FIRST_VOLUNTARY:].sum(axis=0), hazard[:FIRST_VOLUNTARY, 0].sum()
     if curves and state.propensity is not None:
-        return _follow_curves(state, voluntary, Usual(pull, scale, by_reason), curves)
+        return _fit_tenure_curves(state, voluntary, ChurnCalibration(pull, scale, by_reason), curves)
     rest = np.ones(segments, dtype=bool)
     for segment, curve in (curves or {}).items():
-        wanted = -np.log(curve.retained(1)) - involuntary
-        scale[:, segment] *= solve_factor(voluntary[is_ours & (state.segment == segment)], max(wanted, 0.0))
+        target_hazard = -np.log(curve.retained_share(1)) - involuntary
+        scale[:, segment] *= solve_hazard_factor(
+            voluntary[is_ours & (state.segment == segment)], max(target_hazard, 0.0)
+        )
         rest[segment] = False
     if rules.per_year != UNKNOWN:
-        wanted = yearly_hazard(rules) / 12 - involuntary
-        scale[:, rest] *= solve_factor(voluntary[is_ours & rest[state.segment]], max(wanted, 0.0))
-    return Usual(pull, scale, by_reason)
+        target_hazard = compute_annual_hazard(rules) / 12 - involuntary
+        scale[:, rest] *= solve_hazard_factor(
+            voluntary[is_ours & rest[state.segment]], max(target_hazard, 0.0)
+        )
+    return ChurnCalibration(pull, scale, by_reason)
 
 
-def _overall_hazard(state: State, rules: LeavingRules, curves: Mapping[int, TenureCurve]) -> float | None:
+def _compute_target_hazard(
+    state: State, rules: ChurnRules, curves: Mapping[int, TenureCurve]
+) -> float | None:
     """Return the monthly hazard at which the baseline should lose customers; None if that is not given."""
     if not curves:
-        return None if rules.per_year == UNKNOWN else yearly_hazard(rules) / 12
+        return None if rules.per_year == UNKNOWN else compute_annual_hazard(rules) / 12
     size = np.bincount(state.segment[state.bank == OURS])
     by_segment = [
-        -np.log(curves[segment].retained(1)) if segment in curves else yearly_hazard(rules) / 12
+        -np.log(curves[segment].retained_share(1)) if segment in curves else compute_annual_hazard(rules) / 12
         for segment in range(size.size)
     ]
     return float(size @ np.array(by_segment) / max(size.sum(), 1))
 
 
-def _follow_curves(
-    state: State, voluntary: FloatArray, usual: Usual, curves: Mapping[int, TenureCurve]
-) -> Usual:
-    """Return ``usual`` with the scale and the factors by tenure at which churn follows the curves.
+def _fit_tenure_curves(
+    state: State, voluntary: FloatArray, calibration: ChurnCalibration, curves: Mapping[int, TenureCurve]
+) -> ChurnCalibration:
+    """Return ``calibration`` with the scale and the factors by tenure at which churn follows the curves.
 
     A cohort table already contains the effects of experience, such as that newcomers have no bad visit to
     remember yet. The factors by tenure keep these effects from being counted twice.
@@ -226,72 +240,76 @@ def _follow_curves(
     voluntary : shape (people,), the monthly hazards before any scale or propensity.
     """
     assert state.propensity is not None
-    wanted, group = np.empty(state.people), np.empty(len(curves), dtype=np.int64)
+    target_hazard, group = np.empty(state.people), np.empty(len(curves), dtype=np.int64)
     for segment, curve in curves.items():
         members = state.segment == segment
         tenure = state.tenure[members]
-        of_cohort = curve.log_survival(tenure) - curve.log_survival(tenure + 1) - curve.involuntary / 12
+        cohort_hazard = curve.log_survival(tenure) - curve.log_survival(tenure + 1) - curve.involuntary / 12
         # First-year customers are few, and matching their own propensities keeps sampling noise out.
         own = state.propensity[members] * (
             curve.cumulative_hazard(tenure + 1) - curve.cumulative_hazard(tenure)
         )
-        wanted[members] = np.where(tenure < 12, own, of_cohort)
+        target_hazard[members] = np.where(tenure < 12, own, cohort_hazard)
         # Segments that share a curve are scaled together, so that they still differ by their experience.
         group[segment] = min(other for other in curves if curves[other] is curve)
     hazard = voluntary * state.propensity
-    cell, band = state.bank * group.size + group[state.segment], _tenure_band(state.tenure)
-    by_cell = _match_churn(hazard, wanted, cell, usual.scale.size)
-    by_tenure = _match_churn(hazard * by_cell[cell], wanted, band, usual.by_tenure.size)
-    scale = _match_churn(hazard * by_tenure[band], wanted, cell, usual.scale.size).reshape(usual.scale.shape)
+    cell, band = state.bank * group.size + group[state.segment], _find_tenure_band(state.tenure)
+    by_cell = _solve_group_factors(hazard, target_hazard, cell, calibration.scale.size)
+    by_tenure = _solve_group_factors(hazard * by_cell[cell], target_hazard, band, calibration.by_tenure.size)
+    scale = _solve_group_factors(
+        hazard * by_tenure[band], target_hazard, cell, calibration.scale.size
+    ).reshape(calibration.scale.shape)
     scale[state.customers() == 0] = scale[OURS]
-    return replace(usual, scale=scale.take(group, axis=1), by_tenure=by_tenure)
+    return replace(calibration, scale=scale.take(group, axis=1), by_tenure=by_tenure)
 
 
-def _match_churn(hazard: FloatArray, wanted: FloatArray, group: IntArray, groups: int) -> FloatArray:
-    """Return the factor on each group's hazards with which it loses as many people as at ``wanted``."""
-    target, factor = np.bincount(group, -np.expm1(-wanted), groups), np.ones(groups)
+def _solve_group_factors(
+    hazard: FloatArray, target_hazard: FloatArray, group: IntArray, groups: int
+) -> FloatArray:
+    """Return the factor on each group's hazards with which it loses as many people as at ``target_hazard``."""
+    target, factor = np.bincount(group, -np.expm1(-target_hazard), groups), np.ones(groups)
     for _ in range(_NEWTON_STEPS):
         lost = np.bincount(group, -np.expm1(-factor[group] * hazard), groups)
         factor *= np.divide(target, lost, out=np.ones(groups), where=lost > 0)
     return factor
 
 
-def _tenure_band(tenure: IntArray) -> IntArray:
-    """Return the index of each tenure in `Usual.by_tenure`."""
+def _find_tenure_band(tenure: IntArray) -> IntArray:
+    """Return the index of each tenure in `ChurnCalibration.by_tenure`."""
     return np.searchsorted(_TENURE_BANDS, tenure, side="right")
 
 
-def _mean_pull(state: State, drawn: FloatArray) -> FloatArray:
+def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
     """Mean of what draws the customers of each bank, shape (banks,); for a bank without any that of ours."""
     customers = state.customers()
-    total = np.bincount(state.bank, np.where(np.isneginf(drawn), 0.0, drawn), state.banks)
+    total = np.bincount(state.bank, np.where(np.isneginf(pull), 0.0, pull), state.banks)
     mean = total / np.maximum(customers, 1)
     return np.asarray(np.where(customers > 0, mean, mean[OURS]))
 
 
-def _by_reason(hazard: FloatArray, rules: LeavingRules, total: float | None) -> FloatArray:
-    """`Usual.by_reason`, with which as many leave for another bank as before.
+def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
+    """`ChurnCalibration.by_reason`, with which as many leave for another bank as before.
 
     Parameters
     ----------
     hazard : shape (reasons,), mean of our customers within a month.
     total : the monthly hazard to which all reasons together will be scaled, if any.
     """
-    factor = np.ones(len(REASONS))
-    gone, voluntary = hazard[:FIRST_VOLUNTARY].sum(), hazard[FIRST_VOLUNTARY:].sum()
-    for_service = hazard[FOR_SERVICE].sum()
+    factor = np.ones(len(BASE_REASONS))
+    involuntary, voluntary = hazard[:FIRST_VOLUNTARY].sum(), hazard[FIRST_VOLUNTARY:].sum()
+    for_service = hazard[IS_SERVICE_REASON].sum()
     if rules.for_service == UNKNOWN or not 0 < for_service < voluntary:
         return factor
-    total = gone + voluntary if total is None else total
+    total = involuntary + voluntary if total is None else total
     # The share is of all who leave; death and moving take theirs whatever the service.
-    share = min(rules.for_service * total / max(total - gone, 1e-12), 1.0)
+    share = min(rules.for_service * total / max(total - involuntary, 1e-12), 1.0)
     factor[FIRST_VOLUNTARY:] = (1 - share) * voluntary / (voluntary - for_service)
-    factor[FOR_SERVICE] = share * voluntary / for_service
+    factor[IS_SERVICE_REASON] = share * voluntary / for_service
     return factor
 
 
-def _scale(state: State, hazard: FloatArray, segments: int) -> FloatArray:
-    """`Usual.scale` with which every bank loses the share of each segment that we do."""
+def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatArray:
+    """`ChurnCalibration.scale` with which every bank loses the share of each segment that we do."""
     voluntary = hazard[FIRST_VOLUNTARY:].sum(axis=0)
     cell = state.bank * segments + state.segment
     size = np.maximum(np.bincount(cell, minlength=state.banks * segments), 1)
@@ -299,23 +317,23 @@ def _scale(state: State, hazard: FloatArray, segments: int) -> FloatArray:
     return np.asarray(np.divide(mean[OURS], mean, out=np.ones_like(mean), where=mean > 0))
 
 
-def solve_factor(hazard: FloatArray, wanted: float) -> float:
+def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
     """Factor with which as many of some people leave as if each had the hazard that is wanted.
 
     Where hazards differ, fewer leave than their mean says. Newton's steps come from below, as the share who
     stay is convex.
     """
-    factor = wanted / max(float(hazard.mean()) if hazard.size else 1.0, 1e-12)
+    factor = target_hazard / max(float(hazard.mean()) if hazard.size else 1.0, 1e-12)
     for _ in range(_NEWTON_STEPS):
         stays = np.exp(-factor * hazard)
         slope = float((stays * hazard).mean()) if hazard.size else 0.0
         if slope < 1e-12:
             break
-        factor += (float(stays.mean()) - np.exp(-wanted)) / slope
+        factor += (float(stays.mean()) - np.exp(-target_hazard)) / slope
     return factor
 
 
-def remember_leavers(state: State, leavers: IntArray, month: int) -> None:
+def record_churn(state: State, churned: IntArray, month: int) -> None:
     """Note who leaves which bank for another, for their friends to feel; changes ``state``."""
-    state.left_bank[leavers] = state.bank[leavers]
-    state.left_month[leavers] = month
+    state.left_bank[churned] = state.bank[churned]
+    state.left_month[churned] = month

@@ -22,7 +22,7 @@ import numpy as np
 from journeysim.market.customers.state import OURS, State
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-RETAINED = -1
+RETAINED_COHORT = -1
 """Index of the cohort that has been with our bank since the horizon began."""
 
 
@@ -31,24 +31,24 @@ def count_cells(
 ) -> FloatArray:
     """Count people, by default everybody, by cohort and segment."""
     counts = np.zeros((state.banks + 1, segments))
-    np.add.at(counts, cells_of(state, is_retained, people), 1.0)
+    np.add.at(counts, find_cells(state, is_retained, people), 1.0)
     return counts
 
 
-def cells_of(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
+def find_cells(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
     """Return the cohort and the segment of some people."""
-    return np.where(is_retained[people], RETAINED, state.bank[people]), state.segment[people]
+    return np.where(is_retained[people], RETAINED_COHORT, state.bank[people]), state.segment[people]
 
 
-def by_bank(by_cohort: FloatArray) -> FloatArray:
+def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
     """Merge our two cohorts, so that the first axis is the bank."""
-    merged = by_cohort[:RETAINED].copy()
-    merged[OURS] += by_cohort[RETAINED]
+    merged = by_cohort[:RETAINED_COHORT].copy()
+    merged[OURS] += by_cohort[RETAINED_COHORT]
     return merged
 
 
 @dataclass(frozen=True)
-class Flows:
+class CustomerFlows:
     """The moves at the end of a month, sampled or expected, by the cohort and segment that people leave."""
 
     before: FloatArray  # shape (cohorts, segments), customers before the moves
@@ -59,18 +59,18 @@ class Flows:
     def after(self) -> FloatArray:
         """Customers after the moves, shape (cohorts, segments)."""
         after = np.maximum(self.before - self.to_bank.sum(axis=2), 0.0)
-        after[:RETAINED] += self.to_bank.sum(axis=0).T
+        after[:RETAINED_COHORT] += self.to_bank.sum(axis=0).T
         return np.asarray(after)
 
     @property
     def customers(self) -> FloatArray:
         """Our customers after the moves, shape (segments,)."""
-        return np.asarray(by_bank(self.after)[OURS])
+        return np.asarray(merge_our_cohorts(self.after)[OURS])
 
     @property
     def lost(self) -> FloatArray:
         """Customers whom we lose, shape (segments,)."""
-        return np.asarray(by_bank(self.to_bank)[OURS].sum(axis=1))
+        return np.asarray(merge_our_cohorts(self.to_bank)[OURS].sum(axis=1))
 
     @property
     def acquired(self) -> FloatArray:
@@ -80,9 +80,9 @@ class Flows:
     @property
     def between_banks(self) -> FloatArray:
         """Moves from one bank (row) to another (column), shape (banks, banks)."""
-        return np.asarray(by_bank(self.to_bank).sum(axis=1))
+        return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
 
-    def scaled_to(self, customers: FloatArray) -> Flows:
+    def rescale(self, customers: FloatArray) -> CustomerFlows:
         """Apply the same transition probabilities to other counts, shape (cohorts, segments).
 
         A cell without simulated people takes the probabilities of all customers of its bank.
@@ -92,11 +92,15 @@ class Flows:
         def scale(moves: FloatArray) -> FloatArray:
             probability = moves / np.maximum(size, 1.0)
             if not size.all():
-                of_bank = by_bank(moves).sum(axis=1) / np.maximum(by_bank(size).sum(axis=1), 1.0)
-                probability = np.where(size > 0, probability, np.vstack([of_bank, of_bank[OURS]])[:, None])
+                bank_probability = merge_our_cohorts(moves).sum(axis=1) / np.maximum(
+                    merge_our_cohorts(size).sum(axis=1), 1.0
+                )
+                probability = np.where(
+                    size > 0, probability, np.vstack([bank_probability, bank_probability[OURS]])[:, None]
+                )
             return np.asarray(probability * customers[:, :, None])
 
-        return Flows(customers, scale(self.by_reason), scale(self.to_bank))
+        return CustomerFlows(customers, scale(self.by_reason), scale(self.to_bank))
 
 
 def transfer_to_us(customers: FloatArray, joining: FloatArray) -> FloatArray:

@@ -7,13 +7,13 @@ from collections.abc import Mapping, Sequence
 import numpy as np
 import polars as pl
 
-from journeysim.market.customers.satisfaction import join
+from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
 from journeysim.market.settings import Market
 from journeysim.units import IntArray
 
-UNKNOWN = -1
+NOT_GIVEN = -1
 
 
 def list_person_ids(network: Network) -> pl.Series:
@@ -33,22 +33,24 @@ def list_person_ids(network: Network) -> pl.Series:
     return pl.Series(everybody).scatter(nodes.person, nodes.ids)
 
 
-def find_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
-    """Return each person's segment and bank number, `UNKNOWN` where not given; None without attributes."""
+def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
+    """Return each person's segment and bank number, `NOT_GIVEN` where not given; None without attributes."""
     nodes = market.network.nodes if isinstance(market.network, Network) else None
     if nodes is None or not (nodes.segments or nodes.banks):
         return None
 
-    def number(groups: Mapping[str, IntArray], names: Sequence[str]) -> IntArray:
-        numbers = np.full(market.people, UNKNOWN)
+    def to_numbers(groups: Mapping[str, IntArray], names: Sequence[str]) -> IntArray:
+        numbers = np.full(market.people, NOT_GIVEN)
         for name, people in groups.items():
             numbers[people] = names.index(name)
         return numbers
 
-    return number(nodes.segments, market.segments), number(nodes.banks, [bank.name for bank in market.banks])
+    return to_numbers(nodes.segments, market.segments), to_numbers(
+        nodes.banks, [bank.name for bank in market.banks]
+    )
 
 
-def restore_banks(market: Market, state: State, at_start: IntArray) -> None:
+def restore_initial_banks(market: Market, state: State, initial_bank: IntArray) -> None:
     """Undo a warm-up month's switches if the network names banks, so that they hold when the horizon begins.
 
     A customer who left is replaced by a new customer of the same bank. Tenure and satisfaction therefore
@@ -56,5 +58,5 @@ def restore_banks(market: Market, state: State, at_start: IntArray) -> None:
     """
     nodes = market.network.nodes if isinstance(market.network, Network) else None
     if nodes is not None and nodes.banks:
-        moved = np.flatnonzero(state.bank != at_start)
-        join(state, moved, at_start[moved], state.disposition[moved])
+        moved = np.flatnonzero(state.bank != initial_bank)
+        join_bank(state, moved, initial_bank[moved], state.disposition[moved])

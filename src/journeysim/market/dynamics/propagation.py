@@ -14,112 +14,114 @@ from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.programmes import edit_reviews
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
-from journeysim.market.settings import SETTLED_MONTHS
+from journeysim.market.settings import CALIBRATION_MONTHS
 from journeysim.market.word_of_mouth import (
-    Cascade,
+    CascadeModel,
+    CombinedExposures,
     Customers,
     Exposures,
-    Heard,
     MarketMonth,
     MarketRules,
-    Propagation,
-    Reviews,
-    Silent,
-    Stories,
+    PropagationModel,
+    ReviewModel,
+    SilentModel,
     StoryBatch,
-    Threshold,
-    WellMixed,
+    ThresholdModel,
+    VisitStories,
+    WellMixedModel,
     advance_events,
     broadcast_complaints,
     call_churn_hazard,
     call_spread,
-    overrides,
+    has_market_rule,
 )
-from journeysim.market.word_of_mouth.trace import story_columns
+from journeysim.market.word_of_mouth.trace import build_story_columns
 from journeysim.units import FloatArray, IntArray
 
 if TYPE_CHECKING:
-    from journeysim.market.dynamics.option_state import World
+    from journeysim.market.dynamics.option_state import OptionState
 
 
-def propagate(
-    world: World, stories: Stories, visits: Visits, temper: IntArray, month: int, since: int, luck: RandomStreams,
-    shared: list[Any],
-) -> tuple[Heard, tuple[IntArray, IntArray]]:  # fmt: skip
-    """Spread a month's stories, events and public complaints; updates ``world.public`` and ``world.memory``.
+def spread_word_of_mouth(
+    option: OptionState, stories: VisitStories, visits: Visits, reactions: IntArray, month: int, elapsed: int, streams: RandomStreams,
+    cache: list[Any],
+) -> tuple[CombinedExposures, tuple[IntArray, IntArray]]:  # fmt: skip
+    """Spread a month's stories, events and public complaints; updates ``option.public`` and ``option.memory``.
 
     Parameters
     ----------
-    month, since : the month, from 0 at the start of the warm-up and at the start of the horizon.
-    shared : a cache that the options of this month have in common.
+    month, elapsed : the month, from 0 at the start of the warm-up and at the start of the horizon.
+    cache : a cache that the options of this month have in common.
 
     Returns
     -------
     All exposures, and (sender, recipient) of first-hand recommendations of our bank if it has programmes.
     """
-    market, state, rules = world.market, world.state, world.alternative.rules
-    traced = None if world.trace is None else world.trace.stories
+    market, state, rules = option.market, option.state, option.spec.rules
+    traced = None if option.trace is None else option.trace.stories
     view = MarketMonth(
         number=month,
-        horizon_month=since + 1,
-        stories=StoryBatch.together([StoryBatch.of(stories, visits), *world.memory.get("retellings", ())]),
+        horizon_month=elapsed + 1,
+        stories=StoryBatch.together([StoryBatch.of(stories, visits), *option.memory.get("retellings", ())]),
         visits=visits,
-        network=world.network,
+        network=option.network,
         people=state,
-        behaviour=world.behaviour,
-        memory=world.memory,
-        luck=luck,
+        behaviour=option.behaviour,
+        memory=option.memory,
+        luck=streams,
         trace=traced is not None,
-        shared=shared,
+        shared=cache,
     )
-    if world.alternative.is_silent:
-        _clear_initial_reputations(world, month, since)
+    if option.spec.is_silent:
+        _clear_initial_reputations(option, month, elapsed)
 
     exposures = None
-    if isinstance(rules, MarketRules) and overrides(rules, "spread"):
+    if isinstance(rules, MarketRules) and has_market_rule(rules, "spread"):
         exposures = call_spread(rules, view)
     if exposures is None:
-        exposures = _model(market.word_of_mouth).spread(view)
-    world.public = 0.0 if exposures.public is None else exposures.public
+        exposures = _select_model(market.word_of_mouth).spread(view)
+    option.public_reputation = 0.0 if exposures.public is None else exposures.public
     if market.word_of_mouth.reviews is not None:
-        edit = partial(edit_reviews, world, since) if market.programmes else None
-        reviews = Reviews(market.word_of_mouth.reviews, edit)
+        edit = partial(edit_reviews, option, elapsed) if market.programmes else None
+        reviews = ReviewModel(market.word_of_mouth.reviews, edit)
         rating = reviews.spread(view).public
-        world.public = world.public + (0.0 if rating is None else rating)
+        option.public_reputation = option.public_reputation + (0.0 if rating is None else rating)
 
-    events, world.memory["retellings"] = advance_events(market.scheduled_events, view, exposures)
-    reach = world.behaviour.complaints.media_reach
-    broadcasts = [broadcast_complaints(visits, temper, state.people, reach, luck), *events]
-    heard = Heard.of(view.stories, exposures, broadcasts)
+    events, option.memory["retellings"] = advance_events(market.scheduled_events, view, exposures)
+    reach = option.behaviour.complaints.media_reach
+    broadcasts = [broadcast_complaints(visits, reactions, state.people, reach, streams), *events]
+    all_exposures = CombinedExposures.from_exposures(view.stories, exposures, broadcasts)
     if traced is not None:
-        traced.append(story_columns(view, exposures, broadcasts, heard))
-    return heard, _recommendations(view.stories, exposures) if market.programmes else _NO_RECOMMENDATIONS
+        traced.append(build_story_columns(view, exposures, broadcasts, all_exposures))
+    return all_exposures, _find_recommendations(
+        view.stories, exposures
+    ) if market.programmes else _NO_RECOMMENDATIONS
 
 
-def _clear_initial_reputations(world: World, month: int, since: int) -> None:
+def _clear_initial_reputations(option: OptionState, month: int, elapsed: int) -> None:
     """Start banks without a reputation from visits: no story would renew it, so the baseline would drift."""
-    for number, bank in enumerate(world.market.banks):
-        if month == 0 or (bank.share == 0 and bank.opens == since and bank.heard is None):
-            world.state.heard[number] = 0.0
+    for number, bank in enumerate(option.market.banks):
+        if month == 0 or (bank.share == 0 and bank.opens == elapsed and bank.heard is None):
+            option.state.heard[number] = 0.0
 
 
-def _model(form: WordOfMouthForm) -> Propagation:
+def _select_model(form: WordOfMouthForm) -> PropagationModel:
     """Return the person-to-person model that a scenario names."""
     if form.threshold is not None:
-        return Threshold(form.threshold)
+        return ThresholdModel(form.threshold)
     return _MODELS[form.model]
 
 
-_MODELS: dict[str, Propagation] = {
-    "cascade": Cascade(),
-    "threshold": Threshold(),
-    "well_mixed": WellMixed(),
-    "none": Silent(),
+_MODELS: dict[str, PropagationModel] = {
+    "cascade": CascadeModel(),
+    "threshold": ThresholdModel(),
+    "well_mixed": WellMixedModel(),
+    "none": SilentModel(),
 }
 _NO_RECOMMENDATIONS = np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int64)
 
 
-def _recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArray, IntArray]:
+def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArray, IntArray]:
     """Return (sender, recipient) of good stories about us that the sender experienced and told in person."""
     chosen = ((stories.bank == OURS) & (stories.sign > 0) & (stories.depth == 0))[exposures.story]
     if exposures.hops is not None:
@@ -129,8 +131,8 @@ def _recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArra
     )
 
 
-def custom_hazard_factor(
-    world: World, state: State, voluntary: FloatArray, month: int, luck: RandomStreams
+def compute_custom_hazard_factor(
+    option: OptionState, state: State, voluntary: FloatArray, month: int, streams: RandomStreams
 ) -> FloatArray:
     """Return the factor on everybody's voluntary hazards that gives our customers the analyst's hazard.
 
@@ -144,53 +146,53 @@ def custom_hazard_factor(
     RuleError
         The rule's result is invalid, or it makes somebody leave who has no reason or no bank to go to.
     """
-    rules, factor = world.alternative.rules, np.ones(state.people)
+    rules, factor = option.spec.rules, np.ones(state.people)
     if not isinstance(rules, MarketRules):
         return factor
     ours = np.flatnonzero(state.bank == OURS)
     built_in = 12 * voluntary[ours]
     customers = Customers(
         person=ours.copy(),
-        segment=np.array(world.market.segments)[state.segment[ours]],
+        segment=np.array(option.market.segments)[state.segment[ours]],
         tenure_months=state.tenure[ours],
         idle_months=state.idle[ours],
         satisfaction=state.satisfaction[ours],
         heard=state.heard[OURS, ours],
         hazard_per_year=built_in.copy(),
-        horizon_month=month - world.market.burn_in_months + 1,
-        luck=luck,
+        horizon_month=month - option.market.burn_in_months + 1,
+        luck=streams,
     )
-    wanted = call_churn_hazard(rules, customers)
-    if wanted is None:
+    custom = call_churn_hazard(rules, customers)
+    if custom is None:
         return factor
-    if (wanted[built_in == 0] > 0).any():
+    if (custom[built_in == 0] > 0).any():
         raise RuleError(
             filled(
                 "churn_hazard: some customers have no reason to leave or no bank to go to, hint: the market "
                 "needs a rival, leaving.other_relationships above 0, and more churn than death and moving"
             )
         )
-    factor = _match_rivals(world, customers, state.segment[ours], built_in, wanted)[state.segment]
-    factor[ours] = _ratio(wanted, built_in)
+    factor = _fit_rival_factors(option, customers, state.segment[ours], built_in, custom)[state.segment]
+    factor[ours] = _safe_divide(custom, built_in)
     return factor
 
 
-def _match_rivals(
-    world: World, customers: Customers, segment: IntArray, built_in: FloatArray, wanted: FloatArray
+def _fit_rival_factors(
+    option: OptionState, customers: Customers, segment: IntArray, built_in: FloatArray, custom: FloatArray
 ) -> FloatArray:
     """Return the factor, by segment, with which rivals lose the same share of customers as our baseline.
 
     Without it, too few people would look for a bank to replace our leavers, and the baseline would shrink. It
     is calibrated during the warm-up, so an option never changes it.
     """
-    segments, by_month = len(world.market.segments), world.memory.setdefault("rival_factors", {})
+    segments, by_month = len(option.market.segments), option.memory.setdefault("rival_factors", {})
     if customers.horizon_month <= 0:
-        sums = (np.bincount(segment, hazard, segments).astype(np.float64) for hazard in (wanted, built_in))
-        by_month[customers.horizon_month] = latest = _ratio(*sums)
+        sums = (np.bincount(segment, hazard, segments).astype(np.float64) for hazard in (custom, built_in))
+        by_month[customers.horizon_month] = latest = _safe_divide(*sums)
         return latest
-    settled = [factors for month, factors in by_month.items() if month > -SETTLED_MONTHS]
+    settled = [factors for month, factors in by_month.items() if month > -CALIBRATION_MONTHS]
     return np.asarray(np.mean(settled, axis=0)) if settled else np.ones(segments)
 
 
-def _ratio(wanted: FloatArray, built_in: FloatArray) -> FloatArray:
-    return np.asarray(np.divide(wanted, built_in, out=np.ones(built_in.size), where=built_in > 0))
+def _safe_divide(custom: FloatArray, built_in: FloatArray) -> FloatArray:
+    return np.asarray(np.divide(custom, built_in, out=np.ones(built_in.size), where=built_in > 0))

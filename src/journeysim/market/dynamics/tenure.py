@@ -20,7 +20,7 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.customers.state import State
-from journeysim.market.parameters.behaviour import UNKNOWN, LeavingRules
+from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray, IntArray
 
@@ -32,10 +32,10 @@ SPREAD_WARM_UP_MONTHS = 48
 have run its course before churn by tenure is calibrated. Where customers visit once a year, 12 months leave
 churn at tenures of 1 to 8 years about a quarter too low."""
 
-_LOG_LEVELS = (-20.0, 20.0)
+_LOG_LEVEL_BOUNDS = (-20.0, 20.0)
 _BISECTIONS = 40
-_SMALLEST_VARIANCE = 1e-9
-_SMALLEST_PROPENSITY = 1e-200
+_MIN_VARIANCE = 1e-9
+_MIN_PROPENSITY = 1e-200
 
 
 @dataclass(frozen=True)
@@ -43,13 +43,13 @@ class TenureCurve:
     """The survival of a cohort by tenure, and the churn of a customer base that consists of such cohorts."""
 
     level: float  # annual voluntary hazard of a customer with propensity 1 who is no longer a newcomer
-    variance: float  # of the propensity among those who join; the square of `LeavingRules.spread`
+    variance: float  # of the propensity among those who join; the square of `ChurnRules.spread`
     newcomer: float  # factor on the voluntary hazard in the first ``newcomer_months``
     newcomer_months: int
     involuntary: float  # annual hazard of death and moving away
 
     @classmethod
-    def from_rules(cls, rules: LeavingRules) -> TenureCurve:
+    def from_rules(cls, rules: ChurnRules) -> TenureCurve:
         """Return the curve with the shape that the rules describe, at a level of 1."""
         variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
@@ -62,7 +62,7 @@ class TenureCurve:
     def log_survival(self, months: FloatArray | IntArray) -> FloatArray:
         """Return the logarithm of the share of a cohort that reaches each tenure."""
         hazard = self.cumulative_hazard(months)
-        if self.variance > _SMALLEST_VARIANCE:
+        if self.variance > _MIN_VARIANCE:
             hazard = np.log1p(self.variance * hazard) / self.variance
         return np.asarray(-hazard - self.involuntary * months / MONTHS_PER_YEAR)
 
@@ -71,19 +71,19 @@ class TenureCurve:
         survival = np.exp(self.log_survival(np.arange(2 * LIFETIME_MONTHS)))
         return np.concatenate([[0.0], np.cumsum(survival)])
 
-    def retained(self, months: int | IntArray) -> FloatArray:
+    def retained_share(self, months: int | IntArray) -> FloatArray:
         """Return the share of today's customers, of all tenures, who are left after some months."""
         total = self._cumulative_survival
         return np.asarray((total[LIFETIME_MONTHS + months] - total[months]) / total[LIFETIME_MONTHS])
 
     @property
     def annual_churn(self) -> float:
-        """The monthly churn of all customers, compounded over a year, as in `LeavingRules.per_year`."""
-        return float(1 - self.retained(1) ** MONTHS_PER_YEAR)
+        """The monthly churn of all customers, compounded over a year, as in `ChurnRules.per_year`."""
+        return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
     def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
         """Return the curve of this shape for which a measure of churn has the target value."""
-        low, high = _LOG_LEVELS
+        low, high = _LOG_LEVEL_BOUNDS
         for _ in range(_BISECTIONS):
             middle = (low + high) / 2
             curve = replace(self, level=float(np.exp(middle)))
@@ -97,15 +97,15 @@ class TenureCurve:
 
     def sample_propensity(self, u: FloatArray, tenure: IntArray) -> FloatArray:
         """Convert uniform random numbers to the propensities of customers who have stayed for ``tenure``."""
-        if self.variance <= _SMALLEST_VARIANCE:
+        if self.variance <= _MIN_VARIANCE:
             return np.ones_like(u)
         from scipy.special import gammaincinv
 
         rate = 1 / self.variance + self.cumulative_hazard(tenure)
-        return np.asarray(np.maximum(gammaincinv(1 / self.variance, u) / rate, _SMALLEST_PROPENSITY))
+        return np.asarray(np.maximum(gammaincinv(1 / self.variance, u) / rate, _MIN_PROPENSITY))
 
 
-def solve_curves(market: Market, rules: LeavingRules) -> dict[int, TenureCurve]:
+def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCurve]:
     """Return the baseline's curves by segment number, for the segments that have a churn rate or a spread."""
     shape, curves = TenureCurve.from_rules(rules), {}
     if UNKNOWN not in (rules.spread, rules.per_year):
@@ -113,31 +113,33 @@ def solve_curves(market: Market, rules: LeavingRules) -> dict[int, TenureCurve]:
         curves = dict.fromkeys(range(len(market.segments)), overall)
     for name, churn in market.churn_per_year.items():
         curves[market.segments.index(name)] = shape.solve_level(
-            lambda curve: 1 - float(curve.retained(MONTHS_PER_YEAR)), churn
+            lambda curve: 1 - float(curve.retained_share(MONTHS_PER_YEAR)), churn
         )
     return curves
 
 
-def draw_initial_tenures(
-    state: State, curves: dict[int, TenureCurve], rules: LeavingRules, luck: RandomStreams
+def sample_initial_tenures(
+    state: State, curves: dict[int, TenureCurve], rules: ChurnRules, streams: RandomStreams
 ) -> None:
     """Give the segments that have a curve their steady-state tenures and propensities; changes ``state``."""
     if rules.spread != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():
         members = np.flatnonzero(state.segment == segment)
-        who = DrawId.of(members, 0, np.zeros_like(members))
-        state.tenure[members] = curve.sample_tenure(1 - luck.uniforms("tenure", who))
+        draw_id = DrawId.of(members, 0, np.zeros_like(members))
+        state.tenure[members] = curve.sample_tenure(1 - streams.uniforms("tenure", draw_id))
         if state.propensity is not None:
-            u = luck.uniforms("propensity/initial", who)
+            u = streams.uniforms("propensity/initial", draw_id)
             state.propensity[members] = curve.sample_propensity(u, state.tenure[members])
 
 
-def draw_propensities(state: State, curves: dict[int, TenureCurve], month: int, luck: RandomStreams) -> None:
+def sample_propensities(
+    state: State, curves: dict[int, TenureCurve], month: int, streams: RandomStreams
+) -> None:
     """Draw the propensities of everybody who has just joined a bank; changes ``state``."""
     if state.propensity is None:
         return
     joiners = np.flatnonzero(state.tenure == 0)
-    u = luck.uniforms("propensity", DrawId.of(joiners, 0, np.full_like(joiners, month)))
+    u = streams.uniforms("propensity", DrawId.of(joiners, 0, np.full_like(joiners, month)))
     # All segments have the same spread, and the level does not matter at a tenure of 0.
     state.propensity[joiners] = curves[0].sample_propensity(u, state.tenure[joiners])

@@ -14,12 +14,12 @@ import polars as pl
 from journeysim.errors import Problem
 from journeysim.journey import Document, Loc, fault_problem, find_file
 from journeysim.language import filled
-from journeysim.market.network.graph import Network, Nodes, network_of
+from journeysim.market.network.graph import Network, Nodes, build_network_from_pairs
 from journeysim.market.network.schema import NetworkForm, NodesForm
 from journeysim.tables import NOBODY, DataFault, DataFile, Rows, numbers
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-MOST_ROWS = 20_000_000
+MAX_NETWORK_ROWS = 20_000_000
 STRENGTHS = ["strong", "weak"]
 
 
@@ -55,7 +55,7 @@ class EdgeList:
             {name: person[nodes] for name, nodes in groups.items()} for groups in (self.banks, self.segments)
         )
         ends = person[self.source].astype(np.int32), person[self.target].astype(np.int32)
-        network = network_of(people, *ends, self.strong)
+        network = build_network_from_pairs(people, *ends, self.strong)
         return replace(network, nodes=Nodes(person, ids, banks, segments), weight=self.weight)
 
 
@@ -79,13 +79,13 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
         except DataFault as fault:
             problems = [fault_problem(document, (*loc, "nodes"), fault)]
     try:
-        edges, of_ties = _read_ties(form, document, nodes)
+        edges, tie_problems = _read_ties(form, document, nodes)
     except DataFault as fault:
-        edges, of_ties = None, [fault_problem(document, loc, fault)]
-    return (None, [*of_ties, *problems]) if problems else (edges, of_ties)
+        edges, tie_problems = None, [fault_problem(document, loc, fault)]
+    return (None, [*tie_problems, *problems]) if problems else (edges, tie_problems)
 
 
-def read_ties(
+def read_network(
     form: NetworkForm, document: Document, loc: Loc, people: int
 ) -> tuple[Network | None, list[Problem]]:
     """Read a network as `read_edge_list` does, and place it in a market of ``people`` people."""
@@ -114,7 +114,7 @@ def _open_file(document: Document, name: str) -> Iterator[DataFile]:
 def _read_nodes(form: NodesForm, document: Document) -> tuple[pl.DataFrame | None, list[Problem]]:
     """Read the column ``id``, and ``bank`` and ``segment`` if named; an empty attribute is null."""
     with _open_file(document, form.file) as file:
-        rows = Rows(file, {"id": form.id, "bank": form.bank, "segment": form.segment}, most=MOST_ROWS)
+        rows = Rows(file, {"id": form.id, "bank": form.bank, "segment": form.segment}, most=MAX_NETWORK_ROWS)
     ids = _read_ids(rows, "id")
     if not rows.problems:
         rows.refuse("id", ~ids.is_first_distinct(), "each person can be listed only once")
@@ -131,7 +131,7 @@ def _read_ties(
 ) -> tuple[EdgeList | None, list[Problem]]:
     """Read the table of ties and join it with the table of nodes."""
     with _open_file(document, form.file or "") as file:
-        rows = Rows(file, form.columns, most=MOST_ROWS)
+        rows = Rows(file, form.columns, most=MAX_NETWORK_ROWS)
     ends = [_read_ids(rows, key) for key in ("from", "to")]
     weight = _read_weights(rows)
     weak = rows.indices("strength", STRENGTHS) if weight is None else None
@@ -142,25 +142,25 @@ def _read_ties(
     # Only Parquet can tell the text "7" from the number 7.
     is_text = file.path.suffix.lower() == ".parquet" and ends[0].dtype == pl.String
     listed = [] if nodes is None else [nodes["id"]]
-    ids, as_numbers, (person, other, *of_listed) = _number_nodes([*ends, *listed])
+    ids, as_numbers, (person, other, *listed_nodes) = _number_nodes([*ends, *listed])
     strong = np.ones(person.size, dtype=np.bool_) if weak is None else weak == 0
-    kept, tie = _find_distinct_ties(rows, person, other, strong, ids.len())
+    first_rows, tie = _find_distinct_ties(rows, person, other, strong, ids.len())
     if rows.problems:
         return None, rows.problems
-    strong = strong[kept]
+    strong = strong[first_rows]
     if weight is not None:
         # A tie that is listed from both ends takes the larger weight.
-        by_row, weight = weight, np.zeros(kept.size)
+        by_row, weight = weight, np.zeros(first_rows.size)
         np.maximum.at(weight, tie, by_row)
         # The mean of equal weights can exceed them by a rounding error.
         mean = min(weight.mean(), weight.max())
         strong = weight >= (mean if form.strong_from is None else form.strong_from)
     groups = {
-        f"{key}s": _group_nodes(nodes[key], of_listed[0])
+        f"{key}s": _group_nodes(nodes[key], listed_nodes[0])
         for key in ("bank", "segment")
         if nodes is not None and key in nodes.columns
     }
-    low, high = np.minimum(person, other)[kept], np.maximum(person, other)[kept]
+    low, high = np.minimum(person, other)[first_rows], np.maximum(person, other)[first_rows]
     return EdgeList(
         ids.cast(pl.String) if is_text else ids, as_numbers, low, high, strong, weight, **groups
     ), []
@@ -221,12 +221,12 @@ def _find_distinct_ties(
     pair = np.minimum(person, other) * nodes + np.maximum(person, other)
     _refuse(rows, "to", person == other, "a tie to somebody else is required")
     directed = 2 * pair + (person > other)
-    _refuse(rows, "to", ~_is_first(directed), "a tie that no earlier row holds is required")
-    _, kept, tie = np.unique(pair, return_index=True, return_inverse=True)
+    _refuse(rows, "to", ~_mark_first_occurrences(directed), "a tie that no earlier row holds is required")
+    _, first_rows, tie = np.unique(pair, return_index=True, return_inverse=True)
     if not strong.all():
-        differs = strong != strong[kept[tie]]
+        differs = strong != strong[first_rows[tie]]
         _refuse(rows, "strength", differs, "the strength that an earlier row gives this tie is required")
-    return kept, tie
+    return first_rows, tie
 
 
 def _refuse(rows: Rows, key: str, bad: BoolArray, problem: str) -> None:
@@ -234,7 +234,7 @@ def _refuse(rows: Rows, key: str, bad: BoolArray, problem: str) -> None:
         rows.refuse(key, pl.Series(bad), problem)
 
 
-def _is_first(values: IntArray) -> BoolArray:
+def _mark_first_occurrences(values: IntArray) -> BoolArray:
     """Whether no earlier place holds the same value."""
     first = np.zeros(values.size, dtype=np.bool_)
     first[np.unique(values, return_index=True)[1]] = True

@@ -20,12 +20,12 @@ from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, market_loops
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-MOST_PEOPLE = 2**30
+MAX_NETWORK_SIZE = 2**30
 """People in the largest network: a person's number and a flag fit into 32 bits."""
 
 
 @dataclass(frozen=True)
-class TieNumbers:
+class DegreeStatistics:
     """Expected properties of a network that is not made yet; see those of `Network`."""
 
     mean_ties: float
@@ -55,9 +55,9 @@ class Network:
     @classmethod
     def without_ties(cls, people: int) -> Network:
         """Network of people who know nobody."""
-        check_people(people)
+        check_network_size(people)
         nobody = np.empty(0, dtype=np.int32)
-        return network_of(people, nobody, nobody, np.empty(0, dtype=np.bool_))
+        return build_network_from_pairs(people, nobody, nobody, np.empty(0, dtype=np.bool_))
 
     @property
     def people(self) -> int:
@@ -92,13 +92,15 @@ class Network:
         return self.tie[self.first[person] : self.first[person + 1]]
 
 
-def check_people(people: int) -> None:
+def check_network_size(people: int) -> None:
     """Raise a ValueError unless a network can have so many people."""
-    if not 1 <= people <= MOST_PEOPLE:
-        raise ValueError(f"a network has 1 to {MOST_PEOPLE} people, not {people}")
+    if not 1 <= people <= MAX_NETWORK_SIZE:
+        raise ValueError(f"a network has 1 to {MAX_NETWORK_SIZE} people, not {people}")
 
 
-def network_of(people: int, person: PersonArray, other: PersonArray, strong: BoolArray) -> Network:
+def build_network_from_pairs(
+    people: int, person: PersonArray, other: PersonArray, strong: BoolArray
+) -> Network:
     """Network of pairs that are known to be proper ones; pairs whose ``other`` is negative are left out."""
     return Network(*market_loops.list_neighbours(people, person, other, strong))
 
@@ -126,11 +128,11 @@ def small_world(
     ----------
     Watts & Strogatz (1998), Collective dynamics of small-world networks. The order of rewiring is theirs.
     """
-    _check(people, ties, rewire=rewire, weak_share=weak_share)
+    _check_arguments(people, ties, rewire=rewire, weak_share=weak_share)
     everybody = np.arange(people, dtype=np.int32)
-    out: PersonArray = np.stack([np.roll(everybody, -step) for step in range(1, ties // 2 + 1)], axis=1)
-    rewired = market_loops.rewire(out, _threshold(rewire), luck.key("network/small world"))
-    return _of_table(out, luck, weak_share, rewired if rewired_are_weak else None)
+    rows: PersonArray = np.stack([np.roll(everybody, -step) for step in range(1, ties // 2 + 1)], axis=1)
+    rewired = market_loops.rewire(rows, _to_word_threshold(rewire), luck.key("network/small world"))
+    return _build_from_rows(rows, luck, weak_share, rewired if rewired_are_weak else None)
 
 
 def scale_free(people: int, ties: int, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
@@ -148,13 +150,15 @@ def scale_free(people: int, ties: int, luck: RandomStreams, *, weak_share: float
     ----------
     Barabási & Albert (1999), Emergence of scaling in random networks.
     """
-    _check(people, ties, weak_share=weak_share)
+    _check_arguments(people, ties, weak_share=weak_share)
     person, other = market_loops.grow_scale_free(people, ties // 2, luck.key("network/scale free"))
-    return network_of(people, person, other, strengths(person, other, luck, weak_share))
+    return build_network_from_pairs(
+        people, person, other, sample_tie_strengths(person, other, luck, weak_share)
+    )
 
 
-def blocks(
-    segment: IntArray, ties: int, within: float, luck: RandomStreams, *, weak_share: float = 0.0
+def generate_block_network(
+    segment: IntArray, ties: int, within: float, streams: RandomStreams, *, weak_share: float = 0.0
 ) -> Network:
     """Block model: a share of ties is made within one's own segment, the rest with anybody.
 
@@ -173,20 +177,20 @@ def blocks(
     """
     segment = np.asarray(segment, dtype=np.int64)
     people = segment.size
-    _check(people, ties, within=within, weak_share=weak_share)
+    _check_arguments(people, ties, within=within, weak_share=weak_share)
     if segment.min() < 0:
         raise ValueError("segments are numbered from 0")
     order = np.argsort(segment, kind="stable").astype(np.int32)
     begin = np.concatenate([[0], np.cumsum(np.bincount(segment))])
-    out = market_loops.draw_homophily_ties(
-        segment, order, begin, ties // 2, _threshold(within), luck.key("network/blocks")
+    rows = market_loops.draw_homophily_ties(
+        segment, order, begin, ties // 2, _to_word_threshold(within), streams.key("network/blocks")
     )
-    return _of_table(out, luck, weak_share)
+    return _build_from_rows(rows, streams, weak_share)
 
 
-def _check(people: int, ties: int, **shares: float) -> None:
+def _check_arguments(people: int, ties: int, **shares: float) -> None:
     """Raise a ValueError for what no network can be."""
-    check_people(people)
+    check_network_size(people)
     if ties < 2 or ties % 2:
         raise ValueError(f"an even number of ties is required, not {ties}")
     if people <= ties:
@@ -196,30 +200,32 @@ def _check(people: int, ties: int, **shares: float) -> None:
             raise ValueError(f"{name} must lie between 0 and 1, not {share}")
 
 
-def _threshold(share: float) -> int:
+def _to_word_threshold(share: float) -> int:
     """A 32-bit word below this is drawn with probability ``share``."""
     return round(share * 2**32)
 
 
-def _of_table(
-    out: PersonArray, luck: RandomStreams, weak_share: float, weak: BoolArray | None = None
+def _build_from_rows(
+    rows: PersonArray, streams: RandomStreams, weak_share: float, weak: BoolArray | None = None
 ) -> Network:
     """Network of everybody's row of people tied to; -1 is nobody."""
-    people, ties = out.shape
-    person, other = np.repeat(np.arange(people, dtype=np.int32), ties), out.ravel()
-    strong = strengths(person, other, luck, weak_share)
+    people, ties = rows.shape
+    person, other = np.repeat(np.arange(people, dtype=np.int32), ties), rows.ravel()
+    strong = sample_tie_strengths(person, other, streams, weak_share)
     if weak is not None:
         strong &= ~weak.ravel()
-    return network_of(people, person, other, strong)
+    return build_network_from_pairs(people, person, other, strong)
 
 
-def strengths(person: PersonArray, other: PersonArray, luck: RandomStreams, weak_share: float) -> BoolArray:
+def sample_tie_strengths(
+    person: PersonArray, other: PersonArray, streams: RandomStreams, weak_share: float
+) -> BoolArray:
     """Whether each tie is strong: the luck of its two ends, whoever drew it."""
     if weak_share == 0:
         return np.ones(person.size, dtype=np.bool_)
-    address = DrawId.of(
+    draw_id = DrawId.of(
         np.minimum(person, other),
         np.maximum(person, other).astype(np.int64),
         np.zeros(person.size, dtype=np.int64),
     )
-    return luck.uniforms("network/strength", address) >= weak_share
+    return streams.uniforms("network/strength", draw_id) >= weak_share

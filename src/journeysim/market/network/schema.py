@@ -10,30 +10,36 @@ from pydantic import Field, model_validator
 from journeysim.branch import RandomStreams
 from journeysim.journey import PositiveCount, Share, Strictly, Text, by_shape, fault, tag
 from journeysim.language import and_listed, filled
-from journeysim.market.network.graph import Network, TieNumbers, blocks, scale_free, small_world
+from journeysim.market.network.graph import (
+    DegreeStatistics,
+    Network,
+    generate_block_network,
+    scale_free,
+    small_world,
+)
 from journeysim.units import IntArray
 
-MOST_TIES = 1000
+MAX_MEAN_TIES = 1000
 """Mean ties that a scenario may give a person: several times what people keep up (Dunbar 1992: about 150)."""
 
 _WEAK_SHARE = Field(0.0, description="Share of ties that are weak, drawn at random.", examples=[0.25])
 
 
-class Generated(Strictly):
+class GeneratedNetworkForm(Strictly):
     """A network made by luck."""
 
-    ties: Annotated[PositiveCount, Field(le=MOST_TIES)] = Field(
+    ties: Annotated[PositiveCount, Field(le=MAX_MEAN_TIES)] = Field(
         description="Mean number of ties a person, even.", examples=[16]
     )
 
     @model_validator(mode="after")
-    def _even(self) -> Self:
+    def _check_even(self) -> Self:
         if self.ties % 2:
             raise fault("an even number of ties is required", filled("for example {}", self.ties + 1))
         return self
 
 
-class SmallWorld(Generated):
+class SmallWorldForm(GeneratedNetworkForm):
     """Neighbours who know each other, and some ties that lead anywhere (Watts & Strogatz 1998)."""
 
     rewire: Share = Field(
@@ -45,13 +51,13 @@ class SmallWorld(Generated):
     weak_share: Share = _WEAK_SHARE
 
 
-class ScaleFree(Generated):
+class ScaleFreeForm(GeneratedNetworkForm):
     """Few people know very many: newcomers tie to whom many know (Barabási & Albert 1999)."""
 
     weak_share: Share = _WEAK_SHARE
 
 
-class Blocks(Generated):
+class BlocksForm(GeneratedNetworkForm):
     """People know mostly others of their segment."""
 
     within: Share = Field(
@@ -84,15 +90,15 @@ class NodesForm(Strictly):
 class NetworkForm(Strictly):
     """Who knows whom: exactly one of a kind of network and a file of ties."""
 
-    small_world: SmallWorld | None = Field(
+    small_world: SmallWorldForm | None = Field(
         None,
         description="Neighbours who know each other, and some ties that lead anywhere.",
         examples=[{"ties": 16, "rewire": 0.25}],
     )
-    scale_free: ScaleFree | None = Field(
+    scale_free: ScaleFreeForm | None = Field(
         None, description="Few people know very many.", examples=[{"ties": 16}]
     )
-    blocks: Blocks | None = Field(
+    blocks: BlocksForm | None = Field(
         None,
         description="People know mostly others of their segment.",
         examples=[{"ties": 16, "within": 0.8}],
@@ -124,9 +130,9 @@ class NetworkForm(Strictly):
     )
 
     @model_validator(mode="after")
-    def _exactly_one(self) -> Self:
-        networks = [name for name in FAMILIES if getattr(self, name) is not None]
-        columns = [key for key, name in COLUMNS.items() if getattr(self, name) is not None]
+    def _check_exactly_one(self) -> Self:
+        networks = [name for name in NETWORK_FAMILIES if getattr(self, name) is not None]
+        columns = [key for key, name in COLUMN_FIELDS.items() if getattr(self, name) is not None]
         if len(networks) > 1:
             raise fault(filled("exactly one network is required, not {}", and_listed(networks)))
         if columns and networks != ["file"]:
@@ -144,7 +150,7 @@ class NetworkForm(Strictly):
     @property
     def family(self) -> str:
         """Name of the one key that is set, such as ``small_world`` or ``file``."""
-        return next(name for name in FAMILIES if getattr(self, name) is not None)
+        return next(name for name in NETWORK_FAMILIES if getattr(self, name) is not None)
 
     @property
     def columns(self) -> dict[str, str | None]:
@@ -158,8 +164,8 @@ class NetworkForm(Strictly):
         return network.ties + 1 if network else 1
 
 
-FAMILIES = ("small_world", "scale_free", "blocks", "file")
-COLUMNS = {"from": "from_", "to": "to", "strength": "strength"}
+NETWORK_FAMILIES = ("small_world", "scale_free", "blocks", "file")
+COLUMN_FIELDS = {"from": "from_", "to": "to", "strength": "strength"}
 
 NetworkChoice = Annotated[
     Annotated[Literal["none"], tag("text")] | Annotated[NetworkForm, tag("mapping")],
@@ -170,8 +176,8 @@ NetworkChoice = Annotated[
 """Forms of ``market.network``."""
 
 
-def made_network(
-    choice: NetworkForm | Literal["none"], people: int, segment: IntArray, luck: RandomStreams
+def generate_network(
+    choice: NetworkForm | Literal["none"], people: int, segment: IntArray, streams: RandomStreams
 ) -> Network:
     """The network that a scenario asks for, for those that luck makes; a file is read by `read_edge_list`.
 
@@ -180,7 +186,7 @@ def made_network(
     choice : not of a file.
     people : in the market, at least ``choice.fewest_people``.
     segment : shape (people,), each person's segment, from 0.
-    luck : the same network for every option and month of a replication.
+    streams : the same network for every option and month of a replication.
 
     Raises
     ------
@@ -190,25 +196,27 @@ def made_network(
     if isinstance(choice, str):
         return Network.without_ties(people)
     if choice.small_world is not None:
-        world = choice.small_world
+        form = choice.small_world
         return small_world(
             people,
-            world.ties,
-            world.rewire,
-            luck,
-            weak_share=world.weak_share,
-            rewired_are_weak=world.weak is not None,
+            form.ties,
+            form.rewire,
+            streams,
+            weak_share=form.weak_share,
+            rewired_are_weak=form.weak is not None,
         )
     if choice.scale_free is not None:
-        return scale_free(people, choice.scale_free.ties, luck, weak_share=choice.scale_free.weak_share)
+        return scale_free(people, choice.scale_free.ties, streams, weak_share=choice.scale_free.weak_share)
     if choice.blocks is not None:
-        kinds = choice.blocks
-        return blocks(segment, kinds.ties, kinds.within, luck, weak_share=kinds.weak_share)
+        block_form = choice.blocks
+        return generate_block_network(
+            segment, block_form.ties, block_form.within, streams, weak_share=block_form.weak_share
+        )
     raise ValueError("a network in a file is read, not made")
 
 
-def expected_ties(choice: NetworkForm | Literal["none"], people: int) -> TieNumbers:
-    """Ties of the network that `made_network` would make, without making it.
+def estimate_degree_statistics(choice: NetworkForm | Literal["none"], people: int) -> DegreeStatistics:
+    """Ties of the network that `generate_network` would make, without making it.
 
     References
     ----------
@@ -216,14 +224,14 @@ def expected_ties(choice: NetworkForm | Literal["none"], people: int) -> TieNumb
     network the mean square of people's ties grows with the logarithm of its size (Barabási & Albert 1999).
     """
     if isinstance(choice, str):
-        return TieNumbers(0.0, 0.0)
+        return DegreeStatistics(0.0, 0.0)
     if choice.scale_free is not None:
         each = choice.scale_free.ties / 2
         onward = each + (each + 1) * math.log((2 * people - each) / (each + 2)) / 2 - 1
-        return TieNumbers(choice.scale_free.ties, onward)
+        return DegreeStatistics(choice.scale_free.ties, onward)
     if choice.small_world is not None:
         ties, rewired = choice.small_world.ties, choice.small_world.rewire
-        return TieNumbers(ties, ties - 1 + rewired * (2 - rewired) / 2)
+        return DegreeStatistics(ties, ties - 1 + rewired * (2 - rewired) / 2)
     if choice.blocks is not None:
-        return TieNumbers(choice.blocks.ties, choice.blocks.ties - 0.5)
+        return DegreeStatistics(choice.blocks.ties, choice.blocks.ties - 0.5)
     raise ValueError("a network in a file is read, not made")

@@ -86,18 +86,18 @@ Range = Annotated[
     WithJsonSchema({"type": "string", "pattern": "^.+ to .+$"}),
 ]
 """Two numbers between which something plausibly lies; written ``0.03 to 0.2``."""
-OF_MAP = ("map.arrivals", "map.service", "map.margin_per_year")
+MAP_FACTOR_PATHS = ("map.arrivals", "map.service", "map.margin_per_year")
 """Numbers of the map that worlds multiply by a factor."""
-OF_MODEL = "market.word_of_mouth."
+MODEL_PATH_PREFIX = "market.word_of_mouth."
 """Prefix of the ranges for parameters of the word-of-mouth models."""
-_SAMPLED_OF_MODEL = (
+_SAMPLED_MODEL_KEYS = (
     "threshold.share",
     "threshold.retold",
     "reviews.posted",
     "reviews.half_life_months",
     "reviews.per_star",
 )
-MOST_UNKNOWN = 16
+MAX_UNCERTAIN_PARAMETERS = 16
 """Numbers of which worlds can be spread evenly."""
 
 
@@ -115,7 +115,7 @@ class SatisfactionRules(Strictly):
     )
 
 
-class LadderRules(Strictly):
+class LoyaltyTierRules(Strictly):
     """The rungs of loyalty: satisfaction from which on each is reached."""
 
     enthusiast: Score = Field(description="Lowest satisfaction of enthusiasts.")
@@ -129,7 +129,7 @@ class LadderRules(Strictly):
     )
 
 
-class TellingRules(Strictly):
+class StoryRules(Strictly):
     """Who tells how many people."""
 
     good_above: Score = Field(description="A visit that scores more than this is good.")
@@ -152,7 +152,7 @@ class TellingRules(Strictly):
     )
 
 
-class HearingRules(Strictly):
+class ReputationRules(Strictly):
     """Effect of a story on those who hear it."""
 
     strong: Share = Field(description="Weight of one story from a strong tie.")
@@ -160,7 +160,7 @@ class HearingRules(Strictly):
     fading: Share = Field(description="Share of what was heard that is forgotten each month.")
 
 
-class HarmLeft(Strictly):
+class ResidualHarm(Strictly):
     """Share of a bad visit's harm that is left after the bank's answer to the complaint."""
 
     none: Share = Field(description="No answer.")
@@ -179,7 +179,7 @@ class ComplaintRules(Strictly):
         description="Number of people whom one public complaint reaches, however large the market."
     )
     recovery: Recovery = Field(description="What a complaint leads to: none, unresolved, slow or fast.")
-    harm_left: HarmLeft = Field(description="Share of the visit's harm that is left, by recovery.")
+    harm_left: ResidualHarm = Field(description="Share of the visit's harm that is left, by recovery.")
     lessons: Share = Field(
         description="What the bank learns from complaints: added to every later score for each one "
         "resolved per 100 customers."
@@ -187,7 +187,7 @@ class ComplaintRules(Strictly):
     lessons_most: Share = Field(description="Most that the bank learns from complaints in all.")
 
 
-class LeavingRules(Strictly):
+class ChurnRules(Strictly):
     """Who leaves when: yearly hazards by reason."""
 
     per_year: ShareIfKnown = Field(
@@ -254,7 +254,7 @@ class LeavingRules(Strictly):
     )
 
 
-class ChoosingRules(Strictly):
+class BankChoiceRules(Strictly):
     """How people choose who look for a bank."""
 
     by_reputation: Share = Field(description="Share who choose the bank of which they have heard the best.")
@@ -300,17 +300,17 @@ class Behaviour(ExperienceRules):
     description: Text = Field("", description="What it rests on.")
     preset: Text = Field("", description="The preset that has whatever is not written here.")
     satisfaction: SatisfactionRules = Field(description="How scores move satisfaction.")
-    ladder: LadderRules = Field(description="The rungs of loyalty.")
-    telling: TellingRules = Field(description="Who tells how many.")
-    hearing: HearingRules = Field(description="What a story does.")
+    ladder: LoyaltyTierRules = Field(description="The rungs of loyalty.")
+    telling: StoryRules = Field(description="Who tells how many.")
+    hearing: ReputationRules = Field(description="What a story does.")
     complaints: ComplaintRules = Field(description="Consequences of a bad visit.")
-    leaving: LeavingRules = Field(description="Who leaves when.")
-    choosing: ChoosingRules = Field(description="Who chooses which bank.")
+    leaving: ChurnRules = Field(description="Who leaves when.")
+    choosing: BankChoiceRules = Field(description="Who chooses which bank.")
     money: MoneyRules = Field(description="Cost and worth of customers.")
     survey: SurveyRules = Field(SurveyRules.model_construct(), description="What the bank's own survey says.")
     worlds: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
         {},
-        max_length=MOST_UNKNOWN,
+        max_length=MAX_UNCERTAIN_PARAMETERS,
         description="What nobody knows, and its plausible range: each replication of a market draws its "
         "own values. Constants under one name go together.",
         examples=[{"leaving": {"leaving.per_year": "0.03 to 0.2"}}],
@@ -323,14 +323,14 @@ class Behaviour(ExperienceRules):
     )
 
 
-_SUMS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
+_SUM_TO_ONE_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("visits",), ("peak", "end", "mean")),
     (("complaints",), ("grumble", "complain", "media")),
     (("choosing",), ("by_reputation", "by_strength", "by_convenience")),
 )
 """Shares that sum to 1: where they stand and what they are called."""
 
-_ORDERS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
+_ASCENDING_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("encounters", "attentive"), ("low", "high")),
     (("encounters", "indifferent"), ("low", "high")),
     (("encounters", "linear"), ("worst", "best")),
@@ -341,42 +341,44 @@ _ORDERS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
 )
 """Numbers of which each is at most the next."""
 
-_BELOW_ONE: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("leaving", "per_year"))
+_BELOW_ONE_KEYS: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("leaving", "per_year"))
 """Shares whose logarithm of the rest is taken."""
 
 
-def check_behaviour(document: Document, doubtful: frozenset[Loc]) -> list[Problem]:
+def check_behaviour(document: Document, invalid: frozenset[Loc]) -> list[Problem]:
     """Find what is wrong among the constants of a behaviour, each of which may be right alone.
 
     Parameters
     ----------
     document : the behaviour as plain data with places.
-    doubtful : locations that are wrong already; whatever depends on them is not spoken of.
+    invalid : locations that are wrong already; whatever depends on them is not spoken of.
 
     Returns
     -------
     All problems. One about several constants points at the first of them that was changed, if any was.
     """
-    checks = _sums, _orders, _shares, _ranges
-    return [problem for check in checks for problem in check(document, doubtful)]
+    checks = _check_sums, _check_order, _check_below_one, _check_ranges
+    return [problem for check in checks for problem in check(document, invalid)]
 
 
-def _sums(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
-    for loc, names in _SUMS:
-        values = _numbers(document, loc, names, doubtful)
+def _check_sums(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
+    for loc, names in _SUM_TO_ONE_KEYS:
+        values = _get_numbers(document, loc, names, invalid)
         if values is not None and abs(sum(values) - 1) > SHARES_TOLERANCE:
             problem = filled("{} must sum to 1", ", ".join(names))
-            yield problem_at(document, _blamed(document, loc, names), problem, f"{sum(values):.6g}", key=True)
+            yield problem_at(
+                document, _locate_error(document, loc, names), problem, f"{sum(values):.6g}", key=True
+            )
 
 
-def _orders(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
-    for loc, names in _ORDERS:
+def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
+    for loc, names in _ASCENDING_KEYS:
         for lower, upper in pairwise(names):
-            values = _numbers(document, loc, (lower, upper), doubtful)
+            values = _get_numbers(document, loc, (lower, upper), invalid)
             if values is not None and values[0] > values[1]:
-                place = _blamed(document, loc, (lower, upper), otherwise=lower)
-                blamed = place[-1] if len(place) > len(loc) else lower
-                limit = upper if blamed == lower else lower
+                place = _locate_error(document, loc, (lower, upper), default=lower)
+                culprit = place[-1] if len(place) > len(loc) else lower
+                limit = upper if culprit == lower else lower
                 bound = look_up(document.data, (*loc, limit))
                 problem = filled("at least {} ({}) is required", dotted((*loc, limit)), show(bound))
                 if limit == upper:
@@ -384,59 +386,59 @@ def _orders(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
                 yield problem_at(document, place, problem, show(look_up(document.data, place)))
 
 
-def _shares(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
-    for loc in _BELOW_ONE:
-        values = _numbers(document, loc[:-1], (str(loc[-1]),), doubtful)
+def _check_below_one(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
+    for loc in _BELOW_ONE_KEYS:
+        values = _get_numbers(document, loc[:-1], (str(loc[-1]),), invalid)
         if values is not None and values[0] >= 1:
             yield problem_at(document, loc, "a number below 1 is required", show(values[0]))
 
 
-def _ranges(document: Document, doubtful: frozenset[Loc]) -> Iterator[Problem]:
+def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
     """Refuse ranges of what is no constant, and ends that a constant cannot have."""
-    worlds = document.data.get("worlds", {})
-    for name, ranges in worlds.items() if isinstance(worlds, dict) else ():
+    uncertain = document.data.get("worlds", {})
+    for name, ranges in uncertain.items() if isinstance(uncertain, dict) else ():
         for path, text in ranges.items() if isinstance(ranges, dict) else ():
             loc: Loc = ("worlds", name, path)
-            if touches(loc, doubtful):
+            if touches(loc, invalid):
                 continue
-            constant = _constant(path)
-            if constant is None:
-                hint = filled("for example leaving.per_year, or of the map {}", ", ".join(OF_MAP))
+            validator = _find_validator(path)
+            if validator is None:
+                hint = filled("for example leaving.per_year, or of the map {}", ", ".join(MAP_FACTOR_PATHS))
                 yield problem_at(document, loc, "the path of a constant is required", path, hint, key=True)
                 continue
             for end in _parse_range(text):
                 try:
-                    constant.validate_python(end)
+                    validator.validate_python(end)
                 except ValidationError as error:
                     problem = filled("{} cannot be {:g}: {}", path, end, required(error.errors()[0]))
                     yield problem_at(document, loc, problem, text)
                     break
 
 
-def _constant(path: str) -> TypeAdapter[Any] | None:
+def _find_validator(path: str) -> TypeAdapter[Any] | None:
     """What a number of the behaviour or the map may be; None where nothing has that path."""
-    if path in OF_MAP:
+    if path in MAP_FACTOR_PATHS:
         return TypeAdapter(Positive)
     model: Any = Behaviour
     *sections, name = path.split(".")
-    if path.startswith(OF_MODEL) and path.removeprefix(OF_MODEL) in _SAMPLED_OF_MODEL:
+    if path.startswith(MODEL_PATH_PREFIX) and path.removeprefix(MODEL_PATH_PREFIX) in _SAMPLED_MODEL_KEYS:
         model = ThresholdForm if sections[-1] == "threshold" else ReviewsForm
-        return _adapter(model.model_fields[name])
+        return _build_validator(model.model_fields[name])
     for section in sections:
         field = getattr(model, "model_fields", {}).get(section)
         model = None if field is None else field.annotation
     field = getattr(model, "model_fields", {}).get(name) if sections else None
-    return None if field is None else _adapter(field)
+    return None if field is None else _build_validator(field)
 
 
-def _adapter(field: FieldInfo) -> TypeAdapter[Any]:
+def _build_validator(field: FieldInfo) -> TypeAdapter[Any]:
     """Return a validator for the values of a field."""
     allowed: Any = Annotated[(field.annotation, *field.metadata)] if field.metadata else field.annotation
     return TypeAdapter(allowed)
 
 
-def _numbers(
-    document: Document, loc: Loc, names: tuple[str, ...], doubtful: frozenset[Loc]
+def _get_numbers(
+    document: Document, loc: Loc, names: tuple[str, ...], invalid: frozenset[Loc]
 ) -> list[float] | None:
     """Values of several keys, None if one of them is missing or wrong in itself."""
     values = []
@@ -444,15 +446,15 @@ def _numbers(
         value = look_up(document.data, (*loc, name))
         if isinstance(value, bool) or not isinstance(value, int | float):
             return None
-        if touches((*loc, name), doubtful):
+        if touches((*loc, name), invalid):
             return None
         values.append(float(value))
     return values
 
 
-def _blamed(document: Document, loc: Loc, names: tuple[str, ...], otherwise: str = "") -> Loc:
+def _locate_error(document: Document, loc: Loc, names: tuple[str, ...], default: str = "") -> Loc:
     """Return where to point: at the first of the values that was changed from outside the file, if any."""
     for name in names:
         if document.where_key((*loc, name)).file != document.file:
             return (*loc, name)
-    return (*loc, otherwise) if otherwise else loc
+    return (*loc, default) if default else loc

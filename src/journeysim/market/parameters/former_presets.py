@@ -16,70 +16,72 @@ from typing import Any
 from pydantic import BaseModel
 
 from journeysim.journey import Document, Loc, dotted, look_up, split_path
-from journeysim.market.parameters.behaviour import MOST_UNKNOWN, Behaviour
+from journeysim.market.parameters.behaviour import MAX_UNCERTAIN_PARAMETERS, Behaviour
 
-NAMES = frozenset({"behaviour", "description", "preset", "known"})
+METADATA_KEYS = frozenset({"behaviour", "description", "preset", "known"})
 """Keys that say what a behaviour is rather than hold a constant of it."""
 
 Value = float | str
-_TODAY = 2**31
+_CURRENT_VERSION = 2**31
 """Stands above every `RESULTS`."""
 
 
 @dataclass(frozen=True)
-class Former:
+class FormerParameter:
     """A constant, or the range of an unknown one, as earlier presets had it."""
 
     # by the last RESULTS with it: the value in the first preset, and in the second if it had another
-    until: Mapping[int, tuple[Value, ...]]
-    instead: str = ""  # what does its work now; empty for a constant that is still there
+    values_by_version: Mapping[int, tuple[Value, ...]]
+    replacement: str = ""  # what does its work now; empty for a constant that is still there
 
     @property
     def values(self) -> tuple[Value, ...]:
         """Of all presets that shipped; whoever has another one chose it."""
-        return tuple(chain.from_iterable(self.until.values()))
+        return tuple(chain.from_iterable(self.values_by_version.values()))
 
-    def at(self, results: int, preset: int) -> Value | None:
+    def get_value(self, results: int, preset: int) -> Value | None:
         """What a preset, given by its number, had at some `RESULTS`; None: what it has today."""
-        values = next((values for last, values in sorted(self.until.items()) if results <= last), None)
+        values = next(
+            (values for last, values in sorted(self.values_by_version.items()) if results <= last), None
+        )
         return None if values is None else values[min(preset, len(values) - 1)]
 
 
-FORMER: Mapping[str, Former] = {
-    "satisfaction.downwards": Former({3: (2.0,)}),
-    "ladder.promotion_months": Former({3: (12,)}, "leaving.newcomer_months"),
-    "ladder.promotion_visits": Former(
+FORMER_PARAMETERS: Mapping[str, FormerParameter] = {
+    "satisfaction.downwards": FormerParameter({3: (2.0,)}),
+    "ladder.promotion_months": FormerParameter({3: (12,)}, "leaving.newcomer_months"),
+    "ladder.promotion_visits": FormerParameter(
         {3: (3,)}, "satisfaction.later_visit: the rung follows satisfaction alone"
     ),
-    "leaving.per_year": Former({3: (0.15,)}),
-    "leaving.reasons.died": Former({3: (0.01, 0.07)}, "leaving.died, a hazard a year"),
-    "leaving.reasons.moved": Former({3: (0.03,)}, "leaving.moved, a hazard a year"),
-    "leaving.reasons.other_relationships": Former(
+    "leaving.per_year": FormerParameter({3: (0.15,)}),
+    "leaving.reasons.died": FormerParameter({3: (0.01, 0.07)}, "leaving.died, a hazard a year"),
+    "leaving.reasons.moved": FormerParameter({3: (0.03,)}, "leaving.moved, a hazard a year"),
+    "leaving.reasons.other_relationships": FormerParameter(
         {3: (0.05, 0.29)}, "leaving.other_relationships, a hazard a year"
     ),
-    "leaving.reasons.rival": Former({3: (0.09, 0.25)}, "leaving.rival, a hazard a year"),
-    "leaving.reasons.product": Former(
+    "leaving.reasons.rival": FormerParameter({3: (0.09, 0.25)}, "leaving.rival, a hazard a year"),
+    "leaving.reasons.product": FormerParameter(
         {3: (0.14, 0.2)}, "leaving.product, a hazard a year for each unit of harm"
     ),
-    "leaving.reasons.indifferent_staff": Former(
+    "leaving.reasons.indifferent_staff": FormerParameter(
         {3: (0.68, 0.16)}, "leaving.indifferent_staff, a hazard a year for each unit of harm"
     ),
-    "leaving.satisfaction": Former(
+    "leaving.satisfaction": FormerParameter(
         {3: (2.1,)}, "leaving.indifferent_staff, leaving.waiting and leaving.product"
     ),
-    "leaving.attraction": Former({3: (0.5,)}, "leaving.pull"),
-    "leaving.bad_first_visit": Former({3: (3.0,)}, "leaving.newcomer"),
-    "leaving.newcomer": Former({3: (1.6,)}),
-    "leaving.other_relationships": Former({9: (0.0065, 0.0203)}),
-    "leaving.rival": Former({9: (0.0106, 0.0165)}),
-    "leaving.product": Former({9: (0.73, 0.52), 12: (0.71, 0.64)}),
-    "leaving.indifferent_staff": Former({9: (1.8, 0.35), 12: (0.95, 0.25)}),
-    "leaving.heard": Former({12: (0.9,)}),
-    "telling.intensity": Former({16: (0.0,)}),
-    "leaving.contagion_strong": Former({16: (1.0,)}),
-    "leaving.waiting": Former({9: (0.65, 0.87)}),
-    'worlds.margin."map.margin_per_year"': Former({12: ("0.5 to 1.5",)}),
-    'worlds.word_of_mouth."leaving.heard"': Former({12: ("0 to 1.8",)}),
+    "leaving.attraction": FormerParameter({3: (0.5,)}, "leaving.pull"),
+    "leaving.bad_first_visit": FormerParameter({3: (3.0,)}, "leaving.newcomer"),
+    "leaving.newcomer": FormerParameter({3: (1.6,)}),
+    "leaving.other_relationships": FormerParameter({9: (0.0065, 0.0203)}),
+    "leaving.rival": FormerParameter({9: (0.0106, 0.0165)}),
+    "leaving.product": FormerParameter({9: (0.73, 0.52), 12: (0.71, 0.64)}),
+    "leaving.indifferent_staff": FormerParameter({9: (1.8, 0.35), 12: (0.95, 0.25)}),
+    "leaving.heard": FormerParameter({12: (0.9,)}),
+    "telling.intensity": FormerParameter({16: (0.0,)}),
+    "leaving.contagion_strong": FormerParameter({16: (1.0,)}),
+    "leaving.waiting": FormerParameter({9: (0.65, 0.87)}),
+    'worlds.margin."map.margin_per_year"': FormerParameter({12: ("0.5 to 1.5",)}),
+    'worlds.word_of_mouth."leaving.heard"': FormerParameter({12: ("0 to 1.8",)}),
 }
 """By path. Whoever changes or removes a constant or a range of a preset adds what it was."""
 
@@ -91,7 +93,7 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 """Parameters of effects that earlier versions did not have, and that the default preset switches off."""
 
 
-def range_of_effect(effect: Loc) -> Loc:
+def locate_effect_range(effect: Loc) -> Loc:
     """Return where a behaviour has the uncertainty range of one of the `ADDED_EFFECTS`."""
     return "worlds", "word_of_mouth", dotted(effect)
 
@@ -102,20 +104,20 @@ def with_added_effects(behaviour: Document, preset: Document) -> Document:
     for effect in ADDED_EFFECTS:
         if look_up(data, effect) is not None:
             continue
-        for loc in (effect, range_of_effect(effect)):
+        for loc in (effect, locate_effect_range(effect)):
             section, value = look_up(data, loc[:-1]), look_up(preset.data, loc)
             if isinstance(section, dict) and value is not None and loc[-1] not in section:
                 section[loc[-1]], marks[loc] = value, preset.marks[loc]
     return replace(behaviour, data=data, marks=marks)
 
 
-def replacement(path: str) -> str:
+def find_replacement(path: str) -> str:
     """What does the work of a constant that is gone; empty for any other path."""
-    former = FORMER.get(path)
-    return "" if former is None else former.instead
+    former = FORMER_PARAMETERS.get(path)
+    return "" if former is None else former.replacement
 
 
-def of_former_preset(
+def find_outdated_defaults(
     behaviour: Mapping[str, Any], preset: Mapping[str, Any], number: int, results: int | None
 ) -> frozenset[Loc]:
     """What a behaviour has from its preset, and the preset has otherwise today.
@@ -127,26 +129,31 @@ def of_former_preset(
     results : RESULTS of the version that kept it; None: those whose preset is most like it.
     """
     known = behaviour.get("known")
-    there: dict[Loc, Former] = {
+    present: dict[Loc, FormerParameter] = {
         tuple(split_path(path)): former
-        for path, former in FORMER.items()
+        for path, former in FORMER_PARAMETERS.items()
         if look_up(behaviour, split_path(path)) is not None
         and not (isinstance(known, list) and path in known)
     }
 
-    def kept_from_preset(results: int) -> frozenset[Loc]:
-        had = {loc: former.at(results, number) for loc, former in there.items()}
-        today = {loc: look_up(preset, loc) for loc, value in had.items() if value is None}
-        return frozenset(loc for loc, value in (had | today).items() if value == look_up(behaviour, loc))
+    def find_preset_values(results: int) -> frozenset[Loc]:
+        former_values = {loc: former.get_value(results, number) for loc, former in present.items()}
+        today = {loc: look_up(preset, loc) for loc, value in former_values.items() if value is None}
+        return frozenset(
+            loc for loc, value in (former_values | today).items() if value == look_up(behaviour, loc)
+        )
 
     if results is None:
-        times = {_TODAY, *chain.from_iterable(former.until for former in FORMER.values())}
-        results = max(sorted(times, reverse=True), key=lambda time: len(kept_from_preset(time)))
-    today = kept_from_preset(_TODAY)
-    return frozenset(loc for loc in kept_from_preset(results) - today if not there[loc].instead)
+        versions = {
+            _CURRENT_VERSION,
+            *chain.from_iterable(former.values_by_version for former in FORMER_PARAMETERS.values()),
+        }
+        results = max(sorted(versions, reverse=True), key=lambda version: len(find_preset_values(version)))
+    today = find_preset_values(_CURRENT_VERSION)
+    return frozenset(loc for loc in find_preset_values(results) - today if not present[loc].replacement)
 
 
-def is_whole(behaviour: object) -> bool:
+def has_all_sections(behaviour: object) -> bool:
     """Whether a behaviour has every section, as the scenarios that runs keep."""
     sections = {
         name
@@ -158,71 +165,73 @@ def is_whole(behaviour: object) -> bool:
     return isinstance(behaviour, dict) and sections <= behaviour.keys()
 
 
-def completed(behaviour: Document, preset: Document) -> tuple[Document, tuple[str, ...]]:
+def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, tuple[str, ...]]:
     """A behaviour with what it lacks as its preset has it, and the paths of what it lacked."""
-    lacking = tuple(_lacking(behaviour.data, preset.data, ()))
-    if not lacking:
+    missing = tuple(_find_missing_keys(behaviour.data, preset.data, ()))
+    if not missing:
         return behaviour, ()
-    data = _joined(behaviour.data, preset.data)
+    data = _merge_with_preset(behaviour.data, preset.data)
     if isinstance(own := behaviour.data.get("worlds"), dict):
         # Somebody's own unknowns go before new ones of the preset, but each is drawn by its place there.
-        worlds = dict(islice(data["worlds"].items(), max(MOST_UNKNOWN, len(own))))
-        data["worlds"] = {name: worlds[name] for name in preset.data["worlds"] if name in worlds} | worlds
+        uncertain = dict(islice(data["worlds"].items(), max(MAX_UNCERTAIN_PARAMETERS, len(own))))
+        data["worlds"] = {
+            name: uncertain[name] for name in preset.data["worlds"] if name in uncertain
+        } | uncertain
     places = {loc: place for loc, place in preset.marks.items() if look_up(behaviour.data, loc) is None}
-    return replace(behaviour, data=data, marks={**places, **behaviour.marks}), tuple(map(dotted, lacking))
+    return replace(behaviour, data=data, marks={**places, **behaviour.marks}), tuple(map(dotted, missing))
 
 
-def _lacking(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> Iterator[Loc]:
+def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> Iterator[Loc]:
     """Locations of the constants of a preset that a behaviour does not have."""
     for key, value in preset.items():
-        if not loc and key in NAMES:
+        if not loc and key in METADATA_KEYS:
             continue
         if isinstance(value, dict):
             if isinstance(inner := behaviour.get(key, {}), dict):
-                yield from _lacking(inner, value, (*loc, key))
+                yield from _find_missing_keys(inner, value, (*loc, key))
         elif key not in behaviour:
             yield (*loc, key)
 
 
-def _joined(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) -> dict[str, Any]:
+def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) -> dict[str, Any]:
     """The behaviour's own values in its own order, then the preset's."""
     combined = {
-        key: _joined(value, preset[key])
+        key: _merge_with_preset(value, preset[key])
         if isinstance(value, dict) and isinstance(preset.get(key), dict)
         else value
         for key, value in behaviour.items()
     }
     return combined | {
-        key: value for key, value in preset.items() if key not in behaviour and key not in NAMES
+        key: value for key, value in preset.items() if key not in behaviour and key not in METADATA_KEYS
     }
 
 
-def without(document: Document, gone: frozenset[Loc]) -> Document:
+def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
     """A behaviour without some of its constants, and without sections that held nothing else."""
 
-    def kept(data: Any, loc: Loc) -> Any:
+    def prune(data: Any, loc: Loc) -> Any:
         if not isinstance(data, dict):
             return data
-        inner = {key: kept(value, (*loc, key)) for key, value in data.items() if (*loc, key) not in gone}
+        inner = {key: prune(value, (*loc, key)) for key, value in data.items() if (*loc, key) not in removed}
         return {key: value for key, value in inner.items() if value != {} or data[key] == {}}
 
-    return replace(document, data=kept(document.data, ()))
+    return replace(document, data=prune(document.data, ()))
 
 
-def unknown_constants(data: Any, model: type[BaseModel], loc: Loc = ()) -> Iterator[Loc]:
+def find_unknown_keys(data: Any, model: type[BaseModel], loc: Loc = ()) -> Iterator[Loc]:
     """Locations of the single values in a behaviour that its format does not know."""
     for key, value in data.items() if isinstance(data, dict) else ():
         field = model.model_fields.get(key)
         inner = None if field is None else field.annotation
         if field is None:
-            yield from _leaves(value, (*loc, key))
+            yield from _iter_leaf_locations(value, (*loc, key))
         elif isinstance(inner, type) and issubclass(inner, BaseModel):
-            yield from unknown_constants(value, inner, (*loc, key))
+            yield from find_unknown_keys(value, inner, (*loc, key))
 
 
-def _leaves(value: Any, loc: Loc) -> Iterator[Loc]:
+def _iter_leaf_locations(value: Any, loc: Loc) -> Iterator[Loc]:
     if not isinstance(value, dict):
         yield loc
         return
     for key, inner in value.items():
-        yield from _leaves(inner, (*loc, key))
+        yield from _iter_leaf_locations(inner, (*loc, key))

@@ -119,7 +119,7 @@ class WordOfMouthForm(Strictly):
         return {key: form for key, form in sections.items() if form is not None}
 
 
-class Event(Strictly):
+class EventForm(Strictly):
     """A story that becomes public on a date, such as a viral video, and is retold from month to month."""
 
     date: DateText = Field(description="The day on which it appears.", examples=["2027-03-10"])
@@ -140,11 +140,11 @@ class Event(Strictly):
     )
 
 
-NO_EFFECT = {"churn": 1.0, "win_back": 0.0, "referral": 0.0, "stars": 0.0}
+NEUTRAL_EFFECT_SIZES = {"churn": 1.0, "win_back": 0.0, "referral": 0.0, "stars": 0.0}
 """The effects that a programme can have, each with the size at which it changes nothing."""
 
 
-_REFERRED_CHURN = 0.82
+_DEFAULT_REFERRED_CHURN = 0.82
 
 
 class Programme(Strictly):
@@ -172,7 +172,7 @@ class Programme(Strictly):
         examples=[3],
     )
     referred_churn: NotNegative = Field(
-        _REFERRED_CHURN,
+        _DEFAULT_REFERRED_CHURN,
         description="Factor on the hazard of leaving for another bank of the customers whom `referral` wins. "
         "The default is 18% less churn (Schmitt, Skiera & Van den Bulte 2011).",
         examples=[1],
@@ -204,13 +204,13 @@ class Programme(Strictly):
 
     @model_validator(mode="after")
     def _check_effect(self) -> Self:
-        if sum(getattr(self, name) is not None for name in NO_EFFECT) != 1:
+        if sum(getattr(self, name) is not None for name in NEUTRAL_EFFECT_SIZES) != 1:
             raise fault("exactly one of churn, win_back, referral and stars is required")
         if self.after_months and self.win_back is None:
             raise fault("after_months has no effect without win_back")
         if self.up_to_stars != 5 and self.stars is None:
             raise fault("up_to_stars has no effect without stars")
-        if self.referred_churn != _REFERRED_CHURN and self.referral is None:
+        if self.referred_churn != _DEFAULT_REFERRED_CHURN and self.referral is None:
             raise fault("referred_churn has no effect without referral")
         if self.from_ is not None and self.until is not None and self.until < self.from_:
             raise fault("until is earlier than from", "swap the two dates")
@@ -219,7 +219,7 @@ class Programme(Strictly):
     @property
     def effect(self) -> str:
         """The key of the programme's effect, such as ``win_back``."""
-        return next(name for name in NO_EFFECT if getattr(self, name) is not None)
+        return next(name for name in NEUTRAL_EFFECT_SIZES if getattr(self, name) is not None)
 
     @property
     def size(self) -> float:

@@ -11,7 +11,7 @@ import numpy as np
 from journeysim.branch import CaseTotals, count_warm_up_days
 from journeysim.journey import Journey, has_values
 from journeysim.market.customers.state import OURS
-from journeysim.market.projection.money import LATELY, MONTHS_AHEAD, extrapolate
+from journeysim.market.projection.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray
 
@@ -19,43 +19,48 @@ _DAYS_PER_MONTH = 365.25 / MONTHS_PER_YEAR
 
 
 @dataclass(frozen=True)
-class CaseMoney:
+class CaseCashFlow:
     """Outcome values less step costs in each simulated month; both of shape (months,)."""
 
-    earned: FloatArray  # of the outcomes reached and the steps taken in the month
+    realised: FloatArray  # of the outcomes reached and the steps taken in the month
     # what the cases that are open will still bring. By Little's law, this is the daily flow of money times
     # the age of the case that it belongs to.
-    open: FloatArray
+    pending: FloatArray
 
     @classmethod
-    def from_totals(cls, months: Sequence[CaseTotals]) -> CaseMoney:
+    def from_totals(cls, months: Sequence[CaseTotals]) -> CaseCashFlow:
         """Take the money from the sums of each month's cases."""
         return cls(
             np.array([month.value - month.step_cost for month in months]),
             np.array([month.value_days - month.step_cost_days for month in months]) / _DAYS_PER_MONTH,
         )
 
-    def cash(self, baseline: CaseMoney, in_force: FloatArray) -> FloatArray:
-        """Return the cash of each of `MONTHS_AHEAD` months; the last includes the cases that are still open.
+    def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
+        """Return the cash of each of `NPV_MONTHS` months; the last includes the cases that are still open.
 
         Without these, a faster decision would seem to create sales, although it only brings them forward.
 
         Parameters
         ----------
-        in_force : shape (`MONTHS_AHEAD`,), how far the option's changes hold in each month, from 0 to 1.
+        in_force : shape (`NPV_MONTHS`,), how far the option's changes hold in each month, from 0 to 1.
         """
-        if len(self.earned) >= MONTHS_AHEAD:
-            cash, still_open = self.earned[:MONTHS_AHEAD].copy(), self.open[:MONTHS_AHEAD][-LATELY:].mean()
+        if len(self.realised) >= NPV_MONTHS:
+            cash, still_open = (
+                self.realised[:NPV_MONTHS].copy(),
+                self.pending[:NPV_MONTHS][-RECENT_MONTHS:].mean(),
+            )
         else:
-            cash = np.concatenate([self.earned, extrapolate(self.earned, baseline.earned, in_force)])
-            still_open = extrapolate(self.open, baseline.open, in_force)[-1]
+            cash = np.concatenate(
+                [self.realised, extrapolate_amounts(self.realised, baseline.realised, in_force)]
+            )
+            still_open = extrapolate_amounts(self.pending, baseline.pending, in_force)[-1]
         cash[-1] += still_open
         return cash
 
 
-def count_case_months(market: Market) -> int:
+def count_case_warm_up_months(market: Market) -> int:
     """Return the months that the slowest need of any bank takes to reach its steady state."""
-    maps = (journey for bank in range(len(market.banks)) for journey in _maps(market, bank))
+    maps = (journey for bank in range(len(market.banks)) for journey in _iter_maps(market, bank))
     days = max(map(count_warm_up_days, maps), default=0)
     return ceil(days / _DAYS_PER_MONTH)
 
@@ -66,15 +71,15 @@ def has_unsettled_cases(option: Market, baseline: Market) -> bool:
     After a change, the cases that began before it still end for a while. A shorter delay, for example, brings
     a single wave of successes, which must not be carried forward as a monthly gain.
     """
-    maps = (*_maps(option, OURS), *_maps(baseline, OURS))
+    maps = (*_iter_maps(option, OURS), *_iter_maps(baseline, OURS))
     if option is baseline or not any(has_values(each) or _has_step_costs(each) for each in maps):
         return False
     months = ceil(max(map(count_warm_up_days, maps)) / _DAYS_PER_MONTH)
     has_period = any(branch.period is not None for branch in option.banks[OURS].branches)
-    return months > 0 and (has_period or option.months < months + LATELY)
+    return months > 0 and (has_period or option.months < months + RECENT_MONTHS)
 
 
-def _maps(market: Market, bank: int) -> Iterator[Journey]:
+def _iter_maps(market: Market, bank: int) -> Iterator[Journey]:
     for branch in market.banks[bank].branches:
         yield from (journey for journey in (branch.journey, branch.usual) if journey is not None)
 

@@ -13,55 +13,62 @@ import numpy as np
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.churn import solve_factor
-from journeysim.market.dynamics.flows import RETAINED
-from journeysim.market.dynamics.option_state import World
+from journeysim.market.dynamics.churn import solve_hazard_factor
+from journeysim.market.dynamics.flows import RETAINED_COHORT
+from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.dynamics.programmes import is_active
 from journeysim.market.projection.month import simulate_month
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 
 _MAX_PILOT_RUNS = 3
-_LAST_CORRECTION = 0.015
+_RETENTION_TOLERANCE = 0.015
 """Error in the retained share below which the correction needs no further pilot run to confirm it."""
 _MAX_FACTOR = 3.0
 """Limit of one correction, for segments whose churn hardly responds, as under a custom hazard."""
 
 
-def calibrate_segment_churn(world: World, luck: RandomStreams) -> None:
-    """Scale the frozen constants so that the baseline loses what `churn_per_year` says; changes ``world``."""
-    market, state = world.market, world.state
+def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> None:
+    """Scale the frozen constants so that the baseline loses what `churn_per_year` says; changes ``baseline``."""
+    market, state = baseline.market, baseline.state
     numbers = [market.segments.index(name) for name in market.churn_per_year]
-    segments = [number for number in numbers if world.at_start[number]]
+    segments = [number for number in numbers if baseline.initial_customers[number]]
     months = min(market.months, MONTHS_PER_YEAR)
     for _ in range(_MAX_PILOT_RUNS if segments else 0):
-        retained = _run_pilot(world, months, luck).customers[RETAINED] / np.maximum(world.at_start, 1)
-        scale, error = world.constants.usual.scale.copy(), 0.0
+        retained = _run_pilot(baseline, months, streams).customers[RETAINED_COHORT] / np.maximum(
+            baseline.initial_customers, 1
+        )
+        scale, error = baseline.calibration.churn.scale.copy(), 0.0
         for segment in segments:
-            curve, members = world.curves[segment], (state.bank == OURS) & (state.segment == segment)
+            curve, members = (
+                baseline.tenure_curves[segment],
+                (state.bank == OURS) & (state.segment == segment),
+            )
             propensity = np.ones(1) if state.propensity is None else state.propensity[members]
-            shares = float(curve.retained(months)), float(retained[segment])
+            shares = float(curve.retained_share(months)), float(retained[segment])
             involuntary = curve.involuntary * months / MONTHS_PER_YEAR
-            wanted, found = (
-                solve_factor(propensity, max(-np.log(max(share, 1e-9)) - involuntary, 1e-12))
+            target, simulated = (
+                solve_hazard_factor(propensity, max(-np.log(max(share, 1e-9)) - involuntary, 1e-12))
                 for share in shares
             )
-            scale[:, segment] *= np.clip(wanted / found, 1 / _MAX_FACTOR, _MAX_FACTOR)
+            scale[:, segment] *= np.clip(target / simulated, 1 / _MAX_FACTOR, _MAX_FACTOR)
             error = max(error, abs(shares[0] - shares[1]))
-        world.constants = replace(world.constants, usual=replace(world.constants.usual, scale=scale))
-        if error < _LAST_CORRECTION:
+        baseline.calibration = replace(
+            baseline.calibration, churn=replace(baseline.calibration.churn, scale=scale)
+        )
+        if error < _RETENTION_TOLERANCE:
             break
 
 
-def _run_pilot(world: World, months: int, luck: RandomStreams) -> World:
+def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> OptionState:
     """Return a copy of the baseline after some months of the horizon."""
-    pilot = world.branch_out(replace(world.alternative, market=_without_plans(world.market)))
-    timeline = world.market.timeline
+    pilot = baseline.fork(replace(baseline.spec, market=_remove_future_changes(baseline.market)))
+    timeline = baseline.market.timeline
     for month in range(timeline.horizon, timeline.horizon + months):
-        simulate_month(pilot, timeline, month, luck, DrawCache())
+        simulate_month(pilot, timeline, month, streams, DrawCache())
     return pilot
 
 
-def _without_plans(market: Market) -> Market:
+def _remove_future_changes(market: Market) -> Market:
     """Return the market without events, new rivals and later programmes, which today's churn excludes."""
     return replace(
         market,

@@ -8,143 +8,160 @@ from dataclasses import replace
 import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
-from journeysim.market.customers.satisfaction import join
+from journeysim.market.customers.satisfaction import join_bank
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.banks import BranchAtWork, Guests
+from journeysim.market.dynamics.banks import DisplacedCustomers, SimulatedBranch
 from journeysim.market.dynamics.flows import transfer_to_us
-from journeysim.market.dynamics.option_state import World, banks_open
+from journeysim.market.dynamics.option_state import OptionState, build_choice_set
 from journeysim.market.dynamics.visit_demand import compute_visit_frequency
 from journeysim.units import FloatArray, IntArray
 
-TO_ANOTHER_BRANCH = 0.4
+OTHER_BRANCH_DISTANCE = 0.4
 """How far customers of a closed branch have to another one of ours, where 1 is too far: assumption."""
 
 
-def welcome(world: World, luck: RandomStreams, month: int) -> None:
+def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -> None:
     """Make people of other banks our customers as a month of the horizon begins, each as likely as any other.
 
     Everybody has the same luck in all options: where more people join, those of the others are among them.
     """
-    state, wanted = world.state, world.alternative.joining_by_month[month]
-    if wanted == 0:
+    state, count = option.state, option.spec.joiners_by_month[month]
+    if count == 0:
         return
-    theirs = np.flatnonzero((state.bank != OURS) & (world.distance < 1))
-    joining = theirs[np.argsort(_luck_of(theirs, "joins", luck, month), kind="stable")[:wanted]]
-    world.customers = transfer_to_us(world.customers, world.count(joining))
-    join(state, joining, np.full(joining.size, OURS))
-    if world.trace is not None:
-        world.trace.moves.append(
+    candidates = np.flatnonzero((state.bank != OURS) & (option.distance < 1))
+    joining = candidates[
+        np.argsort(_draw_uniforms(candidates, "joins", streams, month), kind="stable")[:count]
+    ]
+    option.customers = transfer_to_us(option.customers, option.count_people(joining))
+    join_bank(state, joining, np.full(joining.size, OURS))
+    if option.trace is not None:
+        option.trace.moves.append(
             {"month": month, "left": joining[:0], "reason": joining[:0], "joined": joining}
         )
     # Options have the array in common until somebody joins.
-    world.joined = world.joined.copy()
-    world.joined[month] = np.bincount(state.segment[joining], minlength=len(world.market.segments))
+    option.new_customers = option.new_customers.copy()
+    option.new_customers[month] = np.bincount(state.segment[joining], minlength=len(option.market.segments))
 
 
-def suit_month(world: World, luck: RandomStreams, month: int, since: int) -> None:
-    """Set what customers pay in a month, and let those stay away whom it does not suit; changes ``world``.
+def update_prices_and_access(option: OptionState, streams: RandomStreams, month: int, elapsed: int) -> None:
+    """Set what customers pay in a month, and let those stay away whom it does not suit; changes ``option``.
 
     Parameters
     ----------
     month : its number, from the start of the burn-in.
-    since : months since options began.
+    elapsed : months since options began.
     """
-    if world.usual is not None:
-        world.price = np.log(world.market.prices_beside(world.usual, since))
-    branches = world.ours()
-    varies = any(branch.who_comes.varies for branch in branches)
-    if since == 0 or varies:
-        _find_distances(world, luck, month, always=not varies)
-    _send_on(branches, month)
+    if option.baseline_market is not None:
+        option.log_price_ratio = np.log(option.market.prices_beside(option.baseline_market, elapsed))
+    branches = option.get_our_branches()
+    varies = any(branch.demand.varies_by_month for branch in branches)
+    if elapsed == 0 or varies:
+        _update_distances(option, streams, month, is_permanent=not varies)
+    _redirect_customers(branches, month)
 
 
-def _find_distances(world: World, luck: RandomStreams, month: int, *, always: bool) -> None:
+def _update_distances(option: OptionState, streams: RandomStreams, month: int, *, is_permanent: bool) -> None:
     """Find whom an option's branches and hours suit no longer, or newly; the first no longer come.
 
     Parameters
     ----------
-    always : whether this is so in all months.
+    is_permanent : whether this is so in all months.
     """
-    branches, state, segments = world.ours(), world.state, len(world.market.segments)
-    another_time = world.behaviour.choosing.another_time
-    kept, added = np.ones((len(branches), segments)), np.zeros((len(branches), segments))
-    closed = np.array([branch.who_comes.has_closed(month) for branch in branches], dtype=bool)
-    world.has_closed = bool(closed.all())
+    branches, state, segments = option.get_our_branches(), option.state, len(option.market.segments)
+    reschedule_share = option.behaviour.choosing.another_time
+    retained_share, added = np.ones((len(branches), segments)), np.zeros((len(branches), segments))
+    closed = np.array([branch.demand.has_closed(month) for branch in branches], dtype=bool)
+    option.has_closed = bool(closed.all())
     for number, branch in enumerate(branches):
-        if branch.who_comes.as_usual:
+        if branch.demand.is_unchanged:
             continue
-        visits = branch.who_comes.in_all if always else branch.who_comes.expected.get(month)
+        visits = branch.demand.total_visits if is_permanent else branch.demand.changed_visits.get(month)
         if visits is not None:
-            if closed[number] and not world.has_closed:
-                visits = visits.beside_another_branch(another_time)
-            kept[number] = np.minimum(visits.ratio, 1.0)
+            if closed[number] and not option.has_closed:
+                visits = visits.beside_another_branch(reschedule_share)
+            retained_share[number] = np.minimum(visits.ratio, 1.0)
             # Others come in place of those whom the new hours do not suit.
             new = np.maximum(visits.added - visits.lost, 0.0)
             more = np.divide(new, visits.usual, out=np.zeros(segments), where=visits.usual > 0)
-            added[number] = (1 - another_time) * more
-    if np.count_nonzero(banks_open(world, 0).open) < 2:
-        kept[:], added[:] = 1.0, 0.0  # there is nowhere else to go
-    if (kept == 1).all() and not added.any() and not closed.any():
-        if world.distance.any():
-            world.distance = np.zeros_like(world.distance)
+            added[number] = (1 - reschedule_share) * more
+    if np.count_nonzero(build_choice_set(option, 0).is_open) < 2:
+        retained_share[:], added[:] = 1.0, 0.0  # there is nowhere else to go
+    if (retained_share == 1).all() and not added.any() and not closed.any():
+        if option.distance.any():
+            option.distance = np.zeros_like(option.distance)
             for branch in branches:
-                branch.kept, branch.absent = 1.0, False
+                branch.retained_share, branch.absent = 1.0, False
         return
-    cell = world.places.near * segments + state.segment
-    place = _places_in_line(2 * cell + (state.bank == OURS), luck)
-    stays_away = place >= kept.ravel()[cell]
-    world.distance = np.where(
-        closed[world.places.near], TO_ANOTHER_BRANCH, -1.0 * (place < added.ravel()[cell])
+    cell = option.layout.nearest_branch * segments + state.segment
+    rank = _rank_within_cells(2 * cell + (state.bank == OURS), streams)
+    stays_away = rank >= retained_share.ravel()[cell]
+    option.distance = np.where(
+        closed[option.layout.nearest_branch], OTHER_BRANCH_DISTANCE, -1.0 * (rank < added.ravel()[cell])
     )
-    world.distance[stays_away] = 1.0
+    option.distance[stays_away] = 1.0
     for number, branch in enumerate(branches):
-        branch.kept, branch.absent = kept[number], stays_away & (world.places.near == number)
+        branch.retained_share, branch.absent = (
+            retained_share[number],
+            stays_away & (option.layout.nearest_branch == number),
+        )
 
 
-def _send_on(branches: Sequence[BranchAtWork], month: int) -> None:
+def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None:
     """Let customers of branches that close come to the next that stays open, in the order of the file."""
     for number, branch in enumerate(branches):
         others = (*branches[number:], *branches[:number])
-        still_open = (other for other in others if not other.who_comes.has_closed(month))
-        if branch.who_comes.closes == month and (other := next(still_open, None)) is not None:
-            other.guests += (_as_often_as_before(branch, other),)
+        still_open = (other for other in others if not other.demand.has_closed(month))
+        if branch.demand.closing_month == month and (other := next(still_open, None)) is not None:
+            other.displaced += (_build_displaced_customers(branch, other),)
 
 
-def _as_often_as_before(closed: BranchAtWork, other: BranchAtWork) -> Guests:
+def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) -> DisplacedCustomers:
     """Customers of a closed branch as they come to another one."""
-    before, there = closed.who_comes.in_all, other.who_comes.in_all
-    assert before is not None
-    assert there is not None
-    often = np.divide(before.usual, there.usual, out=np.zeros_like(there.usual), where=there.usual > 0)
-    crowd = replace(closed.crowd, members_per_customer=closed.crowd.members_per_customer * often)
-    return Guests(crowd, closed.absent, learn=bool(before.unserved.any()))
+    closed_visits, other_visits = closed.demand.total_visits, other.demand.total_visits
+    assert closed_visits is not None
+    assert other_visits is not None
+    frequency = np.divide(
+        closed_visits.usual,
+        other_visits.usual,
+        out=np.zeros_like(other_visits.usual),
+        where=other_visits.usual > 0,
+    )
+    catchment = replace(
+        closed.catchment, members_per_customer=closed.catchment.members_per_customer * frequency
+    )
+    return DisplacedCustomers(catchment, closed.absent, must_discover=bool(closed_visits.unserved.any()))
 
 
-def visits_more_often(world: World) -> FloatArray:
+def compute_visit_ratio(option: OptionState) -> FloatArray:
     """How often a customer comes for each time on the baseline, shape (segments,) or (months, segments)."""
-    usual, coming = np.zeros((2, len(world.market.segments)))
-    if all(branch.who_comes.as_usual for branch in world.ours()):
-        return np.ones_like(usual)
-    for branch in world.ours():
-        if (visits := branch.who_comes.in_all) is not None:
-            of_branch = visits.usual + visits.booked
-            usual += of_branch
-            coming += of_branch * np.maximum(visits.ratio, 1.0)
-    timeline = world.market.timeline
-    branches = [branch.who_comes for branch in world.ours()]
+    baseline_visits, option_visits = np.zeros((2, len(option.market.segments)))
+    if all(branch.demand.is_unchanged for branch in option.get_our_branches()):
+        return np.ones_like(baseline_visits)
+    for branch in option.get_our_branches():
+        if (visits := branch.demand.total_visits) is not None:
+            branch_visits = visits.usual + visits.booked
+            baseline_visits += branch_visits
+            option_visits += branch_visits * np.maximum(visits.ratio, 1.0)
+    timeline = option.market.timeline
+    branches = [branch.demand for branch in option.get_our_branches()]
     frequency = compute_visit_frequency(branches, timeline.months[timeline.horizon :])
-    return np.asarray(frequency * np.divide(coming, usual, out=np.ones_like(usual), where=usual > 0))
+    return np.asarray(
+        frequency
+        * np.divide(
+            option_visits, baseline_visits, out=np.ones_like(baseline_visits), where=baseline_visits > 0
+        )
+    )
 
 
-def _places_in_line(cell: IntArray, luck: RandomStreams) -> FloatArray:
+def _rank_within_cells(cell: IntArray, streams: RandomStreams) -> FloatArray:
     """Place of each person among those of the same cell, from 0 to 1 and in an order by luck."""
-    order = np.lexsort((_luck_of(np.arange(cell.size), "stays away", luck), cell))
+    order = np.lexsort((_draw_uniforms(np.arange(cell.size), "stays away", streams), cell))
     size = np.bincount(cell)
     before = np.cumsum(size) - size
-    place = np.empty(cell.size)
-    place[order] = (np.arange(cell.size) - before[cell[order]] + 0.5) / size[cell[order]]
-    return place
+    rank = np.empty(cell.size)
+    rank[order] = (np.arange(cell.size) - before[cell[order]] + 0.5) / size[cell[order]]
+    return rank
 
 
-def _luck_of(people: IntArray, what: str, luck: RandomStreams, month: int = 0) -> FloatArray:
-    return luck.uniforms(what, DrawId.of(people, 0, np.full_like(people, month)))
+def _draw_uniforms(people: IntArray, stream: str, streams: RandomStreams, month: int = 0) -> FloatArray:
+    return streams.uniforms(stream, DrawId.of(people, 0, np.full_like(people, month)))

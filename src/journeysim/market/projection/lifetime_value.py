@@ -11,13 +11,15 @@ import numpy as np
 
 from journeysim.market.dynamics.programmes import is_active
 from journeysim.market.dynamics.tenure import LIFETIME_MONTHS
-from journeysim.market.projection.money import MONTHS_AHEAD, Business, rates_ahead
-from journeysim.market.projection.replication import Projected
+from journeysim.market.projection.money import NPV_MONTHS, CustomerLedger, extrapolate_rates
+from journeysim.market.projection.replication import Projection
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray
 
 
-def compute_lifetime_values(projected: Projected, business: Business, felt: FloatArray) -> FloatArray:
+def compute_lifetime_values(
+    projection: Projection, ledger: CustomerLedger, perceived: FloatArray
+) -> FloatArray:
     """Return the lifetime value of a customer who is there at the start, shape (segments,).
 
     After the simulated months, churn is that of the baseline's last year plus the option's recent difference,
@@ -25,55 +27,64 @@ def compute_lifetime_values(projected: Projected, business: Business, felt: Floa
 
     Parameters
     ----------
-    business : the option's customers and margins over `MONTHS_AHEAD` months.
-    felt : shape (`MONTHS_AHEAD`,), how far customers act on the option's changes in each month, 0 to 1.
+    ledger : the option's customers and margins over `NPV_MONTHS` months.
+    perceived : shape (`NPV_MONTHS`,), how far customers act on the option's changes in each month, 0 to 1.
     """
-    baseline = projected.baseline or projected
-    rules, churn = projected.world.behaviour.money, _monthly_churn(projected)
-    in_force = np.maximum(felt, _programmes_differ(projected.world.market, baseline.world.market))
-    later = rates_ahead(churn, _monthly_churn(baseline), _extend(in_force)) * _ageing(baseline)
-    retained = np.cumprod(1 - np.minimum(np.vstack([churn, later]), 1.0), axis=0)
-    net = business.earned(rules) - business.keeping(rules)
-    margin = np.divide(net, business.customers, out=np.zeros_like(net), where=business.customers > 0)
-    discount = (1 + rules.discount) ** (-np.arange(1, LIFETIME_MONTHS + 1) / MONTHS_PER_YEAR)
-    values = (discount[:, None] * retained * _extend(margin)).sum(axis=0)
-    return np.where(projected.world.at_start > 0, values, np.nan)
-
-
-def _monthly_churn(projected: Projected) -> FloatArray:
-    """Return the churn of the initial customers, shape (simulated months, segments)."""
-    segments = projected.world.market.segments
-    after = np.array(
-        [[month.values["segment", name, "retained"] for name in segments] for month in projected.months]
+    baseline = projection.baseline or projection
+    rules, churn = projection.option_state.behaviour.money, _compute_monthly_churn(projection)
+    in_force = np.maximum(
+        perceived, _mark_programme_changes(projection.option_state.market, baseline.option_state.market)
     )
-    before = np.vstack([projected.world.at_start, after[:-1]])
+    later = extrapolate_rates(
+        churn, _compute_monthly_churn(baseline), _extend_to_lifetime(in_force)
+    ) * _compute_ageing_factor(baseline)
+    retained = np.cumprod(1 - np.minimum(np.vstack([churn, later]), 1.0), axis=0)
+    net = ledger.compute_margins(rules) - ledger.compute_retention_cost(rules)
+    margin = np.divide(net, ledger.customers, out=np.zeros_like(net), where=ledger.customers > 0)
+    discount = (1 + rules.discount) ** (-np.arange(1, LIFETIME_MONTHS + 1) / MONTHS_PER_YEAR)
+    values = (discount[:, None] * retained * _extend_to_lifetime(margin)).sum(axis=0)
+    return np.where(projection.option_state.initial_customers > 0, values, np.nan)
+
+
+def _compute_monthly_churn(projection: Projection) -> FloatArray:
+    """Return the churn of the initial customers, shape (simulated months, segments)."""
+    segments = projection.option_state.market.segments
+    after = np.array(
+        [[month.values["segment", name, "retained"] for name in segments] for month in projection.months]
+    )
+    before = np.vstack([projection.option_state.initial_customers, after[:-1]])
     return np.asarray(1 - np.divide(after, before, out=np.zeros_like(after), where=before > 0))
 
 
-def _programmes_differ(market: Market, baseline: Market) -> FloatArray:
-    """Return 1 for each of `MONTHS_AHEAD` months in which other programmes run than on the baseline."""
+def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
+    """Return 1 for each of `NPV_MONTHS` months in which other programmes run than on the baseline."""
     if market.programmes == baseline.programmes:
-        return np.zeros(MONTHS_AHEAD)
-    own, usual = (
-        [[one for one in each.programmes.values() if is_active(one, each, at)] for at in range(MONTHS_AHEAD)]
+        return np.zeros(NPV_MONTHS)
+    option_active, baseline_active = (
+        [
+            [one for one in each.programmes.values() if is_active(one, each, month)]
+            for month in range(NPV_MONTHS)
+        ]
         for each in (market, baseline)
     )
-    return np.array([float(first != second) for first, second in zip(own, usual, strict=True)])
+    return np.array(
+        [float(first != second) for first, second in zip(option_active, baseline_active, strict=True)]
+    )
 
 
-def _extend(monthly: FloatArray) -> FloatArray:
+def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
     """Continue monthly values to `LIFETIME_MONTHS` months with the mean of their last year."""
     shape = (LIFETIME_MONTHS - len(monthly), *monthly.shape[1:])
     return np.concatenate([monthly, np.broadcast_to(monthly[-MONTHS_PER_YEAR:].mean(axis=0), shape)])
 
 
-def _ageing(baseline: Projected) -> FloatArray:
+def _compute_ageing_factor(baseline: Projection) -> FloatArray:
     """Return the factor by which a spread lowers churn after the horizon, shape (later months, segments)."""
-    world, simulated = baseline.world, len(baseline.months)
-    factor = np.ones((LIFETIME_MONTHS - simulated, len(world.market.segments)))
-    if world.state.propensity is not None:
-        for segment, curve in world.curves.items():
-            retained = np.maximum(curve.retained(np.arange(LIFETIME_MONTHS + 1)), 1e-12)
+    option, simulated = baseline.option_state, len(baseline.months)
+    factor = np.ones((LIFETIME_MONTHS - simulated, len(option.market.segments)))
+    if option.state.propensity is not None:
+        for segment, curve in option.tenure_curves.items():
+            retained = np.maximum(curve.retained_share(np.arange(LIFETIME_MONTHS + 1)), 1e-12)
             churn = 1 - retained[1:] / retained[:-1]
             factor[:, segment] = churn[simulated:] / max(churn[:simulated][-MONTHS_PER_YEAR:].mean(), 1e-12)
     return factor

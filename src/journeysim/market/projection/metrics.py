@@ -19,205 +19,238 @@ import numpy as np
 from journeysim.branch import CaseTotals, Metric
 from journeysim.experience import TotalsByDayKind
 from journeysim.language import filled
-from journeysim.market.dynamics.banks import BranchAtWork
-from journeysim.market.dynamics.option_state import World
-from journeysim.market.network.graph import Network, TieNumbers
-from journeysim.market.projection.case_money import CaseMoney
+from journeysim.market.dynamics.banks import SimulatedBranch
+from journeysim.market.dynamics.option_state import OptionState
+from journeysim.market.network.graph import DegreeStatistics, Network
+from journeysim.market.projection.case_money import CaseCashFlow
 from journeysim.market.projection.lifetime_value import compute_lifetime_values
-from journeysim.market.projection.money import MONTHS_AHEAD, Business, discounts, rates_ahead, remembered
-from journeysim.market.projection.months_ahead import MonthsAhead
-from journeysim.market.projection.records import OUR_NAME, MonthRecord, flow_name, total
-from journeysim.market.projection.replication import Projected
+from journeysim.market.projection.money import (
+    NPV_MONTHS,
+    CustomerLedger,
+    compute_discount_factors,
+    extrapolate_rates,
+    smooth_perception,
+)
+from journeysim.market.projection.months_ahead import OptionOutlook
+from journeysim.market.projection.records import OUR_BANK_NAME, MonthRecord, format_flow_name, sum_metric
+from journeysim.market.projection.replication import Projection
 from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.units import FloatArray
 
-_OF_CUSTOMERS = ("satisfied_fraction", "net_promoter_score", "satisfaction_mean")
-_SUMMED = ("lost", "acquired")
-_COMMON = ("half_hour", "day", "changed_days", "outcome", "funnel", "exit")
+_SATISFACTION_METRICS = ("satisfied_fraction", "net_promoter_score", "satisfaction_mean")
+_SUMMED_METRICS = ("lost", "acquired")
+_SHARED_SCOPES = ("half_hour", "day", "changed_days", "outcome", "funnel", "exit")
 """Scopes that several branches have in common."""
 
 
-def projection_metrics(projected: Projected) -> list[Metric]:
+def compute_projection_metrics(projection: Projection) -> list[Metric]:
     """All metrics of an option in a replication: of the branch, of the market, and of each month."""
-    world, months = projected.world, projected.months
+    option, months = projection.option_state, projection.months
     values: dict[tuple[str, str, str], float] = {}
     staff_cost = 0.0
-    ours = world.ours()
+    ours = option.get_our_branches()
     if len(ours) > 1:
-        values |= _values(_of_all_branches(ours))
+        values |= _index_metrics(_compute_pooled_metrics(ours))
     for branch in ours:
         if not branch.sums.by_kind:
             continue
         metrics = branch.sums.compute_metrics()
-        of_all = {row.metric: row.value for row in metrics if row.scope == "all"}
-        staff_cost += of_all["staff_cost_per_day"] * branch.sums.totals.days
+        totals = {row.metric: row.value for row in metrics if row.scope == "all"}
+        staff_cost += totals["staff_cost_per_day"] * branch.sums.totals.days
         if len(ours) > 1:
-            metrics = [_of_branch(row, branch.branch.name) for row in metrics if row.scope not in _COMMON]
-        values |= _values(metrics)
-    for scope, name, metric, value in _of_market(world, months):
+            metrics = [
+                _label_with_branch(row, branch.branch.name)
+                for row in metrics
+                if row.scope not in _SHARED_SCOPES
+            ]
+        values |= _index_metrics(metrics)
+    for scope, name, metric, value in _iter_market_metrics(option, months):
         values[scope, name, metric] = value
-    values |= {("all", "", metric): value for metric, value in _money(projected, staff_cost)}
-    worth, lifetime = _worth(projected)
-    values["all", "", "worth_3_years"] = float(worth[-1])
-    of_all_segments = _ratio(float(np.nansum(lifetime * world.at_start)), float(world.at_start.sum()))
-    values["all", "", "customer_lifetime_value"] = of_all_segments
-    for name, value in zip(world.market.segments, lifetime.tolist(), strict=True):
+    values |= {
+        ("all", "", metric): value for metric, value in _iter_financial_metrics(projection, staff_cost)
+    }
+    npv, lifetime = _compute_npv_and_clv(projection)
+    values["all", "", "worth_3_years"] = float(npv[-1])
+    mean_lifetime_value = _safe_divide(
+        float(np.nansum(lifetime * option.initial_customers)), float(option.initial_customers.sum())
+    )
+    values["all", "", "customer_lifetime_value"] = mean_lifetime_value
+    for name, value in zip(option.market.segments, lifetime.tolist(), strict=True):
         values["segment", name, "customer_lifetime_value"] = value
     table = [Metric(*key, value) for key, value in values.items()]
     table += [
-        Metric("ahead", str(month), "worth", value) for month, value in enumerate(worth.tolist(), start=1)
+        Metric("ahead", str(month), "worth", value) for month, value in enumerate(npv.tolist(), start=1)
     ]
     return table + [
         Metric(scope, name, metric, value, month)
         for month, record in enumerate(months, start=1)
-        for scope, name, metric, value in record.rows()
+        for scope, name, metric, value in record.iter_rows()
     ]
 
 
-def _values(metrics: Sequence[Metric]) -> dict[tuple[str, str, str], float]:
+def _index_metrics(metrics: Sequence[Metric]) -> dict[tuple[str, str, str], float]:
     return {(row.scope, row.name, row.metric): row.value for row in metrics}
 
 
-def _of_all_branches(branches: Sequence[BranchAtWork]) -> list[Metric]:
+def _compute_pooled_metrics(branches: Sequence[SimulatedBranch]) -> list[Metric]:
     """Metrics of all visits, and of those of each segment, whatever the branch.
 
     A day is one on which any of the branches is open; visits and costs a day are those of all together, and
     the mean length of queues is that of a branch.
     """
-    together = sum((branch.sums for branch in branches), start=TotalsByDayKind())
-    if not together.by_kind:
+    pooled = sum((branch.sums for branch in branches), start=TotalsByDayKind())
+    if not pooled.by_kind:
         return []
     timeline = branches[0].timeline
     horizon = range(timeline.horizon, len(timeline.months))
-    kind_of = {
+    kind_by_day = {
         day.number: day.kind for branch in branches for month in horizon for day in branch.open_days[month]
     }
-    days = Counter(kind_of.values())
-    for kind, (totals, scores) in together.by_kind.items():
-        together.by_kind[kind] = replace(totals, days=days[kind]), scores
-    return [row for row in together.compute_metrics() if row.scope in ("all", "segment", *_COMMON)]
+    days = Counter(kind_by_day.values())
+    for kind, (totals, scores) in pooled.by_kind.items():
+        pooled.by_kind[kind] = replace(totals, days=days[kind]), scores
+    return [row for row in pooled.compute_metrics() if row.scope in ("all", "segment", *_SHARED_SCOPES)]
 
 
-def _of_branch(metric: Metric, branch: str) -> Metric:
+def _label_with_branch(metric: Metric, branch: str) -> Metric:
     """A metric under the name of its branch, and of the part of it that it describes."""
     if metric.scope == "all":
         return Metric("branch", branch, metric.metric, metric.value)
     return Metric(metric.scope, f"{branch}: {metric.name}", metric.metric, metric.value)
 
 
-def _of_market(world: World, months: Sequence[MonthRecord]) -> Iterator[tuple[str, str, str, float]]:
+def _iter_market_metrics(
+    option: OptionState, months: Sequence[MonthRecord]
+) -> Iterator[tuple[str, str, str, float]]:
     last = months[-1]
-    at_start = float(world.at_start.sum())
-    lost, customer_months = total(months, "lost"), total(months, "customer_months")
+    at_start = float(option.initial_customers.sum())
+    lost, customer_months = sum_metric(months, "lost"), sum_metric(months, "customer_months")
     yield "all", "", "customers_end", last["customers"]
     yield "all", "", "customers_by_word_of_mouth", last["customers_by_word_of_mouth"]
-    yield "all", "", "retained_fraction", _ratio(last["retained"], at_start)
-    yield "all", "", "churn_per_year", 1 - (1 - _ratio(lost, customer_months)) ** MONTHS_PER_YEAR
+    yield "all", "", "retained_fraction", _safe_divide(last["retained"], at_start)
+    yield "all", "", "churn_per_year", 1 - (1 - _safe_divide(lost, customer_months)) ** MONTHS_PER_YEAR
     yield "all", "", "lost", lost
-    yield "all", "", "acquired", total(months, "acquired")
+    yield "all", "", "acquired", sum_metric(months, "acquired")
     yield "all", "", "share_end", last["share"]
-    for metric in (*_OF_CUSTOMERS, "heard_mean"):
+    for metric in (*_SATISFACTION_METRICS, "heard_mean"):
         yield "all", "", metric, last[metric]
     if ("all", "", "rating_stars") in last.values:
         yield "all", "", "rating_stars", last["rating_stars"]
     for word in ("good", "bad"):
-        yield "all", "", f"told_{word}", total(months, f"told_{word}")
-        listeners, tellers = total(months, f"first_told_{word}"), total(months, f"tellers_{word}")
-        yield "all", "", f"told_per_{word}_story", _ratio(listeners, tellers)
-    yield "all", "", "read_bad", total(months, "read_bad")
-    yield "all", "", "complaints", total(months, "complaints", "complaint", "complain")
+        yield "all", "", f"told_{word}", sum_metric(months, f"told_{word}")
+        recipients, senders = sum_metric(months, f"first_told_{word}"), sum_metric(months, f"tellers_{word}")
+        yield "all", "", f"told_per_{word}_story", _safe_divide(recipients, senders)
+    yield "all", "", "read_bad", sum_metric(months, "read_bad")
+    yield "all", "", "complaints", sum_metric(months, "complaints", "complaint", "complain")
     for scope, name, metric in last.values:
         if scope == "segment" and metric == "customers":
-            yield from _of_segment(world, name, months)
+            yield from _iter_segment_metrics(option, name, months)
         elif scope in ("rung", "bank") and metric == "customers":
             yield scope, name, "customers_end", last.values[scope, name, metric]
         elif metric in ("harmed_fraction", "harm_remembered"):
-            yield scope, name, metric, total(months, metric, scope, name) / len(months)
+            yield scope, name, metric, sum_metric(months, metric, scope, name) / len(months)
         elif scope in ("reason", "complaint"):
-            yield scope, name, metric, total(months, metric, scope, name)
+            yield scope, name, metric, sum_metric(months, metric, scope, name)
         if scope == "bank" and metric == "preferred_fraction":
             yield scope, name, metric, last.values[scope, name, metric]
         if scope == "bank" and metric in ("gained", "lost"):
-            yield scope, name, metric, total(months, metric, scope, name)
-    yield from _flows(world, months)
+            yield scope, name, metric, sum_metric(months, metric, scope, name)
+    yield from _iter_flow_metrics(option, months)
 
 
-def _of_segment(
-    world: World, name: str, months: Sequence[MonthRecord]
+def _iter_segment_metrics(
+    option: OptionState, name: str, months: Sequence[MonthRecord]
 ) -> Iterator[tuple[str, str, str, float]]:
     last = months[-1].values
-    at_start = float(world.at_start[world.market.segments.index(name)])
+    at_start = float(option.initial_customers[option.market.segments.index(name)])
     yield "segment", name, "customers_end", last["segment", name, "customers"]
-    yield "segment", name, "retained_fraction", _ratio(last["segment", name, "retained"], at_start)
-    for metric in _OF_CUSTOMERS:
+    yield "segment", name, "retained_fraction", _safe_divide(last["segment", name, "retained"], at_start)
+    for metric in _SATISFACTION_METRICS:
         yield "segment", name, metric, last["segment", name, metric]
-    for metric in _SUMMED:
-        yield "segment", name, metric, total(months, metric, "segment", name)
+    for metric in _SUMMED_METRICS:
+        yield "segment", name, metric, sum_metric(months, metric, "segment", name)
 
 
-def _flows(world: World, months: Sequence[MonthRecord]) -> Iterator[tuple[str, str, str, float]]:
+def _iter_flow_metrics(
+    option: OptionState, months: Sequence[MonthRecord]
+) -> Iterator[tuple[str, str, str, float]]:
     """How many people each bank lost to each other one over the horizon."""
-    names = [bank.name or OUR_NAME for bank in world.market.banks]
+    names = [bank.name or OUR_BANK_NAME for bank in option.market.banks]
     flows = np.sum([record.flows for record in months], axis=0)
     for number, name in enumerate(names):
-        for other, its_name in enumerate(names):
+        for other, other_name in enumerate(names):
             if number != other:
-                yield "flow", flow_name(name, its_name), "went", float(flows[number, other])
+                yield "flow", format_flow_name(name, other_name), "went", float(flows[number, other])
 
 
-def _business(projected: Projected) -> Business:
+def _build_ledger(projection: Projection) -> CustomerLedger:
     """Our customers over the horizon and what they did."""
-    world = projected.world
-    segments = world.market.segments
-    people = np.bincount(world.state.segment, minlength=len(segments))
-    bought = _bought(projected) / _bought(projected.baseline or projected).mean(axis=0)
-    return Business.of(
-        projected.months,
+    option = projection.option_state
+    segments = option.market.segments
+    people = np.bincount(option.state.segment, minlength=len(segments))
+    purchase_factor = _compute_purchase_factor(projection) / _compute_purchase_factor(
+        projection.baseline or projection
+    ).mean(axis=0)
+    return CustomerLedger.from_records(
+        projection.months,
         segments,
-        np.array([world.market.margins(month) for month in range(max(len(projected.months), MONTHS_AHEAD))]),
-        projected.usual_cases,
-        world.joined,
-        bought,
+        np.array([option.market.margins(month) for month in range(max(len(projection.months), NPV_MONTHS))]),
+        projection.baseline_cases,
+        option.new_customers,
+        purchase_factor,
         people,
     )
 
 
-def _bought(projected: Projected) -> FloatArray:
+def _compute_purchase_factor(projection: Projection) -> FloatArray:
     """What customers buy for each 1 that an unsatisfied one does, shape (months, segments)."""
-    market = projected.world.market
+    market = projection.option_state.market
     satisfied = [
         [record.values["segment", name, "satisfied_fraction"] for name in market.segments]
-        for record in projected.months
+        for record in projection.months
     ]
-    bought = np.array([market.bought_if_satisfied(month) for month in range(len(satisfied))])
-    return np.asarray(1 + (bought - 1) * np.nan_to_num(satisfied))
+    purchase_factor = np.array([market.bought_if_satisfied(month) for month in range(len(satisfied))])
+    return np.asarray(1 + (purchase_factor - 1) * np.nan_to_num(satisfied))
 
 
-def _worth(projected: Projected) -> tuple[FloatArray, FloatArray]:
-    """Return the NPV up to the end of each of `MONTHS_AHEAD` months, and the lifetime value by segment."""
-    world, baseline = projected.world, projected.baseline or projected
-    rules, option = world.behaviour.money, world.alternative
-    ahead = MonthsAhead.of(option, baseline.world.alternative)
+def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray]:
+    """Return the NPV up to the end of each of `NPV_MONTHS` months, and the lifetime value by segment."""
+    option, baseline = projection.option_state, projection.baseline or projection
+    rules, spec = option.behaviour.money, option.spec
+    outlook = OptionOutlook.from_option(spec, baseline.option_state.spec)
     # A price or a longer way is felt at once; service is noticed at the next visit, and remembered.
-    is_plain = world.distance.any() or (world.market.prices_beside(baseline.world.market) != 1).any()
-    felt = ahead.changed if is_plain else remembered(ahead.changed, _noticed(baseline))
+    is_immediate = (
+        option.distance.any() or (option.market.prices_beside(baseline.option_state.market) != 1).any()
+    )
+    perceived = (
+        outlook.changed_share
+        if is_immediate
+        else smooth_perception(outlook.changed_share, _compute_awareness_rate(baseline))
+    )
     # New customers stay, and make the lines longer as long as they do.
-    newcomers = world.joined.any(axis=1).cumsum() > 0
-    busier = np.maximum(ahead.changed, newcomers[np.minimum(np.arange(MONTHS_AHEAD), newcomers.size - 1)])
-    business = _business(projected).carried_on(_business(baseline), busier, felt)
-    staff = _staff_cost(projected, baseline, replace(ahead, changed=busier))
-    cash = business.cash(rules) - staff - option.cost_per_year / MONTHS_PER_YEAR
-    cash += _case_money(projected).cash(_case_money(baseline), busier)
-    cash -= _programme_cost(projected)[:MONTHS_AHEAD]
-    cash[option.begins_in : option.begins_in + 1] -= option.cost_once
-    return np.cumsum(cash * discounts(rules)), compute_lifetime_values(projected, business, felt)
+    newcomers = option.new_customers.any(axis=1).cumsum() > 0
+    load_changed = np.maximum(
+        outlook.changed_share, newcomers[np.minimum(np.arange(NPV_MONTHS), newcomers.size - 1)]
+    )
+    ledger = _build_ledger(projection).extrapolate(_build_ledger(baseline), load_changed, perceived)
+    staff = _project_staff_cost(projection, baseline, replace(outlook, changed_share=load_changed))
+    cash = ledger.compute_cash_flow(rules) - staff - spec.cost_per_year / MONTHS_PER_YEAR
+    cash += _sum_case_cash_flow(projection).project_cash(_sum_case_cash_flow(baseline), load_changed)
+    cash -= _get_programme_costs(projection)[:NPV_MONTHS]
+    cash[spec.start_month : spec.start_month + 1] -= spec.cost_once
+    return np.cumsum(cash * compute_discount_factors(rules)), compute_lifetime_values(
+        projection, ledger, perceived
+    )
 
 
-def _case_money(projected: Projected) -> CaseMoney:
+def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
     """Return the outcome values and step costs of all our branches."""
-    first, branches = projected.world.market.burn_in_months, projected.world.ours()
-    months = range(first, first + len(projected.months))
-    return CaseMoney.from_totals(
+    first, branches = (
+        projection.option_state.market.burn_in_months,
+        projection.option_state.get_our_branches(),
+    )
+    months = range(first, first + len(projection.months))
+    return CaseCashFlow.from_totals(
         [
             sum((each.cases[month] for each in branches if month in each.cases), CaseTotals())
             for month in months
@@ -225,83 +258,103 @@ def _case_money(projected: Projected) -> CaseMoney:
     )
 
 
-def _programme_cost(projected: Projected) -> FloatArray:
+def _get_programme_costs(projection: Projection) -> FloatArray:
     """Return the cost of our programmes by month; `long_horizon` simulates the months after the horizon."""
-    simulated = [month.values.get(("all", "", "programme_cost"), 0.0) for month in projected.months]
-    return np.pad(simulated, (0, max(MONTHS_AHEAD - len(simulated), 0)))
+    simulated = [month.values.get(("all", "", "programme_cost"), 0.0) for month in projection.months]
+    return np.pad(simulated, (0, max(NPV_MONTHS - len(simulated), 0)))
 
 
-def _noticed(baseline: Projected) -> float:
+def _compute_awareness_rate(baseline: Projection) -> float:
     """Part of what is new at the branch that its customers have taken in after a month, on average."""
-    visits = _ratio(total(baseline.months, "visits"), total(baseline.months, "customer_months"))
-    return float(1 - (1 - baseline.world.behaviour.satisfaction.later_visit) ** visits)
+    visits = _safe_divide(
+        sum_metric(baseline.months, "visits"), sum_metric(baseline.months, "customer_months")
+    )
+    return float(1 - (1 - baseline.option_state.behaviour.satisfaction.later_visit) ** visits)
 
 
-def _staff_cost(projected: Projected, baseline: Projected, ahead: MonthsAhead) -> FloatArray:
-    """Cost of staff in each of `MONTHS_AHEAD` months: later ones as planned, with the overtime of late."""
-    on_baseline = MonthsAhead.of(baseline.world.alternative, baseline.world.alternative)
-    own, usual = _staff_cost_of_plan(projected, ahead), _staff_cost_of_plan(baseline, on_baseline)
-    simulated = _simulated_staff_cost(projected)[:MONTHS_AHEAD]
-    return np.concatenate([simulated, ahead.pay[simulated.size :] * rates_ahead(own, usual, ahead.changed)])
+def _project_staff_cost(projection: Projection, baseline: Projection, outlook: OptionOutlook) -> FloatArray:
+    """Cost of staff in each of `NPV_MONTHS` months: later ones as planned, with the overtime of late."""
+    baseline_outlook = OptionOutlook.from_option(baseline.option_state.spec, baseline.option_state.spec)
+    option_factor, baseline_factor = (
+        _compute_overtime_factor(projection, outlook),
+        _compute_overtime_factor(baseline, baseline_outlook),
+    )
+    simulated = _sum_staff_costs(projection)[:NPV_MONTHS]
+    return np.concatenate(
+        [
+            simulated,
+            outlook.roster_cost[simulated.size :]
+            * extrapolate_rates(option_factor, baseline_factor, outlook.changed_share),
+        ]
+    )
 
 
-def _staff_cost_of_plan(projected: Projected, ahead: MonthsAhead) -> FloatArray:
+def _compute_overtime_factor(projection: Projection, outlook: OptionOutlook) -> FloatArray:
     """Shape (simulated months,), cost for each unit that is planned; above 1 with overtime."""
-    cost = _simulated_staff_cost(projected)[:MONTHS_AHEAD]
-    planned = ahead.pay[: cost.size]
+    cost = _sum_staff_costs(projection)[:NPV_MONTHS]
+    planned = outlook.roster_cost[: cost.size]
     return np.asarray(np.divide(cost, planned, out=np.ones_like(cost), where=planned > 0))
 
 
-def _simulated_staff_cost(projected: Projected) -> FloatArray:
+def _sum_staff_costs(projection: Projection) -> FloatArray:
     """Shape (simulated months,)."""
-    first, branches = projected.world.market.burn_in_months, projected.world.ours()
-    months = range(first, first + len(projected.months))
+    first, branches = (
+        projection.option_state.market.burn_in_months,
+        projection.option_state.get_our_branches(),
+    )
+    months = range(first, first + len(projection.months))
     return np.array([sum(branch.staff_cost.get(month, 0.0) for branch in branches) for month in months])
 
 
-def _money(projected: Projected, staff_cost: float) -> Iterator[tuple[str, float]]:
+def _iter_financial_metrics(projection: Projection, staff_cost: float) -> Iterator[tuple[str, float]]:
     """Money a year: margins of the months, what keeping and winning customers, staff and the option cost.
 
     A unit of margin from who is there already costs what keeping customers costs for each unit of theirs
     (assumption: so does one more); from who came in the horizon, what winning and keeping them cost for each
     unit that they brought in it.
     """
-    world, months, business = projected.world, projected.months, _business(projected)
-    rules, option = world.behaviour.money, world.alternative.cost_per_year
+    option, months, ledger = projection.option_state, projection.months, _build_ledger(projection)
+    rules, option_cost = option.behaviour.money, option.spec.cost_per_year
     years = len(months) / MONTHS_PER_YEAR
-    option += float(_programme_cost(projected)[: len(months)].sum()) / years
-    earned = business.earned(rules)
-    stayers = np.array(
-        [[record.values["segment", name, "retained"] for name in world.market.segments] for record in months]
+    option_cost += float(_get_programme_costs(projection)[: len(months)].sum()) / years
+    earned = ledger.compute_margins(rules)
+    retained = np.array(
+        [[record.values["segment", name, "retained"] for name in option.market.segments] for record in months]
     )
-    of_stayers = np.divide(
-        stayers, business.customers, out=np.zeros_like(stayers), where=business.customers > 0
+    retained_share = np.divide(
+        retained, ledger.customers, out=np.zeros_like(retained), where=ledger.customers > 0
     )
-    margin, existing = float(earned.sum()), float((earned * of_stayers).sum())
-    keeping, winning = float(business.keeping(rules).sum()), float(business.winning(rules).sum())
+    margin, existing = float(earned.sum()), float((earned * retained_share).sum())
+    retention_cost, acquisition_cost = (
+        float(ledger.compute_retention_cost(rules).sum()),
+        float(ledger.compute_acquisition_cost(rules).sum()),
+    )
     yield "margin_per_year", margin / years
-    yield "revenue_from_existing_fraction", _ratio(existing, margin)
-    yield "retention_cost_per_year", keeping / years
-    yield "acquisition_cost_per_year", winning / years
+    yield "revenue_from_existing_fraction", _safe_divide(existing, margin)
+    yield "retention_cost_per_year", retention_cost / years
+    yield "acquisition_cost_per_year", acquisition_cost / years
     yield "staff_cost_per_year", staff_cost / years
-    yield "cost_per_margin_existing", _ratio(keeping, margin)
-    yield "cost_per_margin_new", rules.retention_share + _ratio(winning, margin - existing)
-    yield "option_cost_per_year", option
-    yield "option_cost_once", world.alternative.cost_once
-    of_cases = float(_case_money(projected).earned.sum())
-    yield "net_value_per_year", (margin + of_cases - keeping - winning - staff_cost) / years - option
+    yield "cost_per_margin_existing", _safe_divide(retention_cost, margin)
+    yield "cost_per_margin_new", rules.retention_share + _safe_divide(acquisition_cost, margin - existing)
+    yield "option_cost_per_year", option_cost
+    yield "option_cost_once", option.spec.cost_once
+    case_value = float(_sum_case_cash_flow(projection).realised.sum())
+    yield (
+        "net_value_per_year",
+        (margin + case_value - retention_cost - acquisition_cost - staff_cost) / years - option_cost,
+    )
 
 
-def _ratio(numerator: float, denominator: float) -> float:
+def _safe_divide(numerator: float, denominator: float) -> float:
     return numerator / denominator if denominator else nan
 
 
-NEAR_CRITICAL = 0.5
+NEAR_CRITICAL_THRESHOLD = 0.5
 """Reproduction from which on each wave is followed by echoes as large, in sum, as itself."""
 
 
 @dataclass(frozen=True)
-class Reproduction:
+class ReproductionNumbers:
     """How many further events one event brings about, on average."""
 
     contagion: float  # leavers of a bank for each leaver of it
@@ -316,7 +369,7 @@ class Reproduction:
         ):
             if number >= 1:
                 warnings.append(filled("{}: each brings about {:.2f} more, which never ends", event, number))
-            elif number >= NEAR_CRITICAL:
+            elif number >= NEAR_CRITICAL_THRESHOLD:
                 warnings.append(
                     filled(
                         "{}: each brings about {:.2f} more, which is near-critical: "
@@ -330,14 +383,14 @@ class Reproduction:
 
 
 def reproduction(
-    network: Network | TieNumbers,
+    network: Network | DegreeStatistics,
     *,
     share: float,
     hazard_per_month: float,
     contagion: float,
     contagion_months: float,
     relay: float,
-) -> Reproduction:
+) -> ReproductionNumbers:
     """How word of mouth and leaving feed themselves on a network.
 
     Who follows a friend stands, like a hearer, at the end of a tie, and the friend has left already. So
@@ -347,13 +400,15 @@ def reproduction(
     ----------
     network : who knows whom.
     relay : mean number of people whom a hearer passes a story on to, >= 0.
-    share, hazard_per_month, contagion, contagion_months : see `contagion_reproduction`.
+    share, hazard_per_month, contagion, contagion_months : see `contagion_reproduction_number`.
     """
-    left = contagion_reproduction(network.onward_ties, share, hazard_per_month, contagion, contagion_months)
-    return Reproduction(left, relay_reproduction(network, relay))
+    left = contagion_reproduction_number(
+        network.onward_ties, share, hazard_per_month, contagion, contagion_months
+    )
+    return ReproductionNumbers(left, relay_reproduction_number(network, relay))
 
 
-def contagion_reproduction(
+def contagion_reproduction_number(
     ties: float, share: float, hazard_per_month: float, contagion: float, contagion_months: float
 ) -> float:
     """Mean number of customers who leave a bank because one other did.
@@ -380,7 +435,7 @@ def contagion_reproduction(
     return float(ties * share * hazard_per_month * contagion * months)
 
 
-def relay_reproduction(network: Network | TieNumbers, relay: float) -> float:
+def relay_reproduction_number(network: Network | DegreeStatistics, relay: float) -> float:
     """Mean number of people to whom a hearer passes a story on; friends have more ties than people at large.
 
     Parameters

@@ -5,92 +5,102 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 from journeysim.branch import DrawCache, RandomStreams
-from journeysim.market.customers.satisfaction import Temper, Visits, learnt_from, live_through
+from journeysim.market.customers.satisfaction import (
+    VisitReaction,
+    Visits,
+    compute_learning_bonus,
+    update_satisfaction,
+)
 from journeysim.market.customers.state import OURS
-from journeysim.market.dynamics.attribution import expect_without_word_of_mouth
-from journeysim.market.dynamics.banks import Operation
-from journeysim.market.dynamics.moves import Moves, apply_moves, move_model
-from journeysim.market.dynamics.option_state import World, banks_open
-from journeysim.market.dynamics.programmes import mark_referred, treatment
-from journeysim.market.dynamics.propagation import propagate
-from journeysim.market.dynamics.tenure import draw_propensities
-from journeysim.market.dynamics.warm_up import calibrate_constants
+from journeysim.market.dynamics.attribution import compute_counterfactual_flows
+from journeysim.market.dynamics.banks import VisitSource
+from journeysim.market.dynamics.moves import BankMoves, apply_bank_choices, build_churn_choice_model
+from journeysim.market.dynamics.option_state import OptionState, build_choice_set
+from journeysim.market.dynamics.programmes import compute_programme_effects, mark_referred
+from journeysim.market.dynamics.propagation import spread_word_of_mouth
+from journeysim.market.dynamics.tenure import sample_propensities
+from journeysim.market.dynamics.warm_up import calibrate_to_steady_state
 from journeysim.market.projection.records import MonthRecord
 from journeysim.market.settings import Timeline
-from journeysim.market.word_of_mouth import stories_of, take_in
-from journeysim.market.word_of_mouth.trace import Trace
+from journeysim.market.word_of_mouth import sample_stories, update_reputation
+from journeysim.market.word_of_mouth.trace import ReplayTrace
 from journeysim.units import IntArray
 
-HEARD_OF_SCORE = 0.5
+REPUTATION_PER_SCORE = 0.5
 """What is heard of a bank, as a part of the mean score of its visits, where nothing else is known:
 assumption."""
 
 
 def simulate_month(
-    world: World, timeline: Timeline, month: int, luck: RandomStreams, memo: DrawCache
+    option: OptionState, timeline: Timeline, month: int, streams: RandomStreams, memo: DrawCache
 ) -> MonthRecord:
-    """Simulate a month of an option and return its record; changes ``world``.
+    """Simulate a month of an option and return its record; changes ``option``.
 
     Parameters
     ----------
     month : its number, from the start of the warm-up.
     memo : shared by the options of this month, of which the baseline is simulated first.
     """
-    state, behaviour, since = world.state, world.behaviour, month - timeline.horizon
-    _open_banks(world, since)
+    state, behaviour, elapsed = option.state, option.behaviour, month - timeline.horizon
+    _open_new_banks(option, elapsed)
     state.idle += 1
-    draw_propensities(state, world.curves, month, luck)
-    world.treated = {}
+    sample_propensities(state, option.tenure_curves, month, streams)
+    option.treated_counts = {}
 
     # 1. Visits
-    visits = visits_of(world, month, luck, memo)
+    visits = simulate_visits(option, month, streams, memo)
 
     # 2. Satisfaction
-    temper = live_through(state, visits, behaviour, world.recovered, luck)
-    if world.learns:
-        _learn(world, visits, temper)
+    reactions = update_satisfaction(state, visits, behaviour, option.residual_harm, streams)
+    if option.learns_from_complaints:
+        _learn_from_complaints(option, visits, reactions)
 
     # 3. Word of mouth
-    stories = stories_of(visits, behaviour.telling, luck)
-    reached = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)
-    heard, recommended = propagate(world, stories, visits, temper, month, since, luck, reached)
-    take_in(state, heard, behaviour.hearing)
-    record = MonthRecord.of_experiences(world, visits, temper, stories, heard)
+    stories = sample_stories(visits, behaviour.telling, streams)
+    cascade_cache = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)
+    exposures, recommendations = spread_word_of_mouth(
+        option, stories, visits, reactions, month, elapsed, streams, cascade_cache
+    )
+    update_reputation(state, exposures, behaviour.hearing)
+    record = MonthRecord.from_experiences(option, visits, reactions, stories, exposures)
 
     # 4. Churn and 5. choice of bank
-    treated, constants = treatment(world, recommended, month, since), world.constants.choosing
-    if since < 0:
-        constants = calibrate_constants(world, treated, month, since, luck)
-    banks = banks_open(world, since)
-    model = move_model(world, state, banks, constants, treated, month, luck)
-    end = model.sample(month, luck, memo)
+    effects, choice_constants = (
+        compute_programme_effects(option, recommendations, month, elapsed),
+        option.calibration.choice_constants,
+    )
+    if elapsed < 0:
+        choice_constants = calibrate_to_steady_state(option, effects, month, elapsed, streams)
+    banks = build_choice_set(option, elapsed)
+    model = build_churn_choice_model(option, state, banks, choice_constants, effects, month, streams)
+    month_end = model.sample_churn_and_choice(month, streams, memo)
 
     # The people move as sampled. After the warm-up, the reported counts move as expected.
-    counted, without = end.sampled, None
-    if since >= 0:
-        counted = end.expected.scaled_to(world.customers)
-        without = expect_without_word_of_mouth(world, banks, treated, month, luck, memo)
-    paid_for = None if treated is None else model.count_treated(treated, counted.before)
-    apply_moves(world, end.moves, month, luck)
-    if treated is not None:
-        joiners = end.moves.person[end.moves.is_voluntary & (end.moves.destination == OURS)]
-        mark_referred(world, treated, joiners, model.interventions.joins, month, luck)
-    world.customers = counted.after
+    flows, counterfactual = month_end.sampled, None
+    if elapsed >= 0:
+        flows = month_end.expected.rescale(option.customers)
+        counterfactual = compute_counterfactual_flows(option, banks, effects, month, streams, memo)
+    treated_counts = None if effects is None else model.count_treated(effects, flows.before)
+    apply_bank_choices(option, month_end.moves, month, streams)
+    if effects is not None:
+        joiners = month_end.moves.person[month_end.moves.is_voluntary & (month_end.moves.destination == OURS)]
+        mark_referred(option, effects, joiners, model.interventions.joins, month, streams)
+    option.customers = flows.after
 
-    record.add_customers(world, counted, end.sampled, since)
-    record.add_word_of_mouth(world, counted, without)
-    if paid_for is not None:
-        record.add_programmes(world, world.treated | paid_for)
-    if world.trace is not None:
-        _trace_moves(world.trace, end.moves, since)
+    record.add_customers(option, flows, month_end.sampled, elapsed)
+    record.add_word_of_mouth(option, flows, counterfactual)
+    if treated_counts is not None:
+        record.add_programmes(option, option.treated_counts | treated_counts)
+    if option.trace is not None:
+        _trace_moves(option.trace, month_end.moves, elapsed)
     return record
 
 
-def _trace_moves(trace: Trace, moves: Moves, since: int) -> None:
+def _trace_moves(trace: ReplayTrace, moves: BankMoves, elapsed: int) -> None:
     left, joined = moves.origin == OURS, moves.destination == OURS
     trace.moves.append(
         {
-            "month": since + 1,
+            "month": elapsed + 1,
             "left": moves.person[left],
             "reason": moves.reason[left],
             "joined": moves.person[joined],
@@ -98,39 +108,43 @@ def _trace_moves(trace: Trace, moves: Moves, since: int) -> None:
     )
 
 
-def visits_of(world: World, month: int, luck: RandomStreams, memo: DrawCache) -> Visits:
+def simulate_visits(option: OptionState, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
     """Visits of all banks' customers in a month, by bank: nobody is a customer of two."""
 
-    def visits(operation: Operation) -> Visits:
-        return operation.month(world.state, month, luck, memo)
+    def simulate(source: VisitSource) -> Visits:
+        return source.simulate_visits(option.state, month, streams, memo)
 
-    at_work = [operation for bank in world.operations for operation in bank]
-    if world.threads == 1:
-        results = iter([visits(operation) for operation in at_work])
+    sources = [source for bank in option.visit_sources for source in bank]
+    if option.threads == 1:
+        results = iter([simulate(source) for source in sources])
     else:
         # The C library and NumPy let other threads run meanwhile.
-        with ThreadPoolExecutor(world.threads) as threads:
-            results = threads.map(visits, at_work)
+        with ThreadPoolExecutor(option.threads) as threads:
+            results = threads.map(simulate, sources)
     return Visits.one_after_another(
-        [Visits.together([next(results) for _ in bank]) for bank in world.operations]
+        [Visits.together([next(results) for _ in bank]) for bank in option.visit_sources]
     )
 
 
-def _learn(world: World, visits: Visits, temper: IntArray) -> None:
+def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntArray) -> None:
     """Let what customers complained of this month make the next months' visits a little better."""
-    resolved = int(((visits.bank == OURS) & (temper == Temper.COMPLAINS)).sum())
-    customers = int((world.state.bank == OURS).sum())
-    for branch in world.ours():
-        branch.learnt = learnt_from(resolved, customers, branch.learnt, world.behaviour.complaints)
+    resolved = int(((visits.bank == OURS) & (reactions == VisitReaction.COMPLAINS)).sum())
+    customers = int((option.state.bank == OURS).sum())
+    for branch in option.get_our_branches():
+        branch.learning_bonus = compute_learning_bonus(
+            resolved, customers, branch.learning_bonus, option.behaviour.complaints
+        )
 
 
-def _open_banks(world: World, month: int) -> None:
+def _open_new_banks(option: OptionState, month: int) -> None:
     """Let people hear the campaign of a bank at the beginning of the month in which it opens.
 
     Without one they hear what its visits are worth telling, or the same as of us.
     """
-    heard = world.state.heard
-    for number, bank in enumerate(world.market.banks):
+    reputation = option.state.heard
+    for number, bank in enumerate(option.market.banks):
         if bank.share == 0 and bank.opens == month:
-            as_ours = heard[OURS].mean() if bank.scores is None else HEARD_OF_SCORE * bank.scores.mean
-            heard[number] = as_ours if bank.heard is None else bank.heard
+            default = (
+                reputation[OURS].mean() if bank.scores is None else REPUTATION_PER_SCORE * bank.scores.mean
+            )
+            reputation[number] = default if bank.heard is None else bank.heard

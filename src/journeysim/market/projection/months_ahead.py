@@ -17,47 +17,47 @@ import numpy as np
 from journeysim.branch import ServerSchedule, compute_daily_staff_cost, plan_day
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
-from journeysim.market.projection.money import MONTHS_AHEAD
+from journeysim.market.projection.money import NPV_MONTHS
 from journeysim.market.settings import (
     MONTHS_PER_YEAR,
-    Alternative,
-    Branch,
     Market,
-    months_later,
+    MarketBranch,
+    MarketOption,
+    add_months,
 )
 from journeysim.units import FloatArray
 
-_BY_DAY = frozenset({"hours", "days", "staff"})
+_DAILY_SECTIONS = frozenset({"hours", "days", "staff"})
 """Sections of a map that `DayPlan` holds for each date."""
-_RATES = frozenset({"per_hour", "day_factor", "day_of_week"})
-_ROSTER = frozenset({"count", "shifts", "people", "more", "absent", "cost_per_hour"})
+_RATE_KEYS = frozenset({"per_hour", "day_factor", "day_of_week"})
+_ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_per_hour"})
 """Keys of a staff group that say who is there when and for how much, and not how they work."""
 
 
 @dataclass(frozen=True)
-class MonthsAhead:
-    """The first `MONTHS_AHEAD` months of an option; both of shape (months,)."""
+class OptionOutlook:
+    """The first `NPV_MONTHS` months of an option; both of shape (months,)."""
 
-    pay: FloatArray  # what people on the roster cost, without overtime
-    changed: FloatArray  # part of each month in which the branches are not as on the baseline, 0..1
+    roster_cost: FloatArray  # what people on the roster cost, without overtime
+    changed_share: FloatArray  # part of each month in which the branches are not as on the baseline, 0..1
 
     @classmethod
-    def of(cls, option: Alternative, baseline: Alternative) -> MonthsAhead:
+    def from_option(cls, option: MarketOption, baseline: MarketOption) -> OptionOutlook:
         """Read them from the maps of our branches."""
         market = option.market
         pairs = list(zip(market.banks[0].branches, baseline.market.banks[0].branches, strict=True))
-        by_branch = [_of_branch(branch, usual, market) for branch, usual in pairs]
+        by_branch = [_compute_branch_outlook(branch, baseline, market) for branch, baseline in pairs]
         rivals = market.banks[1:], baseline.market.banks[1:]
         always = _dump_simulated(option) != _dump_simulated(baseline) or rivals[0] != rivals[1]
         customers = [branch.customers for branch, _ in pairs]
-        changed = np.average([months.changed for months in by_branch], axis=0, weights=customers)
+        changed = np.average([months.changed_share for months in by_branch], axis=0, weights=customers)
         return cls(
-            pay=np.sum([months.pay for months in by_branch], axis=0),
-            changed=np.ones(MONTHS_AHEAD) if always else changed,
+            roster_cost=np.sum([months.roster_cost for months in by_branch], axis=0),
+            changed_share=np.ones(NPV_MONTHS) if always else changed,
         )
 
 
-def _dump_simulated(option: Alternative) -> dict[str, Any]:
+def _dump_simulated(option: MarketOption) -> dict[str, Any]:
     """Return an option's behaviour without the keys that only describe it or calibrate the baseline."""
     unused: dict[str, Any] = dict.fromkeys(("behaviour", "description", "preset", "ladder", "survey"), True)
     return option.behaviour.model_dump(
@@ -65,112 +65,124 @@ def _dump_simulated(option: Alternative) -> dict[str, Any]:
     )
 
 
-def _of_branch(branch: Branch, usual: Branch, market: Market) -> MonthsAhead:
+def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market: Market) -> OptionOutlook:
     # Plausible worlds change numbers of a map, and neither its rosters nor its document.
     parts = [
-        part for at in (branch, usual) for journey in (at.journey, at.usual) if journey is not None
+        part for each in (branch, baseline) for journey in (each.journey, each.usual) if journey is not None
         for part in (journey.document, journey.staff)
     ]  # fmt: skip
-    limits = branch.period, branch.fading, usual.period, usual.fading
-    known = _known(Same(*parts), *limits, market.first_day, market.months, market.closed)
-    if not known:
-        months = [_dates(market, month) for month in calendar_months(branch, market)]
-        known.append(
-            MonthsAhead(
-                pay=np.array(
+    limits = branch.period, branch.fading, baseline.period, baseline.fading
+    cached = _get_cache_slot(Same(*parts), *limits, market.first_day, market.months, market.closed)
+    if not cached:
+        months = [_list_dates(market, month) for month in find_calendar_months(branch, market)]
+        cached.append(
+            OptionOutlook(
+                roster_cost=np.array(
                     [
                         sum(sum(compute_daily_staff_cost(branch.on(day), day).values()) for day in dates)
                         for dates in months
                     ]
                 ),
-                changed=np.array([_share_changed(branch, usual, dates) for dates in months]),
+                changed_share=np.array([_compute_changed_share(branch, baseline, dates) for dates in months]),
             )
         )
-    return known[0]
+    return cached[0]
 
 
 @lru_cache(maxsize=256)
-def _known(*key: object) -> list[MonthsAhead]:  # noqa: ARG001
+def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
     """Where the months of a branch are kept for the next replication."""
     return []
 
 
-def calendar_months(branch: Branch, market: Market) -> list[int]:
-    """Return the calendar month, from 0, that stands for each of `MONTHS_AHEAD` months.
+def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
+    """Return the calendar month, from 0, that stands for each of `NPV_MONTHS` months.
 
     That is the month itself, or the one a year before where the branch is open but has no roster yet.
     """
-    months = list(range(MONTHS_AHEAD))
+    months = list(range(NPV_MONTHS))
     last, year = market.months - 1, min(market.months, MONTHS_PER_YEAR)
-    if last < MONTHS_AHEAD and _is_staffed(branch, _dates(market, last)):
-        for month in range(last + 1, MONTHS_AHEAD):
-            dates = _dates(market, month)
+    if last < NPV_MONTHS and _is_staffed(branch, _list_dates(market, last)):
+        for month in range(last + 1, NPV_MONTHS):
+            dates = _list_dates(market, month)
             if any(plan_day(branch.on(day), day) for day in dates) and not _is_staffed(branch, dates):
                 months[month] = months[month - year]
     return months
 
 
-def _dates(market: Market, month: int) -> list[date]:
+def _list_dates(market: Market, month: int) -> list[date]:
     """Return the dates of a month, from 0, without those on which the scenario closes."""
-    first, after = months_later(market.first_day, month), months_later(market.first_day, month + 1)
+    first, after = add_months(market.first_day, month), add_months(market.first_day, month + 1)
     dates = (first + timedelta(days=number) for number in range((after - first).days))
     return [day for day in dates if day not in market.closed]
 
 
-def _is_staffed(branch: Branch, dates: Iterable[date]) -> bool:
+def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
     """Whether any people are on duty on some dates."""
     maps = ((branch.on(day), day) for day in dates)
     return any(
-        journey.staff[name].kind == "person" for journey, day in maps for name, _ in _on_duty(journey, day)
+        journey.staff[name].kind == "person"
+        for journey, day in maps
+        for name, _ in _iter_groups_on_duty(journey, day)
     )
 
 
-def _share_changed(branch: Branch, usual: Branch, dates: Sequence[date]) -> float:
+def _compute_changed_share(branch: MarketBranch, baseline: MarketBranch, dates: Sequence[date]) -> float:
     """Part of the days on which either map is open and they differ in more than pay."""
     differs = [
-        branch.strength_on(day) * _differ(branch.on(day), usual.on(day), day)
+        branch.strength_on(day) * _differs_on_day(branch.on(day), baseline.on(day), day)
         for day in dates
-        if _is_open(branch, usual, day)
+        if _is_open(branch, baseline, day)
     ]
     return sum(differs) / len(differs) if differs else 0.0
 
 
-def _is_open(branch: Branch, usual: Branch, day: date) -> bool:
-    return any(plan_day(at.on(day), day) is not None for at in (branch, usual))
+def _is_open(branch: MarketBranch, baseline: MarketBranch, day: date) -> bool:
+    return any(plan_day(each.on(day), day) is not None for each in (branch, baseline))
 
 
-def _differ(journey: Journey, other: Journey, day: date) -> bool:
+def _differs_on_day(journey: Journey, other: Journey, day: date) -> bool:
     if journey is other:
         return False
-    return _always_differ(Same(journey, other)) or _at_work(journey, day) != _at_work(other, day)
+    return _differs_every_day(Same(journey, other)) or _summarise_day(journey, day) != _summarise_day(
+        other, day
+    )
 
 
 @lru_cache(maxsize=256)
-def _always_differ(maps: Same) -> bool:
+def _differs_every_day(maps: Same) -> bool:
     """Whether two maps differ in what holds on all days."""
-    lasting, others = (_lasting(journey.document.data) for journey in maps.objects)
+    lasting, others = (_drop_daily_sections(journey.document.data) for journey in maps.objects)
     return bool(lasting != others)
 
 
-def _lasting(data: dict[str, Any]) -> dict[str, Any]:
-    arrivals = {key: value for key, value in data["arrivals"].items() if key not in _RATES}
-    return {key: value for key, value in data.items() if key not in _BY_DAY} | {"arrivals": arrivals}
+def _drop_daily_sections(data: dict[str, Any]) -> dict[str, Any]:
+    arrivals = {key: value for key, value in data["arrivals"].items() if key not in _RATE_KEYS}
+    return {key: value for key, value in data.items() if key not in _DAILY_SECTIONS} | {"arrivals": arrivals}
 
 
-def _at_work(journey: Journey, day: date) -> object:
+def _summarise_day(journey: Journey, day: date) -> object:
     """Hours and rates of a date, and who works on it and how."""
     plan = plan_day(journey, day)
     if plan is None:
         return None
     groups = journey.document.data.get("staff", {})
-    how = {
-        name: (roster, {key: value for key, value in groups[name].items() if key not in _ROSTER})
-        for name, roster in _on_duty(journey, day)
+    staffing = {
+        name: (roster, {key: value for key, value in groups[name].items() if key not in _ROSTER_KEYS})
+        for name, roster in _iter_groups_on_duty(journey, day)
     }
-    return plan.opens, plan.closes, plan.pauses, plan.serves_after_close, plan.rate_ticks, plan.rates, how
+    return (
+        plan.opens,
+        plan.closes,
+        plan.pauses,
+        plan.serves_after_close,
+        plan.rate_ticks,
+        plan.rates,
+        staffing,
+    )
 
 
-def _on_duty(journey: Journey, day: date) -> Iterator[tuple[str, ServerSchedule]]:
+def _iter_groups_on_duty(journey: Journey, day: date) -> Iterator[tuple[str, ServerSchedule]]:
     """Names and rosters of the groups that are there at any time of a date."""
     plan = plan_day(journey, day)
     if plan is not None:

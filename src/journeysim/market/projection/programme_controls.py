@@ -11,9 +11,9 @@ from dataclasses import replace
 
 from journeysim.branch import Metric
 from journeysim.market.dynamics.programmes import is_active
-from journeysim.market.parameters.word_of_mouth_schema import NO_EFFECT, Programme
-from journeysim.market.projection.money import MONTHS_AHEAD
-from journeysim.market.settings import Alternative, Market
+from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
+from journeysim.market.projection.money import NPV_MONTHS
+from journeysim.market.settings import Market, MarketOption
 
 NPV_WITHOUT_EFFECT = ("programmes", "without_effect", "worth_3_years")
 """Scope, name and metric under which an option reports the NPV of its control."""
@@ -21,28 +21,28 @@ PROGRAMME_COST = ("programmes", "cost", "option_cost_per_year")
 """The same for the mean annual cost of an option's programmes over the months of the NPV."""
 
 
-def find_own_programmes(option: Market, baseline: Market) -> dict[str, Programme]:
+def find_added_programmes(option: Market, baseline: Market) -> dict[str, Programme]:
     """Return the programmes that an option adds or changes, and that run within the months of the NPV."""
     return {
         name: programme
         for name, programme in option.programmes.items()
         if programme != baseline.programmes.get(name)
-        and any(is_active(programme, option, month) for month in range(MONTHS_AHEAD))
+        and any(is_active(programme, option, month) for month in range(NPV_MONTHS))
     }
 
 
 def add_controls(
-    alternatives: Sequence[Alternative], baseline: int
-) -> tuple[tuple[Alternative, ...], dict[int, int]]:
+    options: Sequence[MarketOption], baseline: int
+) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
     """Return the options followed by their controls, and each control's number by that of its option."""
-    extended, controls = list(alternatives), {}
-    for number, option in enumerate(alternatives):
-        if own := find_own_programmes(option.market, alternatives[baseline].market):
-            idle = {
-                name: each.model_copy(update={each.effect: NO_EFFECT[each.effect]})
-                for name, each in own.items()
+    extended, controls = list(options), {}
+    for number, option in enumerate(options):
+        if added := find_added_programmes(option.market, options[baseline].market):
+            neutral = {
+                name: each.model_copy(update={each.effect: NEUTRAL_EFFECT_SIZES[each.effect]})
+                for name, each in added.items()
             }
-            market = replace(option.market, programmes={**option.market.programmes, **idle})
+            market = replace(option.market, programmes={**option.market.programmes, **neutral})
             controls[number] = len(extended)
             extended.append(replace(option, market=market))
     return tuple(extended), controls

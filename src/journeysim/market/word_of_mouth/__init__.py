@@ -11,33 +11,76 @@ connects it to the market.
 
 from __future__ import annotations
 
-from journeysim.market.word_of_mouth.cascade import Cascade, Reached, reference_cascade, relayed, spread
+from journeysim.market.word_of_mouth.cascade import (
+    CascadeCache,
+    CascadeModel,
+    relay_stories,
+    run_reference_cascade,
+    simulate_cascade,
+)
 from journeysim.market.word_of_mouth.custom_rules import (
     Customers,
     MarketRules,
     call_churn_hazard,
     call_spread,
-    overrides,
+    has_market_rule,
 )
 from journeysim.market.word_of_mouth.events import ScheduledEvent, advance_events
 from journeysim.market.word_of_mouth.interface import (
     NO_EVENT,
     Exposures,
     MarketMonth,
-    Propagation,
+    PropagationModel,
     StoryBatch,
 )
-from journeysim.market.word_of_mouth.reputation import Broadcast, Heard, broadcast_complaints, take_in
-from journeysim.market.word_of_mouth.reviews import Reviews
-from journeysim.market.word_of_mouth.silent import Silent, silence
-from journeysim.market.word_of_mouth.stories import Hearings, Stories, listeners, stories_of, told_at_most
-from journeysim.market.word_of_mouth.threshold import Threshold
-from journeysim.market.word_of_mouth.well_mixed import WellMixed
+from journeysim.market.word_of_mouth.reputation import (
+    Broadcast,
+    CombinedExposures,
+    broadcast_complaints,
+    update_reputation,
+)
+from journeysim.market.word_of_mouth.reviews import ReviewModel
+from journeysim.market.word_of_mouth.silent import SilentModel, disable_word_of_mouth
+from journeysim.market.word_of_mouth.stories import (
+    StoryAudience,
+    VisitStories,
+    audience_size_cdf,
+    sample_recipients,
+    sample_stories,
+)
+from journeysim.market.word_of_mouth.threshold import ThresholdModel
+from journeysim.market.word_of_mouth.well_mixed import WellMixedModel
 
 __all__ = [
-    "NO_EVENT", "Broadcast", "Cascade", "Customers", "Exposures", "Heard", "Hearings", "MarketMonth",
-    "MarketRules", "Propagation", "Reached", "Reviews", "ScheduledEvent", "Silent", "Stories",
-    "StoryBatch", "Threshold", "WellMixed", "advance_events",
-    "broadcast_complaints", "call_churn_hazard", "call_spread", "listeners", "overrides", "reference_cascade",
-    "relayed", "silence", "spread", "stories_of", "take_in", "told_at_most",
+    "NO_EVENT",
+    "Broadcast",
+    "CascadeCache",
+    "CascadeModel",
+    "CombinedExposures",
+    "Customers",
+    "Exposures",
+    "MarketMonth",
+    "MarketRules",
+    "PropagationModel",
+    "ReviewModel",
+    "ScheduledEvent",
+    "SilentModel",
+    "StoryAudience",
+    "StoryBatch",
+    "ThresholdModel",
+    "VisitStories",
+    "WellMixedModel",
+    "advance_events",
+    "audience_size_cdf",
+    "broadcast_complaints",
+    "call_churn_hazard",
+    "call_spread",
+    "disable_word_of_mouth",
+    "has_market_rule",
+    "relay_stories",
+    "run_reference_cascade",
+    "sample_recipients",
+    "sample_stories",
+    "simulate_cascade",
+    "update_reputation",
 ]  # fmt: skip

@@ -5,8 +5,8 @@ with probability
 
     p = min(1, telling.relay / mean number of ties)
 
-to people who have not heard it yet. The story dies out within its month. `reference_cascade` is the whole
-model in plain Python; `Cascade` gives exactly the same exposures with the loops of ``compiled/telling.c``.
+to people who have not heard it yet. The story dies out within its month. `run_reference_cascade` is the whole
+model in plain Python; `CascadeModel` gives exactly the same exposures with the loops of ``compiled/telling.c``.
 
 References
 ----------
@@ -29,15 +29,20 @@ from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, StoryBatch
-from journeysim.market.word_of_mouth.reputation import Heard, broadcast_complaints
-from journeysim.market.word_of_mouth.stories import Hearings, Stories, listeners, telling_struct
+from journeysim.market.word_of_mouth.reputation import CombinedExposures, broadcast_complaints
+from journeysim.market.word_of_mouth.stories import (
+    StoryAudience,
+    VisitStories,
+    build_story_struct,
+    sample_recipients,
+)
 from journeysim.units import BoolArray, IntArray
 
 _RELAY_BITS = 40
 """Bits of the random number that decides whether a story passes a tie."""
 
 
-class Cascade:
+class CascadeModel:
     """The independent cascade."""
 
     def spread(self, month: MarketMonth) -> Exposures:
@@ -48,23 +53,23 @@ class Cascade:
         return _run_cascade(month.stories, month.network, relay, month.luck, month.shared)
 
 
-def reference_cascade(
-    stories: StoryBatch, network: Network, relay: float, luck: RandomStreams
+def run_reference_cascade(
+    stories: StoryBatch, network: Network, relay: float, streams: RandomStreams
 ) -> Iterator[tuple[int, int, int, bool, int]]:
     """Yield (story, sender, recipient, strong, hops) for every exposure; slow, and meant to be read."""
-    threshold = _relay_threshold(network, relay)
+    threshold = _compute_relay_threshold(network, relay)
     for story, (sender, audience) in enumerate(zip(stories.sender, stories.audience, strict=True)):
-        pick = _generator(stories.key[story : story + 1], luck.key("telling/listeners"))
-        toss = _generator(stories.key[story : story + 1], luck.key("telling/relay"))
+        pick = _make_story_stream(stories.key[story : story + 1], streams.key("telling/listeners"))
+        toss = _make_story_stream(stories.key[story : story + 1], streams.key("telling/relay"))
         hops, queue = {int(sender): 0}, []
         ties = list(range(network.first[sender], network.first[sender + 1]))
         for nth in range(min(audience, network.people - 1)):
             if nth < len(ties):  # Fisher-Yates shuffle
-                other = nth + _below(len(ties) - nth, pick(nth, 0))
+                other = nth + _to_integer_below(len(ties) - nth, pick(nth, 0))
                 ties[nth], ties[other] = ties[other], ties[nth]
                 person, strong = int(network.tie[ties[nth]]), bool(network.strong[ties[nth]])
             else:
-                strangers = (_below(network.people, pick(nth, attempt)) for attempt in count())
+                strangers = (_to_integer_below(network.people, pick(nth, attempt)) for attempt in count())
                 person, strong = next(each for each in strangers if each not in hops), False
             hops[person] = 1
             queue.append(person)
@@ -79,7 +84,7 @@ def reference_cascade(
                     yield story, person, friend, bool(network.strong[tie]), hops[friend]
 
 
-def _generator(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
+def _make_story_stream(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
     """Return one story's random stream: 16 bytes for each (counter, attempt)."""
     low, high, *own_key = compiled.draw_words(story.low, story.high, story.day, key[0], key[1:])
 
@@ -92,35 +97,35 @@ def _generator(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
     return draw
 
 
-def _below(limit: int, draw: bytes) -> int:
+def _to_integer_below(limit: int, draw: bytes) -> int:
     """Convert a draw to a whole number from 0 to ``limit - 1``."""
     return int.from_bytes(draw[4:8] + draw[:4], "little") * limit >> 64
 
 
-def _relay_threshold(network: Network, relay: float) -> int:
+def _compute_relay_threshold(network: Network, relay: float) -> int:
     """Return the probability that a story passes a tie, as a whole number of `_RELAY_BITS` bits."""
     return round(min(relay / network.mean_ties, 1.0) * (1 << _RELAY_BITS)) if network.tie.size else 0
 
 
-def relayed(
+def relay_stories(
     network: Network,
-    hearings: Hearings,
-    teller: PersonArray,
+    audience: StoryAudience,
+    sender: PersonArray,
     relay: float,
-    address: DrawId,
+    draw_id: DrawId,
     key: Key,
     parents: list[PersonArray] | None = None,
-) -> Hearings:
+) -> StoryAudience:
     """Who hears the stories from those who were told them, from those in turn, and so on until they die out.
 
     Parameters
     ----------
     network : who knows whom.
-    hearings : who was told which story; stories ascending.
-    teller : shape (stories,), who told it.
+    audience : who was told which story; stories ascending.
+    sender : shape (stories,), who told it.
     relay : mean number of people whom a hearer passes a story on to, >= 0, those who have heard it already
         included: along each of their ties with probability ``relay / network.mean_ties``, at most 1.
-    address : shape (stories,), whose luck a story has.
+    draw_id : shape (stories,), whose luck a story has.
     key : of the stream of this luck (`RandomStreams.key`).
     parents : if given, receives the source of each new exposure; see `market_loops.pass_on`.
 
@@ -133,58 +138,64 @@ def relayed(
     A higher probability adds hearings and takes none away: each end of a tie has its own number for each
     story.
     """
-    threshold = _relay_threshold(network, relay)
-    if threshold == 0 or hearings.listener.size == 0:
+    threshold = _compute_relay_threshold(network, relay)
+    if threshold == 0 or audience.recipient.size == 0:
         nobody = np.empty(0, dtype=np.int32)
-        return Hearings(np.zeros_like(hearings.count), nobody, nobody.astype(np.bool_))
-    telling = telling_struct(network, teller, hearings.begin, address, key)
-    return Hearings(*market_loops.relay_stories(telling, hearings.listener, threshold, parents))
+        return StoryAudience(np.zeros_like(audience.count), nobody, nobody.astype(np.bool_))
+    inputs = build_story_struct(network, sender, audience.offsets, draw_id, key)
+    return StoryAudience(*market_loops.relay_stories(inputs, audience.recipient, threshold, parents))
 
 
-def _trace_cascade(stories: StoryBatch, network: Network, relay: float, luck: RandomStreams) -> Exposures:
+def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams: RandomStreams) -> Exposures:
     """Run the cascade with the exact sender and number of hops of each exposure."""
-    first = listeners(network, stories.sender, stories.audience, stories.key, luck.key("telling/listeners"))
+    first = sample_recipients(
+        network, stories.sender, stories.audience, stories.key, streams.key("telling/listeners")
+    )
     parents: list[PersonArray] = []
-    further = relayed(network, first, stories.sender, relay, stories.key, luck.key("telling/relay"), parents)
-    story, place = further.story, np.concatenate([np.zeros(0, dtype=np.int64), *parents])
-    own, size = first.count[story], first.listener.size
-    parent = np.where(place < own, first.begin[story] + place, size + further.begin[story] + place - own)
-    recipient = np.concatenate([first.listener, further.listener])
+    relayed = relay_stories(
+        network, first, stories.sender, relay, stories.key, streams.key("telling/relay"), parents
+    )
+    story, position = relayed.story, np.concatenate([np.zeros(0, dtype=np.int64), *parents])
+    own, size = first.count[story], first.recipient.size
+    parent = np.where(
+        position < own, first.offsets[story] + position, size + relayed.offsets[story] + position - own
+    )
+    recipient = np.concatenate([first.recipient, relayed.recipient])
     hops = np.ones(recipient.size, dtype=np.int64)
     while not np.array_equal(hops[size:], deeper := hops[parent] + 1):
         hops[size:] = deeper
     return Exposures(
         story=np.concatenate([first.story, story]),
         recipient=recipient,
-        strong=np.concatenate([first.strong, further.strong]),
+        strong=np.concatenate([first.strong, relayed.strong]),
         sender=np.concatenate([stories.sender[first.story], recipient[parent]]),
         hops=hops,
     )
 
 
 @dataclass(frozen=True, eq=False)
-class Reached:
+class CascadeCache:
     """Stories of a month and whom they reached."""
 
-    tellings: market_loops.StoryKeys  # the stories
+    stories: market_loops.StoryKeys  # the stories
     # begin, count: shape (2, stories), place in the lists of the first who heard each, and how many
     # did: from its teller, then from others
-    begin: IntArray
+    offset: IntArray
     count: IntArray
     # listener, strong: lists of who heard, and whether along a strong tie
-    listener: PersonArray
+    recipient: PersonArray
     strong: BoolArray
 
 
 def _run_cascade(
-    stories: StoryBatch, network: Network, relay: float, luck: RandomStreams, cache: list[Reached]
+    stories: StoryBatch, network: Network, relay: float, streams: RandomStreams, cache: list[CascadeCache]
 ) -> Exposures:
     """Run the cascade without senders, and with 2 hops for everything that was passed on.
 
     Most stories of a month are the same in all options, so ``cache`` keeps whom the last option's reached.
     """
     key, size = stories.key, stories.sender.size
-    told = market_loops.StoryKeys(
+    story_inputs = market_loops.StoryKeys(
         low=key.low,
         high=key.high,
         day=key.day,
@@ -192,52 +203,56 @@ def _run_cascade(
         audience=stories.audience,
         stories=size,
     )
-    reached = _reached(told, cache[-1] if cache else None, network, relay, luck)
+    reached = _extend_cache(story_inputs, cache[-1] if cache else None, network, relay, streams)
     cache[:] = [reached]
     hops, row = np.divmod(np.arange(size, 3 * size), max(size, 1))
-    recipient, story, hops_of_each, strong = market_loops.list_exposures(
-        (reached.listener, reached.strong), (reached.begin.ravel(), reached.count.ravel()), (row, hops)
+    recipient, story, exposure_hops, strong = market_loops.list_exposures(
+        (reached.recipient, reached.strong), (reached.offset.ravel(), reached.count.ravel()), (row, hops)
     )
-    return Exposures(story, recipient, strong, hops=hops_of_each)
+    return Exposures(story, recipient, strong, hops=exposure_hops)
 
 
-def _reached(
-    tellings: market_loops.StoryKeys,
-    others: Reached | None,
+def _extend_cache(
+    stories: market_loops.StoryKeys,
+    cached: CascadeCache | None,
     network: Network,
     relay: float,
-    luck: RandomStreams,
-) -> Reached:
+    streams: RandomStreams,
+) -> CascadeCache:
     """Whom stories reach; only those are followed that are not among the others."""
-    place = np.full(tellings.stories, -1)
-    if others is not None:
-        place = market_loops.match_stories(tellings, others.tellings, network.people)
-    new = np.flatnonzero(place < 0)
-    teller, who = tellings.sender[new], DrawId(tellings.low, tellings.high, tellings.day)[new]
-    first = listeners(network, teller, tellings.audience[new], who, luck.key("telling/listeners"))
-    further = relayed(network, first, teller, relay, who, luck.key("telling/relay"))
-    begin = np.stack([first.begin[:-1], first.listener.size + further.begin[:-1]])
-    count = np.stack([first.count, further.count])
-    listener, strong = [first.listener, further.listener], [first.strong, further.strong]
-    if others is not None:
-        place[new] = others.tellings.stories + np.arange(new.size)
-        begin = np.concatenate([others.begin, others.listener.size + begin], axis=1).take(place, axis=1)
-        count = np.concatenate([others.count, count], axis=1).take(place, axis=1)
-        listener, strong = [others.listener, *listener], [others.strong, *strong]
-    return Reached(tellings, begin, count, np.concatenate(listener), np.concatenate(strong))
+    position = np.full(stories.stories, -1)
+    if cached is not None:
+        position = market_loops.match_stories(stories, cached.stories, network.people)
+    new = np.flatnonzero(position < 0)
+    sender, draw_id = stories.sender[new], DrawId(stories.low, stories.high, stories.day)[new]
+    first = sample_recipients(
+        network, sender, stories.audience[new], draw_id, streams.key("telling/listeners")
+    )
+    relayed = relay_stories(network, first, sender, relay, draw_id, streams.key("telling/relay"))
+    begin = np.stack([first.offsets[:-1], first.recipient.size + relayed.offsets[:-1]])
+    count = np.stack([first.count, relayed.count])
+    recipient, strong = [first.recipient, relayed.recipient], [first.strong, relayed.strong]
+    if cached is not None:
+        position[new] = cached.stories.stories + np.arange(new.size)
+        begin = np.concatenate([cached.offset, cached.recipient.size + begin], axis=1).take(position, axis=1)
+        count = np.concatenate([cached.count, count], axis=1).take(position, axis=1)
+        recipient, strong = [cached.recipient, *recipient], [cached.strong, *strong]
+    return CascadeCache(stories, begin, count, np.concatenate(recipient), np.concatenate(strong))
 
 
-def spread(
-    stories: Stories,
+def simulate_cascade(
+    stories: VisitStories,
     visits: Visits,
-    temper: IntArray,
+    reactions: IntArray,
     network: Network,
     behaviour: Behaviour,
-    luck: RandomStreams,
-    others: list[Reached] | None = None,
-) -> Heard:
+    streams: RandomStreams,
+    cached: list[CascadeCache] | None = None,
+) -> CombinedExposures:
     """Run the cascade and the media on some visits, for programs that have no market around them."""
     batch = StoryBatch.of(stories, visits)
-    exposures = _run_cascade(batch, network, behaviour.telling.relay, luck, [] if others is None else others)
-    media = broadcast_complaints(visits, temper, network.people, behaviour.complaints.media_reach, luck)
-    return Heard.of(batch, exposures, [media])
+    exposures = _run_cascade(
+        batch, network, behaviour.telling.relay, streams, [] if cached is None else cached
+    )
+    media = broadcast_complaints(visits, reactions, network.people, behaviour.complaints.media_reach, streams)
+    return CombinedExposures.from_exposures(batch, exposures, [media])

@@ -93,7 +93,7 @@ class MarketRules(OwnRules):
         return None
 
 
-def overrides(rules: OwnRules | None, name: str) -> bool:
+def has_market_rule(rules: OwnRules | None, name: str) -> bool:
     """Return whether the analyst has written the market rule of this name."""
     if not isinstance(rules, MarketRules):
         return False
@@ -110,7 +110,7 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
         The result is neither None nor valid exposures.
     """
     protected = {
-        name: _read_only(getattr(month, name)) for name in ("stories", "visits", "network", "people")
+        name: _make_read_only(getattr(month, name)) for name in ("stories", "visits", "network", "people")
     }
     result: object = rules.spread(replace(month, **protected, memory=month.memory.setdefault("custom", {})))
     if result is None:
@@ -139,7 +139,7 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
             raise RuleError(filled("spread: {} must hold True or False", name))
         columns[name] = column.astype(np.int64 if name in limits else np.bool_)
     if result.public is not None:
-        columns["public"] = _finite_numbers(result.public)
+        columns["public"] = _to_finite_floats(result.public)
         if np.shape(columns["public"]) != (month.people.banks,):
             raise RuleError(
                 filled("spread: public must hold {} numbers, one for each bank", month.people.banks)
@@ -158,7 +158,7 @@ def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | 
     result = rules.churn_hazard(customers)
     if result is None:
         return None
-    hazard, size = _finite_numbers(result), customers.person.size
+    hazard, size = _to_finite_floats(result), customers.person.size
     if hazard is None or (hazard < 0).any():
         raise RuleError(filled("churn_hazard: finite numbers of 0 or more are required"))
     if hazard.shape not in ((), (size,)):
@@ -168,7 +168,7 @@ def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | 
     return np.broadcast_to(hazard, size)
 
 
-def _finite_numbers(values: ArrayLike) -> FloatArray | None:
+def _to_finite_floats(values: ArrayLike) -> FloatArray | None:
     """Convert to floats; None if any value is not a finite number."""
     try:
         numbers = np.array(values, dtype=np.float64)
@@ -177,12 +177,14 @@ def _finite_numbers(values: ArrayLike) -> FloatArray | None:
     return numbers if np.isfinite(numbers).all() else None
 
 
-def _read_only(value: T) -> T:
+def _make_read_only(value: T) -> T:
     """Return an array, or a dataclass of arrays, as views that cannot be written to."""
     view: Any = value
     if isinstance(view, np.ndarray):
         view = view.view()
         view.flags.writeable = False
     elif is_dataclass(view) and not isinstance(view, type):
-        view = replace(view, **{each.name: _read_only(getattr(view, each.name)) for each in fields(view)})
+        view = replace(
+            view, **{each.name: _make_read_only(getattr(view, each.name)) for each in fields(view)}
+        )
     return view  # type: ignore[no-any-return]

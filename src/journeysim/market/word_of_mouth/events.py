@@ -19,7 +19,7 @@ import numpy as np
 from journeysim.branch import DrawId
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, MarketMonth, StoryBatch
 from journeysim.market.word_of_mouth.reputation import Broadcast
-from journeysim.market.word_of_mouth.stories import told_at_most
+from journeysim.market.word_of_mouth.stories import audience_size_cdf
 from journeysim.units import FloatArray, IntArray
 
 
@@ -48,36 +48,44 @@ def advance_events(
     broadcasts, retellings = [], []
     if exposures.retells is not None:
         is_ordinary = month.stories.event.take(exposures.story) == NO_EVENT
-        retellings.append(_retell(month, month.stories, exposures[exposures.retells & is_ordinary], tag=0))
+        retellings.append(
+            _build_retellings(month, month.stories, exposures[exposures.retells & is_ordinary], tag=0)
+        )
     for number, event in enumerate(events):
         if not 1 <= event.horizon_month <= month.horizon_month:
             continue
         if event.horizon_month == month.horizon_month:
-            stories, heard = _publish(month, event, number)
-            readers = heard.recipient.astype(np.int32)[None]
+            stories, event_exposures = _publish_event(month, event, number)
+            readers = event_exposures.recipient.astype(np.int32)[None]
             broadcasts.append(Broadcast(stories.key, stories.bank, event.sign, readers, number))
             month.memory[f"event {number}"] = np.zeros(month.network.people, dtype=np.bool_)
         elif (month.stories.event == number).any():
-            stories, heard = month.stories, exposures[month.stories.event.take(exposures.story) == number]
+            stories, event_exposures = (
+                month.stories,
+                exposures[month.stories.event.take(exposures.story) == number],
+            )
         else:
             continue
-        has_heard = month.memory[f"event {number}"]
-        heard = heard[~has_heard[heard.recipient]]
-        has_heard[heard.recipient] = True
-        retells = _uniform(month, "event/retold", heard.recipient.astype(np.int64), event) < event.retold
-        retellings.append(_retell(month, stories, heard[retells], event.tag))
+        is_exposed = month.memory[f"event {number}"]
+        event_exposures = event_exposures[~is_exposed[event_exposures.recipient]]
+        is_exposed[event_exposures.recipient] = True
+        retells = (
+            _draw_uniforms(month, "event/retold", event_exposures.recipient.astype(np.int64), event)
+            < event.retold
+        )
+        retellings.append(_build_retellings(month, stories, event_exposures[retells], event.tag))
     return broadcasts, retellings
 
 
-def _uniform(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
+def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
     """Draw one number for each person and event, whatever the month."""
     return month.luck.uniforms(stream, DrawId.of(person, event.tag, np.zeros_like(person)))
 
 
-def _publish(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
+def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
     """Return an event as a story without a sender, and its first readers; a larger reach only adds some."""
     order = np.argsort(
-        _uniform(month, "event/readers", np.arange(month.network.people), event), kind="stable"
+        _draw_uniforms(month, "event/readers", np.arange(month.network.people), event), kind="stable"
     )
     readers, zero = order[: event.reach], np.zeros(1, dtype=np.int64)
     story = StoryBatch(
@@ -93,25 +101,27 @@ def _publish(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[St
     return story, Exposures(np.zeros_like(readers), readers)
 
 
-def _retell(month: MarketMonth, stories: StoryBatch, heard: Exposures, tag: int) -> StoryBatch:
+def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposures, tag: int) -> StoryBatch:
     """Turn exposures into next month's stories, at most one for each recipient, bank and sign."""
-    luck, telling = month.luck, month.behaviour.telling
-    kind = 2 * stories.bank[heard.story] + (stories.sign[heard.story] > 0)
-    _, first = np.unique(kind * month.network.people + heard.recipient, return_index=True)
-    heard = heard[first]
-    source, day = stories[heard.story.astype(np.int64)], np.full(first.size, month.number)
-    low, high = luck.words(f"retold/{tag}", DrawId.of(heard.recipient.astype(np.int64), kind[first], day))
+    streams, telling = month.luck, month.behaviour.telling
+    kind = 2 * stories.bank[exposures.story] + (stories.sign[exposures.story] > 0)
+    _, first = np.unique(kind * month.network.people + exposures.recipient, return_index=True)
+    exposures = exposures[first]
+    source, day = stories[exposures.story.astype(np.int64)], np.full(first.size, month.number)
+    low, high = streams.words(
+        f"retold/{tag}", DrawId.of(exposures.recipient.astype(np.int64), kind[first], day)
+    )
     key = DrawId(low, high, day.astype(np.uint32))
-    u = luck.uniforms("retold/audience", key)
+    u = streams.uniforms("retold/audience", key)
     good, bad = (
-        np.searchsorted(told_at_most(mean, telling.dispersion), u, side="right")
+        np.searchsorted(audience_size_cdf(mean, telling.dispersion), u, side="right")
         for mean in (telling.told_good, telling.told_bad)
     )
     return replace(
         source,
         key=key,
-        sender=heard.recipient.astype(np.int32),
+        sender=exposures.recipient.astype(np.int32),
         audience=np.where(source.sign > 0, good, bad).astype(np.int32),
-        depth=source.depth + (1 if heard.hops is None else heard.hops.astype(np.int64)),
-        origin=source.ids(luck),
+        depth=source.depth + (1 if exposures.hops is None else exposures.hops.astype(np.int64)),
+        origin=source.ids(streams),
     )

@@ -19,7 +19,7 @@ from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import State
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import Behaviour
-from journeysim.market.word_of_mouth.stories import Stories, listeners
+from journeysim.market.word_of_mouth.stories import VisitStories, sample_recipients
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 Integers = NDArray[np.signedinteger[Any]]
@@ -52,19 +52,28 @@ class StoryBatch(ColumnArrays):
     event: IntArray
 
     @classmethod
-    def of(cls, stories: Stories, visits: Visits) -> StoryBatch:
+    def of(cls, stories: VisitStories, visits: Visits) -> StoryBatch:
         """Return the stories that visitors tell of their own visits."""
         key, zero = visits.luck_address[stories.visit], np.zeros(stories.sign.size, dtype=np.int64)
-        return cls(key, stories.teller, stories.bank, stories.sign, stories.told, zero, zero, zero + NO_EVENT)
+        return cls(
+            key,
+            stories.sender,
+            stories.bank,
+            stories.sign,
+            stories.audience_size,
+            zero,
+            zero,
+            zero + NO_EVENT,
+        )
 
     def ids(self, luck: RandomStreams) -> IntArray:
         """Return an id for each story, which all its retellings share."""
-        return np.where(self.depth > 0, self.origin, story_ids(self.key, luck))
+        return np.where(self.depth > 0, self.origin, compute_story_ids(self.key, luck))
 
 
-def story_ids(key: DrawId, luck: RandomStreams) -> IntArray:
+def compute_story_ids(key: DrawId, streams: RandomStreams) -> IntArray:
     """Hash the draw ids of stories to 63-bit numbers."""
-    low, high = luck.words("story/id", key)
+    low, high = streams.words("story/id", key)
     return (high.astype(np.int64) >> 1) << 32 | low.astype(np.int64)
 
 
@@ -167,11 +176,11 @@ class MarketMonth:
     def first_hand(self) -> Exposures:
         """Return whom each sender tells: ties in random order, then strangers."""
         stories, key = self.stories, self.luck.key("telling/listeners")
-        told = listeners(self.network, stories.sender, stories.audience, stories.key, key)
-        return Exposures(told.story, told.listener, told.strong)
+        audience = sample_recipients(self.network, stories.sender, stories.audience, stories.key, key)
+        return Exposures(audience.story, audience.recipient, audience.strong)
 
 
-class Propagation(Protocol):
+class PropagationModel(Protocol):
     """A word-of-mouth model."""
 
     def spread(self, month: MarketMonth) -> Exposures:

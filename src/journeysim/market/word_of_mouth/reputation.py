@@ -18,9 +18,9 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, SignArray, market_loops
-from journeysim.market.customers.satisfaction import Temper, Visits
+from journeysim.market.customers.satisfaction import VisitReaction, Visits
 from journeysim.market.customers.state import State
-from journeysim.market.parameters.behaviour import HearingRules
+from journeysim.market.parameters.behaviour import ReputationRules
 from journeysim.market.word_of_mouth.interface import NO_EVENT, Exposures, StoryBatch
 from journeysim.units import BoolArray, IntArray
 
@@ -37,40 +37,42 @@ class Broadcast:
 
 
 def broadcast_complaints(
-    visits: Visits, temper: IntArray, people: int, reach: int, luck: RandomStreams
+    visits: Visits, reactions: IntArray, people: int, reach: int, streams: RandomStreams
 ) -> Broadcast:
     """Draw the readers of this month's public complaints; everybody is equally likely to read one."""
-    public = np.flatnonzero(temper == Temper.GOES_PUBLIC)
+    public = np.flatnonzero(reactions == VisitReaction.GOES_PUBLIC)
     key = visits.luck_address[public]
-    low, high = luck.words("media", key)
+    low, high = streams.words("media", key)
     nth = np.arange(min(reach, people), dtype=np.uint32)
     each = DrawId((low[:, None] + nth).ravel(), np.repeat(high, nth.size), np.repeat(key.day, nth.size))
-    readers = (luck.uniforms("media/reader", each) * people).astype(np.int32)
+    readers = (streams.uniforms("media/reader", each) * people).astype(np.int32)
     return Broadcast(key, visits.bank[public], -1, readers.reshape(low.size, nth.size))
 
 
 @dataclass(frozen=True)
-class Heard:
+class CombinedExposures:
     """All exposures of a month, those in person first and the media last; arrays of shape (exposures,)."""
 
     # listener, bank, sign: who heard what of which bank
-    listener: PersonArray
+    recipient: PersonArray
     bank: PersonArray
     sign: SignArray
     strong: BoolArray  # whether from a strong tie
     # told, relayed: number of exposures in person that came from the story's sender, and from somebody else
-    told: int
-    relayed: int
+    first_hand_count: int
+    relayed_count: int
 
     @classmethod
-    def of(cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]) -> Heard:
+    def from_exposures(
+        cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]
+    ) -> CombinedExposures:
         """Combine a model's exposures with those through the media."""
         story = exposures.story
-        listener = np.concatenate(
+        recipient = np.concatenate(
             [exposures.recipient, *(each.readers.ravel() for each in broadcasts)], dtype=np.int32
         )
-        bank, sign = np.empty(listener.size, dtype=np.int32), np.empty(listener.size, dtype=np.int8)
-        strong, end = np.zeros(listener.size, dtype=np.bool_), story.size
+        bank, sign = np.empty(recipient.size, dtype=np.int32), np.empty(recipient.size, dtype=np.int8)
+        strong, end = np.zeros(recipient.size, dtype=np.bool_), story.size
         bank[:end], sign[:end] = stories.bank.take(story), stories.sign.take(story)
         if exposures.strong is not None:
             strong[:end] = exposures.strong
@@ -78,10 +80,12 @@ class Heard:
             rows = slice(end, end := end + each.readers.size)
             bank[rows], sign[rows] = each.bank.repeat(each.readers.shape[1]), each.sign
         relayed = 0 if exposures.hops is None else int(np.count_nonzero(exposures.hops > 1))
-        return cls(listener, bank, sign, strong, told=story.size - relayed, relayed=relayed)
+        return cls(
+            recipient, bank, sign, strong, first_hand_count=story.size - relayed, relayed_count=relayed
+        )
 
 
-def take_in(state: State, heard: Heard, rules: HearingRules) -> None:
+def update_reputation(state: State, exposures: CombinedExposures, rules: ReputationRules) -> None:
     """Let what was heard in a month move what people think of each bank, and fade; changes ``state``.
 
     With L the sum of -ln(1 - weight) over a person's stories of a bank and S the same sum signed, what was
@@ -91,10 +95,10 @@ def take_in(state: State, heard: Heard, rules: HearingRules) -> None:
     market_loops.update_reputation(
         state.heard,
         (
-            np.asarray(heard.listener, dtype=np.int32),
-            np.asarray(heard.bank, dtype=np.int32),
-            np.asarray(heard.sign, dtype=np.int8),
-            heard.strong,
+            np.asarray(exposures.recipient, dtype=np.int32),
+            np.asarray(exposures.bank, dtype=np.int32),
+            np.asarray(exposures.sign, dtype=np.int8),
+            exposures.strong,
         ),
         (-np.log1p(-rules.weak), -np.log1p(-rules.strong)),
         rules.fading,

@@ -34,17 +34,17 @@ from journeysim.units import FloatArray, IntArray
 ReviewEditor = Callable[[IntArray, IntArray, FloatArray], FloatArray]
 """Takes (person, bank, stars) of new reviews and returns their stars."""
 
-_SCORES = np.linspace(-1, 1, 201)
+_SCORE_BINS = np.linspace(-1, 1, 201)
 """Bins of the warm-up's histogram of scores."""
 _WHOLE_STARS = np.arange(1.0, 6.0)
-_OFFSETS = np.linspace(-5, 5, 201)
+_OFFSET_GRID = np.linspace(-5, 5, 201)
 """From the offset at which every review has one star to that at which every review has five."""
 _PRIOR_REVIEWS = 3.0
 """Weight of the starting rating that never fades, so that a bank without reviews has a rating."""
 
 
 @dataclass
-class _Ratings:
+class _StarRatings:
     """The reviews of all banks; arrays of shape (banks,)."""
 
     start: FloatArray  # rating at the start of the horizon
@@ -54,7 +54,7 @@ class _Ratings:
 
 
 @dataclass(frozen=True)
-class Reviews:
+class ReviewModel:
     """A star rating for each bank, which ``month.memory["rating"]`` holds during the horizon."""
 
     form: ReviewsForm
@@ -66,9 +66,9 @@ class Reviews:
         banks = month.people.banks
         notable = np.flatnonzero((visits.score > telling.good_above) | (visits.score < telling.bad_below))
         if month.horizon_month <= 0:
-            score_bin = np.rint(np.interp(visits.score[notable], (-1, 1), (0, _SCORES.size - 1)))
-            cell = visits.bank[notable] * _SCORES.size + score_bin.astype(np.int64)
-            histogram = np.bincount(cell, minlength=banks * _SCORES.size).reshape(banks, -1)
+            score_bin = np.rint(np.interp(visits.score[notable], (-1, 1), (0, _SCORE_BINS.size - 1)))
+            cell = visits.bank[notable] * _SCORE_BINS.size + score_bin.astype(np.int64)
+            histogram = np.bincount(cell, minlength=banks * _SCORE_BINS.size).reshape(banks, -1)
             memory["review_scores"] = memory.get("review_scores", 0) + histogram
             if self.edit is not None:
                 added = _sum_edits(self.edit, visits.person[notable], visits.bank[notable], score_bin)
@@ -77,13 +77,13 @@ class Reviews:
         if "reviews" not in memory:
             scores, edits = memory.pop("review_scores"), memory.pop("review_edits", None)
             memory["reviews"] = self._calibrate(scores / month.number, edits, scores[OURS].sum())
-        ratings: _Ratings = memory["reviews"]
+        ratings: _StarRatings = memory["reviews"]
 
         posts, rounding = month.luck.pairs("reviews", visits.luck_address[notable])
         is_posted = posts < self.form.posted
         posted = notable[is_posted]
         bank = visits.bank[posted]
-        stars = np.floor(_mean_stars(visits.score[posted], ratings.offset[bank]) + rounding[is_posted])
+        stars = np.floor(_expected_stars(visits.score[posted], ratings.offset[bank]) + rounding[is_posted])
         if self.edit is not None:
             stars = self.edit(visits.person[posted], bank, stars)
         ratings.weight = self._decay * ratings.weight + np.bincount(bank, minlength=banks)
@@ -100,44 +100,44 @@ class Reviews:
         """Share of a review's weight that is left after a month."""
         return float(0.5 ** (1 / self.form.half_life_months))
 
-    def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _Ratings:
+    def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _StarRatings:
         """Return the steady state for a histogram of good and bad visits a month, shape (banks, scores).
 
         ``edits`` are the `_sum_edits` of the baseline's programmes, over ``count`` visits of ours.
         """
         visits = histogram.sum(axis=1)
         shares = histogram / np.where(visits > 0, visits, 1.0)[:, None]
-        start, offset = (shares * _mean_stars(_SCORES, 0.0)).sum(axis=1), np.zeros(visits.size)
-        start[OURS] += _total_added(edits, np.zeros(1))[0] / max(count, 1)
+        start, offset = (shares * _expected_stars(_SCORE_BINS, 0.0)).sum(axis=1), np.zeros(visits.size)
+        start[OURS] += _sum_added_stars(edits, np.zeros(1))[0] / max(count, 1)
         # A bank that has not opened yet is taken for an average one.
-        start[visits == 0] = start[visits > 0].mean() if visits.any() else _mean_stars(np.zeros(1), 0.0)
+        start[visits == 0] = start[visits > 0].mean() if visits.any() else _expected_stars(np.zeros(1), 0.0)
         weight = self.form.posted * visits / (1 - self._decay)
         if self.form.rating is not None:
             start[OURS] = self.form.rating
             if visits[OURS]:
-                means = (shares[OURS] * _mean_stars(_SCORES, _OFFSETS[:, None])).sum(axis=1)
-                means += _total_added(edits, _OFFSETS) / count
-                offset[OURS] = np.interp(self.form.rating, means, _OFFSETS)
+                means = (shares[OURS] * _expected_stars(_SCORE_BINS, _OFFSET_GRID[:, None])).sum(axis=1)
+                means += _sum_added_stars(edits, _OFFSET_GRID) / count
+                offset[OURS] = np.interp(self.form.rating, means, _OFFSET_GRID)
         if self.form.count is not None:
             weight[OURS] = self.form.count
-        return _Ratings(start, offset, weight, np.zeros(visits.size))
+        return _StarRatings(start, offset, weight, np.zeros(visits.size))
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
     """Return the stars that programmes would add to reviews of these visits, shape (whole stars, scores)."""
     added = (edit(person, bank, np.full(person.size, stars)) - stars for stars in _WHOLE_STARS)
-    return np.array([np.bincount(score_bin.astype(np.int64), each, _SCORES.size) for each in added])
+    return np.array([np.bincount(score_bin.astype(np.int64), each, _SCORE_BINS.size) for each in added])
 
 
-def _total_added(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
+def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
     """Return the expected sum of the stars that programmes add, for each offset of our reviews."""
     if edits is None:
         return np.zeros(offsets.size)
     # A review is rounded at random to one of the two whole stars next to its mean.
-    distance = np.abs(_mean_stars(_SCORES, offsets[:, None, None]) - _WHOLE_STARS[:, None])
+    distance = np.abs(_expected_stars(_SCORE_BINS, offsets[:, None, None]) - _WHOLE_STARS[:, None])
     return np.asarray((np.maximum(1 - distance, 0.0) * edits).sum(axis=(1, 2)))
 
 
-def _mean_stars(score: FloatArray, offset: FloatArray | float) -> FloatArray:
+def _expected_stars(score: FloatArray, offset: FloatArray | float) -> FloatArray:
     """Return the expected stars of reviews of visits with these scores."""
     return np.asarray(np.clip(3 + 3 * score + offset, 1, 5))

@@ -11,7 +11,7 @@ from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
 
-class Silent:
+class SilentModel:
     """No word of mouth."""
 
     def spread(self, month: MarketMonth) -> Exposures:  # noqa: ARG002
@@ -19,7 +19,7 @@ class Silent:
         return Exposures.none()
 
 
-def silence(behaviour: Behaviour) -> Behaviour:
+def disable_word_of_mouth(behaviour: Behaviour) -> Behaviour:
     """Return a behaviour without telling, readers of complaints and churn contagion."""
     return behaviour.model_copy(
         update={

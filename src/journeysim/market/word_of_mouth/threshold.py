@@ -23,23 +23,23 @@ import numpy as np
 from journeysim.market.parameters.word_of_mouth_schema import ThresholdForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
-_ROUNDING = 1e-9
+_ROUNDING_TOLERANCE = 1e-9
 """Keeps 0.1 * 30 ties from requiring four senders."""
 
 
 @dataclass(frozen=True)
-class Threshold:
+class ThresholdModel:
     """Complex contagion: people believe only what several different people say."""
 
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
     def spread(self, month: MarketMonth) -> Exposures:
         """Return the first-hand exposures whose recipients have reached their threshold."""
-        form, stories, told = self.form, month.stories, month.first_hand()
+        form, stories, exposures = self.form, month.stories, month.first_hand()
         people = month.network.people
         # A claim is one recipient's (bank, sign); a contact packs a claim and a sender into one number.
-        claim = ((2 * stories.bank + (stories.sign > 0)) * people).take(told.story) + told.recipient
-        contacts = claim << 32 | stories.sender.take(told.story) << 1
+        claim = ((2 * stories.bank + (stories.sign > 0)) * people).take(exposures.story) + exposures.recipient
+        contacts = claim << 32 | stories.sender.take(exposures.story) << 1
         earlier = month.memory.get("threshold", [])
         month.memory["threshold"] = [contacts, *earlier][: form.months - 1]
 
@@ -52,9 +52,11 @@ class Threshold:
         np.add.at(senders, distinct >> 32, np.int32(1))
         np.add.at(new_senders, distinct >> 32, (distinct & 1).astype(np.int32))
 
-        needed = np.maximum(form.contacts, form.share * month.network.ties.take(told.recipient) - _ROUNDING)
+        needed = np.maximum(
+            form.contacts, form.share * month.network.ties.take(exposures.recipient) - _ROUNDING_TOLERANCE
+        )
         rows = np.flatnonzero(senders.take(claim) >= needed)
         claim = claim[rows]
         is_newly_convinced = senders[claim] - new_senders[claim] < needed[rows]
         retells = is_newly_convinced & (month.uniform("threshold", claim) < form.retold)
-        return replace(told[rows], retells=retells)
+        return replace(exposures[rows], retells=retells)

@@ -8,39 +8,42 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, story_ids
-from journeysim.market.word_of_mouth.reputation import Broadcast, Heard
+from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth, compute_story_ids
+from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposures
 
 
 @dataclass
-class Trace:
+class ReplayTrace:
     """What one option records during a replay."""
 
-    stories: list[dict[str, Any]] | None  # `story_columns` of each month; None if they are not wanted
+    stories: list[dict[str, Any]] | None  # `build_story_columns` of each month; None if they are not wanted
     moves: list[dict[str, Any]] = field(default_factory=list)  # who left and joined us, by month
     at_start: dict[str, Any] = field(default_factory=dict)  # our customers at the start of the horizon
 
 
-def story_columns(
-    month: MarketMonth, exposures: Exposures, broadcasts: Sequence[Broadcast], heard: Heard
+def build_story_columns(
+    month: MarketMonth,
+    exposures: Exposures,
+    broadcasts: Sequence[Broadcast],
+    all_exposures: CombinedExposures,
 ) -> dict[str, Any]:
-    """Return one row for each exposure in ``heard``; -1 stands for no event, and for the media as sender."""
+    """Return one row for each exposure in ``all_exposures``; -1 stands for no event, and for the media as sender."""
     stories, story = month.stories, exposures.story
     ids, events = [stories.ids(month.luck)[story]], [stories.event[story]]
     for each in broadcasts:
-        ids.append(story_ids(each.key, month.luck).repeat(each.readers.shape[1]))
+        ids.append(compute_story_ids(each.key, month.luck).repeat(each.readers.shape[1]))
         events.append(np.full(each.readers.size, each.event))
-    readers = heard.listener.size - story.size
+    readers = all_exposures.recipient.size - story.size
     sender = stories.sender[story] if exposures.sender is None else exposures.sender
     depth = stories.depth[story] + (1 if exposures.hops is None else exposures.hops)
     return {
-        "month": np.full(heard.listener.size, month.horizon_month, dtype=np.int16),
+        "month": np.full(all_exposures.recipient.size, month.horizon_month, dtype=np.int16),
         "story": np.concatenate(ids),
         "event": np.concatenate(events),
         "sender": np.concatenate([sender, np.full(readers, -1)], dtype=np.int32),
-        "recipient": heard.listener,
-        "bank": heard.bank,
-        "sign": heard.sign,
+        "recipient": all_exposures.recipient,
+        "bank": all_exposures.bank,
+        "sign": all_exposures.sign,
         "depth": np.concatenate([depth, np.ones(readers, dtype=np.int64)], dtype=np.int16),
-        "strong": heard.strong,
+        "strong": all_exposures.strong,
     }

@@ -21,13 +21,13 @@ import numpy as np
 
 from journeysim.market.network.graph import Network
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.market.word_of_mouth.stories import listeners
+from journeysim.market.word_of_mouth.stories import sample_recipients
 
 _MAX_RELAY = 0.9
 """At a relay of 1 the volume would be infinite."""
 
 
-class WellMixed:
+class WellMixedModel:
     """Word of mouth without a network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
@@ -37,9 +37,11 @@ class WellMixed:
         rounding = month.luck.uniforms("mixed/count", stories.key)
         count = (stories.audience / (1 - relay) + rounding).astype(np.int32)
         strangers = Network.without_ties(network.people)
-        told = listeners(strangers, stories.sender, count, stories.key, month.luck.key("telling/listeners"))
-        story, recipient = told.story, told.listener
-        begin, audience = told.begin.take(story), stories.audience.take(story)
+        sampled = sample_recipients(
+            strangers, stories.sender, count, stories.key, month.luck.key("telling/listeners")
+        )
+        story, recipient = sampled.story, sampled.recipient
+        begin, audience = sampled.offsets.take(story), stories.audience.take(story)
         nth = np.arange(story.size) - begin
 
         # Recipients beyond the sender's audience hear the story from somebody within it.

@@ -14,7 +14,7 @@ from xlsxwriter import Workbook
 from journeysim.answer.finished_run import run
 from journeysim.calibration import customers_text, fit_customers, write_behaviour
 from journeysim.errors import InputError
-from journeysim.market import load_behaviour, sources
+from journeysim.market import find_parameter_sources, load_behaviour
 from journeysim.scenario.scenario_loader import load_scenario
 
 MONTHS = """\
@@ -38,7 +38,7 @@ def test_the_baseline_loses_the_share_that_the_file_says(tmp_path: Path) -> None
     lost = 1 - (1 - 900 / 29_700) ** 12
     assert values == {"leaving.per_year": pytest.approx(lost, abs=1e-4), "survey.satisfied": 0.7}
     loaded = write_behaviour(fit, tmp_path / "behaviour.yaml")
-    assert "n = 29700 customer-months; 95% interval" in sources(loaded)["leaving.per_year"]
+    assert "n = 29700 customer-months; 95% interval" in find_parameter_sources(loaded)["leaving.per_year"]
     path = tmp_path / "behaviour.yaml"
     path.write_text(path.read_text() + "  promoter_score: 0.2\n")
     scenario = "scenario: S\njourney: map.yaml\nseed: 3\nreplications: 8\nbehaviour: behaviour.yaml\n"

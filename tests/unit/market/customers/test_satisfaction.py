@@ -9,8 +9,15 @@ from tests.support.market.small_markets import behaviour_with, state_of, told_qu
 
 from journeysim.branch import RandomStreams
 from journeysim.market import State
-from journeysim.market.customers.satisfaction import RUNGS, Temper, Visits, join, live_through, rungs
-from journeysim.market.word_of_mouth import Heard, stories_of, take_in
+from journeysim.market.customers.satisfaction import (
+    LOYALTY_TIERS,
+    VisitReaction,
+    Visits,
+    assign_loyalty_tiers,
+    join_bank,
+    update_satisfaction,
+)
+from journeysim.market.word_of_mouth import CombinedExposures, sample_stories, update_reputation
 
 # A third of the way at first, a fifth later, down twice as fast; nobody complains.
 PLAIN = behaviour_with(
@@ -26,7 +33,7 @@ LUCK = RandomStreams(3, 0)
 
 
 def lived(state: State, visits: Visits, behaviour=PLAIN, left: float = 1.0) -> np.ndarray:
-    return live_through(state, visits, behaviour, np.full(2, left), LUCK)
+    return update_satisfaction(state, visits, behaviour, np.full(2, left), LUCK)
 
 
 def test_a_first_visit_takes_the_large_step_and_later_ones_the_small():
@@ -60,7 +67,7 @@ def test_recovery_undoes_part_of_the_fall_of_who_complains():
     state = state_of([0, 0], satisfaction=0.5)
     visits = visits_of([0, 1], [-0.5, 0.0], harm=[[0.5, 0.5], [0, 0], [0, 0]])
     temper = lived(state, visits, angry, left=0.31)
-    assert_array_equal(temper, [Temper.COMPLAINS, Temper.CONTENT])
+    assert_array_equal(temper, [VisitReaction.COMPLAINS, VisitReaction.CONTENT])
     # Later visits: 0.3, down 0.45 of the way; a visit that is not bad enough brings no complaint.
     assert_allclose(state.satisfaction, [0.5 - 0.45 * 0.31, 0.5 - 0.45 * 0.5])
     assert_allclose(state.memory[0], [0.3 * 0.31 * 0.5, 0.3 * 0.5])
@@ -86,22 +93,22 @@ def test_rungs_follow_satisfaction_tenure_and_the_time_since_the_last_visit():
     }
     for rung, values in examples.items():
         state = state_of([0], **values)
-        (number,) = rungs(state, np.array([0]), np.array([3.0]), PLAIN)
-        assert RUNGS[number] == rung
+        (number,) = assign_loyalty_tiers(state, np.array([0]), np.array([3.0]), PLAIN)
+        assert LOYALTY_TIERS[number] == rung
 
 
 def test_who_joins_brings_what_was_heard_and_what_was_lived_through():
     state = state_of([0, 0, 1], satisfaction=[-0.5, -0.4, 0.2], disposition=0.1, tenure=30, memory=0.4)
     state.heard[1] = [0.8, 0.8, 0.0]
     state.known[1] = [np.nan, 0.2, np.nan]
-    join(state, np.array([0, 1]), np.array([1, 1]))
+    join_bank(state, np.array([0, 1]), np.array([1, 1]))
     assert_allclose(state.satisfaction, [0.8, 0.5, 0.2])
     assert_allclose(state.known[0, :2], [-0.5, -0.4])
     assert_array_equal(state.tenure, [0, 0, 30])
     # What the other bank did is no reason to leave this one.
     assert (state.memory[:, :2] == 0).all()
     assert (state.memory[:, 2] == 0.4).all()
-    join(state, np.array([2]), np.array([0]), np.array([-0.3]))
+    join_bank(state, np.array([2]), np.array([0]), np.array([-0.3]))
     assert np.isnan(state.known[:, 2]).all()
     assert state.disposition[2] == -0.3
     assert state.satisfaction[2] == 0.0
@@ -133,24 +140,28 @@ def test_where_hardly_anybody_tells_nobody_the_quantile_is_still_right():
 def test_only_good_and_bad_visits_are_told_and_bad_ones_to_twice_as_many():
     people = 20_000
     visits = visits_of(list(range(people)), [(-0.5, 0.0, 0.5)[k % 3] for k in range(people)])
-    stories = stories_of(visits, PLAIN.telling, LUCK)
+    stories = sample_stories(visits, PLAIN.telling, LUCK)
     assert set(np.unique(stories.visit % 3)) == {0, 2}
     assert_array_equal(stories.sign, np.where(stories.visit % 3 == 0, -1, 1))
-    assert_array_equal(stories.teller, stories.visit)
+    assert_array_equal(stories.sender, stories.visit)
     assert stories.visit.size / people == pytest.approx(2 / 3 * 0.25, rel=0.05)
-    bad = stories.told[stories.sign < 0].mean()
+    bad = stories.audience_size[stories.sign < 0].mean()
     assert bad == pytest.approx(9.0, abs=4 * 12 / np.sqrt((stories.sign < 0).sum()))
-    assert stories.told[stories.sign > 0].mean() == pytest.approx(bad / 2, rel=0.2)
+    assert stories.audience_size[stories.sign > 0].mean() == pytest.approx(bad / 2, rel=0.2)
 
 
-def heard_of(listener, bank, sign, strong) -> Heard:
-    return Heard(np.array(listener), np.array(bank), np.array(sign), np.array(strong), len(listener), 0)
+def heard_of(listener, bank, sign, strong) -> CombinedExposures:
+    return CombinedExposures(
+        np.array(listener), np.array(bank), np.array(sign), np.array(strong), len(listener), 0
+    )
 
 
 def test_hearing_moves_by_the_weights_of_the_stories_and_fades():
     state = state_of([0, 0, 0], heard=0.5)
     rules = behaviour_with(hearing__strong=0.12, hearing__weak=0.04, hearing__fading=0.05).hearing
-    take_in(state, heard_of([0, 1, 1, 1], [0, 0, 0, 1], [1, -1, -1, 1], [True, True, False, False]), rules)
+    update_reputation(
+        state, heard_of([0, 1, 1, 1], [0, 0, 0, 1], [1, -1, -1, 1], [True, True, False, False]), rules
+    )
     # One story of weight w: (1 - w) before + w. Two alike: 1 - (1 - w)(1 - v) of the way.
     assert state.heard[0, 0] == pytest.approx(0.95 * (0.88 * 0.5 + 0.12))
     assert state.heard[0, 1] == pytest.approx(0.95 * (-1 + 0.88 * 0.96 * 1.5))
@@ -161,5 +172,5 @@ def test_hearing_moves_by_the_weights_of_the_stories_and_fades():
 def test_a_good_and_a_bad_story_of_one_weight_meet_in_the_middle():
     state = state_of([0], heard=0.5)
     rules = behaviour_with(hearing__fading=0.0).hearing
-    take_in(state, heard_of([0, 0], [0, 0], [1, -1], [True, True]), rules)
+    update_reputation(state, heard_of([0, 0], [0, 0], [1, -1], [True, True]), rules)
     assert state.heard[0, 0] == pytest.approx(0.5 * 0.88**2)

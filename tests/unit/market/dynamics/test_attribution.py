@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 from tests.support.market.small_markets import behaviour_with, scenario_of, scored_market
 
-from journeysim.market import OURS, Alternative, ScoreShape
-from journeysim.market.projection.replication import Projected, project
+from journeysim.market import OURS, MarketOption, ScoreDistribution
+from journeysim.market.projection.replication import Projection, project_options
 
 SILENT = behaviour_with(
     telling__probability=0.0, complaints__media_reach=0, leaving__contagion=0.0, leaving__per_year=0.6
@@ -18,18 +18,19 @@ MEANS = {"Today": 0.1, "Better": 0.6, "Worse": -0.5}
 
 
 def projected(behaviour, replication=0, only=None):
-    market = scored_market(ScoreShape(0.1, 0.5), ScoreShape(0.1, 0.5), months=8)
+    market = scored_market(ScoreDistribution(0.1, 0.5), ScoreDistribution(0.1, 0.5), months=8)
 
     def scoring(mean):
         return replace(
-            market, banks=(replace(market.banks[OURS], scores=ScoreShape(mean, 0.5)), *market.banks[1:])
+            market,
+            banks=(replace(market.banks[OURS], scores=ScoreDistribution(mean, 0.5)), *market.banks[1:]),
         )
 
-    options = [Alternative(name, scoring(mean), behaviour) for name, mean in MEANS.items()]
-    return project(options, 0, seed=5, replication=replication, target_wait_min=10.0, only=only)
+    options = [MarketOption(name, scoring(mean), behaviour) for name, mean in MEANS.items()]
+    return project_options(options, 0, seed=5, replication=replication, target_wait_min=10.0, only=only)
 
 
-def by_word_of_mouth(done: Projected) -> float:
+def by_word_of_mouth(done: Projection) -> float:
     return done.months[-1]["customers_by_word_of_mouth"]
 
 
@@ -55,7 +56,7 @@ def test_an_option_alone_has_the_same_account():
 @pytest.mark.parametrize("change", [{"arrivals.scale": 0}, {"hours": {"mon": "09:00-10:00"}}])
 def test_branches_that_close_have_an_account(change):
     scenario = scenario_of({"Today": {}, "Closed": {"set": change}})
-    options = [Alternative(option.name, option.market, option.behaviour) for option in scenario.options]
-    today, closed = project(options, 0, seed=5, replication=0, target_wait_min=10.0)
+    options = [MarketOption(option.name, option.market, option.behaviour) for option in scenario.options]
+    today, closed = project_options(options, 0, seed=5, replication=0, target_wait_min=10.0)
     assert by_word_of_mouth(today) == 0
     assert abs(by_word_of_mouth(closed)) <= 300

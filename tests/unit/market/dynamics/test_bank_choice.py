@@ -10,14 +10,14 @@ from journeysim.branch import RandomStreams, hash_name
 from journeysim.compiled.market_loops import compute_rival_pull
 from journeysim.market import State
 from journeysim.market.dynamics.bank_choice import (
-    Banks,
-    attraction,
-    balanced,
-    images,
-    preferred,
-    reputation,
+    BankChoiceSet,
+    build_attraction,
+    calibrate_choice_constants,
+    compute_opinions,
+    compute_preference_shares,
+    fit_images,
 )
-from journeysim.market.dynamics.churn import Losses, Usual, hazards
+from journeysim.market.dynamics.churn import ChurnCalibration, ChurnProbabilities, compute_hazards
 from journeysim.units import FloatArray
 
 RULES = behaviour_with()
@@ -25,15 +25,17 @@ CHOOSING = RULES.choosing
 LUCK = RandomStreams(3, 0)
 NAMES = ("", "Rival A", "Rival B")
 PEOPLE, SHARES = 6000, np.array([0.35, 0.4, 0.25])
-BANKS = Banks.of(NAMES, SHARES, np.ones(3, dtype=bool), np.array([0.1, 0.0, -0.2]))
+BANKS = BankChoiceSet.from_shares(NAMES, SHARES, np.ones(3, dtype=bool), np.array([0.1, 0.0, -0.2]))
 
 
 def banks_of(
     shares: list[float], image: list[float] | None = None, is_open: list[bool] | None = None
-) -> Banks:
+) -> BankChoiceSet:
     count = len(shares)
     open_banks = np.array([True] * count if is_open is None else is_open)
-    return Banks.of(NAMES[:count], np.array(shares), open_banks, np.array(image or [0.0] * count))
+    return BankChoiceSet.from_shares(
+        NAMES[:count], np.array(shares), open_banks, np.array(image or [0.0] * count)
+    )
 
 
 def crowd() -> State:
@@ -48,11 +50,11 @@ def crowd() -> State:
 
 
 def chances(
-    state: State, people: np.ndarray, own: np.ndarray, banks: Banks, constants: FloatArray
+    state: State, people: np.ndarray, own: np.ndarray, banks: BankChoiceSet, constants: FloatArray
 ) -> FloatArray:
     """Chance that each takes each bank, shape (people, banks), by the whole formula of the choice."""
-    liked = CHOOSING.reputation * (reputation(state)[:, people].T + banks.image)
-    elsewhere = banks.open & (np.arange(banks.open.size) != own[:, None])
+    liked = CHOOSING.reputation * (compute_opinions(state)[:, people].T + banks.image)
+    elsewhere = banks.is_open & (np.arange(banks.is_open.size) != own[:, None])
     total = np.zeros(liked.shape)
     for share, utility in (
         (CHOOSING.by_reputation, liked),
@@ -64,31 +66,33 @@ def chances(
     return total
 
 
-def coming(state: State, left: Losses, constants: FloatArray) -> FloatArray:
+def coming(state: State, left: ChurnProbabilities, constants: FloatArray) -> FloatArray:
     """People expected to come to each bank, shape (banks, segments)."""
     everybody, nobody = np.arange(state.people), np.full(state.people, -1)
-    each = left.leaves[:, None] * chances(state, everybody, state.bank, BANKS, constants)
-    each += left.goes[:, None] * chances(state, everybody, nobody, BANKS, constants)
+    each = left.voluntary[:, None] * chances(state, everybody, state.bank, BANKS, constants)
+    each += left.involuntary[:, None] * chances(state, everybody, nobody, BANKS, constants)
     return np.stack([each[state.segment == segment].sum(axis=0) for segment in (0, 1)], axis=1)
 
 
-def expected_losses(state: State) -> Losses:
+def expected_losses(state: State) -> ChurnProbabilities:
     """Those of banks whose customers leave at the hazards as they stand."""
-    usual = Usual(np.ones(3), np.ones((3, 2)))
-    drawn = attraction(state, BANKS, CHOOSING)
-    return Losses.of(hazards(state, np.zeros(state.people), drawn, usual, RULES.leaving))
+    usual = ChurnCalibration(np.ones(3), np.ones((3, 2)))
+    drawn = build_attraction(state, BANKS, CHOOSING)
+    return ChurnProbabilities.from_hazards(
+        compute_hazards(state, np.zeros(state.people), drawn, usual, RULES.leaving)
+    )
 
 
-def pull(state: State, banks: Banks) -> FloatArray:
+def pull(state: State, banks: BankChoiceSet) -> FloatArray:
     """How much the other banks draw each person."""
-    return compute_rival_pull(attraction(state, banks, CHOOSING), state.bank)
+    return compute_rival_pull(build_attraction(state, banks, CHOOSING), state.bank)
 
 
 def test_reputation_is_what_was_heard_or_the_mean_with_what_was_lived_through():
     state = state_of([0, 0])
     state.heard[:] = [[0.2, 0.4], [0.6, -0.2]]
     state.known[1, 1] = 0.8
-    assert_allclose(reputation(state), [[0.2, 0.4], [0.6, 0.3]])
+    assert_allclose(compute_opinions(state), [[0.2, 0.4], [0.6, 0.3]])
 
 
 def test_choices_by_hand():
@@ -103,20 +107,20 @@ def test_choice_probabilities_are_a_mixture_of_three_logits():
     state, constants = crowd(), np.array([[0.2, -0.3], [-0.1, 0.4], [0.0, 0.1]])
     state.known[0, ::3], state.known[2, ::5] = -0.7, 0.5
     everybody = np.arange(PEOPLE)
-    found = move_model_of(state, banks=BANKS, constants=constants).probabilities()
-    assert_allclose(found.as_leaver.T, chances(state, everybody, state.bank, BANKS, constants))
+    found = move_model_of(state, banks=BANKS, constants=constants).compute_probabilities()
+    assert_allclose(found.switcher_choice.T, chances(state, everybody, state.bank, BANKS, constants))
     state.known[:] = np.nan
-    assert_allclose(found.as_newcomer.T, chances(state, everybody, np.full(PEOPLE, -1), BANKS, constants))
+    assert_allclose(found.newcomer_choice.T, chances(state, everybody, np.full(PEOPLE, -1), BANKS, constants))
 
 
 def test_distance_decides_for_those_who_choose_by_convenience():
     state, distance = state_of([1, 1, 1, 0], banks=3), np.array([0.0, -1.0, 1.0, -1.0])
-    found = move_model_of(state, distance=distance).probabilities()
-    assert_allclose(found.as_leaver[0], [1 / 2, 0.8 / 2 + 0.2, 0.8 / 2, 0])
-    assert_allclose(found.as_newcomer[0], [1 / 3, 0.8 / 3 + 0.2, 0.8 / 3, 0.8 / 3 + 0.2])
-    assert_allclose(found.as_leaver.sum(axis=0), 1)
-    closed = move_model_of(state, distance=distance, has_closed=True).probabilities()
-    assert closed.as_leaver[0, 2] == closed.as_newcomer[0, 2] == 0
+    found = move_model_of(state, distance=distance).compute_probabilities()
+    assert_allclose(found.switcher_choice[0], [1 / 2, 0.8 / 2 + 0.2, 0.8 / 2, 0])
+    assert_allclose(found.newcomer_choice[0], [1 / 3, 0.8 / 3 + 0.2, 0.8 / 3, 0.8 / 3 + 0.2])
+    assert_allclose(found.switcher_choice.sum(axis=0), 1)
+    closed = move_model_of(state, distance=distance, has_closed=True).compute_probabilities()
+    assert closed.switcher_choice[0, 2] == closed.newcomer_choice[0, 2] == 0
 
 
 def test_choices_come_with_their_probabilities():
@@ -154,9 +158,11 @@ def test_what_draws_people_by_hand():
 def test_a_bank_that_is_where_it_began_keeps_every_segment():
     state = crowd()
     left = expected_losses(state)
-    this_month, for_good = balanced(state, left, state.bank, BANKS, np.zeros((3, 2)), CHOOSING)
+    this_month, for_good = calibrate_choice_constants(
+        state, left, state.bank, BANKS, np.zeros((3, 2)), CHOOSING
+    )
     cell = state.bank * 2 + state.segment
-    out = np.bincount(cell, left.leaves + left.goes, minlength=6).reshape(3, 2)
+    out = np.bincount(cell, left.voluntary + left.involuntary, minlength=6).reshape(3, 2)
     assert_allclose(coming(state, left, this_month), out, rtol=1e-4)
     assert_allclose(for_good, this_month, atol=1e-4)
     # One constant for both segments would not do it: the second thinks otherwise of the banks.
@@ -170,7 +176,9 @@ def test_a_bank_that_lost_customers_by_luck_gets_them_back_and_that_does_not_las
     at_start = state.bank.copy()
     at_start[np.flatnonzero(state.bank == 1)[:300]] = 0
     left = expected_losses(state)
-    this_month, for_good = balanced(state, left, at_start, BANKS, np.zeros((3, 2)), CHOOSING)
+    this_month, for_good = calibrate_choice_constants(
+        state, left, at_start, BANKS, np.zeros((3, 2)), CHOOSING
+    )
     back, kept = (coming(state, left, constants)[0].sum() for constants in (this_month, for_good))
     # By a quarter of the leavers at most.
     assert 1.1 * kept < back < 1.3 * kept
@@ -180,15 +188,19 @@ def test_people_prefer_the_banks_as_their_named_reputations_say():
     state = crowd()
     named = np.array([0.3, -0.1, 0.1])
     is_open = np.ones(3, dtype=bool)
-    image = images(state, named, np.zeros(3), is_open, CHOOSING)
+    image = fit_images(state, named, np.zeros(3), is_open, CHOOSING)
     weight = np.exp(CHOOSING.reputation * named)
-    assert_allclose(preferred(state, image, is_open, CHOOSING), weight / (1 + weight.sum()), rtol=1e-5)
+    assert_allclose(
+        compute_preference_shares(state, image, is_open, CHOOSING), weight / (1 + weight.sum()), rtol=1e-5
+    )
     # Of a bank that is yet to open nobody has to say anything.
     four = state_of([0] * 10, banks=4)
     absent = np.array([True, True, True, False])
-    with_absent = images(four, np.append(named, np.nan), np.zeros(4), absent, CHOOSING)
+    with_absent = fit_images(four, np.append(named, np.nan), np.zeros(4), absent, CHOOSING)
     assert_allclose(
-        preferred(four, with_absent, absent, CHOOSING)[:3], weight / (1 + weight.sum()), rtol=1e-5
+        compute_preference_shares(four, with_absent, absent, CHOOSING)[:3],
+        weight / (1 + weight.sum()),
+        rtol=1e-5,
     )
     assert with_absent[3] == 0
 
@@ -196,11 +208,11 @@ def test_people_prefer_the_banks_as_their_named_reputations_say():
 def test_where_some_banks_have_no_named_reputation_the_others_are_thought_of_as_named():
     state = crowd()
     named = np.array([0.3, np.nan, -0.2])
-    image = images(state, named, np.zeros(3), np.ones(3, dtype=bool), CHOOSING)
-    thought = reputation(state).mean(axis=1)
+    image = fit_images(state, named, np.zeros(3), np.ones(3, dtype=bool), CHOOSING)
+    thought = compute_opinions(state).mean(axis=1)
     assert_allclose((thought + image)[[0, 2]], [0.3, -0.2])
     assert image[1] == 0
-    none = images(state, np.full(3, np.nan), np.ones(3), np.ones(3, dtype=bool), CHOOSING)
+    none = fit_images(state, np.full(3, np.nan), np.ones(3), np.ones(3, dtype=bool), CHOOSING)
     assert_array_equal(none, 0)
 
 

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from tests.support.market.small_town import town
 
-from journeysim.market import Alternative, project
+from journeysim.market import MarketOption, project_options
 from journeysim.market.dynamics.programmes import is_active
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 
@@ -23,8 +23,8 @@ def simulate(programme, replication, **market):
         {"Today": {"market.programmes.P": programme}, "Ended": {}},
         **{"customers": 1500, "months": 12, "burn_in_months": 8, "churn_per_year": CHURN, **market},
     )
-    options = [Alternative(each.name, each.market, each.behaviour) for each in scenario.options]
-    return project(options, 0, seed=1, replication=replication, target_wait_min=10.0)
+    options = [MarketOption(each.name, each.market, each.behaviour) for each in scenario.options]
+    return project_options(options, 0, seed=1, replication=replication, target_wait_min=10.0)
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_customers_and_todays_churn_stay_as_entered(programme):
 def test_the_rating_stays_where_answering_reviews_has_brought_it(entered):
     reviews = {"reviews": REVIEWS["reviews"] | entered}
     today, ended = simulate({"stars": 2, "up_to_stars": 3}, 0, word_of_mouth=reviews, customers=300)
-    start = today.world.memory["reviews"].start[0]
+    start = today.option_state.memory["reviews"].start[0]
     rating, without = (
         np.mean([month["rating_stars"] for month in each.months[6:]]) for each in (today, ended)
     )

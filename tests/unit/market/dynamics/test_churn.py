@@ -10,17 +10,17 @@ from tests.support.market.small_markets import behaviour_with, move_model_of, ot
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import State
 from journeysim.market.dynamics.churn import (
+    BASE_REASONS,
     FIRST_VOLUNTARY,
-    FOR_SERVICE,
-    REASONS,
-    Losses,
-    Usual,
-    contagion,
-    hazards,
-    usual_now,
+    IS_SERVICE_REASON,
+    ChurnCalibration,
+    ChurnProbabilities,
+    calibrate_churn,
+    compute_contagion,
+    compute_hazards,
 )
-from journeysim.market.network.graph import Network, network_of
-from journeysim.market.parameters.behaviour import LeavingRules
+from journeysim.market.network.graph import Network, build_network_from_pairs
+from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.units import IntArray
 
 LEAVING, CHOOSING = behaviour_with().leaving, behaviour_with().choosing
@@ -28,16 +28,20 @@ LUCK = RandomStreams(3, 0)
 STAYS = -1
 
 
-def leavers(state: State, usual: Usual, month: int = 0, rules: LeavingRules = LEAVING) -> IntArray:
+def leavers(state: State, usual: ChurnCalibration, month: int = 0, rules: ChurnRules = LEAVING) -> IntArray:
     """Reasons of those who leave where nobody feels the leaving of friends."""
-    moves = move_model_of(state, usual=usual, leaving=rules).sample(month, LUCK, DrawCache()).moves
+    moves = (
+        move_model_of(state, usual=usual, leaving=rules)
+        .sample_churn_and_choice(month, LUCK, DrawCache())
+        .moves
+    )
     reason = np.full(state.people, STAYS)
     reason[moves.person] = moves.reason
     return reason
 
 
 def tied(people: int, person: list[int], other: list[int]) -> Network:
-    return network_of(
+    return build_network_from_pairs(
         people, np.array(person, np.int32), np.array(other, np.int32), np.ones(len(person), bool)
     )
 
@@ -60,20 +64,20 @@ def test_contagion_counts_friends_who_left_the_own_bank_by_their_age():
     state = state_of([0, 1, 1, 1, 0])
     state.left_bank[1:4] = [0, 0, 1]
     state.left_month[1:4] = [9, 7, 9]
-    felt = contagion(state, network, 10, behaviour_with(leaving__contagion_months=2.0).leaving)
+    felt = compute_contagion(state, network, 10, behaviour_with(leaving__contagion_months=2.0).leaving)
     assert_allclose(felt, np.log(1.8) * np.array([1 + np.exp(-1), 0, 0, 0, 0]))
-    assert contagion(state, network, 10, behaviour_with(leaving__contagion=0.0).leaving).max() == 0
+    assert compute_contagion(state, network, 10, behaviour_with(leaving__contagion=0.0).leaving).max() == 0
     # Who is with the bank that somebody else left feels it from the other side of the tie, too.
     state.bank[3] = 0
     state.left_bank[0], state.left_month[0] = 0, 9
-    assert_allclose(contagion(state, network, 10, LEAVING)[3], np.log(1.8))
+    assert_allclose(compute_contagion(state, network, 10, LEAVING)[3], np.log(1.8))
 
 
 def test_a_leaving_long_ago_is_forgotten():
     network = tied(2, [0], [1])
     state = state_of([0, 1])
     state.left_bank[1] = 0
-    felt = [contagion(state, network, month, LEAVING)[0] for month in range(1, 8)]
+    felt = [compute_contagion(state, network, month, LEAVING)[0] for month in range(1, 8)]
     assert_allclose(felt[:5], np.log(1.8) * np.exp(-np.arange(5)))
     assert felt[5:] == [0, 0]
 
@@ -92,8 +96,8 @@ def test_hazards_by_hand():
     state.heard[1] = 0.1
     state.tenure[:] = [12, 11, 30]
     # The other bank draws the customers of ours .3 more than usual.
-    usual = Usual(np.array([CHOOSING.reputation * 0.1 - 0.3, 0.0]), np.array([[1.0], [3.0]]))
-    hazard = hazards(state, np.array([2 * np.log(1.8), 0, 0]), others(state), usual, rules)
+    usual = ChurnCalibration(np.array([CHOOSING.reputation * 0.1 - 0.3, 0.0]), np.array([[1.0], [3.0]]))
+    hazard = compute_hazards(state, np.array([2 * np.log(1.8), 0, 0]), others(state), usual, rules)
     common = 1.8**2 * np.exp(-0.3) * np.exp(-0.6 * 0.4)
     # A month's: death, moving, other relationships, a rival, the product, the staff, waiting.
     drawn = np.exp(0.5 * (1 + 2 * 0.5) * 0.3)
@@ -112,7 +116,9 @@ def test_hazards_by_hand():
 def test_satisfaction_keeps_customers():
     state = state_of([0, 0], satisfaction=[0.7, 0.2])
     state.memory[:] = 0.1
-    hazard = hazards(state, np.zeros(2), others(state), Usual(np.zeros(2), np.ones((2, 1))), LEAVING)
+    hazard = compute_hazards(
+        state, np.zeros(2), others(state), ChurnCalibration(np.zeros(2), np.ones((2, 1))), LEAVING
+    )
     content, less_so = hazard[FIRST_VOLUNTARY:].T
     assert_allclose(content / less_so, np.exp(-LEAVING.satisfied * 0.5))
     assert LEAVING.satisfied > 0
@@ -121,8 +127,10 @@ def test_satisfaction_keeps_customers():
 def test_on_the_baseline_rivals_lose_of_each_segment_the_share_that_we_do():
     state = crowd()
     nobody = np.zeros(state.people)
-    usual = usual_now(state, nobody, others(state), LEAVING, 2)
-    lost = Losses.of(hazards(state, nobody, others(state), usual, LEAVING)).leaves
+    usual = calibrate_churn(state, nobody, others(state), LEAVING, 2)
+    lost = ChurnProbabilities.from_hazards(
+        compute_hazards(state, nobody, others(state), usual, LEAVING)
+    ).voluntary
     for segment in (0, 1):
         share = [lost[(state.bank == bank) & (state.segment == segment)].mean() for bank in range(3)]
         assert_allclose(share, share[0], rtol=0.02)
@@ -133,9 +141,9 @@ def test_a_bank_that_knows_its_yearly_loss_has_that():
     state = crowd()
     rules = behaviour_with(leaving__per_year=0.4).leaving
     nobody = np.zeros(state.people)
-    usual = usual_now(state, nobody, others(state), rules, 2)
-    lost = Losses.of(hazards(state, nobody, others(state), usual, rules))
-    a_month = (lost.leaves + lost.goes)[state.bank == 0].mean()
+    usual = calibrate_churn(state, nobody, others(state), rules, 2)
+    lost = ChurnProbabilities.from_hazards(compute_hazards(state, nobody, others(state), usual, rules))
+    a_month = (lost.voluntary + lost.involuntary)[state.bank == 0].mean()
     assert 1 - (1 - a_month) ** 12 == pytest.approx(0.4)
 
 
@@ -146,56 +154,60 @@ def test_a_bank_that_knows_who_leaves_for_its_service_has_that(per_year):
 
     def reasons(for_service):
         rules = behaviour_with(leaving__per_year=per_year, leaving__for_service=for_service).leaving
-        usual = usual_now(state, nobody, others(state), rules, 2)
-        return hazards(state, nobody, others(state), usual, rules)[:, ours].mean(axis=1)
+        usual = calibrate_churn(state, nobody, others(state), rules, 2)
+        return compute_hazards(state, nobody, others(state), usual, rules)[:, ours].mean(axis=1)
 
     before, after = reasons("unknown"), reasons(0.3)
-    assert after[FOR_SERVICE].sum() / after.sum() == pytest.approx(0.3, rel=1e-3)
+    assert after[IS_SERVICE_REASON].sum() / after.sum() == pytest.approx(0.3, rel=1e-3)
     # As many leave, and the reasons on either side keep their proportions.
     assert after.sum() == pytest.approx(before.sum(), rel=0.01)
-    assert_allclose(after[FOR_SERVICE] / before[FOR_SERVICE], after[-1] / before[-1])
+    assert_allclose(after[IS_SERVICE_REASON] / before[IS_SERVICE_REASON], after[-1] / before[-1])
     assert_allclose(after[:FIRST_VOLUNTARY], before[:FIRST_VOLUNTARY])
 
 
 def test_an_option_is_blamed_for_as_many_as_it_adds():
     state = state_of([0, 0, 0])
     burdens = np.array([[np.log(2), np.log(2), 0.0], [np.log(3), 0.0, -1.0]])
-    plain, churn = (move_model_of(state, burdens=each).probabilities().churn for each in (None, burdens))
+    plain, churn = (
+        move_model_of(state, burdens=each).compute_probabilities().churn for each in (None, burdens)
+    )
     assert_allclose(churn.sum(axis=0), plain.sum(axis=0))
     assert_allclose(churn[:FIRST_VOLUNTARY], plain[:FIRST_VOLUNTARY])
     # Of six who leave, one would have left anyway; of two, one.
-    price, branch = churn[len(REASONS) :] / plain[FIRST_VOLUNTARY:].sum(axis=0)
+    price, branch = churn[len(BASE_REASONS) :] / plain[FIRST_VOLUNTARY:].sum(axis=0)
     assert_allclose(price, [5 / 6 * np.log(2) / np.log(6), 0.5, 0])
     assert_allclose(branch, [5 / 6 * np.log(3) / np.log(6), 0, 0])
 
 
 def test_leavings_come_with_their_probabilities():
     state, months = crowd(), 20
-    count, expected = np.zeros(len(REASONS)), np.zeros(len(REASONS))
-    usual = Usual(np.ones(3), np.full((3, 2), 3.0))
-    hazard = hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
+    count, expected = np.zeros(len(BASE_REASONS)), np.zeros(len(BASE_REASONS))
+    usual = ChurnCalibration(np.ones(3), np.full((3, 2), 3.0))
+    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
     total = hazard.sum(axis=0)
-    losses = Losses.of(hazard)
-    assert_allclose(losses.leaves + losses.goes, 1 - np.exp(-total))
+    losses = ChurnProbabilities.from_hazards(hazard)
+    assert_allclose(losses.voluntary + losses.involuntary, 1 - np.exp(-total))
     for month in range(months):
         reason = leavers(state, usual, month)
-        count += np.bincount(reason[reason != STAYS], minlength=len(REASONS))
+        count += np.bincount(reason[reason != STAYS], minlength=len(BASE_REASONS))
         expected += (hazard / total * (1 - np.exp(-total))).sum(axis=1)
     assert (np.abs(count - expected) < 4 * np.sqrt(expected)).all()
 
 
 def test_churn_probabilities_are_those_of_competing_risks():
     state = crowd()
-    usual = Usual(np.ones(3), np.full((3, 2), 10.0))
-    hazard = hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
+    usual = ChurnCalibration(np.ones(3), np.full((3, 2), 10.0))
+    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
     total = hazard.sum(axis=0)
-    churn = move_model_of(state, usual=usual).probabilities().churn
-    assert_allclose(churn[: len(REASONS)], hazard / total * -np.expm1(-total), rtol=1e-10)
+    churn = move_model_of(state, usual=usual).compute_probabilities().churn
+    assert_allclose(churn[: len(BASE_REASONS)], hazard / total * -np.expm1(-total), rtol=1e-10)
 
 
 def test_the_dead_are_the_same_whoever_else_leaves():
     state = crowd()
-    now, fewer = (leavers(state, Usual(np.ones(3), np.full((3, 2), scale))) for scale in (1.0, 0.01))
+    now, fewer = (
+        leavers(state, ChurnCalibration(np.ones(3), np.full((3, 2), scale))) for scale in (1.0, 0.01)
+    )
     gone = (now >= 0) & (now < FIRST_VOLUNTARY)
     assert gone.sum() > 5
     assert_array_equal(fewer[gone], now[gone])
@@ -205,7 +217,7 @@ def test_the_dead_are_the_same_whoever_else_leaves():
 def test_who_has_nowhere_to_go_stays():
     state = state_of([0] * 20_000, banks=1, satisfaction=-1.0, memory=1.0)
     rules = behaviour_with(leaving__died=0.2, leaving__moved=0.2).leaving
-    usual = Usual(np.zeros(1), np.ones((1, 1)))
+    usual = ChurnCalibration(np.zeros(1), np.ones((1, 1)))
     assert set(np.unique(leavers(state, usual, rules=rules))) == {STAYS, 0, 1}
-    hazard = hazards(state, np.zeros(state.people), others(state), usual, rules)
-    assert Losses.of(hazard).leaves.max() == 0
+    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, rules)
+    assert ChurnProbabilities.from_hazards(hazard).voluntary.max() == 0

@@ -8,11 +8,11 @@ from numpy.testing import assert_allclose
 from tests.support.market.small_markets import move_model_of, scenario_of, state_of
 
 from journeysim.branch import DrawCache, RandomStreams
-from journeysim.market import OURS, Alternative
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, Usual
-from journeysim.market.dynamics.flows import RETAINED, Flows, by_bank
-from journeysim.market.dynamics.programmes import Treatment, mark_referred
-from journeysim.market.projection.replication import project
+from journeysim.market import OURS, MarketOption
+from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, ChurnCalibration
+from journeysim.market.dynamics.flows import RETAINED_COHORT, CustomerFlows, merge_our_cohorts
+from journeysim.market.dynamics.programmes import ProgrammeEffects, mark_referred
+from journeysim.market.projection.replication import project_options
 from journeysim.market.word_of_mouth import MarketRules
 
 PEOPLE = 1500
@@ -34,7 +34,7 @@ def influences(name, state):
     random, ours = np.random.default_rng(2), state.bank == OURS
     distance = random.choice([-1.0, 0.0, 0.4, 1.0], PEOPLE)
     burdens = np.stack([np.full(PEOPLE, 0.3), distance]) * ours
-    treatment = Treatment(np.ones(PEOPLE), 0.4 * ours, random.uniform(0, 0.1, PEOPLE) * ~ours, {}, {})
+    treatment = ProgrammeEffects(np.ones(PEOPLE), 0.4 * ours, random.uniform(0, 0.1, PEOPLE) * ~ours, {}, {})
     return {
         "nothing": {},
         "a price and other hours": {"distance": distance, "burdens": burdens},
@@ -49,10 +49,12 @@ def influences(name, state):
 )
 def test_expected_moves_are_the_mean_of_many_sampled_months(name):
     state, months = varied_people(), 300
-    model = move_model_of(state, usual=Usual(np.ones(3), np.ones((3, 2))), **influences(name, state))
-    ends = [model.sample(month, RandomStreams(3, 0), DrawCache()) for month in range(months)]
+    model = move_model_of(
+        state, usual=ChurnCalibration(np.ones(3), np.ones((3, 2))), **influences(name, state)
+    )
+    ends = [model.sample_churn_and_choice(month, RandomStreams(3, 0), DrawCache()) for month in range(months)]
     for table in ("by_reason", "to_bank"):
-        expected = months * getattr(model.expect(), table)
+        expected = months * getattr(model.compute_expected_flows(), table)
         sampled = sum(getattr(end.sampled, table) for end in ends)
         assert expected.sum() > 3000
         assert (np.abs(sampled - expected) <= 4.5 * np.sqrt(expected) + (expected > 0)).all()
@@ -61,8 +63,8 @@ def test_expected_moves_are_the_mean_of_many_sampled_months(name):
 
 def test_programmes_by_hand():
     state = state_of([0, 1])
-    plain = move_model_of(state).probabilities()
-    treatment = Treatment(
+    plain = move_model_of(state).compute_probabilities()
+    treatment = ProgrammeEffects(
         np.ones(2),
         np.array([0.2, 0]),
         np.array([0, 0.1]),
@@ -70,19 +72,19 @@ def test_programmes_by_hand():
         {"reward": state.bank == 1},
     )
     model = move_model_of(state, treatment=treatment)
-    treated = model.probabilities()
+    treated = model.compute_probabilities()
     gone, switches = plain.churn[:2].sum(axis=0), plain.churn[2:].sum(axis=0)
     joins = 0.9 * switches[1] + 0.1 * (1 - gone[1])
     assert_allclose(treated.churn[:2], plain.churn[:2])
     assert_allclose(treated.churn[2:].sum(axis=0), [0.8 * switches[0], joins])
-    customers = model.expect().before
+    customers = model.compute_expected_flows().before
     assert model.count_treated(treatment, customers) == pytest.approx({"call": switches[0], "reward": joins})
 
 
 def test_a_cohort_without_simulated_people_leaves_like_the_rest_of_its_bank():
     before, to_bank = np.array([[0.0], [50.0], [100.0]]), np.zeros((3, 1, 2))
-    to_bank[RETAINED, 0, 1], to_bank[1, 0, OURS] = 10.0, 5.0
-    flows = Flows(before, to_bank.sum(axis=2, keepdims=True), to_bank).scaled_to(
+    to_bank[RETAINED_COHORT, 0, 1], to_bank[1, 0, OURS] = 10.0, 5.0
+    flows = CustomerFlows(before, to_bank.sum(axis=2, keepdims=True), to_bank).rescale(
         np.array([[2.0], [58], [90]])
     )
     assert_allclose(flows.after.ravel(), [1.8 + 5.8, 58 - 5.8 + 9.2, 81])
@@ -115,19 +117,19 @@ def simulate(name, seed):
     option, market, rules = CASES[name]
     scenario = scenario_of({"Today": {}, "Option": option}, market | {"months": 5}, set=CHURN)
     options = [
-        Alternative(each.name, each.market, each.behaviour, rules=rules, new_customers=each.new_customers)
+        MarketOption(each.name, each.market, each.behaviour, rules=rules, new_customers=each.new_customers)
         for each in scenario.options
     ]
-    return project(options, 0, seed=seed, replication=0, target_wait_min=10.0)
+    return project_options(options, 0, seed=seed, replication=0, target_wait_min=10.0)
 
 
 def reported_and_sampled(result):
     """Return customers at the end, lost, acquired and retained: as reported, and by counting people."""
     months, last = result.months, result.months[-1]
     reported = [last["customers"], *(sum(month[way] for month in months) for way in ("lost", "acquired"))]
-    sampled = [np.count_nonzero(result.world.state.bank == OURS)]
+    sampled = [np.count_nonzero(result.option_state.state.bank == OURS)]
     sampled += [sum(getattr(month.sampled, way).sum() for month in months) for way in ("lost", "acquired")]
-    return [[*reported, last["retained"]], [*sampled, result.world.stayers.sum()]]
+    return [[*reported, last["retained"]], [*sampled, result.option_state.is_retained.sum()]]
 
 
 @pytest.mark.slow
@@ -164,7 +166,7 @@ def test_programmes_pay_for_as_many_as_counting_people_gives(name, monkeypatch):
         sampled = [month.sampled for month in result.months]
         switched = np.array([month.by_reason[:, :, FIRST_VOLUNTARY:].sum() for month in sampled])
         people = {
-            "onboarding": sum(by_bank(month.before)[OURS].sum() for month in sampled[1:]),
+            "onboarding": sum(merge_our_cohorts(month.before)[OURS].sum() for month in sampled[1:]),
             "save call": switched[1:].sum() / 0.5,
             "win-back": switched[:-1].sum(),
             "referral": sum(rewarded[-len(sampled) + 1 :]),
@@ -179,7 +181,7 @@ def test_programmes_pay_for_as_many_as_counting_people_gives(name, monkeypatch):
 @pytest.mark.parametrize("name", ["hours", "closed", "price", "new customers", "referral"])
 def test_counts_add_up(name):
     _, result = simulate(name, 1)
-    before, at_start = result.world.at_start.sum(), result.world.at_start.sum()
+    before, at_start = result.option_state.at_start.sum(), result.option_state.at_start.sum()
     lost_so_far = 0.0
     for month in result.months:
 
@@ -193,7 +195,7 @@ def test_counts_add_up(name):
             assert parts("segment", metric) == pytest.approx(month[metric])
         assert parts("reason", "lost") == pytest.approx(month["lost"])
         assert parts("rung", "customers") == pytest.approx(month["customers"])
-        assert parts("bank", "customers") == pytest.approx(result.world.market.people)
+        assert parts("bank", "customers") == pytest.approx(result.option_state.market.people)
         assert month.values["bank", "ours", "customers"] == pytest.approx(month["customers"])
         assert month.flows[OURS].sum() == pytest.approx(month["lost"])
         assert month.flows[:, OURS].sum() == pytest.approx(month["acquired"])

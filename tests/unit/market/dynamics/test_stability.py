@@ -11,7 +11,7 @@ from tests.support.market.networks import random_ties, star
 
 from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import Network, scale_free, small_world
-from journeysim.market.projection.metrics import Reproduction, reproduction
+from journeysim.market.projection.metrics import ReproductionNumbers, reproduction
 
 
 def leavers(network: Network, share: float, hazard: float, contagion: float, months: float) -> float:
@@ -75,11 +75,11 @@ def test_relay_says_how_large_cascades_are():
     ],
 )
 def test_what_is_said(contagion, relay, said):
-    assert Reproduction(contagion, relay).warnings() == said
+    assert ReproductionNumbers(contagion, relay).warnings() == said
 
 
 def test_both_are_told():
-    assert len(Reproduction(2.0, 0.5).warnings()) == 2
+    assert len(ReproductionNumbers(2.0, 0.5).warnings()) == 2
 
 
 def test_leaving_spreads_over_the_ties_of_who_stands_at_the_end_of_one():

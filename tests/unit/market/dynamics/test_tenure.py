@@ -23,7 +23,7 @@ def test_customers_drawn_given_their_tenure_leave_at_the_steady_rate():
     tenure = CURVE.sample_tenure(u[0])
     propensity = CURVE.sample_propensity(u[1], tenure)
     hazard = propensity * (CURVE.cumulative_hazard(tenure + 12) - CURVE.cumulative_hazard(tenure)) + 0.01
-    assert np.exp(-hazard).mean() == pytest.approx(CURVE.retained(12), abs=0.003)
+    assert np.exp(-hazard).mean() == pytest.approx(CURVE.retained_share(12), abs=0.003)
 
 
 @pytest.mark.parametrize("churn", [0.02, 0.5])

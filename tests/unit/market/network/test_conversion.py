@@ -16,7 +16,7 @@ import journeysim
 from journeysim import InputError
 from journeysim.branch import RandomStreams
 from journeysim.files import to_yaml
-from journeysim.market.dynamics.people import settle_in
+from journeysim.market.dynamics.people import assign_population
 
 
 def named_graph(people=400):
@@ -112,8 +112,10 @@ def test_the_hint_for_a_network_that_is_too_large_works():
 def test_our_nodes_are_shared_among_the_branches():
     graph = with_banks(named_graph(), ("ours", 140))
     branches = {"Centre": {"customers": 100}, "Station": {"customers": 40}}
-    places = settle_in(market_of(town(network=graph, customers=None, branches=branches)), RandomStreams(1, 0))
-    assert np.bincount(places.near[places.bank == 0]).tolist() == [100, 40]
+    places = assign_population(
+        market_of(town(network=graph, customers=None, branches=branches)), RandomStreams(1, 0)
+    )
+    assert np.bincount(places.nearest_branch[places.bank == 0]).tolist() == [100, 40]
     with pytest.raises(InputError, match="give the branches 140 customers or more"):
         town(network=graph, customers=None, branches={"Centre": {"customers": 100}})
 
@@ -143,7 +145,7 @@ def test_banks_are_counted_from_a_fully_labelled_network():
 def test_attributes_are_kept_and_the_rest_fill_up_the_shares():
     graph = with_banks(nx.cycle_graph(300), ("ours", 90), ("Rival B", 100))
     nx.set_node_attributes(graph, dict.fromkeys(range(50, 200), "young"), "segment")
-    places = settle_in(market_of(town(network=graph)), RandomStreams(1, 0))
+    places = assign_population(market_of(town(network=graph)), RandomStreams(1, 0))
     assert (places.bank[:90] == 0).all()
     assert (places.bank[90:190] == 2).all()
     assert (places.segment[50:200] == 0).all()

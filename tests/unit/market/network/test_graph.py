@@ -16,7 +16,7 @@ from tests.support.market.networks import (
 
 from journeysim.branch import RandomStreams
 from journeysim.compiled import market_loops
-from journeysim.market.network.graph import Network, blocks, scale_free, small_world
+from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
 
 LUCK = RandomStreams(7, 3)
 
@@ -67,8 +67,8 @@ def test_nobody_knows_anybody():
         (lambda: small_world(10, 4, 1.1, LUCK), "rewire must lie between 0 and 1, not 1.1"),
         (lambda: small_world(10, 4, float("nan"), LUCK), "rewire must lie"),
         (lambda: scale_free(10, 4, LUCK, weak_share=-1), "weak_share must lie"),
-        (lambda: blocks(np.zeros(10, dtype=np.int64), 4, 2.0, LUCK), "within must lie"),
-        (lambda: blocks(np.arange(10) - 1, 4, 0.5, LUCK), "numbered from 0"),
+        (lambda: generate_block_network(np.zeros(10, dtype=np.int64), 4, 2.0, LUCK), "within must lie"),
+        (lambda: generate_block_network(np.arange(10) - 1, 4, 0.5, LUCK), "numbered from 0"),
         (lambda: random_ties(10, 5, LUCK), "between 0 and 4.5, not 5"),
         (lambda: random_regular(11, 1, LUCK), "even"),
         (lambda: random_regular(30, 4, LUCK), "a tenth"),
@@ -80,7 +80,7 @@ def test_what_no_network_can_be_is_refused(make, message):
 
 
 def test_a_market_of_one_more_than_the_ties_is_complete():
-    for network in (small_world(5, 4, 1.0, LUCK), blocks(np.arange(5) % 2, 4, 0.5, LUCK)):
+    for network in (small_world(5, 4, 1.0, LUCK), generate_block_network(np.arange(5) % 2, 4, 0.5, LUCK)):
         assert_proper(network)
     assert small_world(5, 4, 1.0, LUCK).ties.tolist() == [4] * 5
     assert complete(5).tie.tolist() == small_world(5, 4, 0, LUCK).tie.tolist()
@@ -88,7 +88,7 @@ def test_a_market_of_one_more_than_the_ties_is_complete():
 
 def test_segments_too_small_for_their_ties_tie_to_anybody():
     segment = np.array([0] * 200 + [1, 1, 2])
-    network = blocks(segment, 6, 1.0, LUCK)
+    network = generate_block_network(segment, 6, 1.0, LUCK)
     assert_proper(network)
     assert network.tie.size == 203 * 6
     assert network.of(200).size >= 3
@@ -120,7 +120,7 @@ def test_a_tie_between_the_same_people_is_as_strong_in_any_network():
     strengths = []
     for network in (
         small_world(60, 20, 0.5, LUCK, weak_share=0.5),
-        blocks(np.zeros(60, dtype=np.int64), 20, 0.5, LUCK, weak_share=0.5),
+        generate_block_network(np.zeros(60, dtype=np.int64), 20, 0.5, LUCK, weak_share=0.5),
     ):
         owner = np.repeat(np.arange(60), network.ties)
         pairs = zip(owner.tolist(), network.tie.tolist(), strict=True)
@@ -163,7 +163,7 @@ def test_arrays_are_compact():
     [
         (lambda luck: small_world(500, 8, 0.25, luck, weak_share=0.3), "small world"),
         (lambda luck: scale_free(500, 8, luck, weak_share=0.3), "scale free"),
-        (lambda luck: blocks(np.arange(500) % 3, 8, 0.7, luck, weak_share=0.3), "blocks"),
+        (lambda luck: generate_block_network(np.arange(500) % 3, 8, 0.7, luck, weak_share=0.3), "blocks"),
         (lambda luck: random_ties(500, 8, luck), "random"),
         (lambda luck: random_regular(500, 8, luck), "regular"),
     ],

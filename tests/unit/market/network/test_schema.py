@@ -13,8 +13,8 @@ from tests.support.market.small_markets import scenario_of
 
 from journeysim.branch import RandomStreams
 from journeysim.journey import to_schema
-from journeysim.market import MarketFile, made_network
-from journeysim.market.network.graph import Network, blocks, scale_free, small_world
+from journeysim.market import MarketFile, generate_network
+from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
 
 LUCK = RandomStreams(7, 3)
 
@@ -50,13 +50,13 @@ SEGMENT = np.arange(300) % 3
         ({"scale_free": {"ties": 8, "weak_share": 0.5}}, scale_free(300, 8, LUCK, weak_share=0.5)),
         (
             {"blocks": {"ties": 8, "within": 0.8, "weak_share": 0.1}},
-            blocks(SEGMENT, 8, 0.8, LUCK, weak_share=0.1),
+            generate_block_network(SEGMENT, 8, 0.8, LUCK, weak_share=0.1),
         ),
     ],
     ids=["none", "small world", "small world with weak ties", "scale free", "blocks"],
 )
 def test_every_kind_is_made_as_it_says(data, network):
-    assert same(made_network(read(data), 300, SEGMENT, LUCK), network)
+    assert same(generate_network(read(data), 300, SEGMENT, LUCK), network)
 
 
 def test_file_with_its_columns():
@@ -66,15 +66,15 @@ def test_file_with_its_columns():
     assert read({"file": "ties.csv"}).columns == {"from": "from", "to": "to", "strength": None}
     assert form.fewest_people == 1
     with pytest.raises(ValueError, match="read, not made"):
-        made_network(form, 300, SEGMENT, LUCK)
+        generate_network(form, 300, SEGMENT, LUCK)
 
 
 def test_smallest_market_that_a_network_fits():
     form = read({"small_world": {"ties": 16, "rewire": 0.25}})
     assert form.fewest_people == 17
-    assert made_network(form, 17, SEGMENT[:17], LUCK).people == 17
+    assert generate_network(form, 17, SEGMENT[:17], LUCK).people == 17
     with pytest.raises(ValueError, match="16 ties a person take more than 16 people"):
-        made_network(form, 16, SEGMENT[:16], LUCK)
+        generate_network(form, 16, SEGMENT[:16], LUCK)
 
 
 @pytest.mark.parametrize(
@@ -123,7 +123,7 @@ def test_how_stories_will_run_is_known_before_a_network_is_made(data: Any) -> No
     (number,) = re.findall(
         r"passed on: each brings about ([\d.]+) more", "\n".join(map(str, scenario.warnings))
     )
-    network = made_network(read(data), 5000, np.arange(5000) % 3, LUCK)
+    network = generate_network(read(data), 5000, np.arange(5000) % 3, LUCK)
     assert float(number) == pytest.approx(
         0.9 * network.onward_ties / network.mean_ties, rel=0.1 if "scale_free" in data else 0.01
     )
@@ -161,7 +161,7 @@ def test_schema_takes_what_the_models_take():
 
 def test_every_key_is_explained_with_an_example_that_fits():
     schema = to_schema(MarketFile, "networks")
-    for name in ("NetworkForm", "SmallWorld", "ScaleFree", "Blocks"):
+    for name in ("NetworkForm", "SmallWorldForm", "ScaleFreeForm", "BlocksForm"):
         for key, value in schema["$defs"][name]["properties"].items():
             assert value.get("description") or "$ref" in value, key
             part = jsonschema.Draft202012Validator({**value, "$defs": schema["$defs"]})

@@ -9,7 +9,7 @@ import pytest
 from tests.support.market.small_town import simulate, town
 
 import journeysim
-from journeysim.market import PRESETS, is_changed, load_behaviour, load_preset, sources
+from journeysim.market import PRESETS, find_parameter_sources, is_modified_preset, load_behaviour, load_preset
 
 
 def effects(behaviour):
@@ -37,8 +37,11 @@ def test_an_older_copy_of_a_preset_keeps_its_meaning(preset, tmp_path):
         loaded.behaviour.worlds["word_of_mouth"]
     )
     assert loaded.warnings == ()
-    assert not is_changed(loaded)
-    assert sources(loaded)["telling.intensity"] == sources(load_preset(PRESETS[0]))["telling.intensity"]
+    assert not is_modified_preset(loaded)
+    assert (
+        find_parameter_sources(loaded)["telling.intensity"]
+        == find_parameter_sources(load_preset(PRESETS[0]))["telling.intensity"]
+    )
 
 
 def test_a_partial_behaviour_follows_its_preset():

@@ -14,7 +14,14 @@ from tests.unit.market.parameters.test_presets import MAP
 from journeysim.answer.remarks import assumptions_of
 from journeysim.files import to_yaml
 from journeysim.journey import look_up
-from journeysim.market import PRESETS, constants, default_behaviour, load_behaviour, load_preset, sources
+from journeysim.market import (
+    PRESETS,
+    default_behaviour,
+    find_parameter_sources,
+    list_parameters,
+    load_behaviour,
+    load_preset,
+)
 from journeysim.scenario.scenario_loader import parse_scenario
 
 SOURCE = re.compile(r"\bassumption\b|\bservice training\b|\bTARP\b|\bsurveys?\b|\b(19|20)\d\d\b")
@@ -38,7 +45,7 @@ def leaves(data: Any, path: str = "") -> list[str]:
 @pytest.mark.parametrize("name", PRESETS)
 def test_every_constant_of_a_preset_has_a_source(name: str) -> None:
     preset = load_preset(name)
-    listed = constants(preset.behaviour, sources(preset))
+    listed = list_parameters(preset.behaviour, find_parameter_sources(preset))
     without = [constant.path for constant in listed if not SOURCE.search(constant.source)]
     assert not without
     assert [constant.path for constant in listed if not constant.meaning] == []
@@ -47,7 +54,7 @@ def test_every_constant_of_a_preset_has_a_source(name: str) -> None:
 @pytest.mark.parametrize("name", PRESETS)
 def test_the_list_is_whole_and_says_what_the_file_says(name: str) -> None:
     preset = load_preset(name)
-    listed = constants(preset.behaviour)
+    listed = list_parameters(preset.behaviour)
     assert [constant.path for constant in listed] == [
         path for path in leaves(preset.data) if path not in ("behaviour", "description")
     ]

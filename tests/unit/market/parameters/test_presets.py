@@ -13,7 +13,14 @@ from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
 from journeysim.journey import look_up
-from journeysim.market import PRESETS, Behaviour, constants, default_behaviour, load_behaviour, load_preset
+from journeysim.market import (
+    PRESETS,
+    Behaviour,
+    default_behaviour,
+    list_parameters,
+    load_behaviour,
+    load_preset,
+)
 from journeysim.scenario.resolved import run_id
 from journeysim.scenario.scenario import scenario_schema
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
@@ -356,4 +363,4 @@ def test_the_schema_knows_the_forms(behaviour: Any, right: bool) -> None:
 def test_the_schema_completes_paths() -> None:
     choice = scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
     assert choice["properties"]["telling.told_bad"]["description"]
-    assert list(choice["properties"]) == [constant.path for constant in constants(default_behaviour())]
+    assert list(choice["properties"]) == [constant.path for constant in list_parameters(default_behaviour())]

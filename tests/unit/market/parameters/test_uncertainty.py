@@ -9,8 +9,8 @@ import pytest
 from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.errors import InputError
-from journeysim.market import PRESETS, Alternative, default_behaviour, in_world
-from journeysim.market.parameters.uncertainty import Unknown, unknowns
+from journeysim.market import PRESETS, MarketOption, apply_parameter_sample, default_behaviour
+from journeysim.market.parameters.uncertainty import UncertainParameter, list_uncertain_parameters
 from journeysim.scenario.scenario_loader import parse_scenario
 
 MARKET = "market: {customers: 500, months: 2}\n"
@@ -23,13 +23,13 @@ def alternatives(tmp_path):
     def made(changes=""):
         text = f"scenario: S\njourney: map.yaml\n{MARKET}options: {{A: {{}}, B: {{}}}}\n{changes}"
         options = parse_scenario(text, "s.yaml", tmp_path).options
-        return tuple(Alternative(option.name, option.market, option.behaviour) for option in options)
+        return tuple(MarketOption(option.name, option.market, option.behaviour) for option in options)
 
     return made
 
 
 def drawn(alternatives, seed=1, worlds=16, drawing="spread"):
-    return [in_world(alternatives, 0, seed, number, drawing)[1] for number in range(worlds)]
+    return [apply_parameter_sample(alternatives, 0, seed, number, drawing)[1] for number in range(worlds)]
 
 
 @pytest.mark.parametrize("seed", [1, 2])
@@ -55,13 +55,13 @@ def test_another_seed_has_other_worlds(alternatives):
 
 
 def test_all_options_live_in_the_same_world(alternatives):
-    one, other = in_world(alternatives(), 0, 1, 3, "spread")[0]
+    one, other = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")[0]
     assert one.behaviour == other.behaviour != default_behaviour()
 
 
 def test_none_gives_the_presets_own_values(alternatives):
     before = alternatives()
-    assert in_world(before, 0, 1, 3, "none") == (before, {})
+    assert apply_parameter_sample(before, 0, 1, 3, "none") == (before, {})
 
 
 @pytest.mark.parametrize(
@@ -73,18 +73,18 @@ def test_none_gives_the_presets_own_values(alternatives):
     ],
 )
 def test_what_somebody_entered_is_known(alternatives, changes):
-    assert "leaving" in {unknown.name for unknown in unknowns(alternatives()[0])}
+    assert "leaving" in {unknown.name for unknown in list_uncertain_parameters(alternatives()[0])}
     entered = alternatives(changes)
-    assert "leaving" not in {unknown.name for unknown in unknowns(entered[0])}
-    moved, _ = in_world(entered, 0, 1, 3, "spread")
+    assert "leaving" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
+    moved, _ = apply_parameter_sample(entered, 0, 1, 3, "spread")
     assert moved[0].behaviour.leaving.per_year == 0.05
 
 
 def test_the_presets_own_value_is_known_where_it_was_entered_and_unknown_where_copied(alternatives):
     entered = alternatives("set: {behaviour.money.acquisition: 6}\n")
     copied = alternatives("behaviour: {behaviour: Own, money: {acquisition: 6.0}}\n")
-    assert "acquisition" not in {unknown.name for unknown in unknowns(entered[0])}
-    assert "acquisition" in {unknown.name for unknown in unknowns(copied[0])}
+    assert "acquisition" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
+    assert "acquisition" in {unknown.name for unknown in list_uncertain_parameters(copied[0])}
 
 
 def test_entering_one_number_leaves_the_others_as_they_were(alternatives):
@@ -96,7 +96,7 @@ def test_entering_one_number_leaves_the_others_as_they_were(alternatives):
 
 
 def test_numbers_of_the_map_are_drawn_unless_known(alternatives):
-    (one, _), world = in_world(alternatives(), 0, 1, 3, "spread")
+    (one, _), world = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")
     journey, before = one.market.banks[0].branches[0].journey, alternatives()[0].market.banks[0].branches[0]
     assert journey.arrivals.scale == pytest.approx(world["arrivals"])
     point = next(iter(journey.touchpoints))
@@ -105,7 +105,7 @@ def test_numbers_of_the_map_are_drawn_unless_known(alternatives):
     )
     assert ratio == pytest.approx(world["service"])
     counted = alternatives("set: {assumed: []}\n")
-    assert not {"arrivals", "service"} & {unknown.name for unknown in unknowns(counted[0])}
+    assert not {"arrivals", "service"} & {unknown.name for unknown in list_uncertain_parameters(counted[0])}
 
 
 @pytest.mark.parametrize("preset", PRESETS)
@@ -121,27 +121,29 @@ def test_numbers_of_the_map_are_what_it_says_in_the_mean_of_all_worlds(alternati
     [(0.3, 1.5, 1), (1.5, 0.3, 1), (0.5, 2, 1), (0.2, 5, 1), (0.5, 1.5, 1), (1, 1.5, 1.25), (0.4, 0.8, 0.6)],
 )
 def test_a_factor_keeps_the_maps_number_unless_its_range_says_otherwise(low, high, mean):
-    unknown = Unknown("own", 0, {"map.margin_per_year": (low, high)})
+    unknown = UncertainParameter("own", 0, {"map.margin_per_year": (low, high)})
     (factors,) = zip(
-        *(unknown.values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
+        *(unknown.compute_values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
     )
     assert np.mean(factors) == pytest.approx(mean, rel=1e-3)
-    assert [*unknown.values(0).values(), *unknown.values(1).values()] == pytest.approx([low, high])
+    assert [*unknown.compute_values(0).values(), *unknown.compute_values(1).values()] == pytest.approx(
+        [low, high]
+    )
 
 
 def test_an_options_own_constants_are_its_own(alternatives):
     one, other = alternatives()
     fast = other.behaviour.model_copy(update={"known": ("money.acquisition",)})
-    moved, _ = in_world((one, replace(other, behaviour=fast)), 0, 1, 3, "spread")
+    moved, _ = apply_parameter_sample((one, replace(other, behaviour=fast)), 0, 1, 3, "spread")
     assert moved[1].behaviour.money.acquisition == other.behaviour.money.acquisition
     assert moved[0].behaviour.money.acquisition != other.behaviour.money.acquisition
 
 
 def test_margins_are_drawn_where_they_are_assumed_and_nobody_sets_them(alternatives):
     assumed = "set: {assumed: [margin_per_year]}\n"
-    assert "margin" in {unknown.name for unknown in unknowns(alternatives(assumed)[0])}
+    assert "margin" in {unknown.name for unknown in list_uncertain_parameters(alternatives(assumed)[0])}
     entered = "set: {assumed: [margin_per_year], segments.regular.margin_per_year: 700}\n"
-    assert "margin" not in {unknown.name for unknown in unknowns(alternatives(entered)[0])}
+    assert "margin" not in {unknown.name for unknown in list_uncertain_parameters(alternatives(entered)[0])}
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,9 @@ import numpy as np
 import pytest
 
 from journeysim.files import to_yaml
-from journeysim.market import Alternative, discounts, projection_metrics
+from journeysim.market import MarketOption, compute_discount_factors, compute_projection_metrics
 from journeysim.market.projection.case_money import has_unsettled_cases
-from journeysim.market.projection.replication import project
+from journeysim.market.projection.replication import project_options
 from journeysim.scenario.scenario_loader import parse_scenario
 
 MORTGAGE = {
@@ -55,15 +55,15 @@ def options_of(options, changes=None, months=12, burn_in_months=1, customers=300
         "options": {"Today": {}} | {name: {"set": each} for name, each in options.items()},
     }
     scenario = parse_scenario(to_yaml(data), "scenario.yaml", None)
-    return [Alternative(option.name, option.market, option.behaviour) for option in scenario.options]
+    return [MarketOption(option.name, option.market, option.behaviour) for option in scenario.options]
 
 
 def simulate(options, replication=0):
-    return project(options, 0, seed=3, replication=replication, target_wait_min=10.0)
+    return project_options(options, 0, seed=3, replication=replication, target_wait_min=10.0)
 
 
 def totals(result, scope="all", name=""):
-    rows = projection_metrics(result)
+    rows = compute_projection_metrics(result)
     return {row.metric: row.value for row in rows if (row.scope, row.name, row.month) == (scope, name, 0)}
 
 
@@ -76,7 +76,7 @@ def test_fewer_drop_outs_are_worth_the_signatures_that_they_add():
     changes = NO_CHURN | {f"{DECISION}.patience": {"exponential": {"mean": "60 days"}}}
     options = options_of({"Fewer": {"touchpoints.talk.next.drops.probability": 0.1}}, changes, customers=2000)
     gains = [npv_gain(simulate(options, replication)[1]) for replication in range(4)]
-    annuity = discounts(options[0].behaviour.money).sum() / 12
+    annuity = compute_discount_factors(options[0].behaviour.money).sum() / 12
     by_hand = 12 * 0.2 * np.exp(-14 / 60) * 261 * 1800 * annuity
     assert by_hand == pytest.approx(2.32e6, rel=0.005)
     assert np.mean(gains) == pytest.approx(by_hand, rel=0.07)
@@ -86,8 +86,8 @@ def test_value_and_step_costs_enter_the_npv_once_with_the_open_cases():
     dearer = {"touchpoints.sign.cost": 100}
     options = options_of({"Value": {"outcomes.signed.value": 1900}, "Cost": dearer}, WEEKLY | NO_CHURN, 36)
     today, value, cost = simulate(options)
-    signed = np.array([month.successes for month in today.world.ours()[0].cases.values()])
-    discount = discounts(options[0].behaviour.money)
+    signed = np.array([month.successes for month in today.option_state.get_our_branches()[0].cases.values()])
+    discount = compute_discount_factors(options[0].behaviour.money)
     still_open = signed[-6:].mean() * 14 / (365.25 / 12)
     by_hand = 100 * (signed @ discount + still_open * discount[-1])
     assert still_open > 20

@@ -9,7 +9,7 @@ from tests.support.market.small_markets import SMALL, scenario_of
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
-from journeysim.market import Alternative, project
+from journeysim.market import MarketOption, project_options
 from journeysim.scenario.resolved import to_yaml
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search.ranking import moved_option
@@ -185,17 +185,20 @@ def test_new_hours_suit_some_whom_the_old_ones_did_not():
         }
     )
     alternatives = [
-        Alternative(option.name, option.market, option.behaviour)
+        MarketOption(option.name, option.market, option.behaviour)
         for option in scenario.options
         if option.market is not None
     ]
-    worlds = [done.world for done in project(alternatives, 0, seed=1, replication=0, target_wait_min=10)]
+    worlds = [
+        done.option_state
+        for done in project_options(alternatives, 0, seed=1, replication=0, target_wait_min=10)
+    ]
     # Of 32 who came until 11, 12 more come in the new hour and 6 find the last half hour closed; four in five
     # of either would come at any time.
     nearer, further = ([(world.distance == sign).mean() for world in worlds] for sign in (-1, 1))
     assert nearer == pytest.approx([0, 0.2 * 12 / 32, 0], abs=0.005)
     assert further == pytest.approx([0, 0, 0.2 * 6 / 32], abs=0.005)
-    burdens = [world.burdens() for world in worlds]
+    burdens = [world.compute_churn_penalties() for world in worlds]
     assert [each is not None and each[1].min() < 0 for each in burdens] == [False, True, False]
 
 

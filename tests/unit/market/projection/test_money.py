@@ -9,8 +9,8 @@ import pytest
 from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.market.projection.money import rates_ahead, remembered
-from journeysim.market.projection.months_ahead import MonthsAhead
+from journeysim.market.projection.money import extrapolate_rates, smooth_perception
+from journeysim.market.projection.months_ahead import OptionOutlook
 from journeysim.running.tasks import _alternatives
 
 TELLERS = "staff.tellers.count"
@@ -18,11 +18,11 @@ TODAY = 1.1 ** (-np.arange(1, 37) / 12)
 """Today's worth of 1 at the end of each month."""
 
 
-def months_of(months: int = 12, **options: dict[str, Any]) -> dict[str, MonthsAhead]:
+def months_of(months: int = 12, **options: dict[str, Any]) -> dict[str, OptionOutlook]:
     """The months ahead of each option of the small branch: two tellers for two hours at 60."""
     scenario = scenario_of({"Today": {}, **options}, {"months": months})
     baseline, *others = _alternatives(scenario.options, None, "auto")
-    return {option.name: MonthsAhead.of(option, baseline) for option in (baseline, *others)}
+    return {option.name: OptionOutlook.from_option(option, baseline) for option in (baseline, *others)}
 
 
 def period(first: str, last: str, **changes: Any) -> dict[str, Any]:
@@ -37,36 +37,39 @@ def test_a_helper_is_paid_until_june_and_never_again():
     dated = {"set": {TELLERS: {"every day": 2, "2027-01-04..2027-06-30": 3}}}
     found = months_of(Helper=helper, Dated=dated)
     # From Monday, January 4, to June 30 there are 26 Mondays and 26 Tuesdays: 2 hours at 60 each.
-    more = found["Helper"].pay - found["Today"].pay
+    more = found["Helper"].roster_cost - found["Today"].roster_cost
     assert more.sum() == pytest.approx(52 * 2 * 60)
     assert more[:6].all()
     assert not more[6:].any()
     for option in ("Helper", "Dated"):
-        assert found[option].pay == pytest.approx(found["Helper"].pay)
-        assert found[option].changed[:7] == pytest.approx([1, 1, 1, 1, 1, 1, 0], abs=0.12)
-        assert not found[option].changed[6:].any()
-    assert not found["Today"].changed.any()
+        assert found[option].roster_cost == pytest.approx(found["Helper"].roster_cost)
+        assert found[option].changed_share[:7] == pytest.approx([1, 1, 1, 1, 1, 1, 0], abs=0.12)
+        assert not found[option].changed_share[6:].any()
+    assert not found["Today"].changed_share.any()
 
 
 def test_pay_is_no_change_that_customers_notice():
     found = months_of(Dearer={"set": {"staff.tellers.cost_per_hour": 120}}, Third={"set": {TELLERS: 3}})
-    assert found["Dearer"].pay == pytest.approx(2 * found["Today"].pay)
-    assert not found["Dearer"].changed.any()
-    assert found["Third"].changed.all()
+    assert found["Dearer"].roster_cost == pytest.approx(2 * found["Today"].roster_cost)
+    assert not found["Dearer"].changed_share.any()
+    assert found["Third"].changed_share.all()
 
 
 def test_a_group_that_is_gone_leaves_the_branch_as_it_was():
     helper = {"serves": ["line"], "count": {"every day": 0, "2027-02-01..2027-02-28": 1}, "cost_per_hour": 30}
     found = months_of(Helper={"set": {"staff.helper": helper}})
-    assert (found["Helper"].pay - found["Today"].pay).sum() == pytest.approx(8 * 2 * 30)
-    assert np.flatnonzero(found["Helper"].changed).tolist() == [0, 1]
+    assert (found["Helper"].roster_cost - found["Today"].roster_cost).sum() == pytest.approx(8 * 2 * 30)
+    assert np.flatnonzero(found["Helper"].changed_share).tolist() == [0, 1]
 
 
 def test_a_roster_that_ends_with_the_simulated_months_goes_on():
     dates = {"set": {TELLERS: {"every day": 0, "2027-01-01..2028-01-03": 2}}}
     found = months_of(Dated=dates)
-    assert found["Dated"].pay[:12] == pytest.approx(found["Today"].pay[:12])
-    assert found["Dated"].pay[12:].tolist() == [*found["Dated"].pay[:12], *found["Dated"].pay[:12]]
+    assert found["Dated"].roster_cost[:12] == pytest.approx(found["Today"].roster_cost[:12])
+    assert found["Dated"].roster_cost[12:].tolist() == [
+        *found["Dated"].roster_cost[:12],
+        *found["Dated"].roster_cost[:12],
+    ]
 
 
 def test_double_pay_in_one_month_is_paid_in_that_month():
@@ -100,13 +103,13 @@ def test_what_is_bought_once_is_paid_in_the_month_in_which_it_begins():
 def test_a_rate_goes_on_as_far_as_the_change_is_in_force():
     own, baseline = np.array([0.02] * 6 + [0.04] * 6), np.array([0.02] * 12)
     lasting, over = np.ones(36), np.repeat([1.0, 0.0], [12, 24])
-    assert rates_ahead(own, baseline, lasting) == pytest.approx([0.04] * 24)
-    assert rates_ahead(own, baseline, over) == pytest.approx([0.02] * 24)
+    assert extrapolate_rates(own, baseline, lasting) == pytest.approx([0.04] * 24)
+    assert extrapolate_rates(own, baseline, over) == pytest.approx([0.02] * 24)
     # A change that has held for one month of six: at most four times what was seen is taken on.
     begun = np.repeat([0.0, 1.0], [11, 25])
-    assert rates_ahead(np.array([0.02] * 11 + [0.08]), baseline, begun) == pytest.approx([0.06] * 24)
-    assert rates_ahead(own, baseline, np.zeros(36)) == pytest.approx([0.02] * 24)
+    assert extrapolate_rates(np.array([0.02] * 11 + [0.08]), baseline, begun) == pytest.approx([0.06] * 24)
+    assert extrapolate_rates(own, baseline, np.zeros(36)) == pytest.approx([0.02] * 24)
 
 
 def test_people_notice_a_change_visit_by_visit_and_forget_it_so():
-    assert remembered(np.array([1, 1, 0, 0.0]), 0.5) == pytest.approx([0.5, 0.75, 0.375, 0.1875])
+    assert smooth_perception(np.array([1, 1, 0, 0.0]), 0.5) == pytest.approx([0.5, 0.75, 0.375, 0.1875])

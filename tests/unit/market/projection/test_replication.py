@@ -15,37 +15,37 @@ from tests.support.market.small_markets import SMALL, others, scenario_of
 
 from journeysim import load_scenario, run
 from journeysim.branch import RandomStreams
-from journeysim.market import Alternative, Timeline
+from journeysim.market import MarketOption, Timeline
 from journeysim.market.dynamics.banks import ScoreSample
-from journeysim.market.dynamics.churn import FOR_SERVICE, REASONS, hazards
-from journeysim.market.dynamics.option_state import World
-from journeysim.market.projection.replication import Projected, project, world_at_start
+from journeysim.market.dynamics.churn import BASE_REASONS, IS_SERVICE_REASON, compute_hazards
+from journeysim.market.dynamics.option_state import OptionState
+from journeysim.market.projection.replication import Projection, build_initial_state, project_options
 
 
-def baseline(**changes: Any) -> Alternative:
+def baseline(**changes: Any) -> MarketOption:
     option = scenario_of(**changes).options[0]
     assert option.market is not None
-    return Alternative("Today", option.market, option.behaviour)
+    return MarketOption("Today", option.market, option.behaviour)
 
 
-def begun(seed: int = 5, **changes: Any) -> World:
+def begun(seed: int = 5, **changes: Any) -> OptionState:
     alternative = baseline(**changes)
     timeline = Timeline.of(alternative.market, alternative.market.burn_in_months)
-    return world_at_start(alternative, timeline, RandomStreams(seed, 0), 10.0)
+    return build_initial_state(alternative, timeline, RandomStreams(seed, 0), 10.0)
 
 
-def projected(**changes: Any) -> Projected:
-    return project([baseline(**changes)], 0, seed=5, replication=0, target_wait_min=10.0)[0]
+def projected(**changes: Any) -> Projection:
+    return project_options([baseline(**changes)], 0, seed=5, replication=0, target_wait_min=10.0)[0]
 
 
 @pytest.fixture(scope="module")
-def world() -> World:
+def world() -> OptionState:
     return begun()
 
 
 def test_everybody_has_had_the_visits_of_their_tenure(world):
     state = world.state
-    assert (np.abs(state.visits - state.tenure / world.usual_gap_months) < 1).all()
+    assert (np.abs(state.visits - state.tenure / world.mean_gap_months) < 1).all()
     assert (state.idle <= state.tenure).all()
     never = state.visits == 0
     assert_allclose(state.satisfaction[never], state.heard_of_own[never])
@@ -55,7 +55,7 @@ def test_everybody_has_had_the_visits_of_their_tenure(world):
 
 def test_the_usual_gap_is_customers_by_visits_of_a_month(world):
     # 20 and 12 an hour on nine days a month, eight in ten of them regular, as are the customers.
-    assert_allclose(np.unique(world.usual_gap_months), 300 / (32 * 9), rtol=0.35)
+    assert_allclose(np.unique(world.mean_gap_months), 300 / (32 * 9), rtol=0.35)
 
 
 def test_contacts_of_a_case_are_one_for_the_usual_gap_and_many_for_opinions(world):
@@ -65,8 +65,8 @@ def test_contacts_of_a_case_are_one_for_the_usual_gap_and_many_for_opinions(worl
         {"to": "leave"},
     ]
     world = begun(plan={"touchpoints.counter.next": again}, market={"months": 12})
-    assert_allclose(np.unique(world.usual_gap_months), 300 / (32 * 9), rtol=0.35)
-    often = world.state.visits.sum() / (world.state.tenure / world.usual_gap_months).sum()
+    assert_allclose(np.unique(world.mean_gap_months), 300 / (32 * 9), rtol=0.35)
+    often = world.state.visits.sum() / (world.state.tenure / world.mean_gap_months).sum()
     assert 1.3 < often < 2.1
 
 
@@ -86,22 +86,24 @@ def test_a_bank_with_a_map_of_its_own_has_a_past_of_its_own():
 def test_visits_are_drawn_from_the_same_segment_and_named_scores_harm_by_the_usual_causes():
     harm = np.array([[0.3, 0, 0, 0.3, 0], [0.2, 0, 0, 0, 0], [0, 0, 0, 0, 0]])
     sample = ScoreSample(np.array([-0.5, 0.2, 0.5, -0.6, 0.7]), harm, np.array([0, 0, 0, 2, 2]))
-    assert_array_equal(sample.drawn(np.array([0.1, 0.9, 0.1, 0.9]), np.array([0, 0, 2, 1])), [0, 2, 3, 4])
-    assert_allclose(sample.harm_of(np.array([0.3, -0.8])), [[0, 0.6], [0, 0.2], [0, 0]])
+    assert_array_equal(
+        sample.sample_rows(np.array([0.1, 0.9, 0.1, 0.9]), np.array([0, 0, 2, 1])), [0, 2, 3, 4]
+    )
+    assert_allclose(sample.estimate_harm(np.array([0.3, -0.8])), [[0, 0.6], [0, 0.2], [0, 0]])
 
 
 def test_the_constants_of_the_choice_are_moderate_and_frozen():
     option = projected(market={"burn_in_months": 8})
-    assert 0 < np.abs(option.world.constants.choosing).max() < 1.5
-    assert (option.world.constants.usual.scale[0] == 1).all()
+    assert 0 < np.abs(option.option_state.calibration.choice_constants).max() < 1.5
+    assert (option.option_state.calibration.churn.scale[0] == 1).all()
     sizes = [option.months[-1].values["bank", name, "customers"] for name in ("ours", "Rival A", "Rival B")]
     assert_allclose(np.array(sizes) / 857, [0.35, 0.4, 0.25], atol=0.05)
 
 
-def our_hazards(world: World) -> np.ndarray:
+def our_hazards(world: OptionState) -> np.ndarray:
     """Mean hazard of each reason among our customers, where nobody feels the leaving of friends."""
-    state, usual = world.state, world.constants.usual
-    hazard = hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.leaving)
+    state, usual = world.state, world.calibration.churn
+    hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.leaving)
     return hazard[:, state.bank == 0].mean(axis=1)
 
 
@@ -109,16 +111,18 @@ def our_hazards(world: World) -> np.ndarray:
 def test_the_baseline_loses_for_its_service_the_share_that_a_bank_knows(tellers):
     known = {"behaviour.leaving.for_service": 0.3}
     plan = {"staff.tellers.count": tellers}
-    hazard = our_hazards(projected(set=known, plan=plan, market={"burn_in_months": 6, "months": 1}).world)
-    assert hazard[FOR_SERVICE].sum() / hazard.sum() == pytest.approx(0.3, abs=0.03)
+    hazard = our_hazards(
+        projected(set=known, plan=plan, market={"burn_in_months": 6, "months": 1}).option_state
+    )
+    assert hazard[IS_SERVICE_REASON].sum() / hazard.sum() == pytest.approx(0.3, abs=0.03)
 
 
 def test_machines_in_place_of_all_staff_drive_some_customers_away():
     machines = {"staff.tellers.kind": "machine"}
-    staff = REASONS.index("indifferent_staff")
-    assert our_hazards(projected(plan=machines).world)[staff] > 0
+    staff = BASE_REASONS.index("indifferent_staff")
+    assert our_hazards(projected(plan=machines).option_state)[staff] > 0
     unminded = {"behaviour.encounters.nobody": 0}
-    assert our_hazards(projected(plan=machines, set=unminded).world)[staff] == 0
+    assert our_hazards(projected(plan=machines, set=unminded).option_state)[staff] == 0
 
 
 def test_a_bank_with_named_reputation_is_preferred_as_named():
@@ -128,9 +132,9 @@ def test_a_bank_with_named_reputation_is_preferred_as_named():
         [record.values["bank", name, "preferred_fraction"] for name in ("ours", "Rival A", "Rival B")]
         for record in option.months
     ]
-    pull = np.exp(option.world.behaviour.choosing.reputation * np.array([0.4, -0.2, 0.0]))
+    pull = np.exp(option.option_state.behaviour.choosing.reputation * np.array([0.4, -0.2, 0.0]))
     assert_allclose(np.mean(preferred, axis=0), pull / (1 + pull.sum()), atol=0.06)
-    assert np.abs(option.world.image).max() > 0.1
+    assert np.abs(option.option_state.image).max() > 0.1
 
 
 def test_the_first_day_sees_no_more_contacts_than_others(tmp_path):

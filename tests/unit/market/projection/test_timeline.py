@@ -11,8 +11,8 @@ from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
 
 from journeysim.branch import RandomStreams
-from journeysim.market import OURS, Branch, Market, Period, Timeline, months_later
-from journeysim.market.dynamics.people import exact_counts, settle_in
+from journeysim.market import OURS, DateRange, Market, MarketBranch, Timeline, add_months
+from journeysim.market.dynamics.people import apportion, assign_population
 
 
 def small(**changes) -> Market:
@@ -36,7 +36,7 @@ def small(**changes) -> Market:
     ],
 )
 def test_a_month_on(day, months, found):
-    assert months_later(day, months) == found
+    assert add_months(day, months) == found
 
 
 @pytest.mark.parametrize("first", [date(2027, 1, 4), date(2027, 1, 31), date(2028, 2, 29)])
@@ -47,7 +47,7 @@ def test_months_follow_on_each_other_without_a_gap(first, before):
     days = [day for month in timeline.months[before:] for day in month.days]
     dates = [day for _, day in days]
     assert dates == [first + timedelta(days=k) for k in range(len(dates))]
-    assert dates[-1] + timedelta(days=1) == months_later(first, 14)
+    assert dates[-1] + timedelta(days=1) == add_months(first, 14)
     assert [number - timeline.first_number for number, _ in days] == list(range(len(days)))
     numbers = [number for month in timeline.months for number, _ in month.days]
     assert numbers == sorted(set(numbers))
@@ -71,24 +71,28 @@ def test_closed_days_and_weekdays_without_arrivals_are_shut():
 
 def test_a_period_has_both_its_days():
     usual, other = scenario_of(), scenario_of(plan={"staff.tellers.count": 1})
-    branch = Branch(
-        "", 1, other.options[0].journey, usual.options[0].journey, Period(date(2027, 1, 5), date(2027, 1, 7))
+    branch = MarketBranch(
+        "",
+        1,
+        other.options[0].journey,
+        usual.options[0].journey,
+        DateRange(date(2027, 1, 5), date(2027, 1, 7)),
     )
     held = [branch.on(date(2027, 1, day)) is branch.journey for day in range(4, 9)]
     assert held == [False, True, True, True, False]
 
 
 def test_exact_counts_sum_up_and_are_nearest():
-    assert_array_equal(exact_counts(10, [0.25, 0.25, 0.5]), [3, 2, 5])
-    assert_array_equal(exact_counts(7, [1, 1, 1]), [3, 2, 2])
-    assert_array_equal(exact_counts(5, [0, 1]), [0, 5])
+    assert_array_equal(apportion(10, [0.25, 0.25, 0.5]), [3, 2, 5])
+    assert_array_equal(apportion(7, [1, 1, 1]), [3, 2, 2])
+    assert_array_equal(apportion(5, [0, 1]), [0, 5])
 
 
 def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     market = scenario_of(market={"branches": branches}).options[0].market
     assert market is not None
-    places = settle_in(market, RandomStreams(1, 0))
+    places = assign_population(market, RandomStreams(1, 0))
     assert market.people == 857
     assert_array_equal(np.bincount(places.segment), [686, 171])
     for segment, people in enumerate((686, 171)):
@@ -96,8 +100,10 @@ def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
         shares = np.bincount(places.bank[mine], minlength=3) / people
         assert_allclose(shares, [0.35, 0.4, 0.25], atol=1 / people)
         ours = mine & (places.bank == OURS)
-        assert_allclose(np.bincount(places.near[ours]) / ours.sum(), [2 / 3, 1 / 3], atol=1 / ours.sum())
-    other = settle_in(market, RandomStreams(1, 1))
+        assert_allclose(
+            np.bincount(places.nearest_branch[ours]) / ours.sum(), [2 / 3, 1 / 3], atol=1 / ours.sum()
+        )
+    other = assign_population(market, RandomStreams(1, 1))
     assert (other.bank != places.bank).mean() > 0.5
 
 
@@ -106,9 +112,12 @@ def test_the_order_of_rivals_does_not_say_who_is_whose_customer():
     market, other = (scenario_of(market={"rivals": r}).options[0].market for r in (MARKET["rivals"], rivals))
     assert market is not None
     assert other is not None
-    places, other_places = settle_in(market, RandomStreams(1, 0)), settle_in(other, RandomStreams(1, 0))
+    places, other_places = (
+        assign_population(market, RandomStreams(1, 0)),
+        assign_population(other, RandomStreams(1, 0)),
+    )
     assert_array_equal(np.array([0, 2, 1])[places.bank], other_places.bank)
-    assert_array_equal(places.near, other_places.near)
+    assert_array_equal(places.nearest_branch, other_places.nearest_branch)
 
 
 def test_the_crowd_of_a_branch_comes_as_often_as_its_customers_are_many():
@@ -116,14 +125,14 @@ def test_the_crowd_of_a_branch_comes_as_often_as_its_customers_are_many():
     rivals = {"Simulated": {"share": 0.4, "journey": SMALL}, "Other": {"share": 0.25}}
     market = scenario_of(market={"branches": branches, "rivals": rivals}).options[0].market
     assert market is not None
-    places = settle_in(market, RandomStreams(1, 0))
-    crowds = [places.crowd(market.banks[OURS], OURS, k, 2) for k in (0, 1)]
-    rival = places.crowd(market.banks[1], 1, 0, 2)
+    places = assign_population(market, RandomStreams(1, 0))
+    crowds = [places.build_catchment(market.banks[OURS], OURS, k, 2) for k in (0, 1)]
+    rival = places.build_catchment(market.banks[1], 1, 0, 2)
     assert {crowd.branch_name for crowd in crowds} == {"\0Centre\0", "\0Station\0"}
     assert rival.branch_name == "Simulated\0\0"
     for number, (crowd, customers) in enumerate(zip(crowds, (200, 100), strict=True)):
         near = crowd.members
-        assert (places.near[near] == number).all()
+        assert (places.nearest_branch[near] == number).all()
         # Everybody who lives near comes to some bank: so many times as often as the map's own customers.
         assert_allclose(crowd.members_per_customer, len(near) / customers, rtol=0.02)
     assert_array_equal(np.sort(rival.members), np.arange(market.people))

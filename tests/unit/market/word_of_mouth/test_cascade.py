@@ -12,46 +12,52 @@ from tests.support.market.networks import cascade, complete, digest, of_pairs, s
 from tests.support.market.small_markets import behaviour_with, visits_of
 
 from journeysim.branch import RandomStreams
-from journeysim.market.customers.satisfaction import Temper
+from journeysim.market.customers.satisfaction import VisitReaction
 from journeysim.market.network.graph import Network, scale_free, small_world
-from journeysim.market.word_of_mouth import Hearings, listeners, relayed, spread, stories_of
+from journeysim.market.word_of_mouth import (
+    StoryAudience,
+    relay_stories,
+    sample_recipients,
+    sample_stories,
+    simulate_cascade,
+)
 
 LUCK = RandomStreams(7, 3)
 KEY = LUCK.key("told")
 
 
-def told(network: Network, teller: list[int], number: list[int]) -> Hearings:
-    return listeners(network, np.array(teller), np.array(number), stories(len(teller)), KEY)
+def told(network: Network, teller: list[int], number: list[int]) -> StoryAudience:
+    return sample_recipients(network, np.array(teller), np.array(number), stories(len(teller)), KEY)
 
 
 def test_stories_told_to_nobody_are_heard_by_nobody():
     heard = told(star(4), [0, 1, 2], [0, 2, -3])
     assert heard.story.tolist() == [1, 1]
     nothing = told(star(4), [], [])
-    assert nothing.listener.size == nothing.story.size == nothing.strong.size == 0
+    assert nothing.recipient.size == nothing.story.size == nothing.strong.size == 0
 
 
 def test_ties_come_first_and_then_anybody_else_as_a_weak_tie():
     heard = told(star(6), [3] * 50, [4] * 50)
     for story in range(50):
         mine = heard.story == story
-        assert heard.listener[mine][0] == 0
+        assert heard.recipient[mine][0] == 0
         assert heard.strong[mine].tolist() == [True, False, False, False]
-        assert len({3, *heard.listener[mine].tolist()}) == 5
+        assert len({3, *heard.recipient[mine].tolist()}) == 5
 
 
 def test_at_most_all_others_are_told():
     for network in (star(6), Network.without_ties(7), complete(7)):
         heard = told(network, [3], [1000])
-        assert sorted(heard.listener.tolist()) == [0, 1, 2, 4, 5, 6]
-    assert told(Network.without_ties(1), [0], [5]).listener.size == 0
+        assert sorted(heard.recipient.tolist()) == [0, 1, 2, 4, 5, 6]
+    assert told(Network.without_ties(1), [0], [5]).recipient.size == 0
 
 
 def test_strength_is_that_of_the_tie():
     network = small_world(1000, 8, 0.3, LUCK, weak_share=0.5)
     teller = np.arange(1000)
     heard = told(network, teller.tolist(), [3] * 1000)
-    for story, listener, strong in zip(heard.story, heard.listener, heard.strong, strict=True):
+    for story, listener, strong in zip(heard.story, heard.recipient, heard.strong, strict=True):
         row = slice(network.first[story], network.first[story + 1])
         assert strong == network.strong[row][network.tie[row] == listener][0]
     assert 0.4 < heard.strong.mean() < 0.6
@@ -61,18 +67,18 @@ def test_strength_is_that_of_the_tie():
 def test_a_story_told_to_more_people_is_told_to_the_same_first(leaves):
     """Few of many ties are chosen without writing their order down; the choice is the same."""
     network = star(leaves)
-    everybody = told(network, [0], [leaves]).listener.tolist()
+    everybody = told(network, [0], [leaves]).recipient.tolist()
     assert sorted(everybody) == list(range(1, leaves + 1))
     assert everybody != sorted(everybody)
     for number in range(leaves):
-        assert told(network, [0], [number]).listener.tolist() == everybody[:number]
+        assert told(network, [0], [number]).recipient.tolist() == everybody[:number]
 
 
 def test_so_are_strangers():
     network = star(40)
-    everybody = told(network, [5], [40]).listener.tolist()
+    everybody = told(network, [5], [40]).recipient.tolist()
     for number in range(40):
-        assert told(network, [5], [number]).listener.tolist() == everybody[:number]
+        assert told(network, [5], [number]).recipient.tolist() == everybody[:number]
 
 
 @pytest.mark.parametrize("number", [3, 7])
@@ -80,7 +86,7 @@ def test_every_order_of_ties_is_as_likely(number):
     """With 3 of 12 ties no order is written down, with 7 it is."""
     count = 30_000
     heard = told(star(12), [0] * count, [number] * count)
-    table = heard.listener.reshape(count, number)
+    table = heard.recipient.reshape(count, number)
     for place in range(number):
         counts = np.bincount(table[:, place], minlength=13)[1:]
         assert stats.chisquare(counts).pvalue > 1e-3
@@ -92,7 +98,7 @@ def test_every_order_of_ties_is_as_likely(number):
 def test_every_stranger_is_as_likely_and_nobody_tells_themselves():
     count = 30_000
     heard = told(Network.without_ties(12), [4] * count, [3] * count)
-    table = heard.listener.reshape(count, 3)
+    table = heard.recipient.reshape(count, 3)
     for place in range(3):
         counts = np.bincount(table[:, place], minlength=12)
         assert counts[4] == 0
@@ -102,14 +108,14 @@ def test_every_stranger_is_as_likely_and_nobody_tells_themselves():
 def test_a_story_is_told_alike_whatever_else_is_told():
     network = scale_free(2000, 8, LUCK)
     teller, number = np.arange(2000), np.arange(2000) % 23
-    hearings = listeners(network, teller, number, stories(2000), KEY)
-    part = listeners(network, teller[700:900], number[700:900], stories(200, 700), KEY)
+    hearings = sample_recipients(network, teller, number, stories(2000), KEY)
+    part = sample_recipients(network, teller[700:900], number[700:900], stories(200, 700), KEY)
     mine = (hearings.story >= 700) & (hearings.story < 900)
-    assert part.listener.tolist() == hearings.listener[mine].tolist()
-    passed = relayed(network, hearings, teller, 0.5, stories(2000), LUCK.key("relay"))
-    again = relayed(network, part, teller[700:900], 0.5, stories(200, 700), LUCK.key("relay"))
+    assert part.recipient.tolist() == hearings.recipient[mine].tolist()
+    passed = relay_stories(network, hearings, teller, 0.5, stories(2000), LUCK.key("relay"))
+    again = relay_stories(network, part, teller[700:900], 0.5, stories(200, 700), LUCK.key("relay"))
     mine = (passed.story >= 700) & (passed.story < 900)
-    assert again.listener.tolist() == passed.listener[mine].tolist()
+    assert again.recipient.tolist() == passed.recipient[mine].tolist()
     assert again.story.tolist() == (passed.story[mine] - 700).tolist()
     assert again.strong.tolist() == passed.strong[mine].tolist()
 
@@ -118,7 +124,7 @@ def test_seed_replication_day_and_stream_change_who_is_told():
     network = small_world(500, 8, 0.25, LUCK)
     teller, number = np.arange(500), np.full(500, 5)
     digests = {
-        digest(listeners(network, teller, number, stories(500, first), key).listener)
+        digest(sample_recipients(network, teller, number, stories(500, first), key).recipient)
         for key in (KEY, RandomStreams(7, 4).key("told"), RandomStreams(8, 3).key("told"), LUCK.key("other"))
         for first in (0, 1)
     }
@@ -131,8 +137,8 @@ def test_a_hearer_passes_on_along_each_tie_with_the_probability(probability):
     count, leaves = 2000, 1001
     network = star(leaves)
     teller = np.full(count, 1)
-    begun = listeners(network, teller, np.ones(count), stories(count), KEY)
-    assert set(begun.listener.tolist()) == {0}
+    begun = sample_recipients(network, teller, np.ones(count), stories(count), KEY)
+    assert set(begun.recipient.tolist()) == {0}
     passed = cascade(network, begun, teller, probability, stories(count), LUCK.key("relay"))
     sizes = np.bincount(passed.story, minlength=count)
     trials = leaves - 1
@@ -140,7 +146,7 @@ def test_a_hearer_passes_on_along_each_tie_with_the_probability(probability):
     assert abs(sizes.mean() - trials * probability) < 3.5 * sd / np.sqrt(count)
     # The variance of a binomial number, and each leaf as likely as the next.
     assert stats.chi2.cdf((sizes.var() / sd**2) * count, count - 1) == pytest.approx(0.5, abs=0.4995)
-    counts = np.bincount(passed.listener, minlength=leaves + 1)
+    counts = np.bincount(passed.recipient, minlength=leaves + 1)
     assert counts[0] == counts[1] == 0
     spread = (counts[2:] - count * probability) / np.sqrt(count * probability * (1 - probability))
     assert 0.85 < spread.std() < 1.15
@@ -155,36 +161,38 @@ def test_a_story_passed_on_for_certain_reaches_all_who_are_connected_once():
     )
     begun = told(apart, [17], [1])
     passed = cascade(apart, begun, np.array([17]), 1.0, stories(1), KEY)
-    assert sorted([17, *begun.listener.tolist(), *passed.listener.tolist()]) == list(range(5000))
+    assert sorted([17, *begun.recipient.tolist(), *passed.recipient.tolist()]) == list(range(5000))
 
 
 def test_generations_follow_one_another():
     """On a ring a story goes round both ways at one person a generation."""
     ring = small_world(101, 2, 0, LUCK)
-    nobody = Hearings(np.ones(1, dtype=np.int64), np.array([50], dtype=np.int32), np.ones(1, dtype=np.bool_))
+    nobody = StoryAudience(
+        np.ones(1, dtype=np.int64), np.array([50], dtype=np.int32), np.ones(1, dtype=np.bool_)
+    )
     passed = cascade(ring, nobody, np.array([50]), 1.0, stories(1), KEY)
-    assert np.abs(passed.listener - 50).tolist() == [step for far in range(1, 51) for step in (far, far)]
+    assert np.abs(passed.recipient - 50).tolist() == [step for far in range(1, 51) for step in (far, far)]
 
 
 def test_nothing_is_passed_on_without_relay_or_ties_or_hearers():
     network = small_world(100, 4, 0.1, LUCK)
     begun = told(network, [0, 1], [3, 3])
     for passed in (
-        relayed(network, begun, np.array([0, 1]), 0.0, stories(2), KEY),
-        relayed(Network.without_ties(100), begun, np.array([0, 1]), 0.5, stories(2), KEY),
-        relayed(network, told(network, [0], [0]), np.array([0]), 0.5, stories(1), KEY),
+        relay_stories(network, begun, np.array([0, 1]), 0.0, stories(2), KEY),
+        relay_stories(Network.without_ties(100), begun, np.array([0, 1]), 0.5, stories(2), KEY),
+        relay_stories(network, told(network, [0], [0]), np.array([0]), 0.5, stories(1), KEY),
     ):
-        assert passed.listener.size == passed.story.size == passed.strong.size == 0
+        assert passed.recipient.size == passed.story.size == passed.strong.size == 0
 
 
 def test_relay_is_people_told_on_average_by_a_hearer():
     """Hearers in different corners of a large network: nobody whom they know has heard."""
     network = small_world(20_000, 10, 1.0, LUCK)
     count = 20_000
-    begun = Hearings(
+    begun = StoryAudience(
         np.ones(count, dtype=np.int64), np.arange(count, dtype=np.int32), np.ones(count, dtype=np.bool_)
     )
-    passed = relayed(network, begun, np.arange(count), 0.1, stories(count), KEY)
+    passed = relay_stories(network, begun, np.arange(count), 0.1, stories(count), KEY)
     direct = 0.1
     onward = direct * network.onward_ties / network.mean_ties
     sizes = np.bincount(passed.story, minlength=count)
@@ -194,8 +202,8 @@ def test_relay_is_people_told_on_average_by_a_hearer():
 def test_who_passes_on_more_than_they_have_ties_tells_all_of_them():
     ring = small_world(50, 2, 0, LUCK)
     begun = told(ring, [7], [1])
-    passed = relayed(ring, begun, np.array([7]), 3.0, stories(1), KEY)
-    assert passed.listener.size == 48
+    passed = relay_stories(ring, begun, np.array([7]), 3.0, stories(1), KEY)
+    assert passed.recipient.size == 48
 
 
 def test_whom_stories_reach_does_not_depend_on_the_other_options_of_the_month():
@@ -205,11 +213,11 @@ def test_whom_stories_reach_does_not_depend_on_the_other_options_of_the_month():
     others: list[Any] = []
     for added in (0.0, 0.1, 0.1, -0.2):
         visits = visits_of(list(range(people)), np.clip(score + added, -1, 1).tolist())
-        month_stories = stories_of(visits, rules.telling, LUCK)
-        temper = np.where(visits.score < -0.95, Temper.GOES_PUBLIC, Temper.CONTENT)
-        alone = spread(month_stories, visits, temper, network, rules, LUCK)
-        beside = spread(month_stories, visits, temper, network, rules, LUCK, others)
-        assert alone.relayed > 100
+        month_stories = sample_stories(visits, rules.telling, LUCK)
+        temper = np.where(visits.score < -0.95, VisitReaction.GOES_PUBLIC, VisitReaction.CONTENT)
+        alone = simulate_cascade(month_stories, visits, temper, network, rules, LUCK)
+        beside = simulate_cascade(month_stories, visits, temper, network, rules, LUCK, others)
+        assert alone.relayed_count > 100
         for value, other in zip(vars(alone).values(), vars(beside).values(), strict=True):
             assert_array_equal(value, other)
 
@@ -218,10 +226,10 @@ def test_word_of_mouth_never_changes():
     """Frozen: if this moves, every stored result of a market moves (raise RESULTS, say so in results.md)."""
     network = scale_free(3000, 8, LUCK, weak_share=0.3)
     teller, number = np.arange(3000), np.arange(3000) % 40
-    begun = listeners(network, teller, number, stories(3000), KEY)
-    assert digest(begun.story, begun.listener, begun.strong) == FROZEN["told"]
-    passed = relayed(network, begun, teller, 0.2, stories(3000), LUCK.key("relay"))
-    assert digest(passed.story, passed.listener, passed.strong) == FROZEN["relayed"]
+    begun = sample_recipients(network, teller, number, stories(3000), KEY)
+    assert digest(begun.story, begun.recipient, begun.strong) == FROZEN["told"]
+    passed = relay_stories(network, begun, teller, 0.2, stories(3000), LUCK.key("relay"))
+    assert digest(passed.story, passed.recipient, passed.strong) == FROZEN["relayed"]
 
 
 FROZEN = {"told": "dfc0d6c668daa937", "relayed": "4033b3c5e7dd6091"}

@@ -10,7 +10,7 @@ from tests.support.market.small_town import simulate, town
 import journeysim
 from journeysim import Exposures, MarketRules
 from journeysim.errors import JourneySimError, RuleError
-from journeysim.market.word_of_mouth import Cascade
+from journeysim.market.word_of_mouth import CascadeModel
 
 TWINS = {"Today": {}, "Twin": {"behaviour.money.discount": 0.2}}
 
@@ -40,7 +40,7 @@ def value(run, metric, option="Today", **where):
     ("name", "rule"),
     [
         ("spread", lambda _: None),
-        ("spread", lambda month: Cascade().spread(month)),
+        ("spread", lambda month: CascadeModel().spread(month)),
         ("churn_hazard", lambda _: None),
         ("churn_hazard", lambda customers: customers.hazard_per_year),
     ],

@@ -10,18 +10,18 @@ from tests.support.market.networks import of_pairs, star
 from tests.support.market.small_markets import behaviour_with, state_of, visits_of
 
 from journeysim.branch import DrawId, RandomStreams
-from journeysim.market.dynamics.churn import contagion
+from journeysim.market.dynamics.churn import compute_contagion
 from journeysim.market.network.graph import Network, scale_free, small_world
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
 from journeysim.market.word_of_mouth import (
-    Cascade,
+    CascadeModel,
     MarketMonth,
-    Reviews,
+    ReviewModel,
     StoryBatch,
-    Threshold,
-    WellMixed,
-    reference_cascade,
-    stories_of,
+    ThresholdModel,
+    WellMixedModel,
+    run_reference_cascade,
+    sample_stories,
 )
 
 LUCK = RandomStreams(7, 3)
@@ -61,8 +61,8 @@ def test_python_cascade_equals_the_compiled_one(network, relay):
     month = month_of(
         network, [0, 3, 3, 8, 5], np.array([2, 0, 7, 70, 1]), behaviour=behaviour_with(telling__relay=relay)
     )
-    expected = sorted(reference_cascade(month.stories, network, relay, LUCK))
-    traced, quick = Cascade().spread(replace(month, trace=True)), Cascade().spread(month)
+    expected = sorted(run_reference_cascade(month.stories, network, relay, LUCK))
+    traced, quick = CascadeModel().spread(replace(month, trace=True)), CascadeModel().spread(month)
     assert (
         sorted(zip(traced.story, traced.sender, traced.recipient, traced.strong, traced.hops, strict=True))
         == expected
@@ -72,14 +72,14 @@ def test_python_cascade_equals_the_compiled_one(network, relay):
     )
 
 
-@pytest.mark.parametrize("model", [Cascade(), Threshold(), WellMixed()])
+@pytest.mark.parametrize("model", [CascadeModel(), ThresholdModel(), WellMixedModel()])
 def test_a_month_without_stories_has_no_exposures(model):
     assert model.spread(month_of(star(4), [], 0)).recipient.size == 0
 
 
 def counted(history, leaves=4, **form):
     """Return how many stories count for the centre of a star in each month of (senders, arguments)."""
-    model, memory = Threshold(ThresholdForm(**form)), {}
+    model, memory = ThresholdModel(ThresholdForm(**form)), {}
     return [
         model.spread(month_of(star(leaves), senders, 1, number=number, memory=memory, **arguments)).story.size
         for number, (senders, arguments) in enumerate(history)
@@ -103,7 +103,7 @@ def test_threshold_as_a_share_of_ties():
 
 
 def test_only_the_newly_convinced_retell():
-    model, memory = Threshold(ThresholdForm(retold=1)), {}
+    model, memory = ThresholdModel(ThresholdForm(retold=1)), {}
     retells = [
         model.spread(month_of(star(4), [sender], 1, number=sender, memory=memory)).retells.tolist()
         for sender in (1, 2, 3)
@@ -114,7 +114,7 @@ def test_only_the_newly_convinced_retell():
 def test_well_mixed_has_the_volume_of_the_cascade_and_ignores_ties():
     network = small_world(5000, 16, 0.25, LUCK, weak_share=0.3)
     month = month_of(network, range(5000), np.arange(5000) % 25, trace=True)
-    mixed, cascade = WellMixed().spread(month), Cascade().spread(month)
+    mixed, cascade = WellMixedModel().spread(month), CascadeModel().spread(month)
     assert mixed.story.size == pytest.approx(cascade.story.size, rel=0.04)
     assert mixed.strong.mean() == pytest.approx(cascade.strong.mean(), abs=0.02)
     is_neighbour = np.abs(mixed.sender - mixed.recipient) <= 8
@@ -129,7 +129,7 @@ def test_well_mixed_has_the_volume_of_the_cascade_and_ignores_ties():
 def test_stronger_experiences_are_told_more_often(intensity, shares):
     size = 8000
     visits = visits_of(list(range(5 * size)), np.repeat([-1, -0.3, 0.1, 0.5, 0.8], size).tolist())
-    stories = stories_of(visits, behaviour_with(telling__intensity=intensity).telling, LUCK)
+    stories = sample_stories(visits, behaviour_with(telling__intensity=intensity).telling, LUCK)
     assert np.bincount(stories.visit // size, minlength=5) / size == pytest.approx(shares, abs=0.02)
 
 
@@ -138,13 +138,13 @@ def test_a_leaver_weighs_more_along_a_strong_tie_and_the_same_on_average(ratio, 
     network = of_pairs(4, [0, 0, 0], [1, 2, 3], np.array([True, False, False]))
     state = state_of([1, 0, 0, 0])
     state.left_bank[0], state.left_month[0] = 0, 4
-    felt = contagion(state, network, 5, behaviour_with(leaving__contagion_strong=ratio).leaving)
+    felt = compute_contagion(state, network, 5, behaviour_with(leaving__contagion_strong=ratio).leaving)
     assert felt[1:] == pytest.approx(np.log(1.8) * np.array(weights))
 
 
 def ratings(scores, **form):
     """Return our rating and its public effect in each month after the first, which is the warm-up."""
-    model, memory, found = Reviews(ReviewsForm(**form)), {}, []
+    model, memory, found = ReviewModel(ReviewsForm(**form)), {}, []
     network = of_pairs(400, [0], [1])
     for number, score in enumerate(scores):
         visits = visits_of(list(range(400)), [score] * 400, day=number)

@@ -9,8 +9,8 @@ import pytest
 from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
 
 import journeysim
-from journeysim.market import Alternative, in_world
-from journeysim.market.projection.long_horizon import lengthen
+from journeysim.market import MarketOption, apply_parameter_sample
+from journeysim.market.projection.long_horizon import extend_horizon
 
 SLOWER = {"touchpoints.counter.service.gamma.mean": "14 min"}
 
@@ -97,7 +97,7 @@ def test_an_event_on_the_baseline_lengthens_every_option():
 
 def alternative_of(scenario):
     option = scenario.baseline_option
-    return Alternative(option.name, option.market, option.behaviour)
+    return MarketOption(option.name, option.market, option.behaviour)
 
 
 @pytest.mark.slow
@@ -106,7 +106,7 @@ def test_the_long_horizon_repeats_the_last_year_of_a_roster_that_ends():
     count = {"mon-fri": 0} | {str(day): 1 for day in dates[np.is_busday(dates)]}
     branch = journeysim.load_journey(BRANCH | {"staff": {"tellers": {"count": count, "serves": ["line"]}}})
     scenario = journeysim.what_if(branch, {"Today": {}}, market={"customers": 140}, first_day="2027-01-01")
-    (longer,) = lengthen([alternative_of(scenario)], 0)
+    (longer,) = extend_horizon([alternative_of(scenario)], 0)
     months = longer.market.timeline.months[-36:]
     assert [month.days[0][1].isoformat() for month in months] == [f"2027-{n:02}-01" for n in range(1, 13)] * 3
 
@@ -114,7 +114,7 @@ def test_the_long_horizon_repeats_the_last_year_of_a_roster_that_ends():
 def sampled(word_of_mouth, **settings):
     """Return the baseline of four replications with their sampled parameters."""
     baseline = alternative_of(town(word_of_mouth=word_of_mouth, settings=settings))
-    return [in_world([baseline], 0, 1, replication, "spread")[0][0] for replication in range(4)]
+    return [apply_parameter_sample([baseline], 0, 1, replication, "spread")[0][0] for replication in range(4)]
 
 
 def test_parameters_of_models_are_sampled_unless_they_were_entered():
