@@ -67,15 +67,15 @@ Words = Iterator[tuple[str, str]]
 def interface() -> Interface:
     """What the program offers now."""
     from journeysim.demo.lesson import lesson_schema
-    from journeysim.journey import journey_schema, to_schema
+    from journeysim.journey import build_journey_schema, to_json_schema
     from journeysim.market import Behaviour
     from journeysim.scenario.scenario import scenario_schema
 
     schemas = {
-        "map": journey_schema(),
+        "map": build_journey_schema(),
         "scenario": scenario_schema(),
         "lesson": lesson_schema(),
-        "behaviour": to_schema(Behaviour, "behaviour"),
+        "behaviour": to_json_schema(Behaviour, "behaviour"),
     }
     found: Interface = {}
     for place, word in [

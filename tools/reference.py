@@ -23,8 +23,8 @@ ELSEWHERE = {"BehaviourChoice": "behaviour-keys.md", "Behaviour": "behaviour-key
 IN_FORMS = {"Distribution", "NetworkForm"}
 """Kinds of mappings with one of several forms, whose keys stand in one table, as most forms share them."""
 TOLD_WHERE_USED = {
-    "ArrivalsOnRecord", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
-    "LineStart", "Observed", "PeriodFile", "Population", "RivalScores", "ServedWithin", "Until", "WhileLong",
+    "RecordedArrivalsSection", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
+    "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin", "Until", "QueueThreshold",
 }  # fmt: skip
 """Kinds of mappings with a key or two, which the line of the key that takes them explains and shows."""
 RANGES = {
@@ -108,7 +108,7 @@ is in `evidence` what only service training teaches. Scores and satisfaction run
 
 def behaviour_reference() -> str:
     """Markdown page of every constant of a behaviour, with the presets' values and their sources."""
-    from journeysim.journey import to_schema
+    from journeysim.journey import to_json_schema
     from journeysim.market import PRESETS, Behaviour, find_parameter_sources, list_parameters, load_preset
 
     listed = [
@@ -116,7 +116,7 @@ def behaviour_reference() -> str:
         for preset in map(load_preset, PRESETS)
     ]
     lines = [_BEHAVIOUR.rstrip()]
-    schema = to_schema(Behaviour, "behaviour")
+    schema = to_json_schema(Behaviour, "behaviour")
     for section, rows in groupby(zip(*listed, strict=True), lambda row: row[0].path.split(".")[0]):
         kind = schema["properties"][section]["$ref"].rsplit("/", 1)[1]
         lines += ["", f"## {section}", "", schema["$defs"][kind]["description"], ""]
@@ -309,11 +309,11 @@ def _usage(name: str, command: Any) -> dict[str, str]:
 
 def pages() -> dict[str, str]:
     """Text of every page that is made here, by its key in ``PAGES``."""
-    from journeysim.journey import journey_schema
+    from journeysim.journey import build_journey_schema
     from journeysim.scenario.scenario import scenario_schema
 
     return {
-        "journey": reference(journey_schema()),
+        "journey": reference(build_journey_schema()),
         "scenario": reference(scenario_schema()),
         "behaviour": behaviour_reference(),
         "commands": command_reference(),

@@ -21,7 +21,7 @@ import journeysim
 from journeysim.answer.headline import headline_table
 from journeysim.answer.recommendation import recommendation
 from journeysim.errors import InputError
-from journeysim.journey import Writer, look_up
+from journeysim.journey import WriterVersion, get_nested
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import load_behaviour, load_preset
 from journeysim.report.page_sections import assumed_in
@@ -159,9 +159,9 @@ def test_what_somebody_typed_into_a_kept_scenario_stays(path, typed, tmp_path):
     (run / "scenario.yaml").write_text(to_yaml(scenario))
     behaviour = journeysim.load_scenario(run / "scenario.yaml").behaviour.behaviour
     preset = load_preset("rules-of-thumb").behaviour
-    assert look_up(behaviour.model_dump(), path.split(".")) == typed
+    assert get_nested(behaviour.model_dump(), path.split(".")) == typed
     changed = behaviour.model_dump()
-    changed[section][name] = look_up(preset.model_dump(), path.split("."))
+    changed[section][name] = get_nested(preset.model_dump(), path.split("."))
     assert changed | {"known": ()} == preset.model_dump()
 
 
@@ -265,10 +265,12 @@ def test_a_header_may_say_more_and_a_newer_format_says_so(tmp_path):
 @pytest.mark.parametrize("newer", [{"version": "9.0.1"}, {"results": RESULTS + 1}])
 def test_a_scenario_of_a_newer_version_says_so(newer, tmp_path):
     kept = journeysim.load_scenario(RUNS[-1] / "scenario.yaml").resolved
-    (tmp_path / "kept.yaml").write_text(replace(Writer.here(RESULTS), **newer).signed(to_yaml(dict(kept))))
+    (tmp_path / "kept.yaml").write_text(
+        replace(WriterVersion.here(RESULTS), **newer).signed(to_yaml(dict(kept)))
+    )
     assert journeysim.load_scenario(tmp_path / "kept.yaml").name == kept["scenario"]
     later = {**kept, "weather": "fair", "behaviour": {**kept["behaviour"], "moods": {"sunny": 1}}}
-    (tmp_path / "kept.yaml").write_text(replace(Writer.here(RESULTS), **newer).signed(to_yaml(later)))
+    (tmp_path / "kept.yaml").write_text(replace(WriterVersion.here(RESULTS), **newer).signed(to_yaml(later)))
     with pytest.raises(InputError) as refused:
         journeysim.load_scenario(tmp_path / "kept.yaml")
     assert [problem.problem for problem in refused.value.problems] == [

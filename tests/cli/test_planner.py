@@ -14,7 +14,7 @@ from journeysim.answer import open_run, recommendation
 from journeysim.cli.new_branch import new
 from journeysim.cli.starter_map import _ask, _number
 from journeysim.journey import load_journey
-from journeysim.journey.calendar.days import value_at
+from journeysim.journey.calendar.days import get_step_value
 from journeysim.language import speaking
 from journeysim.scenario import load_scenario
 
@@ -113,7 +113,7 @@ def test_new_asks_three_questions(cli, answers, hours, customers, people):
     assert (opening.open_min, opening.close_min) == hours
     rates = journey.per_hour_on(day)
     come = sum(
-        value_at(rates, minute) / 60 for opened, shut in opening.spans for minute in range(opened, shut)
+        get_step_value(rates, minute) / 60 for opened, shut in opening.spans for minute in range(opened, shut)
     )
     assert come == pytest.approx(customers, rel=0.02)
     assert journey.staff["counter"].shifts["full day"].people == people

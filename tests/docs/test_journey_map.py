@@ -12,7 +12,7 @@ from tools.reference import PAGES, pages, reference
 
 from journeysim.branch import OUTCOMES
 from journeysim.errors import InputError
-from journeysim.journey import Distribution, Journey, journey_schema, parse_document, parse_journey
+from journeysim.journey import Distribution, Journey, build_journey_schema, parse_document, parse_journey
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
 KEYS = PAGES["journey"].read_text(encoding="utf-8")
@@ -25,7 +25,7 @@ def test_reference_is_what_the_program_says(page: str) -> None:
 
 
 def test_reference_lists_every_key_once_per_kind() -> None:
-    text = reference(journey_schema())
+    text = reference(build_journey_schema())
     for name in Journey.model_fields:
         assert f"`{Journey.model_fields[name].alias or name}" in text
     sections = re.findall(r"^## (.+)$", text, re.MULTILINE)

@@ -12,8 +12,8 @@ from pydantic.fields import FieldInfo
 from tests.conftest import ROOT
 
 from journeysim.errors import InputError
-from journeysim.journey.schema.bounds import annotated_type, bounds_of, with_tightest_bound
-from journeysim.journey.schema.problems import required
+from journeysim.journey.schema.bounds import get_annotated_type, iter_bounds, with_tightest_bound
+from journeysim.journey.schema.problems import describe_requirement
 from journeysim.scenario import load_scenario
 
 MB, DAY_MIN = 1_000_000, 1440
@@ -94,7 +94,7 @@ def keys_of_all_files(base=BaseModel):
         if model.__module__.startswith("journeysim."):
             model.model_rebuild()
             yield from (
-                (field.alias or name, annotated_type(field)) for name, field in model.model_fields.items()
+                (field.alias or name, get_annotated_type(field)) for name, field in model.model_fields.items()
             )
             yield from keys_of_all_files(model)
 
@@ -132,18 +132,20 @@ def test_every_maximum_that_a_message_states_is_on_the_page():
             r'filled\(\s*"[^"]*",[^()]*?\b(_?(?:MAX|MOST)_\w+)', path.read_text(encoding="utf-8")
         )
     }
-    assert stated - listed <= {"MAX_KINDS", "MAX_OUTCOMES", "MOST_VALUES"}  # listed by their keys
+    assert stated - listed <= {"MAX_KINDS", "MAX_OUTCOMES", "MAX_INLINE_VALUES"}  # listed by their keys
 
 
 @pytest.mark.parametrize("extreme", [10**13, -(10**13)])
 def test_a_bound_that_a_message_states_is_accepted(extreme):
-    bounded = {repr(kind): (key, kind) for key, kind in keys_of_all_files() if len(next(bounds_of(kind))) > 2}
+    bounded = {
+        repr(kind): (key, kind) for key, kind in keys_of_all_files() if len(next(iter_bounds(kind))) > 2
+    }
     assert len(bounded) > 10
     for key, annotation in bounded.values():
         adapter = TypeAdapter(annotation)
         with pytest.raises(ValidationError) as caught:
             adapter.validate_python(extreme)
-        message = required(with_tightest_bound(caught.value.errors()[0], annotation))
+        message = describe_requirement(with_tightest_bound(caught.value.errors()[0], annotation))
         if message == "a number this large cannot be used":
             continue
         word, number = re.search(r"(of|above|below) (-?[\d.]+)", message).groups()

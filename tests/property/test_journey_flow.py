@@ -6,8 +6,8 @@ import numpy as np
 from hypothesis import given, strategies as st
 from tests.support.strategies import FILES, Data, journey_maps, to_text
 
-from journeysim.journey import arrival_mix, expected_case_visits, expected_visits, parse_journey
-from journeysim.journey.checks.routes import expected_case_states
+from journeysim.journey import compute_arrival_mix, compute_case_steps, compute_visit_steps, parse_journey
+from journeysim.journey.checks.routes import compute_case_state_steps
 
 
 def steps_by_hand(
@@ -54,7 +54,7 @@ def steps_by_hand(
 @given(journey_maps())
 def test_expected_visits_equal_the_mass_followed_step_by_step(data: Data) -> None:
     journey = parse_journey(to_text(data), "x")
-    visits = expected_visits(journey)
+    visits = compute_visit_steps(journey)
     kinds = [(segment, need) for segment in data["segments"] for need in data["needs"]]
     for column, (segment, need) in enumerate(kinds):
         by_hand = steps_by_hand(data, segment, need, contacts=False)
@@ -69,7 +69,7 @@ def test_expected_visits_of_a_case_follow_its_later_contacts(data: Data, place: 
     names = list(data["touchpoints"])
     kinds = [(segment, need) for segment in data["segments"] for need in data["needs"]]
     for start in (None, names[place % len(names)]):
-        first, after_a_failure = np.split(expected_case_states(journey, start), 2)
+        first, after_a_failure = np.split(compute_case_state_steps(journey, start), 2)
         visits = first + after_a_failure
         for column, (segment, need) in enumerate(kinds):
             by_hand = steps_by_hand(data, segment, need, start, contacts=True)
@@ -79,9 +79,9 @@ def test_expected_visits_of_a_case_follow_its_later_contacts(data: Data, place: 
 @given(journey_maps(files=True))
 def test_what_is_visited_is_reached(data: Data) -> None:
     journey = parse_journey(to_text(data), "x", FILES)
-    mix = arrival_mix(journey)
+    mix = compute_arrival_mix(journey)
     assert np.isclose(mix.sum(), 1)
-    visited = expected_case_visits(journey) @ mix.ravel() > 0
+    visited = compute_case_steps(journey) @ mix.ravel() > 0
     names = [name for name, here in zip(journey.touchpoints, visited, strict=True) if here]
     doubtful = [one.path for one in journey.warnings if "the probability is 0" in one.problem]
     assert not {f"touchpoints.{name}" for name in names} & set(doubtful)

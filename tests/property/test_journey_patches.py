@@ -16,11 +16,11 @@ from journeysim.journey import (
     Document,
     Loc,
     Patch,
-    dotted,
-    look_up,
+    apply_patches,
+    format_loc,
+    get_nested,
     parse_document,
     parse_journey,
-    patched_document,
 )
 
 
@@ -51,7 +51,7 @@ def path_of(data: Data, loc: Loc) -> str:
     """Path of a location, rules by their name or target."""
     parts: list[str] = []
     for depth, part in enumerate(loc):
-        rule = look_up(data, loc[: depth + 1])
+        rule = get_nested(data, loc[: depth + 1])
         name = (rule.get("name") or rule["to"]) if isinstance(part, int) else part
         parts.append(f'"{name}"' if "." in name else name)
     return ".".join(parts)
@@ -63,14 +63,14 @@ def test_a_value_set_and_set_back_leaves_the_map_as_it_was(
 ) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
     path, before = path_of(data, loc), copy.deepcopy(data)
-    after = patched_document(Document(data, ""), [Patch(path, value)]).data
+    after = apply_patches(Document(data, ""), [Patch(path, value)]).data
     assert data == before
-    assert look_up(after, loc) == value
+    assert get_nested(after, loc) == value
     if loc[-1] not in {"to", "name"} and not (isinstance(loc[-1], int)):
-        assert patched_document(Document(after, ""), [Patch(path, look_up(data, loc))]).data == data
+        assert apply_patches(Document(after, ""), [Patch(path, get_nested(data, loc))]).data == data
     # Nothing but the value has moved.
-    container, last = look_up(after, loc[:-1]), loc[-1]
-    container[last] = look_up(data, loc)
+    container, last = get_nested(after, loc[:-1]), loc[-1]
+    container[last] = get_nested(data, loc)
     assert after == data
 
 
@@ -78,13 +78,13 @@ def test_a_value_set_and_set_back_leaves_the_map_as_it_was(
 def test_removing_takes_one_thing_away_and_places_still_fit(data: Data, draw: st.DataObject) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
     document = parse_document(to_text(data), "map.yaml")
-    after = patched_document(document, [Patch(path_of(data, loc), REMOVE)])
+    after = apply_patches(document, [Patch(path_of(data, loc), REMOVE)])
     expected = copy.deepcopy(data)
-    del look_up(expected, loc[:-1])[loc[-1]]
+    del get_nested(expected, loc[:-1])[loc[-1]]
     assert after.data == expected
     lines = to_text(data).splitlines()
     for place_of in addressable(after.data):
-        value = look_up(after.data, place_of)
+        value = get_nested(after.data, place_of)
         if isinstance(value, str) and value.isascii():
             place = after.where(place_of)
             assert lines[place.line - 1][place.column :].startswith(value)
@@ -93,7 +93,7 @@ def test_removing_takes_one_thing_away_and_places_still_fit(data: Data, draw: st
 @given(journey_maps())
 def test_setting_what_is_there_changes_nothing(data: Data) -> None:
     journey = parse_journey(to_text(data), "map.yaml")
-    patches = {path_of(data, loc): look_up(data, loc) for loc in addressable(data) if len(loc) == 3}
+    patches = {path_of(data, loc): get_nested(data, loc) for loc in addressable(data) if len(loc) == 3}
     again = journey.patched(patches)
     assert again.document.data == data
     assert again.model_dump() == journey.model_dump()
@@ -111,7 +111,7 @@ def test_any_path_and_value_ends_in_a_map_or_in_words(
     data: Data, parts: list[str], text: str, value: Any, whole: bool
 ) -> None:
     journey = parse_journey(to_text(data), "map.yaml")
-    path = dotted(parts) if whole else ".".join(parts) + text
+    path = format_loc(parts) if whole else ".".join(parts) + text
     try:
         journey.patched({path: value})
         journey.patched({}, [path])

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from journeysim.branch import compute_weekly_paid_hours
-from journeysim.journey import Journey, parse_journey, value_at
+from journeysim.journey import Journey, get_step_value, parse_journey
 from journeysim.search.staffing import kinds_of_days
 from journeysim.units import WEEKDAYS, show_time
 
@@ -101,7 +101,9 @@ def meaning(journey: Journey) -> Any:
     minutes = range(60 * OPENS, 60 * SHUTS, 15)
     dates = [day for day in FOUR_WEEKS if journey.hours_on(day) is not None]
     steps = [(journey.per_hour_on(day), journey.roster_on("tellers", day)) for day in dates]
-    days = [[round(value_at(which, minute), 9) for minute in minutes for which in both] for both in steps]
+    days = [
+        [round(get_step_value(which, minute), 9) for minute in minutes for which in both] for both in steps
+    ]
     kinds = [(kind.dates, kind.spans, kind.beside) for kind in kinds_of_days(journey, dates)]
     return days, compute_weekly_paid_hours(journey, dates), kinds
 

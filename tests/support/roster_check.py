@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from datetime import date, timedelta
 
-from journeysim.journey import Journey, Span, work_on
+from journeysim.journey import Journey, Span, list_daily_work
 
 DAY = timedelta(days=1)
 
@@ -21,7 +21,7 @@ def spans_by_name(
     for day in (first + number * DAY for number in range(days)):
         for group, members in journey.staff.items():
             if members.kind == "person" and journey.hours_on(day) is not None:
-                for work in work_on(journey, group, day):
+                for work in list_daily_work(journey, group, day):
                     works[day][str(work.person)] = group, work.spans
     return works
 

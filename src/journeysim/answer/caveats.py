@@ -21,7 +21,14 @@ from journeysim.answer.remarks import effect_shown, measured_lines
 from journeysim.answer.results import OptionResult
 from journeysim.answer.side_effects import format_percent
 from journeysim.answer.uncertainty import ENOUGH_TO_LEARN, LEARNABLE
-from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Journey, day_text, least_break, unplanned_hours
+from journeysim.journey import (
+    LIMITATION_TEXTS,
+    TRUST_TEXTS,
+    Journey,
+    compute_unplanned_hours,
+    format_day_key,
+    get_required_break_min,
+)
 from journeysim.language import _, marked, plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import FEWEST_DAYS
@@ -183,7 +190,7 @@ class _CaveatWriter(Adviser):
         if len(days) < len(self.baseline.by("day")):
             lines += [
                 _("{day}: customers wait {after} min, not {before}").format(
-                    day=day_text(name), before=f"{before:.1f}", after=f"{after:.1f}"
+                    day=format_day_key(name), before=f"{before:.1f}", after=f"{after:.1f}"
                 )
                 for name, before, after in days[:_MOST_NAMED]
             ]
@@ -446,7 +453,7 @@ class _CaveatWriter(Adviser):
     def paid_anyway(self) -> str:
         """Hours that contracts pay, planned or not, where options differ in how many of them they plan."""
         hours = {
-            option.name: round(unplanned_hours(option.journey, [day.date for day in option.days]))
+            option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
             if option.journey.people and option.market is None and not self.run.recorded_days
         }
@@ -548,7 +555,7 @@ def _shorter_breaks(before: Journey, after: Journey) -> Iterator[str]:
             start, end = shift.times(hours)
             pause, length = shift.break_min or 0, end - start
             was = (usual[key].break_min or 0) if key in usual else 0
-            if pause >= was or pause >= least_break(length - pause):
+            if pause >= was or pause >= get_required_break_min(length - pause):
                 continue
             line = (
                 _("{group}: staff who have {pause} min of break in {hours} hours, not {was}")

@@ -28,7 +28,7 @@ from journeysim.answer.results import (
     summary_frame,
     values_by_metric,
 )
-from journeysim.journey import Journey, look_up, split_path
+from journeysim.journey import Journey, get_nested, split_path
 from journeysim.language import translations
 from journeysim.running import Outcome, of_each, parts_of
 from journeysim.scenario import ONLY_OPTION, Option
@@ -193,7 +193,7 @@ class ComparedRun(Outcome):
 def _value_in(journey: Journey, path: str) -> Any:
     """What a map says at a path, or what holds where it says nothing; None where that is no single value."""
     parts = split_path(path)
-    written = look_up(journey.document.data, parts)
+    written = get_nested(journey.document.data, parts)
     if written is not None:
         return written
     value: Any = journey

@@ -22,7 +22,7 @@ from journeysim.branch import (
     compare_with_measurements,
 )
 from journeysim.errors import show
-from journeysim.journey import Journey, days_heading, look_up
+from journeysim.journey import Journey, format_days_heading, get_nested
 from journeysim.language import _, filled, marked, plural, says, spoken_language, translated
 from journeysim.market import (
     NO_SOURCE,
@@ -251,7 +251,7 @@ def name_days(name: str) -> str:
         text = _("on {n} days from {first} to {last}") if span[3] else _("from {first} to {last}")
         return text.format(first=span[1], last=span[2], n=span[4])
     is_ordinal = spoken_language() == "en" and re.match(r"\d+(st|nd|rd|th)\b", name)
-    return _("on {days}").format(days=f"the {name}" if is_ordinal else days_heading(name))
+    return _("on {days}").format(days=f"the {name}" if is_ordinal else format_days_heading(name))
 
 
 def cost_texts(scenario: Scenario) -> list[str]:
@@ -360,7 +360,7 @@ def _with_setting(constant: BehaviourParameter, loaded: LoadedBehaviour) -> Beha
     loc = tuple(constant.path.split("."))
     if loaded.document.where(loc) == loaded.base.where(loc):
         return constant
-    before = look_up(loaded.base.data, loc)
+    before = get_nested(loaded.base.data, loc)
     anew, in_place = SET_BY_SCENARIO
     source = filled(anew) if before is None else filled(in_place, value=show(before))
     return replace(constant, source=source)

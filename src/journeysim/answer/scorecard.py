@@ -21,7 +21,7 @@ from journeysim.answer.effects import Effect, Size, compare_options
 from journeysim.answer.metric_columns import currency_text
 from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.branch import ShortLog, detect_short_log
-from journeysim.journey import changed_unnamed_exits
+from journeysim.journey import find_changed_unnamed_exits
 from journeysim.language import _
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.running import find_changed_days
@@ -182,7 +182,7 @@ class Scorecard(OptionComparer):
         """Return the touchpoints at which an option changes how many cases end without a named outcome."""
         before, after = self.before_and_after(option)
         maps = [(usual.journey, branch.journey) for usual, branch in after.branches_beside(before)]
-        exits = (changed_unnamed_exits(*pair) for pair in maps or [(before.journey, after.journey)])
+        exits = (find_changed_unnamed_exits(*pair) for pair in maps or [(before.journey, after.journey)])
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def lost_successes(self, option: OptionResult) -> list[Effect]:

@@ -38,7 +38,7 @@ from journeysim.answer.metric_columns import (
 from journeysim.answer.remarks import REAL, UNADJUSTED, cost_texts
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
-from journeysim.journey import day_text
+from journeysim.journey import format_day_key
 from journeysim.language import _, marked, plural, spoken_language
 from journeysim.statistics import CONFIDENCE, Estimate
 from journeysim.units import WEEKDAYS
@@ -298,7 +298,7 @@ def _of_parts(
     elif scope == "day":
         # Weekdays in their own order, then days of other kinds.
         week = sorted(parts, key=lambda name: [*WEEKDAYS, name[:3]].index(name[:3]))
-        parts = {day_text(name): parts[name] for name in week}
+        parts = {format_day_key(name): parts[name] for name in week}
     if len(run.options) == 1 or len(run.options) * len(parts) > _MOST_ROWS:
         rows = {part: by_option[run.baseline.name] for part, by_option in parts.items()}
         caption = _("{table}, {option}").format(table=caption, option=run.baseline.name)

@@ -19,7 +19,7 @@ from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals,
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
 from journeysim.identity_key import Same
-from journeysim.journey import Distribution, Journey, scaled_distribution
+from journeysim.journey import Distribution, Journey, scale_distribution
 from journeysim.units import A_MONDAY
 
 _SERVICE_LEVEL_METRIC, _SERVICE_TIME_METRIC = "wait_within_target_fraction", "service_mean_min"
@@ -201,7 +201,7 @@ def _solve_factor(evaluate: Callable[[float], float], baseline: float, measured:
 def _scale_service_time(journey: Journey, touchpoint: str, factor: float) -> Journey:
     point, data = journey.touchpoints[touchpoint], journey.document.data["touchpoints"][touchpoint]
     try:
-        service = Distribution.model_validate(scaled_distribution(point.service, data["service"], factor))
+        service = Distribution.model_validate(scale_distribution(point.service, data["service"], factor))
     except ValueError:  # a file with more values than a map may hold: they stay as they are
         return journey
     points = {**journey.touchpoints, touchpoint: point.model_copy(update={"service": service})}

@@ -52,13 +52,13 @@ from journeysim.files import make_folder, write_whole
 from journeysim.journey import (
     Journey,
     Trust,
-    country_of_zone,
-    is_country,
+    find_time_zone_country,
+    get_nested,
+    is_supported_country,
     load_journey,
-    look_up,
-    on_recorded_days,
     parse_journey,
     read_document,
+    use_recorded_days,
 )
 from journeysim.language import Language, filled, in_a_row, marked, said_in, speaking
 from journeysim.scenario import to_yaml
@@ -235,8 +235,8 @@ def read_for_map(
 def _country(path: Path, zone: str | None, language: str) -> str:
     """Country of a branch: that of the map in place of a new one, else by its time zone or language."""
     typed = read_document(path).data.get("country", "") if path.is_file() and path.stat().st_size else ""
-    country = typed or country_of_zone(zone or "") or ("CN" if language == "zh" else "")
-    return country if country and is_country(country) else ""
+    country = typed or find_time_zone_country(zone or "") or ("CN" if language == "zh" else "")
+    return country if country and is_supported_country(country) else ""
 
 
 def _typed_in(path: Path) -> str | None:
@@ -324,7 +324,7 @@ def _put_in_place(
 def _rename_customers(path: Path, renewal: Renewal) -> None:
     """Call the needs and segments of recorded customers as the map does, and leave out all others."""
     known = read_document(path).data
-    file = path.parent / look_up(known, ("recorded", "arrivals", "from_log", "file"))
+    file = path.parent / get_nested(known, ("recorded", "arrivals", "from_log", "file"))
     rows = unguard_table(pl.read_csv(file, infer_schema=False))
     rows = in_words_of_map(rows, renewal.names).filter(
         pl.col(column).is_in([*known.get(f"{column}s", ())]) for column in ("need", "segment")
@@ -337,5 +337,5 @@ def _write_recorded_days(journey: Journey, path: Path) -> Path:
     if is_bank(path.parent):
         return path
     recorded = path.with_name(f"{path.stem}-recorded{path.suffix}")
-    write_whole(recorded, to_yaml(on_recorded_days(journey.document).data).encode())
+    write_whole(recorded, to_yaml(use_recorded_days(journey.document).data).encode())
     return recorded

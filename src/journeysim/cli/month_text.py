@@ -28,7 +28,7 @@ from journeysim.calibration import (
 )
 from journeysim.cli.guard import to_copy
 from journeysim.cli.text_tables import Table, labelled, wrapped
-from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, period
+from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
 from journeysim.language import (
     _,
     and_listed,
@@ -113,7 +113,7 @@ def _describe_first_days(month: BankMonth) -> str:
         return ""
     text = _("{period}: {n} customers came. Monthly figures need {days} recorded days in one calendar month.")
     customers = sum(sum(branch.came.values()) for branch in month.branches)
-    return text.format(period=period(min(days), max(days)), n=f"{customers:,}", days=FEWEST_DAYS)
+    return text.format(period=format_date_range(min(days), max(days)), n=f"{customers:,}", days=FEWEST_DAYS)
 
 
 def first_line(month: BankMonth) -> str:
@@ -241,13 +241,16 @@ def unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
                 gap.branch,
                 filled(
                     "no records since {}; if the branch is now called {}, write into bank.yaml: {}",
-                    period(gap.since, gap.since),
+                    format_date_range(gap.since, gap.since),
                     gap.moved_to,
                     f"moved: {{{gap.branch}: {gap.moved_to}}}",
                 ),
             )
         elif not gap.branch and gap.until is not None:
-            yield "", filled("no records for {}: is an export missing?", period(gap.since, gap.until))
+            yield (
+                "",
+                filled("no records for {}: is an export missing?", format_date_range(gap.since, gap.until)),
+            )
 
 
 def _missing_text(gap: Missing) -> str:
@@ -281,7 +284,7 @@ def _days_name(first: date, last: date) -> str:
 
 def _outcome_text(outcome: Outcome) -> str:
     """What came of an option: whether that is as promised, then the numbers."""
-    what, effect, since = _what(outcome), outcome.effect, period(outcome.since, outcome.since)
+    what, effect, since = _what(outcome), outcome.effect, format_date_range(outcome.since, outcome.since)
     if effect is None:
         return _("{what}: too early to tell, it began on {since}.").format(what=what, since=since)
     sentences = [
@@ -363,7 +366,7 @@ def _told_effect(outcome: Outcome, effect: Effect) -> ToldEffect:
     verdict = _verdict(outcome, effect)
     return ToldEffect(
         name=_what(outcome),
-        since=period(outcome.since, outcome.since),
+        since=format_date_range(outcome.since, outcome.since),
         low=100 * effect.low,
         change=100 * effect.change,
         high=100 * effect.high,
@@ -377,7 +380,9 @@ def _changes(month: BankMonth) -> Iterator[str]:
     busy, quiet = marked("busy everywhere on {}"), marked("quiet everywhere on {}")
     days: dict[str, list[str]] = {}
     for day, by in month.days.items():
-        days.setdefault(busy if by > 0 else quiet, []).append(f"{period(day, day)} ({signed(100 * by)}%)")
+        days.setdefault(busy if by > 0 else quiet, []).append(
+            f"{format_date_range(day, day)} ({signed(100 * by)}%)"
+        )
     yield from (translated(filled(text, and_listed(listed))) for text, listed in days.items())
     if month.everywhere:
         yield translated(filled("all branches: {}", with_since(month.everywhere)))
@@ -387,13 +392,13 @@ def _changes(month: BankMonth) -> Iterator[str]:
     told = {one.branch.name for one in month.told if one.cost.cause.kind is Kind.CUSTOMERS}
     for heir in (heir for heir in month.heirs if heir.branch not in told):
         more = _("{branch}: {n} more customers a day since {since}, when {closed} seems to have closed")
-        since = period(heir.since, heir.since)
+        since = format_date_range(heir.since, heir.since)
         yield more.format(branch=heir.branch, n=f"{heir.more:.0f}", since=since, closed=heir.closed)
 
 
 def with_since(change: Change) -> str:
     """What is other in a branch, and since when."""
-    return filled("since {} {}", period(change.since, change.since), change.text)
+    return filled("since {} {}", format_date_range(change.since, change.since), change.text)
 
 
 def _first(texts: Sequence[str]) -> Sequence[str]:
@@ -454,7 +459,7 @@ def _renewed(branches: Sequence[BranchMonth]) -> Iterator[str]:
         ).format(
             branches=came,
             customers=f"{sum(sum(branch.came.values()) for branch in branches):,}",
-            period=period(min(days), max(days)),
+            period=format_date_range(min(days), max(days)),
         )
 
 

@@ -25,7 +25,7 @@ from journeysim.calibration import (
 from journeysim.cli.guard import to_copy
 from journeysim.cli.month_text import typed_values_to_check, with_since
 from journeysim.cli.text_tables import Table, shortened, wrapped
-from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, day_said, period
+from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
 from journeysim.language import _, and_listed, filled, in_a_row, marked, one_text, says, translated
 from journeysim.statistics import Estimate
 from journeysim.tables import IN_TURN, IN_UTC, ONE_BY_ONE, Finding
@@ -97,7 +97,7 @@ def _made_of(maps: MadeMaps) -> str:
         maps.path,
         fit.customers,
         len(fit.dates),
-        period(fit.dates[0], fit.dates[-1]),
+        format_date_range(fit.dates[0], fit.dates[-1]),
     )
 
 
@@ -160,7 +160,7 @@ def _facts(maps: MadeMaps) -> Iterator[str]:
     else:
         yield filled("{} in {} lines", came, lines) if lines else came
     for kind in fit.days.others:
-        days = and_listed([day_said(term) for term in kind.terms])
+        days = and_listed([describe_day_term(term) for term in kind.terms])
         yield filled("on {} {:.1f} times as many customers come", days, kind.factor.value)
     if fit.outcomes:
         counts = in_a_row([filled("{} ({:,})", name, count) for name, count in fit.outcomes.items()])

@@ -13,7 +13,7 @@ from journeysim.answer import currency_text, trust_lines
 from journeysim.cli.guard import page_to_forward
 from journeysim.cli.search_texts import span_text
 from journeysim.cli.text_tables import Table, labelled
-from journeysim.journey import day_text, period, rules_said, show_span
+from journeysim.journey import describe_violations, format_date_range, format_day_key, format_span
 from journeysim.language import _, one_after_another
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
@@ -151,7 +151,7 @@ def _place(staffing: Staffing, kind: str, name: str) -> str:
     """A touchpoint, and on which days, if there are others."""
     if len(staffing.kinds) == 1 and not staffing.by_date:
         return name
-    days = _weekday(date.fromisoformat(kind)) if staffing.by_date else day_text(kind)
+    days = _weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
     return _("{place} on {days}").format(place=name, days=days)
 
 
@@ -166,7 +166,7 @@ def _just_short(staffing: Staffing) -> str:
 
 def _answer_by_name(staffing: Staffing) -> Iterator[str]:
     """Whether the people of a map can hold the targets of a week, what they cannot hold, and who moves."""
-    days = period(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
+    days = format_date_range(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
     if staffing.before is not None:
         yield from [*_moves(staffing, staffing.before)] or [_("Nobody has to change anything.")]
     if staffing.missed:
@@ -175,7 +175,7 @@ def _answer_by_name(staffing: Staffing) -> Iterator[str]:
         )
     else:
         yield _("Every target is met, {days}.").format(days=days) + _just_short(staffing)
-    yield from rules_said(staffing.journey, staffing.plan.lacks, _weekday)
+    yield from describe_violations(staffing.journey, staffing.plan.lacks, _weekday)
 
 
 def doubts(staffing: Staffing) -> list[str]:
@@ -189,7 +189,7 @@ def _moves(staffing: Staffing, before: Plan) -> Iterator[str]:
     now = staffing.plan.works
     for kind, name in sorted({*now, *before.works}):
         was, shift = before.works.get((kind, name)), now.get((kind, name))
-        then, hours = (show_span((each.start, each.end)) if each else "" for each in (was, shift))
+        then, hours = (format_span((each.start, each.end)) if each else "" for each in (was, shift))
         change = _("{name} moves to {group} {hours}, from {then}.")
         if shift is None:
             change = _("{name} is off, not {then}.")
@@ -205,7 +205,7 @@ def _moves(staffing: Staffing, before: Plan) -> Iterator[str]:
 
 
 def _weekday(day: date) -> str:
-    return f"{day_text(WEEKDAYS[day.weekday()])} {day:%m-%d}"
+    return f"{format_day_key(WEEKDAYS[day.weekday()])} {day:%m-%d}"
 
 
 def _without_break(staffing: Staffing) -> list[str]:
@@ -228,7 +228,7 @@ def _rows(staffing: Staffing) -> Iterator[tuple[str, str, str, str]]:
     for kind, target, today, with_shifts in staffing.results():
         name = target.touchpoint
         if len(staffing.kinds) > 1:
-            day = _weekday(kind.dates[0]) if staffing.by_date else day_text(kind.name)
+            day = _weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
         limit = duration_text(target.limit_min)
         wanted = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
@@ -249,8 +249,8 @@ def _week(staffing: Staffing) -> Iterator[list[str]]:
         for name in dict.fromkeys(key[1] for key, shift in works.items() if shift.group == group):
             own = [works.get((kind.name, name)) for kind in staffing.kinds]
             today = [shift if shift and shift.group == group else None for shift in own]
-            rows.append([name, *(show_span((s.start, s.end)) if s else "" for s in today)])
-            breaks = [show_span((s.break_start, s.break_end)) if s and s.has_break else "" for s in today]
+            rows.append([name, *(format_span((s.start, s.end)) if s else "" for s in today)])
+            breaks = [format_span((s.break_start, s.break_end)) if s and s.has_break else "" for s in today]
             rows += [[_("  break"), *breaks]] if any(breaks) else []
         yield Table(group, head, rows).lines()
 
@@ -262,8 +262,8 @@ def _shifts(staffing: Staffing) -> Iterator[list[str]]:
     )
     for kind in staffing.kinds:
         heading = _("On {days}, beside the shifts of {others}") if kind.beside else _("On {days}")
-        others = f" {_('or')} ".join(day_text(name) for name in kind.beside)
-        lines = [heading.format(days=day_text(kind.name), others=others)]
+        others = f" {_('or')} ".join(format_day_key(name) for name in kind.beside)
+        lines = [heading.format(days=format_day_key(kind.name), others=others)]
         for shift, people in sorted(staffing.rosters[kind.name].items()):
             entry = shift.written(people, kind.name)
             times = _("{n} x {hours}").format(n=people, hours=entry["hours"])

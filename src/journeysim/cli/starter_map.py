@@ -21,13 +21,13 @@ from journeysim.errors import InputError, Problem
 from journeysim.files import make_folder, write_whole
 from journeysim.journey import (
     Span,
-    counts_by_working_day,
-    fault,
+    format_span,
+    format_weekdays_key,
+    group_by_working_day,
+    group_weekdays,
+    make_value_error,
+    normalise_spans,
     parse_spans,
-    show_span,
-    spans_meant,
-    weekdays_alike,
-    weekdays_key,
 )
 from journeysim.language import (
     Language,
@@ -225,7 +225,9 @@ def _shifts(span: Span) -> dict[str, Span]:
 
 def map_text(name: str, branch: Branch, customers: Customers | None) -> str:
     """The map of a branch, with comments to change it by."""
-    hours = "\n".join(f"  {days}: {', '.join(map(show_span, spans))}" for days, spans in branch.hours.items())
+    hours = "\n".join(
+        f"  {days}: {', '.join(map(format_span, spans))}" for days, spans in branch.hours.items()
+    )
     shifts = []
     for number, (days, spans) in enumerate(branch.hours.items()):
         # With two spans people work while the branch is open, and have their break between them.
@@ -233,9 +235,9 @@ def map_text(name: str, branch: Branch, customers: Customers | None) -> str:
         for name_, span in by_name.items():
             when = f"on: {_listed(days)}"
             if span is not None:
-                when += f", hours: {show_span(span)}"
+                when += f", hours: {format_span(span)}"
                 if span[1] - span[0] > _LONG_MIN:
-                    when += f", break: 1 h, between: {show_span(_middle(span))}"
+                    when += f", break: 1 h, between: {format_span(_middle(span))}"
             key = _(name_) if not number else days if len(by_name) == 1 else f"{days} {_(name_)}"
             shifts.append(f"      {key}: {{people: {branch.people}, {when}}}")
     lines = "\n".join(shifts)
@@ -268,7 +270,7 @@ def _listed(days: str) -> str:
 def what_if_text(branch: Branch, customers: Customers | None) -> str:
     """The first what-if: whether one more should help, at busy hours or all day."""
     span = branch.help_span
-    help_ = f"{{people: 1, on: {_listed(next(iter(branch.hours)))}, hours: {show_span(span)}}}"
+    help_ = f"{{people: 1, on: {_listed(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
     market = "" if customers is None else _market_text(customers)
     return _(_WHAT_IF).format(
         when=when_text(branch),
@@ -334,9 +336,9 @@ def _ask(question: str, usual: str, read: Callable[[str], T]) -> T:
 def _opening(text: str) -> tuple[Span, ...]:
     # The question names the days, and so does who repeats it.
     text = re.sub(r"^(周|星期|[Mm]on)\D*", "", normalize("NFKC", text))
-    spans = parse_spans(spans_meant(text) or text)
+    spans = parse_spans(normalise_spans(text) or text)
     if not spans:
-        raise fault("opening hours are required")
+        raise make_value_error("opening hours are required")
     return spans
 
 
@@ -371,11 +373,11 @@ def _number_in(text: str, period: str = "") -> float:
     text = normalize("NFKC", text)
     numbers = _NUMBER.findall(text)
     if not numbers:
-        raise fault("a number is required")
+        raise make_value_error("a number is required")
     if len(numbers) > 1:
-        raise fault("one number is required")
+        raise make_value_error("one number is required")
     if period and any(re.search(words, text) for name, words in _PERIODS.items() if name != period):
-        raise fault(_FOR_A[period])
+        raise make_value_error(_FOR_A[period])
     digits, times = numbers[0]
     plain = re.sub("[.,' ]", "" if _THOUSANDS.fullmatch(digits) else ".", digits)
     return float(plain) * {"": 1, "万": 10_000}.get(times, 1000)
@@ -384,7 +386,7 @@ def _number_in(text: str, period: str = "") -> float:
 def _number(text: str, period: str = "") -> int:
     number = _number_in(text, period)
     if not (number.is_integer() and 1 <= number <= _MOST_ASKED):
-        raise fault(filled("a whole number from 1 to {} is required", _MOST_ASKED))
+        raise make_value_error(filled("a whole number from 1 to {} is required", _MOST_ASKED))
     return int(number)
 
 
@@ -401,7 +403,7 @@ def _leaving_share(text: str) -> float | None:
     number = _number_in(text, "year")
     share = number / 100 if "%" in normalize("NFKC", text) or number >= 1 else number
     if not 0 < share < 1:
-        raise fault("a share above 0% and below 100% is required")
+        raise make_value_error("a share above 0% and below 100% is required")
     return round(share, 6)
 
 
@@ -455,7 +457,7 @@ def _sheets(table: Path) -> Mapping[str, Sheet]:
 def _branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Branch:
     """Take hours and customers from a table of counts, and ask for the people."""
     try:
-        grid = counts_by_working_day(find_grid(sheets, 0))
+        grid = group_by_working_day(find_grid(sheets, 0))
     except DataFault as fault:
         problem, value, hint = fault.parts
         if isinstance(fault, NoCounts):
@@ -470,8 +472,8 @@ def _branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Branch:
     spans = {weekday: span for weekday, span in usual.items() if span is not None}
     if not spans:
         raise InputError.at(str(table), "counts above 0 are required")
-    usual_first = sorted(weekdays_alike(spans).items(), key=lambda item: -len(item[1]))
-    hours = {weekdays_key(weekdays): (span,) for span, weekdays in usual_first}
+    usual_first = sorted(group_weekdays(spans).items(), key=lambda item: -len(item[1]))
+    hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in usual_first}
     most = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
     arrivals = _(COUNTS).format(file=to_yaml({"file": table.name}).strip())
     totals = [sum(counts.values()) for counts in grid.counts.values()]

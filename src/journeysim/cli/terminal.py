@@ -16,7 +16,7 @@ from journeysim.control_characters import escape_controls, escaped_output, raw_s
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.examples import is_shipped
 from journeysim.files import refuse_unwritable_folder
-from journeysim.journey import look_up, read_document
+from journeysim.journey import get_nested, read_document
 from journeysim.language import (
     Language,
     _,
@@ -182,7 +182,7 @@ def read_scenario(
 def note_unused_variants(path: str | Path) -> None:
     """Say that a command ignores the variants in a file, if it has any."""
     with contextlib.suppress(InputError):
-        if look_up(read_document(path).data, ("variants",)) is not None:
+        if get_nested(read_document(path).data, ("variants",)) is not None:
             say_notes([VARIANTS_NOT_USED])
 
 

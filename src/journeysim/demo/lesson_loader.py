@@ -20,16 +20,16 @@ from journeysim.errors import InputError, Problem, nearest
 from journeysim.examples import found_file
 from journeysim.journey import (
     Document,
+    FilePosition,
     Journey,
     Loc,
-    Mark,
-    Place,
+    NodePosition,
     Span,
-    in_file_order,
-    look_up,
-    problem_at,
-    problems_from,
+    convert_validation_error,
+    get_nested,
+    make_problem,
     read_leniently,
+    sort_problems,
 )
 from journeysim.language import LANGUAGES, Language, filled, marked
 from journeysim.market.dynamics.churn import BASE_REASONS
@@ -142,7 +142,7 @@ def lesson_from(
     try:
         file = model.model_validate(whole.data)
     except ValidationError as error:
-        problems_found += problems_from(error, whole, model)
+        problems_found += convert_validation_error(error, whole, model)
     day = year = None
     if "journey" in whole.data:
         day = _scenario(whole, original, problems_found, in_market=False)
@@ -152,7 +152,7 @@ def lesson_from(
     if file is not None and day is not None:
         problems_found += _wrong_in_map(whole, file, day)
     if problems_found or file is None or day is None:
-        raise InputError(in_file_order(problems_found))
+        raise InputError(sort_problems(problems_found))
     return Lesson(file, _without_language(Path(document.file)), document.folder, day, year, whole)
 
 
@@ -189,7 +189,7 @@ def _as_scenario(lesson: Document, *, in_market: bool) -> Document:
         for side, option in _SIDES.items()
         if isinstance(changes := lesson.data.get(side, {}), dict)
     }
-    if in_market and CHANGED in options and look_up(lesson.data, ("show", "pile")) == TOLD_BAD:
+    if in_market and CHANGED in options and get_nested(lesson.data, ("show", "pile")) == TOLD_BAD:
         options[UNTOLD] = _without_bad_stories(options[CHANGED])
     data["options"] = options
     if in_market:
@@ -197,7 +197,7 @@ def _as_scenario(lesson: Document, *, in_market: bool) -> Document:
     else:
         data |= {"days": 1, "replications": 1}
 
-    def moved(marks: Mapping[Loc, Mark]) -> dict[Loc, Mark]:
+    def moved(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
         """Places by where their values stand in the scenario: those of the changed branch in two options."""
         moved_marks = {}
         for loc, place in marks.items():
@@ -207,7 +207,7 @@ def _as_scenario(lesson: Document, *, in_market: bool) -> Document:
                 moved_marks["options", UNTOLD, *loc[1:]] = place
         return moved_marks
 
-    refused = frozenset(moved(dict.fromkeys(lesson.refused, Mark(Place("")))))
+    refused = frozenset(moved(dict.fromkeys(lesson.refused, NodePosition(FilePosition("")))))
     return Document(data, lesson.file, lesson.folder, moved(lesson.marks), refused)
 
 
@@ -245,11 +245,11 @@ def _wrong_texts(document: Document) -> Iterator[Problem]:
         written = document.data.get(key)
         places = [(key, number) for number in range(len(written))] if isinstance(written, list) else [(key,)]
         for loc in places:
-            text = look_up(document.data, loc)
+            text = get_nested(document.data, loc)
             for inside in PLACEHOLDER.findall(text) if isinstance(text, str) else ():
                 wrong = _wrong_placeholder(inside, key, counts_of(document.data.get("page")))
                 if wrong is not None:
-                    yield problem_at(document, loc, wrong[0], f"{{{inside}}}", wrong[1])
+                    yield make_problem(document, loc, wrong[0], f"{{{inside}}}", wrong[1])
 
 
 def _wrong_placeholder(inside: str, key: str, counted: tuple[str, ...]) -> tuple[str, str] | None:
@@ -289,12 +289,12 @@ def _wrong_names(document: Document) -> Iterator[Problem]:
     for name in expected if isinstance(expected, dict) else ():
         if name not in known:
             hint = nearest(name, known)
-            yield problem_at(
+            yield make_problem(
                 document, ("expect", name), marked("nothing that is counted"), name, hint, key=True
             )
     if "year" in document.data and "market" not in document.data:
         hint = "for example market: {customers: 12000}"
-        yield problem_at(document, ("year",), "only with a market", "", hint, key=True)
+        yield make_problem(document, ("year",), "only with a market", "", hint, key=True)
 
 
 def _wrong_then(document: Document) -> Iterator[Problem]:
@@ -303,7 +303,7 @@ def _wrong_then(document: Document) -> Iterator[Problem]:
     if isinstance(then, str) and document.folder is not None:
         beside = sorted({_without_language(path) for path in document.folder.glob("*.yaml")})
         if then not in beside:
-            yield problem_at(document, ("then",), "no lesson beside this one", then, nearest(then, beside))
+            yield make_problem(document, ("then",), "no lesson beside this one", then, nearest(then, beside))
 
 
 def drawn_alike(today: Journey, changed: Journey) -> bool:
@@ -318,9 +318,11 @@ def _wrong_in_map(document: Document, file: LessonFile, day: Scenario) -> Iterat
     for name in file.fault:
         if name not in option.journey.touchpoints:
             hint = nearest(name, option.journey.touchpoints)
-            yield problem_at(document, ("fault", name), "unknown touchpoint", name, hint, key=True)
+            yield make_problem(document, ("fault", name), "unknown touchpoint", name, hint, key=True)
     hours = option.journey.hours_on(option.days[0].date)
     if file.show is None or hours is None:
         return
     if not hours.open_min <= _watched(file.show, option)[0] < hours.close_min:
-        yield problem_at(document, ("show", "from"), "the branch is closed then", show_time(file.show.from_))
+        yield make_problem(
+            document, ("show", "from"), "the branch is closed then", show_time(file.show.from_)
+        )

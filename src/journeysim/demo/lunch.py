@@ -19,7 +19,7 @@ from journeysim.demo.lesson_loader import Lesson, with_options
 from journeysim.demo.playback import LEFT_THE_LINE, REPLICATION, ShownDay, shown_day
 from journeysim.demo.year_projection import customers_before, keep_year, kept_year
 from journeysim.errors import InputError
-from journeysim.journey import Journey, Steps, path_of, value_at
+from journeysim.journey import Journey, StepFunction, get_step_value, join_path
 from journeysim.language import filled
 from journeysim.running import Progress
 from journeysim.scenario import Option, run_id
@@ -137,7 +137,7 @@ def _shifted(journeys: Sequence[Journey], day: OpenDay, shift: float) -> list[Jo
     def factor(minute: int) -> float:
         return 1 + shift * ((BEGINS <= minute < TURNS) - (TURNS <= minute < ENDS))
 
-    per_hour = {show_time(minute): value_at(steps, minute) * factor(minute) for minute in minutes}
+    per_hour = {show_time(minute): get_step_value(steps, minute) * factor(minute) for minute in minutes}
     others = ("counts", "from_log", "day_factor", "day_of_week")
     gone = [f"arrivals.{name}" for name in others if getattr(journey.arrivals, name) is not None]
     arrivals = journey.patched({"arrivals.per_hour": per_hour, "arrivals.scale": 1}, gone).arrivals
@@ -207,7 +207,7 @@ class Lunch:
         self._eaters = eaters = _who_eats(lesson.today)
         slots = combinations_with_replacement(range(len(HOURS)), eaters.people)
         self.plans = tuple("".join(str(each.count(slot)) for slot in range(len(HOURS))) for each in slots)
-        path = path_of("staff", eaters.group, "count")
+        path = join_path("staff", eaters.group, "count")
         self._options = with_options(
             lesson, {plan: {path: _with_lunches(eaters.roster, plan)} for plan in self.plans}
         )
@@ -279,7 +279,7 @@ class Lunch:
         per_hour = kind.journeys[0].per_hour_on(date)
         return {
             "best": self.plans[kind.best],
-            "coming": [round(value_at(per_hour, 60 * hour)) for hour in HOURS],  # customers an hour
+            "coming": [round(get_step_value(per_hour, 60 * hour)) for hour in HOURS],  # customers an hour
             # by round, the pack with a day of all plans, in order
             "packs": [
                 pack([shown_day(journey, behaviour, kind.days[place], SEED) for journey in kind.journeys])
@@ -343,15 +343,15 @@ def _with_lunches(roster: Mapping[str, Mapping[str, int]], plan: Plan) -> dict[s
     """A roster with the lunches of a plan."""
     away = {60 * hour: int(eat) for hour, eat in zip(HOURS, plan, strict=True)}
 
-    def on_duty(steps: Steps) -> dict[str, int]:
+    def on_duty(steps: StepFunction) -> dict[str, int]:
         times = sorted({minute for minute, _count in steps} | {*range(BEGINS, ENDS + 1, 60)})
-        counts = {time: int(value_at(steps, time)) - away.get(time // 60 * 60, 0) for time in times}
+        counts = {time: int(get_step_value(steps, time)) - away.get(time // 60 * 60, 0) for time in times}
         return {show_time(time): max(count, 0) for time, count in counts.items()}
 
     return {day: on_duty(_steps(counts)) for day, counts in roster.items()}
 
 
-def _steps(counts: Mapping[str, int]) -> Steps:
+def _steps(counts: Mapping[str, int]) -> StepFunction:
     """Counts by time of day as steps."""
     return tuple((60 * int(time[:2]) + int(time[3:]), count) for time, count in counts.items())
 
@@ -365,7 +365,7 @@ def _who_eats(option: Option) -> _Eaters:
     if list_warm_up_days(journey, day) or journey.arrivals.population is not None:
         raise _refused(filled("customers have to be finished on the day they come"))
     breaks = [
-        path_of("staff", name, "shifts", key, "break")
+        join_path("staff", name, "shifts", key, "break")
         for name, group in journey.staff.items()
         for key, shift in (group.shifts or {}).items()
         if shift.break_min
@@ -388,7 +388,7 @@ def _eaters(journey: Journey, group: str, day: date) -> _Eaters:
         counts = {show_time(minute): int(count) for minute, count in journey.roster_on(group, day)}
     is_by_day = any(isinstance(value, dict) for value in counts.values())
     steps = _steps(counts.get(WEEKDAYS[day.weekday()], {}) if is_by_day else counts)
-    count = int(min(value_at(steps, minute) for minute in range(BEGINS, ENDS)))
+    count = int(min(get_step_value(steps, minute) for minute in range(BEGINS, ENDS)))
     return _Eaters(group, count, counts if is_by_day else {"every day": counts})
 
 

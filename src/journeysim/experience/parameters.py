@@ -11,13 +11,13 @@ from typing import Annotated
 import numpy as np
 from pydantic import Field
 
-from journeysim.journey import Duration, NotNegative, Number, Positive, PositiveDuration, Share, Strictly
+from journeysim.journey import Duration, NonNegative, Number, Positive, PositiveDuration, Share, StrictModel
 from journeysim.units import FloatArray
 
 Score = Annotated[Number, Field(ge=-1, le=1)]
 
 
-class Conditions(Strictly):
+class Conditions(StrictModel):
     """Factors on the perceived wait, one for each condition that a queue may have."""
 
     occupied: Positive = Field(description="Something to do, to read or to watch.")
@@ -30,16 +30,16 @@ class Conditions(Strictly):
     anxious: Positive = Field(description="Something is at stake.")
 
 
-class AcceptableWait(Strictly):
+class AcceptableWait(StrictModel):
     """Lognormal wait that is acceptable to a person, where the map says nothing of their segment."""
 
     median: PositiveDuration = Field(
         description="Wait that half of the people would accept, if the map has none."
     )
-    sigma: NotNegative = Field(description="Standard deviation of the logarithm of the acceptable wait.")
+    sigma: NonNegative = Field(description="Standard deviation of the logarithm of the acceptable wait.")
 
 
-class WaitingRules(Strictly):
+class WaitingRules(StrictModel):
     """How a wait is perceived and scored. Conditions are factors on the perceived wait."""
 
     overestimation: Positive = Field(
@@ -57,21 +57,21 @@ class WaitingRules(Strictly):
     )
 
 
-class Quality(Strictly):
+class Quality(StrictModel):
     """Range of an encounter's quality; every value in it is equally likely."""
 
     low: Share = Field(description="Lowest quality, 0…1.")
     high: Share = Field(description="Highest quality, 0…1.")
 
 
-class KanoScores(Strictly):
+class KanoScores(StrictModel):
     """Scores of a Kano kind at the ends of the quality scale."""
 
     best: Score = Field(description="Score of quality 1.")
     worst: Score = Field(description="Score of quality 0.")
 
 
-class EncounterRules(Strictly):
+class EncounterRules(StrictModel):
     """How an encounter with staff or with a machine is scored."""
 
     attentive: Quality = Field(description="Quality of an attentive encounter.")
@@ -89,16 +89,16 @@ class EncounterRules(Strictly):
     must_be: KanoScores = Field(description="Taken for granted, missed when not there.")
 
 
-class EffortRules(Strictly):
+class EffortRules(StrictModel):
     """Deductions from the score of a visit for the customer's effort."""
 
-    contact: NotNegative = Field(description="Taken off for each contact of a case after the first.")
-    handover: NotNegative = Field(description="Taken off for each change of server after the second.")
-    failure: NotNegative = Field(description="Taken off for each failed service.")
-    most: NotNegative = Field(description="Most that is taken off for effort in all.")
+    contact: NonNegative = Field(description="Taken off for each contact of a case after the first.")
+    handover: NonNegative = Field(description="Taken off for each change of server after the second.")
+    failure: NonNegative = Field(description="Taken off for each failed service.")
+    most: NonNegative = Field(description="Most that is taken off for effort in all.")
 
 
-class VisitRules(Strictly):
+class VisitRules(StrictModel):
     """How moments become the score of a visit."""
 
     peak: Share = Field(description="Weight of the strongest moment.")
@@ -108,11 +108,11 @@ class VisitRules(Strictly):
         description="A bad moment counts this many times in the search for the peak."
     )
     moment_of_truth: Positive = Field(description="Weight of a moment of truth in the mean and the peak.")
-    disposition_sd: NotNegative = Field(description="Standard deviation of a person's disposition.")
-    mood_sd: NotNegative = Field(description="Standard deviation of the mood of a visit.")
+    disposition_sd: NonNegative = Field(description="Standard deviation of a person's disposition.")
+    mood_sd: NonNegative = Field(description="Standard deviation of the mood of a visit.")
 
 
-class ExperienceRules(Strictly):
+class ExperienceRules(StrictModel):
     """How people judge a visit."""
 
     waiting: WaitingRules = Field(description="How a wait is perceived and scored.")
@@ -121,11 +121,11 @@ class ExperienceRules(Strictly):
     visits: VisitRules = Field(description="How moments become a score.")
 
 
-def flatten_parameters(*rules: Strictly) -> FloatArray:
+def flatten_parameters(*rules: StrictModel) -> FloatArray:
     """All numbers of models in the order of their fields, for the compiled library."""
     values: list[float] = []
     for model in rules:
         for name in type(model).model_fields:
             value = getattr(model, name)
-            values += flatten_parameters(value).tolist() if isinstance(value, Strictly) else [value]
+            values += flatten_parameters(value).tolist() if isinstance(value, StrictModel) else [value]
     return np.array(values, dtype=np.float64)

@@ -13,7 +13,7 @@ from journeysim.tables import Grid
 from journeysim.units import WEEKDAYS, show_time
 
 
-def measured_arrivals(table: Grid, journey: Journey) -> str:
+def estimate_arrivals_yaml(table: Grid, journey: Journey) -> str:
     """The section ``arrivals`` of a map, measured from what was counted while it is open, as text to paste.
 
     Rates are means over the usual days of each weekday: those that no name of the map, nor ``after`` one,
@@ -25,7 +25,7 @@ def measured_arrivals(table: Grid, journey: Journey) -> str:
     ``day_cv`` is what is left of the variance of usual days when that of Poisson arrivals is taken away
     (Jongbloed & Koole 2001).
     """
-    calendar, grid = journey.calendar, _while_open(journey, journey.working_days.of_table(table))
+    calendar, grid = journey.calendar, _restrict_to_open_hours(journey, journey.working_days.of_table(table))
     names = [prefix + name for name in calendar.names for prefix in ("", "after ")]
     by_weekday = [[day for day in grid.counts if day.weekday() == number] for number in range(7)]
     # A market day on every Thursday is a weekday, and so is the day after it.
@@ -35,18 +35,18 @@ def measured_arrivals(table: Grid, journey: Journey) -> str:
         if not any(days and all(calendar.holds(name, day) for day in days) for days in by_weekday)
     ]
     named = {day: [name for name in names if calendar.holds(name, day)] for day in sorted(grid.counts)}
-    usual = _usual_counts(grid, [day for day, day_names in named.items() if not day_names])
+    typical = _compute_mean_counts(grid, [day for day, day_names in named.items() if not day_names])
     from_days, days = _("from {n} days"), sum(map(bool, grid.counts.values()))
     lines = ["arrivals:", f"  per_hour:  # {from_days.format(n=days)}"]
-    for weekday, by_minute in usual.items():
+    for weekday, by_minute in typical.items():
         rates = {show_time(minute): count * 60 / grid.slot_min for minute, count in by_minute.items()}
         written = ", ".join(f"{start}: {rate:.1f}" for start, rate in rates.items())
         lines.append(f"    {WEEKDAYS[weekday]}: {{{written}}}")
     ratios: dict[date, float] = {}
     expected: dict[date, float] = {}
     for day in named:
-        minutes_known = grid.counts[day].keys() & usual.get(day.weekday(), {}).keys()
-        if total := sum(usual[day.weekday()][minute] for minute in sorted(minutes_known)):
+        minutes_known = grid.counts[day].keys() & typical.get(day.weekday(), {}).keys()
+        if total := sum(typical[day.weekday()][minute] for minute in sorted(minutes_known)):
             expected[day] = total
             ratios[day] = sum(grid.counts[day][minute] for minute in minutes_known) / total
     factors = {name: [ratio for day, ratio in ratios.items() if name in named[day]] for name in names}
@@ -58,16 +58,16 @@ def measured_arrivals(table: Grid, journey: Journey) -> str:
             span = f", {_('{low} to {high}').format(low=low, high=high)}" if len(factor) > 1 else ""
             days_text = plural("{n} day", "{n} days", len(factor)).format(n=len(factor))
             lines.append(f"    {name}: {fmean(factor):.2f}  # {days_text}{span}")
-    plain = [day for day in ratios if not named[day]]
-    spare = len(plain) - len({day.weekday() for day in plain})
-    if spare > 0:
-        variance = sum((ratios[day] - 1) ** 2 for day in plain) / spare
-        by_chance = fmean(1 / expected[day] for day in plain)
-        lines.append(f"  day_cv: {max(variance - by_chance, 0.0) ** 0.5:.2f}")
+    ordinary_days = [day for day in ratios if not named[day]]
+    degrees_of_freedom = len(ordinary_days) - len({day.weekday() for day in ordinary_days})
+    if degrees_of_freedom > 0:
+        variance = sum((ratios[day] - 1) ** 2 for day in ordinary_days) / degrees_of_freedom
+        poisson_variance = fmean(1 / expected[day] for day in ordinary_days)
+        lines.append(f"  day_cv: {max(variance - poisson_variance, 0.0) ** 0.5:.2f}")
     return "\n".join(lines)
 
 
-def _while_open(journey: Journey, grid: Grid) -> Grid:
+def _restrict_to_open_hours(journey: Journey, grid: Grid) -> Grid:
     """The counts of times at which the doors are open."""
     counts = {
         day: {
@@ -81,13 +81,13 @@ def _while_open(journey: Journey, grid: Grid) -> Grid:
     return replace(grid, counts=counts)
 
 
-def _usual_counts(grid: Grid, days: Iterable[date]) -> dict[int, dict[int, float]]:
+def _compute_mean_counts(grid: Grid, days: Iterable[date]) -> dict[int, dict[int, float]]:
     """Mean counts over some days, by weekday, then minute."""
-    known: dict[int, dict[int, list[float]]] = {}
+    samples: dict[int, dict[int, list[float]]] = {}
     for day in days:
         for minute, count in grid.counts[day].items():
-            known.setdefault(day.weekday(), {}).setdefault(minute, []).append(count)
+            samples.setdefault(day.weekday(), {}).setdefault(minute, []).append(count)
     return {
         weekday: {minute: fmean(counts) for minute, counts in sorted(by_minute.items())}
-        for weekday, by_minute in sorted(known.items())
+        for weekday, by_minute in sorted(samples.items())
     }

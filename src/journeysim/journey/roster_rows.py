@@ -13,7 +13,7 @@ from journeysim.tables import DataFault, groups_of_team, plain_name
 
 
 @dataclass(frozen=True)
-class Teams:
+class TeamAssignment:
     """How the teams of a roster file relate to one staff group."""
 
     own: frozenset[str]  # teams that belong to the group
@@ -21,20 +21,20 @@ class Teams:
     warnings: tuple[tuple[str, str], ...] = ()  # each a problem and the teams that it concerns
 
 
-def groups_reading(journey: Journey, roster: RosterFile) -> tuple[str, dict[str, RosterFile]]:
+def find_groups_sharing_roster(journey: Journey, roster: RosterFile) -> tuple[str, dict[str, RosterFile]]:
     """Return the staff group that has this roster, and the rosters of all groups that read the same sheet."""
     rosters = {
         name: group.count for name, group in journey.staff.items() if isinstance(group.count, RosterFile)
     }
-    here = next((name for name, other in rosters.items() if other is roster), "")
-    return here, {
+    group_name = next((name for name, other in rosters.items() if other is roster), "")
+    return group_name, {
         name: other
         for name, other in rosters.items()
         if (other.file, other.sheet) == (roster.file, roster.sheet)
     }
 
 
-def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> Teams:
+def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> TeamAssignment:
     """Assign the teams of a roster file to the group that reads it, or to other groups.
 
     The key ``team`` decides. Without it, a team belongs to the group with the same or an equivalent name. A
@@ -47,35 +47,39 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     """
     teams = [*dict.fromkeys(teams)]
     if roster.team is not None:
-        own = _teams_named(roster.team, teams)
+        own = _match_teams(roster.team, teams)
         for name in roster.team:
-            if not _teams_named([name], teams):
+            if not _match_teams([name], teams):
                 hint = nearest(name, filter(None, teams)) or "add a column headed Team to the roster"
                 raise DataFault("team", "the roster has no such team", name, hint)
-        return Teams(own, frozenset(teams) - own)
+        return TeamAssignment(own, frozenset(teams) - own)
     named = [team for team in teams if team]
     if len(named) < 2:
-        return Teams(frozenset(), frozenset())
-    here, readers = groups_reading(journey, roster)
-    groups_of = {
-        team: [group for group, other in readers.items() if _teams_named(other.team or (), [team])]
+        return TeamAssignment(frozenset(), frozenset())
+    group_name, readers = find_groups_sharing_roster(journey, roster)
+    groups_by_team = {
+        team: [group for group, other in readers.items() if _match_teams(other.team or (), [team])]
         or groups_of_team(team, journey.staff)
         for team in named
     }
-    own = frozenset(team for team in named if here in groups_of[team])
+    own = frozenset(team for team in named if group_name in groups_by_team[team])
     unmatched = (
-        [team for team in named if not groups_of[team]] if own or not all(groups_of.values()) else named
+        [team for team in named if not groups_by_team[team]]
+        if own or not all(groups_by_team.values())
+        else named
     )
     excluded = {team for team in named if team not in own and team not in unmatched}
     warnings = [
         (
             filled(
-                "the rows of the team {} belong to {}, so they are not counted here", team, groups_of[team][0]
+                "the rows of the team {} belong to {}, so they are not counted here",
+                team,
+                groups_by_team[team][0],
             ),
             "",
         )
         for team in named
-        if team in excluded and not readers.keys() & groups_of[team]
+        if team in excluded and not readers.keys() & groups_by_team[team]
     ]
     if unmatched and own and len(readers) > 1:
         excluded |= {*unmatched}
@@ -85,21 +89,21 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
         warnings.append((problem, in_a_row(unmatched)))
     elif unmatched:
         problem = filled(
-            "rows of these teams are all counted as {}; to choose teams, list them under team", here
+            "rows of these teams are all counted as {}; to choose teams, list them under team", group_name
         )
         warnings.append((problem, in_a_row(unmatched)))
-    return Teams(own, frozenset(excluded), tuple(warnings))
+    return TeamAssignment(own, frozenset(excluded), tuple(warnings))
 
 
-def columns_of_group(journey: Journey, roster: RosterFile, headings: Sequence[str]) -> list[str]:
+def select_group_columns(journey: Journey, roster: RosterFile, headings: Sequence[str]) -> list[str]:
     """Return the columns of a staff count table that belong to the group; none if no heading tells."""
     if roster.team is not None:
         own = assign_teams(journey, roster, headings).own
         return [heading for heading in headings if heading in own]
-    here, _ = groups_reading(journey, roster)
-    return [heading for heading in headings if here in groups_of_team(heading, journey.staff)]
+    group_name, _ = find_groups_sharing_roster(journey, roster)
+    return [heading for heading in headings if group_name in groups_of_team(heading, journey.staff)]
 
 
-def _teams_named(names: Sequence[str], teams: Sequence[str]) -> frozenset[str]:
+def _match_teams(names: Sequence[str], teams: Sequence[str]) -> frozenset[str]:
     wanted = {*map(plain_name, names)}
     return frozenset(team for team in teams if plain_name(team) in wanted)

@@ -30,7 +30,7 @@ from journeysim.answer import (
     sampling_text,
     trust_lines,
 )
-from journeysim.journey import Distribution, Journey, RosterFile, is_by_day, show_span
+from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, one_after_another, speaking
 from journeysim.report.page_sections import compared_options
 from journeysim.scenario import Scenario
@@ -188,7 +188,7 @@ def _hours(journey: Journey) -> Iterator[str]:
         if hours is not None:
             names = [WEEKDAYS[day] for day in days]
             span = "\N{EN DASH}".join(dict.fromkeys([names[0], names[-1]]))
-            yield f"{span} {', '.join(map(show_span, hours.spans))}".replace("-", "\N{EN DASH}")
+            yield f"{span} {', '.join(map(format_span, hours.spans))}".replace("-", "\N{EN DASH}")
 
 
 def _service(journey: Journey, service: Distribution) -> str:

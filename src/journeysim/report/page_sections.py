@@ -32,7 +32,7 @@ from journeysim.answer import (
 )
 from journeysim.errors import Problem, whole
 from journeysim.experience import ExperienceRules
-from journeysim.journey import look_up
+from journeysim.journey import get_nested
 from journeysim.language import _, marked, spoken_language, translated
 from journeysim.market import BehaviourParameter
 from journeysim.scenario import Option, Scenario, drawn_numbers
@@ -139,7 +139,7 @@ def assumed_in(run: Run) -> Assumed:
         constant
         for constant in assumptions.constants
         if in_market or constant.path.partition(".")[0] in ExperienceRules.model_fields
-        if look_up(behaviour, constant.path.split(".")) is not None
+        if get_nested(behaviour, constant.path.split(".")) is not None
     ]
     counts = Counter(kind_of(constant.source) for constant in used)
     kinds = tuple((_(kind.value), str(counts[kind])) for kind in SourceKind if counts[kind])

@@ -18,20 +18,20 @@ from journeysim.answer import Run, listed
 from journeysim.errors import InputError
 from journeysim.files import write_whole
 from journeysim.journey import (
+    DailyWork,
     Duties,
     Duty,
     Journey,
     Span,
-    Work,
-    broken_rules,
-    days_heading,
-    holiday_name,
-    is_weekdays,
-    rules_said,
-    terms_of,
-    usual_duties,
-    value_at,
-    work_on,
+    describe_violations,
+    find_roster_violations,
+    find_typical_duties,
+    format_days_heading,
+    get_holiday_name,
+    get_step_value,
+    is_weekday_term,
+    list_daily_work,
+    parse_day_terms,
 )
 from journeysim.language import Language, _, speaking, spoken_language
 from journeysim.report.page_sections import template
@@ -49,7 +49,7 @@ class Somebody:
 
     name: str  # as people read it; without one they are one of their group
     group: str
-    work: dict[date, Work]
+    work: dict[date, DailyWork]
     person: int | str  # the name, or a number in the group
 
 
@@ -75,13 +75,13 @@ def week_of(journey: Journey, day: date) -> Week:
     dates = tuple(day for day in week if journey.hours_on(day) is not None)
     if not dates:
         raise InputError.at(journey.file, "the branch is closed all week", str(day))
-    by_name: dict[tuple[str, int | str], dict[date, Work]] = {}
+    by_name: dict[tuple[str, int | str], dict[date, DailyWork]] = {}
     groups = [name for name, group in journey.staff.items() if group.kind == "person"]
     for group in groups:
         by_name |= {("", name): {} for name in journey.staff[group].people or {}}
     for group in groups:
         for day_ in dates:
-            for work in work_on(journey, group, day_):
+            for work in list_daily_work(journey, group, day_):
                 # Who comes beside people with names, as by `count: +1`, is called +1.
                 has_name = isinstance(work.person, str) and not work.person.startswith("+")
                 by_name.setdefault(("" if has_name else group, work.person), {})[day_] = work
@@ -128,9 +128,9 @@ def wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
         for name in next(iter(week.values()), {})
     ]
     days = tuple(
-        days_heading(key)
-        if all(map(is_weekdays, key.split(", ")))
-        else _("{day}: in addition").format(day=days_heading(key))
+        format_days_heading(key)
+        if all(map(is_weekday_term, key.split(", ")))
+        else _("{day}: in addition").format(day=format_days_heading(key))
         for key in week
     )
     return WallRoster(title, days, tuple(row for row in rows if any(row[1])))
@@ -148,7 +148,7 @@ def _by_name(title: str, week: Week) -> WallRoster:
     return WallRoster(title, days, tuple(rows))
 
 
-def _duty_of(work: Work | None) -> Duty | None:
+def _duty_of(work: DailyWork | None) -> Duty | None:
     """What one person does, as a duty with the breaks between their hours."""
     if work is None:
         return None
@@ -157,7 +157,7 @@ def _duty_of(work: Work | None) -> Duty | None:
 
 
 def _week(option: Option) -> dict[str, dict[str, Duties]]:
-    return usual_duties(option.journey, [day.date for day in option.days if day.number < _DAYS])
+    return find_typical_duties(option.journey, [day.date for day in option.days if day.number < _DAYS])
 
 
 def _line(duty: Duty, *, is_one: bool = False) -> str:
@@ -189,7 +189,7 @@ def roster_table(option: Option) -> pl.DataFrame:
         # Whoever works on past midnight, when the next day has begun, is in the roster of that day.
         last = max(closes, MINUTES_PER_DAY)
         for minute in sorted({opens, *(minute for minute in minutes if opens < minute < last)}):
-            counts = {name: int(value_at(roster, minute)) for name, roster in rosters.items()}
+            counts = {name: int(get_step_value(roster, minute)) for name, roster in rosters.items()}
             # After midnight it is the next date, though the night belongs to this day.
             then = day + timedelta(days=minute // MINUTES_PER_DAY)
             rows.append({"date": then, "from": show_time(minute), **counts})
@@ -330,7 +330,7 @@ def _public_holidays(week: Week) -> dict[date, str]:
     """Names of the public holidays of a week, without those on which the branch is never open."""
     country = week.journey.country
     days = _usual_days(week) if country else ()
-    return {day: name for day in days if (name := holiday_name(country, day))}
+    return {day: name for day in days if (name := get_holiday_name(country, day))}
 
 
 def _usual_days(week: Week) -> list[date]:
@@ -345,13 +345,17 @@ def _questions(week: Week, holidays: Mapping[date, str]) -> Iterator[str]:
     journey = week.journey
     for day, name in holidays.items():
         line = next((key for key in reversed(journey.hours.lines) if journey.calendar.holds(key, day)), "")
-        if day in week.dates and all(map(is_weekdays, terms_of(line, journey.days) if line else ())):
+        if day in week.dates and all(
+            map(is_weekday_term, parse_day_terms(line, journey.days) if line else ())
+        ):
             yield _("{day} is a public holiday, {name}: is the branch open?").format(day=_day(day), name=name)
 
 
 def _not_kept(week: Week) -> Iterator[str]:
     """Rules of work that the roster breaks."""
-    return rules_said(week.journey, broken_rules(week.journey, week.dates, week.first), _day)
+    return describe_violations(
+        week.journey, find_roster_violations(week.journey, week.dates, week.first), _day
+    )
 
 
 def _lines(text: str) -> int:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from journeysim.branch import plan_day
-from journeysim.journey import Journey, terms_of
+from journeysim.journey import Journey, parse_day_terms
 from journeysim.scenario import Option, Scenario
 
 _LARGEST_SHARE = 2 / 3
@@ -78,7 +78,7 @@ def _differing_dates(option: Option, baseline: Option, dates: Sequence[date]) ->
 def _name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
     """Name dates by the map's own day keys if these select exactly them, else by the first and the last."""
     terms, covered = [], set[date]()
-    for term in (term for key in journey.day_keys for term in terms_of(key, journey.days)):
+    for term in (term for key in journey.day_keys for term in parse_day_terms(key, journey.days)):
         selected = {day for day in among if journey.calendar.holds(term, day)}
         if selected <= dates and not selected <= covered:
             terms.append(term)

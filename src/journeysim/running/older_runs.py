@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 import polars as pl
 
-from journeysim.journey import Document, dotted
+from journeysim.journey import Document, format_loc
 from journeysim.market import (
     BEHAVIOUR_KEY,
     Behaviour,
@@ -61,7 +61,7 @@ def without_gone_words(scenario: Document) -> tuple[Document, tuple[str, ...]]:
     behaviour = scenario.part((BEHAVIOUR_KEY,))
     gone = tuple(find_unknown_keys(behaviour.data, Behaviour))
     data = scenario.data | {BEHAVIOUR_KEY: remove_parameters(behaviour, frozenset(gone)).data}
-    paths = [f"{BEHAVIOUR_KEY}.{dotted(loc)}" for loc in gone]
+    paths = [f"{BEHAVIOUR_KEY}.{format_loc(loc)}" for loc in gone]
 
     def readable(changes: Mapping[str, Any]) -> dict[str, Any]:
         paths.extend(path for path in changes if _is_gone(path))

@@ -16,7 +16,7 @@ from pydantic import BaseModel
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
 from journeysim.identity_key import Same
-from journeysim.journey import Document, Journey, Loc, Patch, dotted, look_up, problem_at
+from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
 from journeysim.language import _, and_listed, filled, marked, says, translated
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import DESCRIPTIVE, NO_STORIES, Change, Requirement, find_unmet_requirement
@@ -45,7 +45,7 @@ class InertKey:
     @property
     def reason(self) -> str:
         """A clause that names the key and says why it is inert; pass it to `translated`."""
-        return filled(self.requirement.reason, key=dotted(self.path))
+        return filled(self.requirement.reason, key=format_loc(self.path))
 
 
 @dataclass(frozen=True)
@@ -209,7 +209,7 @@ def warn_of_inert_changes(
     for option in options:
         if option.joining is not None and not option.new_customers:
             loc = ("options", option.name, "new_customers_come")
-            yield problem_at(
+            yield make_problem(
                 scenario, loc, "no effect without new_customers", hint="add new_customers", key=True
             )
         if option is baseline:
@@ -250,7 +250,7 @@ def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
 
 
 def _warn_at(scenario: Document, loc: Loc, problem: str, hint: str) -> Problem:
-    return problem_at(scenario, loc, problem, hint=hint, key=True)
+    return make_problem(scenario, loc, problem, hint=hint, key=True)
 
 
 def _hint_for(effect: OptionEffect, patches: Sequence[Patch]) -> str:
@@ -285,7 +285,7 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
     has_effect = any(_covers(patch, path) for path in effect.effective)
     for key in effect.inert:
         inside = key.path[len(_get_parts(patch)) :]
-        is_written = _covers(patch, key.path) and look_up(patch.value, inside) is not None
+        is_written = _covers(patch, key.path) and get_nested(patch.value, inside) is not None
         if is_written and not (has_effect and key.requirement is DESCRIPTIVE):
             yield key
 
@@ -302,7 +302,7 @@ def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
         option.name
         for option in scenario.options
         if any(
-            path[0] == "behaviour" and not {path[1], dotted(path[1:3])} & {*ours}
+            path[0] == "behaviour" and not {path[1], format_loc(path[1:3])} & {*ours}
             for path in find_effect(option, baseline).effective
         )
     ]

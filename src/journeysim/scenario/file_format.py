@@ -12,6 +12,7 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, BeforeValidator, Field, SkipValidation, Strict, WithJsonSchema
 
 from journeysim.journey import (
+    Boolean,
     Count,
     DateText,
     MapOrFile,
@@ -19,14 +20,13 @@ from journeysim.journey import (
     Positive,
     PositiveCount,
     PositiveDuration,
-    Strictly,
+    StrictModel,
     Text,
-    Truth,
-    by_shape,
     check_name,
-    fault,
+    discriminate_by_shape,
+    make_value_error,
     parse_duration,
-    tag,
+    union_tag,
 )
 from journeysim.language import filled
 from journeysim.market import (
@@ -51,13 +51,13 @@ DEFAULT_TARGET_WAIT = "10 min"
 
 def _parse_option_name(value: object) -> str:
     if not isinstance(value, str):
-        raise fault("a name is required")
+        raise make_value_error("a name is required")
     return check_name(value)
 
 
 def _some_metric(value: dict[str, float]) -> dict[str, float]:
     if not value:
-        raise fault("at least one metric is required", "for example {wait_mean_min: 0.2}")
+        raise make_value_error("at least one metric is required", "for example {wait_mean_min: 0.2}")
     return value
 
 
@@ -69,7 +69,7 @@ PatchPath = Annotated[str, Strict(), Field(min_length=1, max_length=500)]
 Patches = dict[PatchPath, Any]
 
 
-class OptionFile(Strictly):
+class OptionFile(StrictModel):
     """One alternative: what it changes, and what it costs."""
 
     description: Text = Field(
@@ -122,7 +122,7 @@ class OptionFile(Strictly):
         description="Since when it is done: `journeysim fit BANK` then says every month what came of it.",
         examples=["2027-01-04"],
     )
-    compare_only: Truth = Field(
+    compare_only: Boolean = Field(
         False,
         description="Never recommended, only compared: something that may happen to the branch, or a limit "
         "that nobody would choose. What happens anyway belongs to the `baseline`.",
@@ -130,7 +130,7 @@ class OptionFile(Strictly):
     )
 
 
-class VariantFile(Strictly):
+class VariantFile(StrictModel):
     """Other assumptions under which all options are simulated again, with a warm-up of their own."""
 
     description: Text = Field("", description="What it assumes.", examples=["Everybody knows everybody."])
@@ -147,18 +147,22 @@ class VariantFile(Strictly):
 def _enough_variants(variants: dict[str, Any]) -> dict[str, Any]:
     if not 2 <= len(variants) <= _MOST_VARIANTS:
         problem = filled("from 2 to {} variants are required", _MOST_VARIANTS)
-        raise fault(problem, "a variant without changes, such as Usual: {}, is the scenario as it is")
+        raise make_value_error(
+            problem, "a variant without changes, such as Usual: {}, is the scenario as it is"
+        )
     return variants
 
 
 VariantForm = Annotated[
-    Annotated[VariantFile, tag("mapping")] | Annotated[tuple[Text, ...], tag("list")],
-    by_shape("a variant is required", "for example {set: {market.word_of_mouth.model: threshold}}"),
+    Annotated[VariantFile, union_tag("mapping")] | Annotated[tuple[Text, ...], union_tag("list")],
+    discriminate_by_shape(
+        "a variant is required", "for example {set: {market.word_of_mouth.model: threshold}}"
+    ),
 ]
 OptionPair = Annotated[tuple[OptionName, ...], Field(min_length=2, max_length=2)]
 
 
-class ContrastFile(Strictly):
+class ContrastFile(StrictModel):
     """A difference of differences: (A - B) - (C - D), paired by replication."""
 
     of: OptionPair = Field(description="Options A and B.", examples=[["Bad month", "Today"]])
@@ -167,7 +171,7 @@ class ContrastFile(Strictly):
     )
 
 
-class Until(Strictly):
+class Until(StrictModel):
     """Replicate until the numbers are precise enough."""
 
     until: Annotated[dict[str, Positive], AfterValidator(_some_metric)] = Field(
@@ -187,7 +191,7 @@ def _with_paths(schema: dict[str, Any]) -> None:
     schema["properties"] = {constant.path: {"description": constant.meaning} for constant in known}
 
 
-class BehaviourChoice(Strictly):
+class BehaviourChoice(StrictModel):
     """A preset or a file of behaviour, with changes."""
 
     preset: PresetName | None = Field(
@@ -208,12 +212,12 @@ BehaviourForm = PresetName | Annotated[Text, Field(pattern=r"\.ya?ml$")] | Behav
 """Forms of a behaviour, for editors; `journeysim.market.parameters.presets` reads it and says what is wrong with it."""
 
 Replications = Annotated[
-    Annotated[PositiveCount, tag("number")] | Annotated[Until, tag("mapping")],
-    by_shape("a whole number is required", "for example 30"),
+    Annotated[PositiveCount, union_tag("number")] | Annotated[Until, union_tag("mapping")],
+    discriminate_by_shape("a whole number is required", "for example 30"),
 ]
 
 
-class ScenarioFile(Strictly):
+class ScenarioFile(StrictModel):
     """A what-if: a journey map, options that change it, and how they are compared."""
 
     scenario: Annotated[Text, Field(min_length=1)] = Field(

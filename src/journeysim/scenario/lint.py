@@ -10,12 +10,12 @@ from journeysim.errors import Problem
 from journeysim.journey import (
     Document,
     Journey,
-    day_keys,
-    path_of,
-    problem_at,
-    value_at,
-    value_on,
-    weekdays_said,
+    describe_weekdays,
+    get_day_keys,
+    get_step_value,
+    get_value_for_date,
+    join_path,
+    make_problem,
 )
 from journeysim.language import filled, marked
 from journeysim.market import (
@@ -43,7 +43,7 @@ def doubts(scenario: Document, options: Sequence[Option], baseline: Option) -> I
     for option in options:
         recorded = option.journey.arrivals.recorded
         if option.since is not None and recorded is not None and option.since <= recorded.dates[-1]:
-            yield problem_at(
+            yield make_problem(
                 scenario,
                 ("options", option.name, "since"),
                 filled(
@@ -67,7 +67,7 @@ def doubts(scenario: Document, options: Sequence[Option], baseline: Option) -> I
 def _strangers(scenario: Document, market: Market) -> Iterator[Problem]:
     """Warn that a market without a network still has word of mouth."""
     if market.network == "none" and market.word_of_mouth.model != "none":
-        yield problem_at(
+        yield make_problem(
             scenario,
             ("market", "network"),
             "with network: none, customers still tell as many people, who are then strangers",
@@ -94,11 +94,11 @@ def _other_visits(scenario: Document, option: Option, market: Market, baseline: 
                 fewer=fewer,
                 more=more,
             )
-        yield problem_at(scenario, loc, problem, hint=hint, key=True)
+        yield make_problem(scenario, loc, problem, hint=hint, key=True)
     elif of_all > 1.01:
         ours = our_customers(market)
         new = min(round(ours * (of_all - 1)), market.people - ours)
-        yield problem_at(
+        yield make_problem(
             scenario,
             loc,
             filled("the same {:,} customers come more often, which earns nothing more", ours),
@@ -190,7 +190,7 @@ def _newcomers(scenario: Document, market: Market) -> Iterator[Problem]:
 
 
 def _warning(scenario: Document, problem: str, found: str = "", hint: str = "") -> Problem:
-    return problem_at(scenario, ("market",), problem, found, hint, key=True)
+    return make_problem(scenario, ("market",), problem, found, hint, key=True)
 
 
 _MANY = 5
@@ -205,8 +205,8 @@ def _new_hours(scenario: Document, option: Option, baseline: Option) -> Iterator
         for guess in _guesses(usual, journey, baseline.weeks) if journey is not usual else ():
             branches.setdefault(guess, []).append(name)
     for (problem, customers), names in branches.items():
-        of_branch = f"{path_of('branches', names[0])}." if len(names) < option.branches else ""
-        yield problem_at(
+        of_branch = f"{join_path('branches', names[0])}." if len(names) < option.branches else ""
+        yield make_problem(
             scenario,
             ("options", option.name),
             problem,
@@ -230,9 +230,11 @@ def _guesses(usual: Journey, journey: Journey, weeks: Sequence[date]) -> Iterato
     ]
     lines = {key: key for key in journey.hours.lines}
     still_closed = {
-        day.weekday() for day in weeks if day not in now and value_on(lines, journey.calendar, day) in opened
+        day.weekday()
+        for day in weeks
+        if day not in now and get_value_for_date(lines, journey.calendar, day) in opened
     }
-    keys = [*day_keys(arrivals.per_hour), *arrivals.factors]
+    keys = [*get_day_keys(arrivals.per_hour), *arrivals.factors]
     of_new_days = [key for key in keys if not any(holds(key, day) for day in before)]
     as_on_others = {
         day.weekday()
@@ -248,7 +250,7 @@ def _guesses(usual: Journey, journey: Journey, weeks: Sequence[date]) -> Iterato
     ):
         if weekdays:
             customers = f"arrivals.day_of_week: {{{WEEKDAYS[min(weekdays)]}: 0.5}}"
-            yield filled(problem, weekdays_said(sorted(weekdays))), customers
+            yield filled(problem, describe_weekdays(sorted(weekdays))), customers
     yield from _guessed_times(usual, journey, weeks).values()
 
 
@@ -262,13 +264,13 @@ def _guessed_times(usual: Journey, journey: Journey, weeks: Sequence[date]) -> d
         hours = journey.hours_on(day)
         if hours is None or usual.hours_on(day) is None or journey.arrivals.per_hour is None:
             continue
-        written = value_on(journey.arrivals.per_hour, journey.calendar, day)
+        written = get_value_for_date(journey.arrivals.per_hour, journey.calendar, day)
         times = sorted(map(hours.minute, written)) if isinstance(written, Mapping) else []
         for start, end, closed_since in journey.newly_open(usual, day):
             said = [time for time in times if time <= start]
             if start in guessed or (said and said[-1] >= closed_since):
                 continue
-            rate = value_at(journey.per_hour_on(day), start)
+            rate = get_step_value(journey.per_hour_on(day), start)
             until = min([end, *(time for time in times if time > start)])
             texts = {"start": show_time(start), "end": show_end(until)}
             if rate:
@@ -285,12 +287,12 @@ def _guessed_times(usual: Journey, journey: Journey, weeks: Sequence[date]) -> d
 def _customers(journey: Journey, day: date, start: int, end: int) -> str:
     """How a map says how many come from a time on."""
     per_hour, hours = journey.arrivals.per_hour, journey.hours_on(day)
-    line = [key for key in day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
-    written = value_on(per_hour, journey.calendar, day)
+    line = [key for key in get_day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
+    written = get_value_for_date(per_hour, journey.calendar, day)
     if isinstance(written, Mapping):
-        return f"{path_of('arrivals', 'per_hour', *line, show_time(start))}: {_MANY}"
+        return f"{join_path('arrivals', 'per_hour', *line, show_time(start))}: {_MANY}"
     assert hours is not None
     opens = hours.open_min
     rates = {start: _MANY, end: written} if start == opens else {opens: written, start: _MANY}
     shown = ", ".join(f"{show_time(time)}: {rate:g}" for time, rate in rates.items())
-    return f"{path_of('arrivals', 'per_hour', *line)}: {{{shown}}}"
+    return f"{join_path('arrivals', 'per_hour', *line)}: {{{shown}}}"

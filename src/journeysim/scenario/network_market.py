@@ -10,7 +10,7 @@ from functools import cached_property
 import numpy as np
 
 from journeysim.errors import Problem, nearest
-from journeysim.journey import Document, Journey, Loc, problem_at
+from journeysim.journey import Document, Journey, Loc, make_problem
 from journeysim.language import filled
 from journeysim.market import (
     OUR_BANK_NAME,
@@ -126,7 +126,7 @@ class NetworkInMarket:
 
     def _report(self, problem: str, found: str = "", hint: str = "") -> Problem:
         loc = _LOC if "network" in self.scenario.data["market"] else _LOC[:1]
-        return problem_at(self.scenario, loc, problem, found, hint, key=True)
+        return make_problem(self.scenario, loc, problem, found, hint, key=True)
 
 
 def load_network(

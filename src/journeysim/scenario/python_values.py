@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, show
-from journeysim.journey import MAX_COUNT, Document, Journey, Patch, Place, plain
+from journeysim.journey import MAX_COUNT, Document, FilePosition, Journey, Patch, to_plain_data
 from journeysim.language import filled
 from journeysim.market import attach_networks
 from journeysim.tables import tidied
@@ -27,7 +27,7 @@ def as_written(value: Any) -> Any:
         An iterable is endless, or longer than any list of a scenario.
     """
     with suppress(ValueError):
-        return plain(value)
+        return to_plain_data(value)
     if isinstance(value, Mapping):
         return {tidied(str(key)): as_written(inner) for key, inner in value.items()}
     if isinstance(value, Path):
@@ -89,7 +89,7 @@ def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | 
     """
     if isinstance(changes, Mapping):
         written = convert_settings(changes, attached)
-        return tuple(Patch(path, value, Place("changes")) for path, value in written.items())
+        return tuple(Patch(path, value, FilePosition("changes")) for path, value in written.items())
     listed = tuple(changes) if isinstance(changes, Iterable) and not isinstance(changes, str) else (changes,)
     if not all(isinstance(each, str) for each in listed):
         problem = "a mapping of paths to values is required"

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, Problem, refuse
-from journeysim.journey import Document, Journey, Mark, Place
+from journeysim.journey import Document, FilePosition, Journey, NodePosition
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
 from journeysim.scenario.scenario import ONLY_OPTION, Scenario, Source
 from journeysim.scenario.scenario_loader import (
@@ -68,7 +68,7 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
     written = convert_settings(settings, attached)
     # Problems with these values have no place in the scenario's file.
     marks = {loc: mark for loc, mark in source.document.marks.items() if not loc or loc[0] not in written}
-    marks |= {(key,): Mark(Place(key)) for key in written}
+    marks |= {(key,): NodePosition(FilePosition(key)) for key in written}
     checked = validate_format(Document({"scenario": scenario.name, **written}, ""), problems)
     refuse(problems)
     document = replace(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from journeysim.journey import dotted
+from journeysim.journey import format_loc
 from journeysim.market import NO_SOURCE, LoadedBehaviour, MarketOption, find_parameter_sources, load_preset
 from journeysim.market.parameters.uncertainty import is_in_use, list_uncertain_parameters
 from journeysim.scenario.scenario import Scenario
@@ -37,7 +37,7 @@ def drawn_numbers(subject: Scenario | LoadedBehaviour) -> tuple[DrawnNumber, ...
             path=path,
             low=min(ends),
             high=max(ends),
-            source=comments.get(dotted(("worlds", name, path)), NO_SOURCE),
+            source=comments.get(format_loc(("worlds", name, path)), NO_SOURCE),
             entered=path not in drawn,
         )
         for name, ranges in loaded.behaviour.worlds.items()

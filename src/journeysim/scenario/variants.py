@@ -17,11 +17,11 @@ from journeysim.journey import (
     Document,
     Loc,
     Patch,
-    in_file_order,
-    look_up,
-    patch_from_setting,
-    patches_from,
-    removals_from,
+    get_nested,
+    parse_setting,
+    read_patches,
+    read_removals,
+    sort_problems,
 )
 from journeysim.language import and_listed, filled
 from journeysim.scenario.resolved import FILES, DataFiles
@@ -60,21 +60,21 @@ def load_variants(
         written, files = _write_out(document, name, patches, map_folder, f"variant-{number}")
         variants.append(Variant(name, scenario, written, files))
     if problems:
-        raise InputError(in_file_order(_merge_problems(problems, len(document.data["variants"]))))
+        raise InputError(sort_problems(_merge_problems(problems, len(document.data["variants"]))))
     warnings = _merge_problems({each.name: each.scenario.warnings for each in variants}, len(variants))
     return replace(base, variants=tuple(variants), warnings=tuple(warnings))
 
 
 def _read_patches(document: Document, loc: Loc) -> list[Patch]:
     """Return the changes of a variant, written like an option's or as a list of ``PATH=VALUE``."""
-    entry = look_up(document.data, loc)
+    entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
-        return [*patches_from(document, (*loc, "set")), *removals_from(document, (*loc, "remove"))]
+        return [*read_patches(document, (*loc, "set")), *read_removals(document, (*loc, "remove"))]
     patches = []
     for number, setting in enumerate(entry):
         place = document.where((*loc, number))
         try:
-            patches.append(replace(patch_from_setting(setting), place=place))
+            patches.append(replace(parse_setting(setting), place=place))
         except InputError as error:
             at = replace(error.problems[0], file=place.file, line=place.line, column=place.column)
             raise InputError([replace(at, found=at.found or setting)]) from None
@@ -124,7 +124,7 @@ def _write_out(
     of_map = _VariantFiles(map_folder, {}, f"{subfolder}/map")
     of_market = _VariantFiles(document.folder, document.attached, subfolder)
     entry = {
-        "description": look_up(document.data, ("variants", name, "description")),
+        "description": get_nested(document.data, ("variants", name, "description")),
         "set": {
             patch.path: (of_market if patch.parts[0] == "market" else of_map).moved_patch(
                 patch.path, patch.value

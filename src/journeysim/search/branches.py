@@ -19,9 +19,9 @@ from journeysim.journey import (
     Document,
     Limitation,
     Trust,
-    look_up,
-    path_of,
-    period,
+    format_date_range,
+    get_nested,
+    join_path,
     read_document,
     split_path,
 )
@@ -200,7 +200,12 @@ def rank_branches(
         )
     rankings, problems = [], list[Problem]()
     left_out = [
-        (one.branch, filled("closed? It has no records after {}", period(one.closed_after, one.closed_after)))
+        (
+            one.branch,
+            filled(
+                "closed? It has no records after {}", format_date_range(one.closed_after, one.closed_after)
+            ),
+        )
         for one in asked.branches
         if one.closed_after
     ]
@@ -354,7 +359,7 @@ def _map_in(path: Path) -> Mapping[str, Any]:
 
 def _last_day(path: Path, of_map: Mapping[str, Any]) -> date | None:
     """The last day of the records from which a map was made; None where nobody knows."""
-    log = look_up(of_map, ("recorded", "arrivals", "from_log"))
+    log = get_nested(of_map, ("recorded", "arrivals", "from_log"))
     try:
         last = pl.scan_csv(path.parent / log["file"], infer_schema=False).select(pl.col(log["time"]).max())
         return date.fromisoformat(last.collect().item()[:10])
@@ -382,7 +387,7 @@ def _split(path: Any) -> tuple[str, Any]:
         parts = split_path(path)
     except (TypeError, ValueError):
         return "", path  # the check of the question says what is wrong
-    return (parts[1], path_of(*parts[2:])) if parts[0] == "branches" and len(parts) > 2 else ("", path)
+    return (parts[1], join_path(*parts[2:])) if parts[0] == "branches" and len(parts) > 2 else ("", path)
 
 
 def _asked_of(document: Document, path: Path, branch: str) -> Asked:

@@ -28,7 +28,15 @@ from journeysim.answer import (
     run_scenario,
 )
 from journeysim.errors import InputError, Problem
-from journeysim.journey import MAX_NAME_LENGTH, Loc, day_text, path_of, show_span, split_path, touches
+from journeysim.journey import (
+    MAX_NAME_LENGTH,
+    Loc,
+    format_day_key,
+    format_span,
+    join_path,
+    overlaps_any,
+    split_path,
+)
 from journeysim.language import Language, _, filled, marked, one_after_another, plural, speaking
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
@@ -106,7 +114,7 @@ class Change:
     def fits(self, other: Change) -> bool:
         """Whether both can be done: neither changes what the other does, nor how long it is remembered."""
         fade_alike = self.half_life_months == other.half_life_months or not (self.teaches and other.teaches)
-        return fade_alike and not any(touches(place, other.places) for place in self.places)
+        return fade_alike and not any(overlaps_any(place, other.places) for place in self.places)
 
 
 Combination = tuple[Change, ...]
@@ -402,13 +410,13 @@ def _cost_per_year(option: Option) -> float:
 
 def _one_more(option: Option, more: MoreHours) -> Change:
     """A person who comes in addition to the roster."""
-    shifts, hours = option.journey.staff[more.group].shifts or {}, show_span(more.hours)
+    shifts, hours = option.journey.staff[more.group].shifts or {}, format_span(more.hours)
     extra = next(name for number in count(1) if (name := f"extra {number}") not in shifts)
     shift = {"people": 1, "on": more.on, "hours": hours}
     name = _("One more at {group}, {days} {hours}").format(
-        group=more.group, days=day_text(more.on), hours=hours
+        group=more.group, days=format_day_key(more.on), hours=hours
     )
-    return Change(name, {"set": {path_of("staff", more.group, "shifts", extra): shift}})
+    return Change(name, {"set": {join_path("staff", more.group, "shifts", extra): shift}})
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
@@ -454,7 +462,9 @@ def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str
     changes = dict(entry.get("set", {}))
     if baseline.market is None or baseline.market.programmes or not changes.get(_PROGRAMMES):
         return entry
-    by_name = {path_of("market", "programmes", name): each for name, each in changes.pop(_PROGRAMMES).items()}
+    by_name = {
+        join_path("market", "programmes", name): each for name, each in changes.pop(_PROGRAMMES).items()
+    }
     return {**entry, "set": by_name | changes}
 
 

@@ -7,7 +7,7 @@ from functools import wraps
 from pathlib import Path
 from typing import Any, TypeVar
 
-from journeysim.journey import day_text
+from journeysim.journey import format_day_key
 from journeysim.language import Language, _, speaking
 from journeysim.scenario import load_scenario, write_shifts as write_into_map
 
@@ -29,7 +29,7 @@ def takes_found(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
 def kind_text(name: str, language: Language) -> str:
     """The name of a kind of day in a language; in English as keys of a map have it."""
     with speaking(language):
-        return day_text(name)
+        return format_day_key(name)
 
 
 def setting_text(text: str, language: Language) -> str:

@@ -9,7 +9,7 @@ from typing import Any
 
 from journeysim.answer import IN_TIME, Run, open_run, run_scenario
 from journeysim.errors import InputError
-from journeysim.journey import Journey, Span, path_of, show_span, weekdays_key
+from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
 from journeysim.language import _
 from journeysim.running import Execution
 from journeysim.scenario import ONLY_OPTION, Scenario
@@ -62,14 +62,14 @@ def _scenario_with_ideas(run: Run) -> Scenario | None:
         return None
     hour, span = _worst(late, 60), _worst(late, _HELP_MIN)
     options: dict[str, Any] = {_(ONLY_OPTION): {}}
-    shift = {"people": 1, "on": _weekdays(journey, span), "hours": show_span(span)}
+    shift = {"people": 1, "on": _weekdays(journey, span), "hours": format_span(span)}
     texts = {"group": group.replace("_", " "), "start": show_time(span[0]), "end": show_end(span[1])}
     for title, changes in (
         (
             _("One more of the {group} from {start} to {end}"),
-            {path_of("staff", group, "shifts", _("extra help")): shift},
+            {join_path("staff", group, "shifts", _("extra help")): shift},
         ),
-        (_("One more of the {group} all day"), {path_of("staff", group, "count"): "+1"}),
+        (_("One more of the {group} all day"), {join_path("staff", group, "count"): "+1"}),
     ):
         options[free_name(title.format(**texts), {*options})] = {"set": changes}
     worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.")
@@ -127,4 +127,6 @@ def _busiest_group(run: Run, journey: Journey) -> str | None:
 def _weekdays(journey: Journey, span: Span) -> str:
     """Weekdays on which a branch is open at that time, as a map names them."""
     hours = {day.weekday(): journey.hours_on(day) for day in journey.open_dates}
-    return weekdays_key(sorted(day for day, of_day in hours.items() if of_day and of_day.includes(span[0])))
+    return format_weekdays_key(
+        sorted(day for day, of_day in hours.items() if of_day and of_day.includes(span[0]))
+    )

@@ -19,11 +19,11 @@ from pydantic_core import PydanticCustomError
 from journeysim.journey import (
     Distribution,
     Journey,
-    look_up,
+    get_nested,
+    join_path,
     parse_duration,
-    path_of,
-    scaled_distribution,
-    scaled_duration,
+    scale_distribution,
+    scale_duration,
 )
 from journeysim.language import filled, marked
 from journeysim.market import OURS, list_parameters
@@ -108,7 +108,7 @@ class Spot:
     @property
     def path(self) -> str:
         """As ``--set`` and ``--vary`` take it."""
-        return path_of("branches", self.branch, *self.loc) if self.branch else path_of(*self.loc)
+        return join_path("branches", self.branch, *self.loc) if self.branch else join_path(*self.loc)
 
     def journey(self, option: Option) -> Journey:
         """The branch's map in an option."""
@@ -118,10 +118,10 @@ class Spot:
         """The plain data that an option has there, else ``default``; `CannotMove` where there is neither."""
         if self.loc[0] == "behaviour":
             known = {constant.path: constant.value for constant in list_parameters(option.behaviour)}
-            value: Any = known.get(path_of(*self.loc[1:]))
+            value: Any = known.get(join_path(*self.loc[1:]))
         else:
             journey = self.journey(option)
-            value = look_up(journey.document.data, self.loc)
+            value = get_nested(journey.document.data, self.loc)
             if value is None and self.loc[2:] == ("count",) and self.loc[1] in journey.staff:
                 value = journey.count_of(self.loc[1])
         value = default if value is None else value
@@ -195,7 +195,7 @@ class Durations(Parameter):
         for spot in (self.spot, *self.also):
             data = spot.data(option)
             try:
-                scaled = scaled_distribution(spot.distribution(option), data, factor)
+                scaled = scale_distribution(spot.distribution(option), data, factor)
             except ValueError as error:
                 raise CannotMove(error.args[0]) from None
             if scaled != data:
@@ -310,7 +310,7 @@ class Amount(Parameter):
         value = self._value(option)
         if isinstance(value, str):
             duration = (
-                scaled_duration(value, move.of(1.0))
+                scale_duration(value, move.of(1.0))
                 if move.how is How.TIMES
                 else f"{_parsed(move.amount) + (_parsed(value) if move.how is How.PLUS else 0):.12g} min"
             )

@@ -21,7 +21,7 @@ from journeysim.errors import InputError, nearest, read_all, show
 from journeysim.experience import SELF_SERVICE_CHANNELS, ExperienceRules
 from journeysim.journey import (
     Journey,
-    look_up,
+    get_nested,
     parse_document,
     parse_duration,
     split_path,
@@ -118,7 +118,7 @@ def _written(option: Option, numbers: _Numbers) -> Iterator[Parameter]:
     ):
         for name in getattr(journey, loc[0]) if "*" in loc else [""]:
             spot = Spot(tuple(name if part == "*" else part for part in loc), branch)
-            if look_up(journey.document.data, spot.loc):
+            if get_nested(journey.document.data, spot.loc):
                 named = _(title).format(segment=name, place=name, queue=name, group=name)
                 yield number(spot, kind, named, *limits)
 
@@ -444,7 +444,7 @@ def _route(where: Spot, number: int, target: str, onward: str) -> Parameter:
 
     def shares(option: Option) -> Shares:
         rules = where.data(option)
-        if look_up(rules, loc) is None:
+        if get_nested(rules, loc) is None:
             raise CannotMove(marked("the option has other routes"))
         value = rules[number][key]
         return {"": dict(value) if target else {"": value, "not taken": 1 - value}}

@@ -24,7 +24,7 @@ from journeysim.answer import (
     values_by_metric,
 )
 from journeysim.errors import Problem
-from journeysim.journey import MAX_NAME_LENGTH, has_outcomes, has_values, split_path
+from journeysim.journey import MAX_NAME_LENGTH, has_outcome_values, has_outcomes, split_path
 from journeysim.language import Language, _, speaking
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, Scenario, changes_with, kept_text, load_scenario
@@ -45,13 +45,15 @@ def usual_metric(scenario: Scenario) -> str:
     if baseline.market is not None:
         return WORTH if earns_money(baseline) else CUSTOMERS
     if has_outcomes(baseline.journey):
-        return NET if has_values(baseline.journey) else SUCCESSES
+        return NET if has_outcome_values(baseline.journey) else SUCCESSES
     return IN_TIME
 
 
 def earns_money(option: Option) -> bool:
     """Whether an option's customers have margins or the outcomes of its cases have values."""
-    return (option.market is not None and bool(option.market.margins().any())) or has_values(option.journey)
+    return (option.market is not None and bool(option.market.margins().any())) or has_outcome_values(
+        option.journey
+    )
 
 
 def name_in_messages(scenario: Scenario | str | Path, name: str | None) -> str:

@@ -29,7 +29,7 @@ from journeysim.answer import (
 from journeysim.answer.uncertainty import learnable, only_prices
 from journeysim.errors import InputError, Problem, nearest, refuse
 from journeysim.files import write_parquet
-from journeysim.journey import split_path, touches
+from journeysim.journey import overlaps_any, split_path
 from journeysim.language import (
     Language,
     _,
@@ -376,7 +376,9 @@ def _planned_end(
     for side, end in zip(sides, moved, strict=True):
         changes_of_side = scenario.resolved["options"].get(side.name, {}).get("set", {})
         settings = [tuple(split_path(path)) for path in changes_of_side]
-        if move.how is How.TO and any(touches(tuple(split_path(path)), settings) for path in end.patches):
+        if move.how is How.TO and any(
+            overlaps_any(tuple(split_path(path)), settings) for path in end.patches
+        ):
             raise CannotMove(
                 marked("an option sets this itself: give steps or factors, such as -1..+1 or x0.8..x1.2")
             )

@@ -16,7 +16,7 @@ from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
 from journeysim.calibration.maps.usual_rosters import as_shifts
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
-from journeysim.journey import load_journey, show_span
+from journeysim.journey import format_span, load_journey
 from journeysim.journey.calendar.days import parse_spans
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
@@ -55,7 +55,7 @@ def test_inferred_opening_hours_are_read_back_as_written():
         slots = [slot for first, last in edges.reshape(-1, 2) for slot in range(first, last)] * 30
         came = [datetime.combine(monday, time()) + timedelta(minutes=30 * int(slot)) for slot in slots]
         spans = arrivals_by_day(pl.DataFrame({"date": monday, "came": came}), ()).opened(0)
-        assert parse_spans(", ".join(map(show_span, spans))) == spans
+        assert parse_spans(", ".join(map(format_span, spans))) == spans
         assert all(any(opens <= 30 * slot < closes for opens, closes in spans) for slot in set(slots))
 
 

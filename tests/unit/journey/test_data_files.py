@@ -15,7 +15,7 @@ import pytest
 from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey, arrival_mix, load_journey, parse_journey
+from journeysim.journey import Journey, compute_arrival_mix, load_journey, parse_journey
 
 LOG: Data = {"file": "log.csv", "time": "at", "segment": "who", "need": "why"}
 
@@ -77,7 +77,7 @@ def test_recorded_arrivals_of_a_csv_file(tmp_path: Path) -> None:
     assert recorded.need.tolist() == [0, 1, 0]
     assert np.isnan(recorded.observed_wait_min).tolist() == [False, True, False]
     assert recorded.observed_outcome == ("served", "reneged", "")
-    assert arrival_mix(journey) == pytest.approx(np.array([[1, 1], [1, 0]]) / 3)
+    assert compute_arrival_mix(journey) == pytest.approx(np.array([[1, 1], [1, 0]]) / 3)
     assert journey.arrivals.per_hour is None
 
 
@@ -145,7 +145,7 @@ def test_what_the_log_does_not_say_needs_shares(tmp_path: Path) -> None:
     journey = load(tmp_path, shared)
     assert journey.arrivals.recorded is not None
     assert journey.arrivals.recorded.segment is None
-    assert arrival_mix(journey) == pytest.approx(np.array([[0.375, 0.375], [0.125, 0.125]]))
+    assert compute_arrival_mix(journey) == pytest.approx(np.array([[0.375, 0.375], [0.125, 0.125]]))
 
 
 def test_a_patched_map_reads_its_log_again(tmp_path: Path) -> None:

@@ -12,8 +12,8 @@ import pytest
 from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError, Problem
-from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, arrival_mix, load_journey
-from journeysim.journey.checks.day_texts import calendar_text
+from journeysim.journey import BookedArrivals, Journey, RecordedArrivals, compute_arrival_mix, load_journey
+from journeysim.journey.checks.day_texts import format_calendar
 
 MONDAY = date(2027, 1, 4)
 BOOKED: Data = {"file": "booked.csv", "time": "slot"}
@@ -279,14 +279,14 @@ def test_bookings_with_dates_bring_work_on_these_alone(folder: Folder) -> None:
     assert folder.warnings(data) == [f"{overload} on days with appointments"]
     data["days"], data["staff"]["advisers"]["absent"] = {"busy day": "12th"}, {"busy day": 0}
     assert folder.warnings(data) == [f"{overload} on busy day"]
-    calendar = calendar_text(folder.read(data), MONDAY).splitlines()
+    calendar = format_calendar(folder.read(data), MONDAY).splitlines()
     assert [line.split("customers")[0].split()[-1] for line in calendar[:5]] == ["16"] * 5
     assert calendar[8] == "  tue 2027-01-12  09:00-17:00    26 customers  advisers 1  (busy day)"
 
 
 def test_a_calendar_counts_who_came_on_a_date_of_a_log(folder: Folder) -> None:
     folder.write("log.csv", "at", "2027-01-04 10:00", "2027-01-05 10:00", "2027-01-05 11:00")
-    calendar = calendar_text(folder.read(branch(arrivals={"from_log": LOG})), MONDAY).splitlines()
+    calendar = format_calendar(folder.read(branch(arrivals={"from_log": LOG})), MONDAY).splitlines()
     assert [line.split()[3] for line in calendar[:3]] == ["1", "2", "0"]
 
 
@@ -294,7 +294,7 @@ def test_bookings_have_kinds_of_their_own(folder: Folder) -> None:
     folder.write("booked.csv", "slot,what", *["09:15,loan"] * 8)
     data = branch(arrivals={"per_hour": 1, "appointments": {**BOOKED, "need": "what"}})
     # Eight a day by shares, and eight that are all loans.
-    mix = arrival_mix(folder.read(data))
+    mix = compute_arrival_mix(folder.read(data))
     assert mix.ravel().tolist() == pytest.approx([0.36, 0.54, 0.04, 0.06])
 
 

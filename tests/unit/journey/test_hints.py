@@ -25,7 +25,7 @@ from tests.unit.journey.yaml import test_hints
 import journeysim.journey
 from journeysim.cli.new_branch import new
 from journeysim.errors import InputError, Problem
-from journeysim.journey import absent_days, parse_journey, patch_from_setting, split_path
+from journeysim.journey import parse_journey, parse_setting, split_path, warn_of_unused_day_names
 from journeysim.language import Filled
 from journeysim.scenario import load_scenario
 
@@ -54,7 +54,7 @@ def as_setting(folder: Path, setting: str) -> Iterable[Problem]:
 
 def with_setting(_: Path, written: tuple[Changes, str]) -> Iterable[Problem]:
     changes, setting = written
-    patch = patch_from_setting(setting)
+    patch = parse_setting(setting)
     return parse_journey(changed(*changes), "map.yaml").patched({patch.path: patch.value}).warnings
 
 
@@ -68,7 +68,7 @@ def in_scenario(folder: Path, text: str) -> Iterable[Problem]:
 
 def in_run(_: Path, days: int) -> Iterable[Problem]:
     journey = parse_journey(changed((HOURS, f"days: {{pay day: 10th}}\n{HOURS}")))
-    return absent_days(journey, date(2027, 1, 4), date(2027, 1, 3 + days))
+    return warn_of_unused_day_names(journey, date(2027, 1, 4), date(2027, 1, 3 + days))
 
 
 HOURS = "hours: {open: 09:00, close: 17:00, at_close: serve}"

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey, load_journey, work_on
+from journeysim.journey import Journey, list_daily_work, load_journey
 from journeysim.scenario import with_leave_in_file
 
 MONDAY, TUESDAY = date(2027, 2, 1), date(2027, 2, 2)
@@ -50,7 +50,9 @@ def read(folder: Path, rows: str, text: str = MAP) -> Journey:
 
 
 def at_work(journey: Journey, group: str, day: date) -> dict[int | str, tuple[int, int]]:
-    return {work.person: (work.spans[0][0], work.spans[-1][1]) for work in work_on(journey, group, day)}
+    return {
+        work.person: (work.spans[0][0], work.spans[-1][1]) for work in list_daily_work(journey, group, day)
+    }
 
 
 def test_a_row_is_the_duty_of_whom_it_names_and_each_group_has_its_own_people(tmp_path: Path) -> None:

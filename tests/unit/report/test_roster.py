@@ -9,7 +9,7 @@ from python_calamine import load_workbook
 from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer import run
-from journeysim.journey import load_journey, usual_duties
+from journeysim.journey import find_typical_duties, load_journey
 from journeysim.report import export, write_workbook
 from journeysim.report.roster import roster_table, wall_roster
 from journeysim.scenario import what_if
@@ -60,7 +60,7 @@ def test_a_shift_on_a_chinese_weekday_is_one_of_the_usual_week(own_days, heading
     text = MAP.replace("on: sat}", "on: 周六}") + f"days: {{{own_days}}}\n"
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
     week = [date(2027, 1, 4 + number) for number in range(6)]
-    assert list(usual_duties(load_journey(tmp_path / "map.yaml"), week)) == headings
+    assert list(find_typical_duties(load_journey(tmp_path / "map.yaml"), week)) == headings
 
 
 def test_the_workbook_has_it_as_a_page_to_print(finished, tmp_path):

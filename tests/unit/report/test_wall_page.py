@@ -9,7 +9,7 @@ import pytest
 from python_calamine import load_workbook
 
 from journeysim.errors import InputError
-from journeysim.journey import load_journey, value_at
+from journeysim.journey import get_step_value, load_journey
 from journeysim.report import write_week
 
 MONDAY = date(2027, 2, 1)
@@ -129,7 +129,7 @@ def test_a_map_reads_the_workbook_back_with_its_breaks_and_what_somebody_changed
             then, now = journey.roster_on(group, day), again.roster_on(group, day)
             closes = 750 if number == 5 else 1020
             for minute in range(540, closes, 15):
-                assert value_at(then, minute) == value_at(now, minute), (group, day, minute)
+                assert get_step_value(then, minute) == get_step_value(now, minute), (group, day, minute)
 
 
 def test_a_week_without_an_open_day_is_refused(path):

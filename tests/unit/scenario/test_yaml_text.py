@@ -5,7 +5,7 @@ from hypothesis import given, strategies as st
 
 from journeysim.files import to_yaml
 from journeysim.journey import parse_document
-from journeysim.journey.schema.patches import plain
+from journeysim.journey.schema.patches import to_plain_data
 
 TRICKY = """\
 no|12:30|09:00|0o17|1e3|.5|null|~|true|2027-01-04|- a|a: b|#x|<<|6 min|a  b| a|柜台|柜台 二|é|=|{}|[]|*a|&a|!a
@@ -27,7 +27,7 @@ documents = st.dictionaries(
 
 
 @pytest.mark.slow
-@given(documents.map(plain))
+@given(documents.map(to_plain_data))
 def test_round_trip(data):
     assert parse_document(to_yaml(data), "x.yaml").data == data
 

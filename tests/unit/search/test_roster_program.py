@@ -10,7 +10,7 @@ from itertools import pairwise
 import numpy as np
 import pytest
 
-from journeysim.journey import Lack
+from journeysim.journey import RosterViolation
 from journeysim.search import ShiftRule
 from journeysim.search.staffing.curves import Curves
 from journeysim.search.staffing.program import IntegerProgram, cheapest
@@ -181,13 +181,13 @@ def test_people_have_their_hours_their_days_and_lunch_in_turn() -> None:
     [
         (
             [names(days=1, hours=7.5)[0], away(names(days=1)[3], "2027-02-01")],
-            Lack("open and close", "2027-02-01", 1, "", 540),
+            RosterViolation("open and close", "2027-02-01", 1, "", 540),
         ),
-        (names(days=1, hours=60), Lack("hours", "", 52, "Anna")),
+        (names(days=1, hours=60), RosterViolation("hours", "", 52, "Anna")),
         ([*names(days=1, keys=1, hours=7.5)[1:], away(names(keys=1, days=1)[0], "2027-02-01")], "keys"),
     ],
 )
-def test_what_cannot_be_held_is_named(people: list[Worker], lack: Lack | str) -> None:
+def test_what_cannot_be_held_is_named(people: list[Worker], lack: RosterViolation | str) -> None:
     lacks = solved(problem(LENGTHS, people), {"till": 1}, 0.8).lacks
     assert lack in lacks or lack in {found.rule for found in lacks}
 

@@ -20,7 +20,7 @@ from journeysim.journey import Journey, load_journey
 from journeysim.running import Execution
 from journeysim.scenario import on_other_days, what_if, write_shifts
 from journeysim.search import Illness, ShiftRule, Staffing, Target, staff
-from journeysim.search.staffing import Lack
+from journeysim.search.staffing import RosterViolation
 from journeysim.search.staffing.curves import judged_steps
 from journeysim.search.staffing.roster_problem import RosterRules, workers_on, works_on
 from journeysim.search.staffing.search import _RosterSearch
@@ -179,8 +179,8 @@ def test_a_week_is_planned_by_date_for_the_people_of_the_map(staffing: Staffing)
 
 
 def test_what_the_roster_lacks_is_said_by_day_and_hours(staffing: Staffing) -> None:
-    lacks = [Lack("on duty", "2027-02-02", 1, "desk", at) for at in (540, 570, 900)]
-    lacks += [Lack("hours", "", 4, name) for name in ("Anna", "Ben")]
+    lacks = [RosterViolation("on duty", "2027-02-02", 1, "desk", at) for at in (540, 570, 900)]
+    lacks += [RosterViolation("hours", "", 4, name) for name in ("Anna", "Ben")]
     text = " ".join(staffing_text(replace(staffing, plan=replace(staffing.plan, lacks=tuple(lacks)))).split())
     assert "tue 02-02 at 09:00-10:00, 15:00-15:30: nobody is left for desk." in text
     assert "Fewer hours than agreed: Anna 4, Ben 4." in text

@@ -18,11 +18,11 @@ from journeysim.identity_key import Same
 from journeysim.journey import (
     Distribution,
     Journey,
-    contacts_of_cases,
+    compute_case_contacts,
+    compute_fundamental_matrix,
+    find_arriving_kinds,
     has_outcomes,
-    kinds_who_come,
-    rule_shares,
-    steps_per_visit,
+    iter_rule_shares,
 )
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
@@ -125,7 +125,7 @@ def _count_closed_weekdays(journey: Journey) -> int:
 
 def _estimate_geometric_warm_up(journey: Journey) -> int:
     """Estimate the warm-up from the need with most contacts, each equally likely to be the last."""
-    contacts, delay_days = contacts_of_cases(journey)
+    contacts, delay_days = compute_case_contacts(journey)
     if contacts <= 1:
         return 0
     if not np.isfinite(contacts):
@@ -135,7 +135,7 @@ def _estimate_geometric_warm_up(journey: Journey) -> int:
 
 def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int) -> int:
     """Return the age of cases by which all but a share of the contacts after each delay have taken place."""
-    follow_ups, arriving_classes = compile_map(journey).follow_ups, kinds_who_come(journey)
+    follow_ups, arriving_classes = compile_map(journey).follow_ups, find_arriving_kinds(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
     cached: dict[tuple[bytes, ...], int] = {}
     for number, kind in enumerate(kinds):
@@ -160,7 +160,7 @@ def _compute_transitions(
         for failed in (False, True):
             point = journey.touchpoints[follow_up.origin]
             follow_up_route = follow_up.rule, names[follow_up.touchpoint]
-            routes = rule_shares(point, segment, need, failed_before=failed)
+            routes = iter_rule_shares(point, segment, need, failed_before=failed)
             yield (1 - point.fails) * sum(
                 w.share for w in routes if (w.position, w.target) == follow_up_route
             )
@@ -168,7 +168,7 @@ def _compute_transitions(
     transition = np.zeros((2 * len(names), len(follow_ups)))
     for column, follow_up in enumerate(follow_ups):
         transition[names.index(follow_up.origin) :: len(names), column] = list(iter_probabilities(follow_up))
-    from_state = np.round(steps_per_visit(journey, segment, need) @ transition, 9)
+    from_state = np.round(compute_fundamental_matrix(journey, segment, need) @ transition, 9)
     return from_state[names.index(journey.needs[need].start)], from_state[[f.touchpoint for f in follow_ups]]
 
 

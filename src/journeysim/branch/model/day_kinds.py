@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import date
 
 from journeysim.branch.model.day_plan import DayPlan, OpenDay, plan_day
-from journeysim.journey import Journey, is_weekdays, terms_of, weekdays_alike, weekdays_key
+from journeysim.journey import Journey, format_weekdays_key, group_weekdays, is_weekday_term, parse_day_terms
 
 _DATE_PATTERN = re.compile(r"\d{4}-\d\d-\d\d.*")
 _TAG_SEPARATOR = "\x1f"
@@ -34,10 +34,10 @@ def classify_dates(
     """
     calendar, open_dates = journey.calendar, [day for day in dates if journey.hours_on(day) is not None]
     terms = dict.fromkeys(
-        term for key in (*extra_keys, *journey.day_keys) for term in terms_of(key, journey.days)
+        term for key in (*extra_keys, *journey.day_keys) for term in parse_day_terms(key, journey.days)
     )
     single = [term for term in terms if _DATE_PATTERN.fullmatch(term)]
-    words = [term for term in terms if term not in single and not is_weekdays(term)]
+    words = [term for term in terms if term not in single and not is_weekday_term(term)]
     kinds: dict[date, str] = {}
     weekday_plans: dict[int, DayPlan | None] = dict.fromkeys(day.weekday() for day in open_dates)
     for day in open_dates:
@@ -50,7 +50,9 @@ def classify_dates(
                 plan = replace(plan, rate_ticks=(), rates=())
             weekday_plans[day.weekday()] = plan
     names = {
-        weekday: weekdays_key(group) for group in weekdays_alike(weekday_plans).values() for weekday in group
+        weekday: format_weekdays_key(group)
+        for group in group_weekdays(weekday_plans).values()
+        for weekday in group
     }
     kinds = {day: kinds.get(day, names[day.weekday()]) for day in open_dates}
     return kinds if len(set(kinds.values())) > 1 else {}

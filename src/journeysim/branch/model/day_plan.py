@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.identity_key import Same
-from journeysim.journey import Journey, Person, Span, Steps, value_at
+from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value
 from journeysim.units import MINUTES_PER_DAY, BoolArray, FloatArray, IntArray, array_to_ticks, to_ticks
 
 TICKS_PER_DAY = to_ticks(MINUTES_PER_DAY)
@@ -215,9 +215,9 @@ def _build_day_plan(journey: Journey, day: date) -> DayPlan | None:
 def _intern_day_plan(
     spans: tuple[Span, ...],
     serves_after_close: bool,
-    rates: Steps,
-    rosters: tuple[Steps, ...],
-    full_rosters: tuple[Steps, ...],
+    rates: StepFunction,
+    rosters: tuple[StepFunction, ...],
+    full_rosters: tuple[StepFunction, ...],
 ) -> DayPlan:
     """Dates that are alike share one plan, and so are drawn together."""
     opens, closes = to_ticks(spans[0][0]), to_ticks(spans[-1][1])
@@ -242,7 +242,7 @@ def _intern_day_plan(
 
 
 def build_roster_with_absences(
-    journey: Journey, group: str, day: date, get_absentees: Callable[[date], Collection[Person]]
+    journey: Journey, group: str, day: date, get_absentees: Callable[[date], Collection[StaffMemberId]]
 ) -> ServerSchedule:
     """Servers of a group on duty on an open date while some are ill; see `StaffGroup.roster_on`."""
     hours = journey.hours_on(day)
@@ -258,14 +258,14 @@ _CLOSING_GRACE_MIN = 5
 """Assumption: the last of a group to go stays for those inside if closing is at most so many minutes away."""
 
 
-def _bridge_roster_gaps(steps: Steps, pauses: Iterable[Span], closes: int) -> Steps:
+def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int) -> StepFunction:
     """The roster if nobody came or went between two parts of a day, and nobody left who is still needed."""
     inside = [step for step in steps if step[0] < closes]
     if inside and inside[-1][1] == 0 and inside[-1][0] >= closes - _CLOSING_GRACE_MIN:
         steps = tuple(inside[:-1])
     for shut, opened in pauses:
         others = [step for step in steps if not shut <= step[0] <= opened]
-        steps = tuple(sorted([*others, (opened, value_at(steps, opened))]))
+        steps = tuple(sorted([*others, (opened, get_step_value(steps, opened))]))
     return steps
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from journeysim.journey import BUILT_IN_OUTCOMES, LEAVE, Journey, reachable_rules, tracked_needs
+from journeysim.journey import BUILT_IN_OUTCOMES, LEAVE, Journey, flag_tracked_needs, iter_reachable_rules
 
 _WITHDRAWN, _UNSERVED, _OTHER = BUILT_IN_OUTCOMES
 _QUEUE_OUTCOMES = ("balked", "reneged", "rejected", "closed", "in_progress")
@@ -25,8 +25,8 @@ def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
     reports all of them, so that one in which a cause does not occur counts as 0 in the mean.
     """
     causes: dict[str, list[str]] = {}
-    for need, is_tracked in zip(journey.needs, tracked_needs(journey), strict=True):
-        for name, _, rule in reachable_rules(journey, need) if is_tracked else ():
+    for need, is_tracked in zip(journey.needs, flag_tracked_needs(journey), strict=True):
+        for name, _, rule in iter_reachable_rules(journey, need) if is_tracked else ():
             rule_outcomes = [rule.outcome] if rule.outcome and LEAVE in dict(rule.targets) else []
             causes.setdefault(name, []).extend([_WITHDRAWN] if rule.after is not None else rule_outcomes)
     exits = []

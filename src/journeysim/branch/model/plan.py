@@ -27,10 +27,10 @@ from journeysim.journey import (
     Queue,
     RecordedArrivals,
     Touchpoint,
-    arrival_mix,
-    courtesies,
-    expected_case_visits,
-    tracked_needs,
+    compute_arrival_mix,
+    compute_case_steps,
+    find_skippable_touchpoints,
+    flag_tracked_needs,
 )
 from journeysim.units import LONGEST, BoolArray, FloatArray, IntArray, to_ticks
 
@@ -205,7 +205,7 @@ def compile_map(journey: Journey) -> BranchPlan:
 def _compile_map(key: Same) -> BranchPlan:
     (journey,) = key.objects
     follow_ups = find_follow_ups(journey)
-    expected = arrival_mix(journey).ravel() * expected_case_visits(journey)
+    expected = compute_arrival_mix(journey).ravel() * compute_case_steps(journey)
     return BranchPlan(
         segments=tuple(journey.segments),
         needs=tuple(journey.needs),
@@ -219,7 +219,7 @@ def _compile_map(key: Same) -> BranchPlan:
             NamedOutcome(name, outcome.kind, outcome.value if outcome.kind else 0.0)
             for name, outcome in journey.outcomes.items()
         ),
-        is_tracked=np.array(tracked_needs(journey)),
+        is_tracked=np.array(flag_tracked_needs(journey)),
         exits=list_possible_exits(journey),
         starting_lines=_compile_starting_lines(journey),
         appointments=journey.arrivals.appointments,
@@ -247,7 +247,7 @@ def _compile_map(key: Same) -> BranchPlan:
 
 
 def _compile_touchpoints(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> tuple[TouchpointPlan, ...]:
-    classes, courtesy_names = _list_customer_classes(journey), courtesies(journey.touchpoints)
+    classes, courtesy_names = _list_customer_classes(journey), find_skippable_touchpoints(journey.touchpoints)
     plans = []
     for name, point in journey.touchpoints.items():
         queues = _find_queue_indices(journey, point)

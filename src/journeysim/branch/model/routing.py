@@ -13,7 +13,7 @@ from itertools import product
 
 import numpy as np
 
-from journeysim.journey import Distribution, Journey, Touchpoint, holds, shares_of
+from journeysim.journey import Distribution, Journey, Touchpoint, rule_applies, to_target_shares
 from journeysim.units import FloatArray, IntArray, to_ticks
 
 LEAVE = -1
@@ -148,11 +148,11 @@ def compile_route(
             applying = [
                 (rule.probability, [(encode(position, target), share) for target, share in rule.targets])
                 for position, rule in enumerate(touchpoint.next)
-                if holds(rule, segment, need, failed_before=failed, waited_min=waited_min)
+                if rule_applies(rule, segment, need, failed_before=failed, waited_min=waited_min)
             ]
             splits.append(_partition_unit_interval(applying))
         reneged_targets = [
-            (number.get(target, LEAVE), share) for target, share in shares_of(touchpoint.if_reneged)
+            (number.get(target, LEAVE), share) for target, share in to_target_shares(touchpoint.if_reneged)
         ]
         splits.append(_partition_unit_interval([(1.0, reneged_targets)]))
     width = max(len(split) for split in splits)

@@ -12,7 +12,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import OpenDay, ServerSchedule, build_roster_with_absences
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
-from journeysim.journey import Journey, Person
+from journeysim.journey import Journey, StaffMemberId
 
 
 def rosters_after_absence(
@@ -38,9 +38,9 @@ def rosters_after_absence(
     if not any(journey.staff[name].sick for name in groups):
         return {}
     first = days[0].date - timedelta(days=days[0].number)
-    cached: dict[date, dict[str, set[Person]]] = {}
+    cached: dict[date, dict[str, set[StaffMemberId]]] = {}
 
-    def get_absentees(day: date) -> dict[str, set[Person]]:
+    def get_absentees(day: date) -> dict[str, set[StaffMemberId]]:
         if day not in cached:
             cached[day] = _draw_absentees(journey, groups, day, (day - first).days, streams)
         return cached[day]
@@ -56,7 +56,7 @@ def rosters_after_absence(
 
 def _draw_absentees(
     journey: Journey, groups: Sequence[str], day: date, number: int, streams: RandomStreams
-) -> dict[str, set[Person]]:
+) -> dict[str, set[StaffMemberId]]:
     """Who of each group is missing on a date: the ill, and colleagues who stand in for a whole group."""
     hours = journey.hours_on(day)
     people = {name: journey.staff[name].people_on(journey.calendar, day, hours) for name in groups}
@@ -69,7 +69,7 @@ def _draw_absentees(
     tags = np.array([hash_name(text) for text, _ in identities], dtype=np.uint32)
     numbers = np.array([number for _, number in identities], dtype=np.int64)
     uniforms = streams.uniforms("sick", DrawId.of(numbers, tags, np.full(len(all_staff), number)))
-    absent: dict[str, set[Person]] = {name: set() for name in groups}
+    absent: dict[str, set[StaffMemberId]] = {name: set() for name in groups}
     for (name, person), u in zip(all_staff, uniforms.tolist(), strict=True):
         if u < (journey.staff[name].sick or 0):
             absent[name].add(person)

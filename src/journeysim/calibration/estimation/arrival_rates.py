@@ -15,7 +15,7 @@ from scipy import special
 
 from journeysim.calibration.estimation.likelihoods import Measured, Z
 from journeysim.calibration.estimation.presence import numbers_of
-from journeysim.journey import Span, is_public_holiday, is_worked_weekend, is_working_day, ordinal
+from journeysim.journey import Span, format_ordinal, is_public_holiday, is_working_day, is_working_weekend
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, IntArray
 
 HALF_HOURS = 96
@@ -335,7 +335,7 @@ def _keys(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]
     months = sorted({day.replace(day=1) for day in dates})
     lasts = [(month + timedelta(days=31)).replace(day=1) - timedelta(days=1) for month in months]
     terms = {"last day": lasts} | {
-        ordinal(number): [last.replace(day=number) for last in lasts if number <= last.day]
+        format_ordinal(number): [last.replace(day=number) for last in lasts if number <= last.day]
         for number in range(1, 32)
     }
     for term, days in terms.items():
@@ -355,7 +355,7 @@ def _keys(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]
 def _beside_holidays(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]]]:
     """Public holidays, the working days before and after them, and weekends that are worked for them."""
     holidays = [day for day in dates if is_public_holiday(country, day)]
-    worked = [day for day in dates if is_worked_weekend(country, day)]
+    worked = [day for day in dates if is_working_weekend(country, day)]
     bank_days = [day for day in dates if is_working_day(country, day)]
     around = [
         (before, after)

@@ -14,7 +14,7 @@ import polars as pl
 
 from journeysim.calibration.estimation.arrival_rates import BUSY_FROM, HALF_HOURS, by_half_hour
 from journeysim.calibration.estimation.likelihoods import FEWEST
-from journeysim.journey import EVERY_WEEKDAY, Journey, value_at
+from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
 from journeysim.language import filled, marked
 from journeysim.units import FloatArray, IntArray, show_end, show_time
 
@@ -118,7 +118,9 @@ class Change:
             text = filled(sentence, self.need)
         if self.what is Changed.SHARE:
             text = filled("{}, unlike in other branches", text)
-        return text if self.weekday is None else filled("on {} {}", filled(EVERY_WEEKDAY[self.weekday]), text)
+        return (
+            text if self.weekday is None else filled("on {} {}", filled(WEEKDAY_PLURALS[self.weekday]), text)
+        )
 
 
 def changes_in(tickets: pl.DataFrame) -> tuple[Change, ...]:
@@ -174,7 +176,7 @@ def changes_from(journey: Journey, tickets: pl.DataFrame) -> tuple[Change, ...]:
     middle = range(15, 30 * HALF_HOURS, 30)
     per_hour = {day: journey.per_hour_on(day) for day in opened}
     usual = [
-        [value_at(per_hour[day], at) / 2 * hours.includes(at) for at in middle]
+        [get_step_value(per_hour[day], at) / 2 * hours.includes(at) for at in middle]
         for day, hours in opened.items()
     ]
     counts = np.vstack([np.array(usual).reshape(-1, HALF_HOURS), by_half_hour(tickets, dates, "arrived")])

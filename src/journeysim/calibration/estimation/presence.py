@@ -12,7 +12,7 @@ import numpy as np
 import polars as pl
 from scipy.ndimage import grey_closing, maximum_filter1d
 
-from journeysim.journey import Span, joined
+from journeysim.journey import Span, merge_overlapping_sets
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 DAY_S = 86_400
@@ -111,7 +111,7 @@ class Presence:
         rows = [chosen is None or day in chosen for day in self.dates]
         of_days = self.people[:, rows]
         counts = np.floor(np.median(_in_half_hours(of_days), axis=1) + 0.5).astype(np.int64)
-        for pool in joined(map(frozenset, lines or ())):
+        for pool in merge_overlapping_sets(map(frozenset, lines or ())):
             together = [number for number, own in enumerate(lines or ()) if not pool.isdisjoint(own)]
             if len(together) > 1:
                 known = None if self.known is None else self.known[together][:, rows]
@@ -157,7 +157,7 @@ def on_duty(
     waited = np.stack([moments.waiting[takes].any(axis=0) for takes in moments.takes])
     weekday = np.array([day.weekday() for day in dates])
     people = np.stack([_of_group(busy, own, weekday) for busy, own in zip(moments.busy, waited, strict=True)])
-    for pool in joined(groups.values()):
+    for pool in merge_overlapping_sets(groups.values()):
         of_pool = np.array([not pool.isdisjoint(lines) for lines in groups.values()])
         nobody = (people[of_pool].sum(axis=0) == 0) & ~waited[of_pool].any(axis=0)
         people[of_pool.argmax(), nobody] = 1

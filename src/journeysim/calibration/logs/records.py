@@ -32,7 +32,13 @@ from journeysim.calibration.logs.ticket_rules import (
 )
 from journeysim.errors import InputError, OpenQuestion, Problem, nearest
 from journeysim.examples import found_records
-from journeysim.journey import MAX_KINDS, holiday_name, is_public_holiday, is_worked_weekend, nearest_name
+from journeysim.journey import (
+    MAX_KINDS,
+    get_holiday_name,
+    is_public_holiday,
+    is_working_weekend,
+    sanitise_name,
+)
 from journeysim.language import filled, marked, one_text
 from journeysim.tables import (
     NOBODY,
@@ -407,7 +413,7 @@ def with_map_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
     changed = []
     for key in columns:
         written = rows[key].drop_nulls().value_counts().sort("count", key, descending=[True, False])[key]
-        names = {_plain(name): nearest_name(name) for name in written.reverse()}
+        names = {_plain(name): sanitise_name(name) for name in written.reverse()}
         changed.append(pl.col(key).replace({name: names[_plain(name)] for name in written}))
     return rows.with_columns(changed)
 
@@ -483,7 +489,7 @@ def _odd_days(
     dates = counts["date"].to_list() if country else []
     holidays = [day for day in dates if is_public_holiday(country, day)]
     # Where the branch is closed on others, they tell nothing of a usual weekend.
-    opened = {day.weekday() for day in dates if not is_worked_weekend(country, day)}
+    opened = {day.weekday() for day in dates if not is_working_weekend(country, day)}
     exchanged = [day for day in dates if day.weekday() not in opened] if opened else []
     worked = counts.filter(pl.col("date").is_in(exchanged))
     odd = counts.filter(
@@ -522,5 +528,5 @@ def _odd_days(
 
 def _named_holidays(holidays: Sequence[date], country: str) -> pl.Expr:
     """Dates with what is celebrated: ``2026-10-01 National Day``."""
-    names = {day: f"{day} {holiday_name(country, day)}".rstrip() for day in holidays}
+    names = {day: f"{day} {get_holiday_name(country, day)}".rstrip() for day in holidays}
     return pl.col("date").replace_strict(names, default="", return_dtype=pl.String)

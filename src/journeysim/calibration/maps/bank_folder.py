@@ -20,7 +20,7 @@ from pydantic import Field, ValidationError
 
 from journeysim.errors import InputError
 from journeysim.files import cannot_write, make_folder, write_whole
-from journeysim.journey import PositiveDuration, Strictly, problems_from, read_document
+from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
 from journeysim.language import filled, in_a_row, marked
 from journeysim.tables import OWN_NAMES, branch_key
 
@@ -85,7 +85,7 @@ def exports_in(bank: Path) -> list[Path]:
     return files
 
 
-class BankSettings(Strictly):
+class BankSettings(StrictModel):
     """What only people know of a bank's branches: ``bank.yaml``."""
 
     moved: dict[str, str] = Field(
@@ -123,7 +123,7 @@ def settings_of(bank: Path) -> BankSettings:
     try:
         return BankSettings.model_validate(document.data or {})
     except ValidationError as error:
-        raise InputError(problems_from(error, document, BankSettings)) from None
+        raise InputError(convert_validation_error(error, document, BankSettings)) from None
 
 
 def unknown_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:

@@ -35,11 +35,11 @@ from journeysim.journey import (
     LIMITATION_TEXTS,
     TRUST_TEXTS,
     Trust,
+    format_date_range,
+    format_span,
+    format_weekdays_key,
+    group_weekdays,
     parse_leniently,
-    period,
-    show_span,
-    weekdays_alike,
-    weekdays_key,
 )
 from journeysim.language import Language, LanguageOfMap, _, marked, speaking, spoken_language
 from journeysim.tables import write_csv
@@ -157,7 +157,7 @@ class MapText:
     def _head(self) -> Iterator[Entry]:
         fit = self.fit
         days = _("{:,} customers on {} usual days, {}.").format(
-            fit.customers, len(fit.dates), period(fit.dates[0], fit.dates[-1])
+            fit.customers, len(fit.dates), format_date_range(fit.dates[0], fit.dates[-1])
         )
         above = [
             *self._comment(_("Fitted by journeysim from {}:").format(", ".join(self.sources))),
@@ -190,8 +190,8 @@ class MapText:
             aside = _("{}; {} came at other times").format(aside, days.outside)
         opened = {weekday: days.opened(weekday) for weekday in days.hours}
         lines = [
-            entry(weekdays_key(alike), ", ".join(map(show_span, spans)))
-            for spans, alike in weekdays_alike(opened).items()
+            entry(format_weekdays_key(alike), ", ".join(map(format_span, spans)))
+            for spans, alike in group_weekdays(opened).items()
         ]
         if not days.on_holidays:
             lines.append(entry("holiday", "closed", _("nobody came on any")))
@@ -286,7 +286,7 @@ class MapText:
         days, rates_by_day, above = self.fit.days, [], list[str]()
         alike: Iterable[list[int]] = ([weekday] for weekday in days.per_hour)
         if days.pooled:
-            alike = weekdays_alike(days.hours).values()
+            alike = group_weekdays(days.hours).values()
             above = self._assumption(
                 _("weekdays with the same hours are alike; there are too few days to tell.")
             )
@@ -298,7 +298,7 @@ class MapText:
             above.append(
                 "# " + _("{:,} customers; each number within {:.0%} or less").format(customers, widest)
             )
-            rates_by_day.append(entry(weekdays_key(weekdays), f"{{{numbers}}}", above=above))
+            rates_by_day.append(entry(format_weekdays_key(weekdays), f"{{{numbers}}}", above=above))
             above = []
         keys = [entry("per_hour", entries=rates_by_day)]
         factors = [

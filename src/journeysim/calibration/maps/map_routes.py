@@ -16,7 +16,7 @@ from journeysim.calibration.maps.map_values import (
     join_clauses,
     rounded_shares,
 )
-from journeysim.journey import reached_from
+from journeysim.journey import find_reachable_nodes
 from journeysim.language import _
 
 _SMALLEST = 0.0001
@@ -59,7 +59,7 @@ def find_reachable(fit: BranchFit) -> set[str]:
                 yield from way.to
                 yield from (again.to for again in way.returns)
 
-    return reached_from(fit.start.values(), list_targets) & fit.places.keys()
+    return find_reachable_nodes(fit.start.values(), list_targets) & fit.places.keys()
 
 
 def _format_rules(way: Way, keeps_server: frozenset[str]) -> Iterator[str]:

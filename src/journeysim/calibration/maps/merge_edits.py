@@ -33,7 +33,7 @@ from journeysim.calibration.maps.map_entries import (
     section_of,
 )
 from journeysim.calibration.maps.map_values import rounded_shares
-from journeysim.journey import look_up, read_document
+from journeysim.journey import get_nested, read_document
 
 _WHOLE = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
 """Mappings whose keys go together: days that share a week, or a family with its numbers."""
@@ -184,7 +184,7 @@ def written_last(path: Path) -> str | None:
     if not path.is_file():
         return None
     typed = path.read_text(encoding="utf-8-sig")
-    log = look_up(read_document(path).data, ("recorded", "arrivals", "from_log", "file"))
+    log = get_nested(read_document(path).data, ("recorded", "arrivals", "from_log", "file"))
     of_original = path.parent / f"{str(log).removesuffix('-arrivals.csv')}-fitted{path.suffix}"
     for file in (beside(path, "fitted"), of_original):
         if file.is_file() and _is_last(written := file.read_text(encoding="utf-8"), typed):

@@ -15,7 +15,7 @@ from journeysim.calibration.estimation.presence import (
     STEP_S,
     Presence,
 )
-from journeysim.journey import Span, weekdays_alike, weekdays_key
+from journeysim.journey import Span, format_weekdays_key, group_weekdays
 from journeysim.language import _
 from journeysim.units import IntArray, show_end, show_time
 
@@ -56,7 +56,7 @@ def usual_rosters(
     """
     lines = [*groups.values()]
     counts: dict[tuple[int, ...], tuple[int, IntArray]] = {}
-    for (opened, shut), weekdays in weekdays_alike(hours).items():
+    for (opened, shut), weekdays in group_weekdays(hours).items():
         for alike in _staffed_alike(presence, weekdays):
             chosen = [day for day in presence.dates if day.weekday() in alike] or presence.dates
             first = (opened * 60 - presence.open_s) // HALF_HOUR_S
@@ -108,7 +108,7 @@ def _written(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tupl
     value, names = "", Counter[str]()
     for (name, text), weekdays in worked.items():
         names[name] += 1
-        key = weekdays_key(sorted(weekdays))
+        key = format_weekdays_key(sorted(weekdays))
         numbered = name if names[name] == 1 else f"{name} {names[name]}"
         value += f"\n  {numbered}: {text % (f'[{key}]' if ',' in key else key)}"
     return ("shifts", value) if value else ("count", " 0")

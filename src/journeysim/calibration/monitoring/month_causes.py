@@ -13,7 +13,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.change_points import ENOUGH_DAYS, Change
-from journeysim.journey import joined
+from journeysim.journey import merge_overlapping_sets
 from journeysim.units import BoolArray, FloatArray
 
 FEWEST_DAYS = 5
@@ -226,7 +226,7 @@ def pools_of(branch: BranchDays) -> list[Pool]:
     share = pl.col("len") / pl.col("len").sum().over("server")
     takes = served.group_by("server", "need").len().filter(share >= _STANDS_IN)
     alone, together = ([need] for need in tickets["need"].unique()), takes.group_by("server").agg("need")
-    pools = joined(map(frozenset, [*alone, *together["need"]]))
+    pools = merge_overlapping_sets(map(frozenset, [*alone, *together["need"]]))
     customers = [tickets.filter(pl.col("need").is_in(needs)) for needs in pools]
     in_order = sorted(customers, key=lambda own: (-own.height, own["need"].min()))
     return [_pool(branch, own, number) for number, own in enumerate(in_order)]

@@ -41,15 +41,15 @@ from journeysim.errors import InputError
 from journeysim.files import make_folder, write_json
 from journeysim.journey import (
     Journey,
-    Steps,
-    journey_from,
+    StepFunction,
+    build_journey,
+    build_replay_journey,
+    get_step_value,
     load_journey,
-    on_recorded_days,
-    on_usual_days,
     read_document,
-    replayed,
     split_path,
-    value_at,
+    use_recorded_days,
+    use_typical_days,
 )
 from journeysim.language import filled
 from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
@@ -321,13 +321,13 @@ class _Days:
     # with ``date``, ``minute``, ``segment``, ``need``, ``wait_min`` and ``outcome``, and by touchpoint
     # how long they were served, as `RecordedArrivals` has it
     customers: pl.DataFrame
-    rosters: Mapping[str, Mapping[date, Steps]]  # who was on duty, by group and date
+    rosters: Mapping[str, Mapping[date, StepFunction]]  # who was on duty, by group and date
     target_min: float  # within which customers are to be served
 
     @classmethod
     def of(cls, journey: Journey, target_min: float) -> _Days:
         """The recorded days of a map."""
-        recorded = journey_from(on_recorded_days(journey.document))
+        recorded = build_journey(use_recorded_days(journey.document))
         came = recorded.arrivals.recorded
         assert came is not None
         assert came.segment is not None
@@ -378,7 +378,7 @@ class _Days:
             name: self.customers[name].to_numpy() for name in journey.touchpoints if name in self.customers
         }
         arrivals = replace(recorded_arrivals(journey, self.customers, dates), service=service)
-        replay = replayed(journey, arrivals, self.rosters)
+        replay = build_replay_journey(journey, arrivals, self.rosters)
         result = simulate_replication(
             replay,
             list_open_days(replay, dates[0]),
@@ -393,10 +393,10 @@ class _Days:
         return float(np.mean([self.share(journey, number) for number in range(_FEW)]))
 
 
-def _rosters_on(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, Steps]]:
+def _rosters_on(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, StepFunction]]:
     """Who is on duty on some dates, by group."""
 
-    def steps(counts: ServerSchedule) -> Steps:
+    def steps(counts: ServerSchedule) -> StepFunction:
         return tuple(
             (tick // to_ticks(1), count) for tick, count in zip(counts.ticks, counts.counts, strict=True)
         )
@@ -408,15 +408,18 @@ def _rosters_on(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date,
     }
 
 
-def _without_added(since: _Days, before: Journey, changes: Mapping[str, Any]) -> dict[str, dict[date, Steps]]:
+def _without_added(
+    since: _Days, before: Journey, changes: Mapping[str, Any]
+) -> dict[str, dict[date, StepFunction]]:
     """Who was on duty, less the people whom a change adds to a usual day."""
-    usual = journey_from(on_usual_days(before.document))
+    usual = build_journey(use_typical_days(before.document))
     dates = since.customers["date"].unique().to_list()
     there, with_change = _rosters_on(usual, dates), _rosters_on(usual.patched(changes), dates)
 
     def without(group: str, day: date, minute: int) -> float:
         now, was, with_more = (
-            value_at(rosters[group].get(day, ()), minute) for rosters in (since.rosters, there, with_change)
+            get_step_value(rosters[group].get(day, ()), minute)
+            for rosters in (since.rosters, there, with_change)
         )
         return max(now - (with_more - was), 0)
 
@@ -462,7 +465,7 @@ def _month_as_before(
         per_other = touched.height / max(rest.height, 1)
         level = {day: float(part.height) for day, part in past.items()}
         level |= {day: count * per_other for day, count in as_they_came.group_by("date").len().iter_rows()}
-    rosters: dict[str, dict[date, Steps]] = {name: {} for name in days.rosters}
+    rosters: dict[str, dict[date, StepFunction]] = {name: {} for name in days.rosters}
     parts = [as_they_came]
     dates = since.customers["date"].unique().sort().to_list()
     for day, places in zip(dates, _luck(number, "days", 2 * len(dates)).reshape(-1, 2), strict=True):

@@ -33,7 +33,14 @@ from journeysim.calibration.estimation.skills import called_out_of_turn, servers
 from journeysim.calibration.logs.records import REST
 from journeysim.calibration.logs.roster_files import rostered
 from journeysim.errors import InputError, Problem, refuse
-from journeysim.journey import Journey, RecordedArrivals, Steps, expected_visits, joined, replayed
+from journeysim.journey import (
+    Journey,
+    RecordedArrivals,
+    StepFunction,
+    build_replay_journey,
+    compute_visit_steps,
+    merge_overlapping_sets,
+)
 from journeysim.language import filled, in_every_language, marked
 from journeysim.tables import DateOrder
 from journeysim.units import FloatArray, IntArray, to_ticks
@@ -143,7 +150,7 @@ class Counters:
         if not points:
             problem = "somebody who serves a queue is required"
             raise InputError.at("staff", problem, hint="add people to the map")
-        visits = expected_visits(journey).reshape(-1, len(journey.segments), len(journey.needs))
+        visits = compute_visit_steps(journey).reshape(-1, len(journey.segments), len(journey.needs))
         line_of, busy, service = {}, {}, {}
         for n, need in enumerate(journey.needs):
             work = {
@@ -291,7 +298,9 @@ class ReplayedDays:
         replay, counts = self.replay, [self.replay.replications]
         counts += [max(counts[0] // 4, 1)] if replay.rivals else []
         done, count = (0, counts[0]) if service_factor is None else counts
-        journey = replayed(self.journey, self.arrivals, _rosters(self.presence), service_factor or 1.0)
+        journey = build_replay_journey(
+            self.journey, self.arrivals, _rosters(self.presence), service_factor or 1.0
+        )
         days, measured = list_open_days(journey, self.arrivals.dates[0]), []
         for number in range(count):
             result = simulate_replication(
@@ -396,10 +405,10 @@ def recorded_arrivals(journey: Journey, customers: pl.DataFrame, dates: Sequence
     return RecordedArrivals(tuple(dates), day, customers["minute"].to_numpy(), segment, need, None, None)
 
 
-def _rosters(presence: Presence) -> dict[str, dict[date, Steps]]:
+def _rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
     """Whole numbers of people by group and date, a step wherever they change."""
 
-    def steps(counts: IntArray) -> Steps:
+    def steps(counts: IntArray) -> StepFunction:
         changes = np.flatnonzero(np.append(True, np.diff(counts) != 0))
         return tuple(((presence.open_s + int(at) * STEP_S) // 60, int(counts[at])) for at in changes)
 
@@ -454,7 +463,7 @@ def erlang_by_hour(
     hour = (presence.open_s + STEP_S * np.arange(presence.people.shape[2])) // 3600 % HOURS
     steps = np.maximum(np.bincount(hour, minlength=HOURS), 1)
     totals = np.zeros((3, len(dates), HOURS))
-    for pool in joined(counters.groups.values()):
+    for pool in merge_overlapping_sets(counters.groups.values()):
         own = [counters.line_of[need] in pool for need in needs]
         count, busy_s, _ = of_needs[..., own].sum(axis=3)
         serving = [bool(counters.groups[group] & pool) for group in presence.groups]

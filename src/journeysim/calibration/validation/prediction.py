@@ -31,7 +31,14 @@ from journeysim.calibration.validation.log_kinds import LogKind, Records, read_r
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.errors import InputError
 from journeysim.files import write_json
-from journeysim.journey import Journey, Trust, has_recorded_days, journey_from, load_journey, on_recorded_days
+from journeysim.journey import (
+    Journey,
+    Trust,
+    build_journey,
+    has_recorded_days,
+    load_journey,
+    use_recorded_days,
+)
 from journeysim.language import filled
 from journeysim.tables import DateOrder
 
@@ -157,7 +164,7 @@ def tried_on(records: Records, journey: Journey, replay: Replay, last: date | No
 def fitted_days(journey: Journey) -> tuple[date, ...]:
     """Days from which a map was made, or at least the last of them; none where nobody knows."""
     if has_recorded_days(journey.document):
-        journey = journey_from(on_recorded_days(journey.document))
+        journey = build_journey(use_recorded_days(journey.document))
     if journey.arrivals.recorded is not None:
         return journey.arrivals.recorded.dates
     # Maps of versions that did not keep the recorded days say it in a comment.

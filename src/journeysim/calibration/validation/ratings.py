@@ -13,7 +13,7 @@ from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, shar
 from journeysim.calibration.estimation.service_times import parts_by
 from journeysim.calibration.validation.prediction import enough_replications
 from journeysim.experience import SATISFIED_THRESHOLD, score_replication
-from journeysim.journey import Journey, journey_from, on_recorded_days
+from journeysim.journey import Journey, build_journey, use_recorded_days
 from journeysim.market import default_behaviour
 from journeysim.tables import known_names, plain_name
 
@@ -106,7 +106,7 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None
 
 def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
     """Served customers of the recorded days as the model has them, in the columns of those who rated."""
-    days_that_were = journey_from(on_recorded_days(journey.document))
+    days_that_were = build_journey(use_recorded_days(journey.document))
     days = list_open_days(days_that_were, days_that_were.open_dates[0])
     tables = []
     for replication in range(enough_replications(visits)):

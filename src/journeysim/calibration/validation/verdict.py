@@ -16,7 +16,7 @@ from journeysim.calibration.validation.judgement import (
     Standing,
     by_row,
 )
-from journeysim.journey import period
+from journeysim.journey import format_date_range
 from journeysim.language import and_listed, filled, marked
 from journeysim.statistics import number_or_none
 from journeysim.units import FloatArray
@@ -84,7 +84,7 @@ class Verdict(Judgement):
             return filled("people waited just as long when somebody was free")
         if self.verdict is Fitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
-            return filled("Since {}, {}", period(since, since), and_listed(texts))
+            return filled("Since {}, {}", format_date_range(since, since), and_listed(texts))
         if self.verdict is Fitness.AGAIN:
             longer, less = marked("services took {:.0%} longer"), marked("services took {:.0%} less time")
             return filled(longer if test.service_level > 1 else less, abs(test.service_level - 1))

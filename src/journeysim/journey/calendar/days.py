@@ -1,7 +1,7 @@
 """Days: keys such as ``mon-fri``, ``10th or before`` and ``after holiday``, and the opening hours they give.
 
 Wherever a value of the map may differ by day, its keys may name days, and the lowest line that names a date
-holds on it. `Calendar` says which dates a key names; `value_on` finds the line that holds.
+holds on it. `Calendar` says which dates a key names; `get_value_for_date` finds the line that holds.
 """
 
 from __future__ import annotations
@@ -22,17 +22,17 @@ from pydantic import (
     WithJsonSchema,
 )
 
-from journeysim.journey.calendar.public_holidays import is_public_holiday, is_worked_weekend, is_working_day
+from journeysim.journey.calendar.public_holidays import is_public_holiday, is_working_day, is_working_weekend
 from journeysim.journey.yaml.scalars import (
     MAX_NAME_LENGTH,
-    Conflict,
-    ShortForm,
-    Strictly,
+    FieldConstraint,
+    ShortFormSchema,
+    StrictModel,
     TimeOfDay,
-    by_shape,
-    fault,
+    discriminate_by_shape,
+    make_value_error,
     parse_time,
-    tag,
+    union_tag,
 )
 from journeysim.language import filled, marked
 from journeysim.tables import UNTIL, Span, hours_meant, weekday_meant
@@ -42,23 +42,26 @@ DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 """Anything but a time of day: which names of days there are, the map itself says."""
 
 
-def _day_key(value: object) -> object:
+def _validate_day_key(value: object) -> object:
     if isinstance(value, int) and 1 <= value <= 31:
-        raise fault(
+        raise make_value_error(
             "this is neither a day nor a name under days",
-            filled("write {} for the day of the month", ordinal(value)),
+            filled("write {} for the day of the month", format_ordinal(value)),
         )
     return value
 
 
-def ordinal(number: int) -> str:
+def format_ordinal(number: int) -> str:
     """``1st``, ``2nd``, ``3rd``, ``4th`` and so on."""
     ending = "th" if 10 < number < 14 else {1: "st", 2: "nd", 3: "rd"}.get(number % 10, "th")
     return f"{number}{ending}"
 
 
 DayKey = Annotated[
-    str, Strict(), BeforeValidator(_day_key), WithJsonSchema({"type": "string", "pattern": DAY_PATTERN})
+    str,
+    Strict(),
+    BeforeValidator(_validate_day_key),
+    WithJsonSchema({"type": "string", "pattern": DAY_PATTERN}),
 ]
 """Days for which a line holds, such as ``mon-fri`` or ``10th, last day``."""
 
@@ -71,18 +74,18 @@ DayName = Annotated[
 """A name that the map gives to days."""
 
 DayKeys = Annotated[
-    Annotated[DayKey, tag("text")] | Annotated[tuple[DayKey, ...], tag("list")],
-    by_shape("a day or a list of days is required", "for example mon-fri", numbers_as_text=True),
+    Annotated[DayKey, union_tag("text")] | Annotated[tuple[DayKey, ...], union_tag("list")],
+    discriminate_by_shape("a day or a list of days is required", "for example mon-fri", numbers_as_text=True),
 ]
 
 AtClose = Literal["serve", "leave"]
 
 _DAY = timedelta(days=1)
-A_WEEK = tuple(A_MONDAY + number * _DAY for number in range(7))
+REFERENCE_WEEK = tuple(A_MONDAY + number * _DAY for number in range(7))
 """Dates that stand for weekdays where none is given."""
-_LONGEST_SEARCH_DAYS = 62
+_MAX_SEARCH_DAYS = 62
 """Longest stretch without a bank day that ``or before``, ``after`` and the like look across."""
-OF_COUNTRY = {"holiday": is_public_holiday, "working weekend": is_worked_weekend}
+COUNTRY_DAY_TERMS = {"holiday": is_public_holiday, "working weekend": is_working_weekend}
 """Terms that a country gives a meaning, unless the map has a name for them."""
 _WEEKDAY = f"({'|'.join(WEEKDAYS)})"
 _DATE = r"(\d{4}-\d\d-\d\d)"
@@ -105,27 +108,29 @@ class Calendar:
         for name, keys in names.items():
             # A name may stand for others that are above it, so none can stand for itself.
             self.names[name] = tuple(
-                key for key in keys if all(map(self.is_known, terms_of(key, self.names)))
+                key for key in keys if all(map(self.is_known, parse_day_terms(key, self.names)))
             )
         self._bank_hours = {key: line for key, line in hours.lines.items() if not self._needs_bank_days(key)}
-        self._known: dict[tuple[str, date], bool] = {}
+        self._match_cache: dict[tuple[str, date], bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
         """Whether one of the terms of ``key`` names a date; unknown terms name none."""
-        is_named = self._known.get((key, day))
-        if is_named is None:
-            is_named = any(self._names_day(term, day) for term in terms_of(key, self.names))
-            self._known[key, day] = is_named
-        return is_named
+        matches = self._match_cache.get((key, day))
+        if matches is None:
+            matches = any(self._term_matches(term, day) for term in parse_day_terms(key, self.names))
+            self._match_cache[key, day] = matches
+        return matches
 
     def is_bank_day(self, day: date) -> bool:
         """Whether a date is a working day on which the branch is open."""
-        return is_working_day(self._country, day) and value_on(self._bank_hours, self, day) is not None
+        return (
+            is_working_day(self._country, day) and get_value_for_date(self._bank_hours, self, day) is not None
+        )
 
     @cached_property
     def open_weekdays(self) -> list[date]:
         """The days of a usual week on which the branch is open."""
-        return [day for day in A_WEEK if value_on(self._hours.lines, self, day) is not None]
+        return [day for day in REFERENCE_WEEK if get_value_for_date(self._hours.lines, self, day) is not None]
 
     def is_known(self, term: str) -> bool:
         """Whether a term names days, or could in another year."""
@@ -133,52 +138,57 @@ class Calendar:
             term = match[2]
         elif match := re.fullmatch(r"(.+) or (before|after)", term):
             return re.fullmatch(r"\d\d?(st|nd|rd|th)|last day", match[1]) is not None
-        of_country = bool(self._country) and term in OF_COUNTRY
-        return term in self.names or of_country or _fixed(term) is not None
+        is_country_term = bool(self._country) and term in COUNTRY_DAY_TERMS
+        return term in self.names or is_country_term or _compile_date_predicate(term) is not None
 
     def sample(self, keys: Iterable[str]) -> list[date]:
         """Dates among which is every kind of day that some keys tell apart.
 
         One week where all are weekdays, else whole years: those of the dates that are named, or 2027.
         """
-        written = [
-            item for key in keys for term in terms_of(key, self.names) for item in self._written_out(term)
+        expanded = [
+            item
+            for key in keys
+            for term in parse_day_terms(key, self.names)
+            for item in self._expand_term(term)
         ]
-        if all(map(is_weekdays, written)):
-            return [*A_WEEK]
-        years = [int(year) for term in written for year in re.findall(r"(\d{4})-\d\d-\d\d", term)] or [2027]
+        if all(map(is_weekday_term, expanded)):
+            return [*REFERENCE_WEEK]
+        years = [int(year) for term in expanded for year in re.findall(r"(\d{4})-\d\d-\d\d", term)] or [2027]
         first = date(min(years), 1, 1)
         last = date(min(max(years), min(years) + 3), 12, 31)
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
-    def _written_out(self, term: str) -> list[str]:
+    def _expand_term(self, term: str) -> list[str]:
         """A term, or the terms that a name in it stands for."""
         name = re.sub("^(after|before) ", "", term)
-        meanings = [meaning for key in self.names.get(name, ()) for meaning in terms_of(key, self.names)]
-        return [term, *(written for meaning in meanings for written in self._written_out(meaning))]
+        meanings = [
+            meaning for key in self.names.get(name, ()) for meaning in parse_day_terms(key, self.names)
+        ]
+        return [term, *(written for meaning in meanings for written in self._expand_term(meaning))]
 
     def _needs_bank_days(self, key: str) -> bool:
         return any(
             re.search("^(after|before) | or (after|before)$", item) is not None
-            for term in terms_of(key, self.names)
-            for item in self._written_out(term)
+            for term in parse_day_terms(key, self.names)
+            for item in self._expand_term(term)
         )
 
-    def _names_day(self, term: str, day: date) -> bool:
+    def _term_matches(self, term: str, day: date) -> bool:
         if term in self.names:
             return any(self.holds(item, day) for item in self.names[term])
-        if fixed := _fixed(term):
-            return fixed(day)
-        if self._country and term in OF_COUNTRY:
-            return OF_COUNTRY[term](self._country, day)
+        if predicate := _compile_date_predicate(term):
+            return predicate(day)
+        if self._country and term in COUNTRY_DAY_TERMS:
+            return COUNTRY_DAY_TERMS[term](self._country, day)
         if match := re.fullmatch("(after|before) (.+)", term):
-            return self._is_bank_day_beside(match[2], day, match[1], instead=False)
+            return self._is_adjacent_bank_day(match[2], day, match[1], instead=False)
         if match := re.fullmatch("(.+) or (after|before)", term):
             itself = self.is_bank_day(day) and self.holds(match[1], day)
-            return itself or self._is_bank_day_beside(match[1], day, match[2], instead=True)
+            return itself or self._is_adjacent_bank_day(match[1], day, match[2], instead=True)
         return False
 
-    def _is_bank_day_beside(self, term: str, day: date, side: str, *, instead: bool) -> bool:
+    def _is_adjacent_bank_day(self, term: str, day: date, side: str, *, instead: bool) -> bool:
         """Whether ``day`` is the first bank day before or after days that ``term`` names.
 
         With ``instead``, a named day that is a bank day itself has none beside it.
@@ -186,7 +196,7 @@ class Calendar:
         if not self.is_bank_day(day) or self.holds(term, day):
             return False
         back = -_DAY if side == "after" else _DAY
-        for _ in range(_LONGEST_SEARCH_DAYS):
+        for _ in range(_MAX_SEARCH_DAYS):
             day += back
             is_bank_day = self.is_bank_day(day)
             if self.holds(term, day):
@@ -196,7 +206,7 @@ class Calendar:
         return False
 
 
-def terms_of(key: str, names: Container[str] = ()) -> list[str]:
+def parse_day_terms(key: str, names: Container[str] = ()) -> list[str]:
     """Terms of a key, which commas separate; ``mon-fri`` also where it says 周一至周五 or Monday to Friday.
 
     Parameters
@@ -206,59 +216,63 @@ def terms_of(key: str, names: Container[str] = ()) -> list[str]:
     terms: list[str] = []
     for term in map(str.strip, key.split(",")):
         parts = [term] if term in names else [part.strip() for part in re.split("[，、和]", term)]
-        meant = [(part,) if part in names else _days_meant(part) for part in parts]
+        normalised = [(part,) if part in names else _normalise_day_term(part) for part in parts]
         # What means no days is a name of the map's own, which may hold such a comma.
-        terms += chain.from_iterable(meant) if all(meant) else [term]
+        terms += chain.from_iterable(normalised) if all(normalised) else [term]
     return terms
 
 
-_DAYS_SAID = {
+_CHINESE_DAY_TERMS = {
     "每天": ("every day",), "每日": ("every day",), "周末": ("sat", "sun"), "双休日": ("sat", "sun"),
     "节假日": ("holiday",), "法定节假日": ("holiday",), "公休日": ("holiday",),
     "调休上班日": ("working weekend",), "调休工作日": ("working weekend",),
     "月末": ("last day",), "月底": ("last day",), "每月最后一天": ("last day",),
 }  # fmt: skip
-_AROUND_DAY = re.compile(r"(after |before |last |[1-5](?:st|nd|rd|th) )?(.+?)( or (?:before|after))?")
+_QUALIFIED_DAY = re.compile(r"(after |before |last |[1-5](?:st|nd|rd|th) )?(.+?)( or (?:before|after))?")
 _NTH = r"([1-9]\d?)([日号]|st|nd|rd|th)?"
-_OF_MONTH = re.compile(rf"(每个?月)?{_NTH}(?:(?: to | ?[-~至到] ?){_NTH})?")
+_DAYS_OF_MONTH = re.compile(rf"(每个?月)?{_NTH}(?:(?: to | ?[-~至到] ?){_NTH})?")
 _DATES = re.compile(
     r"(\d{4})[-/年](\d\d?)[-/月](\d\d?)日?(?: ?[~至到–] ?(?:(\d{4})[-/年])?(?:(\d\d?)[-/月])?(\d\d?)日?)?"
 )
 
 
 @lru_cache(maxsize=4096)
-def _days_meant(text: str) -> tuple[str, ...]:
+def _normalise_day_term(text: str) -> tuple[str, ...]:
     """Terms for days that a text names in any way that has one meaning; none for other texts."""
-    if _fixed(text) is not None:
+    if _compile_date_predicate(text) is not None:
         return (text,)
-    if text in _DAYS_SAID:
-        return _DAYS_SAID[text]
-    if match := _OF_MONTH.fullmatch(text):
+    if text in _CHINESE_DAY_TERMS:
+        return _CHINESE_DAY_TERMS[text]
+    if match := _DAYS_OF_MONTH.fullmatch(text):
         first, last = int(match[2]), int(match[4] or match[2])
         is_day = (match[1] or match[3] or match[5]) and last <= 31
-        return tuple(map(ordinal, range(first, last + 1))) if is_day else ()
+        return tuple(map(format_ordinal, range(first, last + 1))) if is_day else ()
     if match := _DATES.fullmatch(text):
         begin = [int(part) for part in match.groups()[:3]]
         end = [int(part or same) for part, same in zip(match.groups()[3:], begin, strict=True)]
         written = "..".join(dict.fromkeys("{}-{:02}-{:02}".format(*day) for day in (begin, end)))
-        return (written,) if _fixed(written) is not None else ()
-    if (match := _AROUND_DAY.fullmatch(text)) and (match[1] or match[3]):
-        return tuple(f"{match[1] or ''}{term}{match[3] or ''}" for term in _days_meant(match[2]))
+        return (written,) if _compile_date_predicate(written) is not None else ()
+    if (match := _QUALIFIED_DAY.fullmatch(text)) and (match[1] or match[3]):
+        return tuple(f"{match[1] or ''}{term}{match[3] or ''}" for term in _normalise_day_term(match[2]))
     ends = UNTIL.split(text.removeprefix("每").removeprefix("逢"))
     weekdays = [WEEKDAYS[day] for end in ends if (day := weekday_meant(end)) is not None]
     is_plain = len(weekdays) == len(ends) < 3 and not re.search(r"\d", text)
     return ("-".join(weekdays),) if is_plain else ()
 
 
-def is_weekdays(term: str) -> bool:
+def is_weekday_term(term: str) -> bool:
     """Whether a term names days by nothing but their weekday."""
     return re.fullmatch(f"every day|{_WEEKDAY}(-{_WEEKDAY})?", term) is not None
 
 
-def weekdays_named(key: str) -> set[int]:
+def parse_weekdays(key: str) -> set[int]:
     """Weekdays, from 0 for Monday, that a key names by nothing else."""
-    named = [fixed for term in terms_of(key) if is_weekdays(term) and (fixed := _fixed(term)) is not None]
-    return {day.weekday() for day in A_WEEK for fixed in named if fixed(day)}
+    named = [
+        predicate
+        for term in parse_day_terms(key)
+        if is_weekday_term(term) and (predicate := _compile_date_predicate(term)) is not None
+    ]
+    return {day.weekday() for day in REFERENCE_WEEK for predicate in named if predicate(day)}
 
 
 def is_by_day(value: object) -> bool:
@@ -266,12 +280,12 @@ def is_by_day(value: object) -> bool:
     return isinstance(value, Mapping) and any(isinstance(key, str) for key in value)
 
 
-def day_keys(value: object) -> list[str]:
+def get_day_keys(value: object) -> list[str]:
     """Keys of the lines that a value has for days; none where it is the same every day."""
     return [str(key) for key in value] if isinstance(value, Mapping) and is_by_day(value) else []
 
 
-def value_on(value: Any, calendar: Calendar, day: date) -> Any:
+def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
     """Value that holds on a date: that of the lowest line that names it, or None.
 
     A value without lines for days holds on all.
@@ -281,54 +295,56 @@ def value_on(value: Any, calendar: Calendar, day: date) -> Any:
     return next((value[key] for key in reversed(value) if calendar.holds(key, day)), None)
 
 
-def lines_below(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
+def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
     """Lines that go on holding where a line for the days ``key`` is added among them.
 
     Whoever changes Thursdays means neither the holiday nor the date that falls on one. So these stay below,
     unless the map lets a line for as many days as ``key`` names win over them.
     """
-    new, below = _Named(key, names), list[str]()
+    new, below = _DayKeyScope(key, names), list[str]()
     for line in reversed(list(lines)):
-        other = _Named(line, names)
-        if other.kind <= new.kind and other.may_meet(new):
+        other = _DayKeyScope(line, names)
+        if other.specificity <= new.specificity and other.can_overlap(new):
             break
         below.append(line)
     return below[::-1]
 
 
-class _Named:
+class _DayKeyScope:
     """What kind of days a key names: weekdays, days of the month, holidays or dates, from many to few."""
 
     def __init__(self, key: str, names: Mapping[str, tuple[str, ...]]) -> None:
         self._terms = [
             written
-            for term in terms_of(key, names)
+            for term in parse_day_terms(key, names)
             for item in names.get(term, (term,))
-            for written in terms_of(item)
+            for written in parse_day_terms(item)
         ]
-        self.kind = max(map(self._kind, self._terms), default=0)
+        self.specificity = max(map(self._rate_specificity, self._terms), default=0)
 
     @staticmethod
-    def _kind(term: str) -> int:
-        if is_weekdays(term):
+    def _rate_specificity(term: str) -> int:
+        if is_weekday_term(term):
             return 0
         if re.match(_DATE, term):
             return 3
-        return 1 if _fixed(re.sub(" or (before|after)$", "", term)) is not None else 2
+        return 1 if _compile_date_predicate(re.sub(" or (before|after)$", "", term)) is not None else 2
 
-    def may_meet(self, other: _Named) -> bool:
+    def can_overlap(self, other: _DayKeyScope) -> bool:
         """Whether a date may be named by both."""
-        ours, theirs = ([_fixed(term) for term in named._terms] for named in (self, other))
+        own_predicates, other_predicates = (
+            [_compile_date_predicate(term) for term in named._terms] for named in (self, other)
+        )
         days = [A_MONDAY + number * _DAY for number in range(366)]
         return any(
             first is None or second is None or any(first(day) and second(day) for day in days)
-            for first in ours
-            for second in theirs
+            for first in own_predicates
+            for second in other_predicates
         )
 
 
 @lru_cache(maxsize=4096)
-def _fixed(term: str) -> Callable[[date], bool] | None:
+def _compile_date_predicate(term: str) -> Callable[[date], bool] | None:
     """Whether a term that needs neither names nor bank days means a date; None for other terms."""
     if term == "every day":
         return lambda _: True
@@ -356,11 +372,11 @@ def _fixed(term: str) -> Callable[[date], bool] | None:
     return None
 
 
-_CLOSED = ("closed", "Closed", "不营业", "休息", "停业", "关门")
+_CLOSED_WORDS = ("closed", "Closed", "不营业", "休息", "停业", "关门")
 _SPAN = re.compile(r"([0-9]{2}:[0-9]{2})\s*-\s*([0-9]{2}:[0-9]{2})", re.ASCII)
 
 
-_NO_SPAN = marked("a start and an end are required, as HH:MM-HH:MM")
+_SPAN_REQUIRED_MESSAGE = marked("a start and an end are required, as HH:MM-HH:MM")
 
 
 def parse_span(value: object) -> Span:
@@ -368,25 +384,27 @@ def parse_span(value: object) -> Span:
     text = value.strip() if isinstance(value, str) else ""
     match = _SPAN.fullmatch(text)
     if match is None:
-        meant = spans_meant(text)
-        is_one = meant is not None and "," not in meant
-        raise fault(_NO_SPAN, filled("write {}", meant) if is_one else "for example 08:30-17:30")
+        normalised = normalise_spans(text)
+        is_one = normalised is not None and "," not in normalised
+        raise make_value_error(
+            _SPAN_REQUIRED_MESSAGE, filled("write {}", normalised) if is_one else "for example 08:30-17:30"
+        )
     begin, until = parse_time(match[1]), parse_time(match[2])
     if begin in (until, until + MINUTES_PER_DAY):
-        raise fault("a start and an end are required", "write closed, or 00:00-24:00")
+        raise make_value_error("a start and an end are required", "write closed, or 00:00-24:00")
     if begin == MINUTES_PER_DAY:
-        raise fault("a start and an end are required", filled("write {}", show_span((0, until))))
+        raise make_value_error("a start and an end are required", filled("write {}", format_span((0, until))))
     return begin, until if until > begin else until + MINUTES_PER_DAY
 
 
-def spans_meant(text: str) -> str | None:
+def normalise_spans(text: str) -> str | None:
     """What is meant by 8.30 - 17.30, 9 to 17, 9-5 or 9-12 and 14-17, as `parse_spans` reads it; else None."""
     parts = re.split(r"\s*(?:[,;，；、和]|\band\b)\s*|(?<=\d)\s+(?=\d)", text.strip())
     spans = [span for part in parts if (span := hours_meant(part)) is not None]
-    return ", ".join(map(show_span, spans)) if len(spans) == len(parts) else None
+    return ", ".join(map(format_span, spans)) if len(spans) == len(parts) else None
 
 
-def show_span(span: Span) -> str:
+def format_span(span: Span) -> str:
     """A span as a map writes it."""
     return f"{show_time(span[0])}-{show_end(span[1])}"
 
@@ -401,34 +419,38 @@ def parse_spans(value: object) -> tuple[Span, ...]:
     PydanticCustomError
         The value is no such text, its spans overlap, or they are not in order.
     """
-    if value in _CLOSED:
+    if value in _CLOSED_WORDS:
         return ()
     parts = str(value).split(",")
-    if not all(_SPAN.fullmatch(part.strip()) for part in parts) and (meant := spans_meant(str(value))):
-        raise fault(_NO_SPAN, filled("write {}", meant))
+    if not all(_SPAN.fullmatch(part.strip()) for part in parts) and (
+        normalised := normalise_spans(str(value))
+    ):
+        raise make_value_error(_SPAN_REQUIRED_MESSAGE, filled("write {}", normalised))
     written = tuple(map(parse_span, parts))
     spans = written[:1]
-    for opened, shut in written[1:]:
-        morning = MINUTES_PER_DAY * (opened < spans[-1][1])
-        spans += ((opened + morning, shut + morning),)
+    for opens, closes in written[1:]:
+        morning = MINUTES_PER_DAY * (opens < spans[-1][1])
+        spans += ((opens + morning, closes + morning),)
     if spans != written:
-        _check_night(written, spans)
+        _check_overnight_spans(written, spans)
     return spans
 
 
-def _check_night(written: Sequence[Span], spans: Sequence[Span]) -> None:
+def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> None:
     """Check hours with parts that begin on the next morning, or are not in order."""
     by_clock = sorted(written)
     next_opening = by_clock[0][0] + MINUTES_PER_DAY
-    if any(opened < shut for (_, shut), (opened, _) in pairwise([*by_clock, (next_opening, next_opening)])):
-        raise fault("hours that overlap")
+    if any(opens < closes for (_, closes), (opens, _) in pairwise([*by_clock, (next_opening, next_opening)])):
+        raise make_value_error("hours that overlap")
     rest = spans[0][0] + MINUTES_PER_DAY - spans[-1][1]
     over_midnight = [
-        opened - shut for (_, shut), (opened, _) in pairwise(spans) if shut <= MINUTES_PER_DAY <= opened
+        opens - closes for (_, closes), (opens, _) in pairwise(spans) if closes <= MINUTES_PER_DAY <= opens
     ]
     # A break at night is shorter than the rest of the day, or the morning was written last.
     if rest < 0 or any(pause >= rest for pause in over_midnight):
-        raise fault("these hours are not in order", filled("write {}", ", ".join(map(show_span, by_clock))))
+        raise make_value_error(
+            "these hours are not in order", filled("write {}", ", ".join(map(format_span, by_clock)))
+        )
 
 
 _SPAN_PATTERN = r"\d{2}:\d{2}\s*-\s*\d{2}:\d{2}"
@@ -440,7 +462,7 @@ TimeSpan = Annotated[
 
 _SPANS_SCHEMA = {
     "type": "string",
-    "pattern": f"^({'|'.join(_CLOSED)}|{_SPAN_PATTERN}(\\s*,\\s*{_SPAN_PATTERN})*)$",
+    "pattern": f"^({'|'.join(_CLOSED_WORDS)}|{_SPAN_PATTERN}(\\s*,\\s*{_SPAN_PATTERN})*)$",
 }
 Spans = Annotated[tuple[Span, ...], BeforeValidator(parse_spans), WithJsonSchema(_SPANS_SCHEMA)]
 """Opening hours of a day in one text: ``09:00-12:30, 14:00-16:30``, or ``closed``."""
@@ -448,11 +470,11 @@ Spans = Annotated[tuple[Span, ...], BeforeValidator(parse_spans), WithJsonSchema
 
 Minute = TypeVar("Minute", int, float)
 
-Steps = tuple[tuple[int, float], ...]
+StepFunction = tuple[tuple[int, float], ...]
 """Numbers that hold from each minute of a day on, ascending; before the first it is 0."""
 
 
-def value_at(steps: Iterable[tuple[int, float]], minute: int) -> float:
+def get_step_value(steps: Iterable[tuple[int, float]], minute: int) -> float:
     """Value that holds at ``minute``; 0 before the first step."""
     value = 0.0
     for start, step in steps:
@@ -491,7 +513,7 @@ class OpeningHours:
         later = time + 1440
         return later if time < self.open_min and later < self.close_min else time
 
-    def steps(self, value: float | Mapping[int, float] | None) -> Steps:
+    def steps(self, value: float | Mapping[int, float] | None) -> StepFunction:
         """A value given for this day, one number or one from each time on, minute by minute."""
         if value is None:
             return ()
@@ -516,11 +538,11 @@ class OpeningHours:
             return max(morning)
         return max(times) if max(times) >= self.evening_min else None
 
-    def while_open(self, steps: Steps) -> Steps:
+    def while_open(self, steps: StepFunction) -> StepFunction:
         """The same numbers with 0 between two parts of the day."""
-        for (_, shut), (opened, _) in pairwise(self.spans):
-            outside = [step for step in steps if not shut <= step[0] <= opened]
-            steps = tuple(sorted([*outside, (shut, 0), (opened, value_at(steps, opened))]))
+        for (_, closes), (opens, _) in pairwise(self.spans):
+            outside = [step for step in steps if not closes <= step[0] <= opens]
+            steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))
         return steps
 
     def includes(self, minute: float) -> bool:
@@ -528,9 +550,9 @@ class OpeningHours:
         return any(start <= minute < end for start, end in self.spans)
 
 
-_OPEN = Field(None, description="Opening time.", examples=["09:00"])
-_CLOSE = Field(None, description="Closing time; 24:00 is midnight.", examples=["17:00"])
-_AT_CLOSE = Field(
+_OPEN_FIELD = Field(None, description="Opening time.", examples=["09:00"])
+_CLOSE_FIELD = Field(None, description="Closing time; 24:00 is midnight.", examples=["17:00"])
+_AT_CLOSE_FIELD = Field(
     None,
     description="`serve` (default): whoever is inside at closing is served; `leave`: whoever is "
     "still waiting goes home.",
@@ -538,44 +560,44 @@ _AT_CLOSE = Field(
 )
 
 
-class DayHours(Strictly):
+class DayHours(StrictModel):
     """Hours of some days, in three keys."""
 
     open: TimeOfDay = Field(description="Opening time.", examples=["09:00"])
     close: TimeOfDay = Field(description="Closing time; 24:00 is midnight.", examples=["17:00"])
-    at_close: AtClose | None = _AT_CLOSE
+    at_close: AtClose | None = _AT_CLOSE_FIELD
 
-    def _conflicts(self) -> Iterable[Conflict]:
-        return (_in_order(self.open, self.close),)
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
+        return (_check_closing_time(self.open, self.close),)
 
 
 HoursOfDay = Annotated[
-    Annotated[Spans, tag("text")] | Annotated[DayHours, tag("mapping")],
-    by_shape("opening hours or closed are required", "for example 08:30-17:30"),
+    Annotated[Spans, union_tag("text")] | Annotated[DayHours, union_tag("mapping")],
+    discriminate_by_shape("opening hours or closed are required", "for example 08:30-17:30"),
 ]
 
 
-class Hours(Strictly):
+class Hours(StrictModel):
     """Opening hours: the same every day, or a line for each kind of day, the others closed."""
 
     model_config = ConfigDict(extra="allow")
     __pydantic_extra__: dict[str, HoursOfDay]
 
-    open: TimeOfDay | None = _OPEN
-    close: TimeOfDay | None = _CLOSE
-    at_close: AtClose | None = _AT_CLOSE
+    open: TimeOfDay | None = _OPEN_FIELD
+    close: TimeOfDay | None = _CLOSE_FIELD
+    at_close: AtClose | None = _AT_CLOSE_FIELD
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         line = next(iter(self.__pydantic_extra__), None)
-        yield Conflict(
+        yield FieldConstraint(
             line is not None and not (self.open is None and self.close is None),
             "write hours for every day or hours by weekday, not both",
             filled("change them by day here, such as hours.{}: 09:00-16:00", line),
         )
         if self.open is not None and self.close is not None:
-            yield _in_order(self.open, self.close)
+            yield _check_closing_time(self.open, self.close)
         else:
-            yield Conflict(
+            yield FieldConstraint(
                 line is None,
                 "an opening and a closing time are required",
                 "for example {open: 09:00, close: 17:00}",
@@ -585,9 +607,9 @@ class Hours(Strictly):
     def lines(self) -> dict[str, OpeningHours | None]:
         """Hours by the days that each line names; None where it closes the branch."""
         if self.open is not None and self.close is not None:
-            lines = {"every day": self._of_line(((self.open, self.close),))}
+            lines = {"every day": self._build_opening_hours(((self.open, self.close),))}
         else:
-            lines = {key: self._of_line(line) for key, line in self.__pydantic_extra__.items()}
+            lines = {key: self._build_opening_hours(line) for key, line in self.__pydantic_extra__.items()}
         # Where a day is open until midnight at most, its evening does not go on in the next morning.
         ends = [hours.close_min for hours in lines.values() if hours is not None]
         latest = max((end for end in ends if end <= MINUTES_PER_DAY), default=0)
@@ -598,23 +620,23 @@ class Hours(Strictly):
             for key, hours in lines.items()
         }
 
-    def _of_line(self, line: tuple[Span, ...] | DayHours) -> OpeningHours | None:
+    def _build_opening_hours(self, line: tuple[Span, ...] | DayHours) -> OpeningHours | None:
         if isinstance(line, DayHours):
             at_close = line.at_close or self.at_close or "serve"
             return OpeningHours(((line.open, line.close),), at_close)
         return OpeningHours(line, self.at_close or "serve") if line else None
 
 
-def _every_day(value: object) -> object:
+def _expand_every_day(value: object) -> object:
     return {"every day": value} if isinstance(value, str) else value
 
 
-HoursByDay = Annotated[Hours, BeforeValidator(_every_day), ShortForm(_SPANS_SCHEMA)]
+HoursByDay = Annotated[Hours, BeforeValidator(_expand_every_day), ShortFormSchema(_SPANS_SCHEMA)]
 """`Hours`, or one text that holds every day."""
 
 
-def _in_order(opening: int, closing: int) -> Conflict:
-    return Conflict(
+def _check_closing_time(opening: int, closing: int) -> FieldConstraint:
+    return FieldConstraint(
         opening >= closing,
         "the closing time must be after the opening time",
         "a day ends at 24:00 at the latest; for a night write 22:00-06:00",

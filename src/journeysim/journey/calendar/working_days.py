@@ -14,16 +14,16 @@ from itertools import pairwise
 
 import polars as pl
 
-from journeysim.journey.calendar.days import A_WEEK, OpeningHours
+from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
 from journeysim.tables import Grid
 from journeysim.units import MINUTES_PER_DAY
 
-ByDay = Mapping[date, Mapping[int, float]]
+CountsByDay = Mapping[date, Mapping[int, float]]
 """Numbers by day and by minute after its midnight; from 1440 on they are of the next morning."""
 
 _DAY = timedelta(days=1)
 _WEEKS_PER_YEAR = 52
-_SHORTEST_REST_MIN = 180
+_MIN_CLOSURE_MIN = 180
 """A place that is quiet for less than three hours a day never closes."""
 
 
@@ -80,18 +80,20 @@ class WorkingDays:
         A column is a date or weekday of the calendar, unless more of its counts fall into the opening hours
         if it is a night.
         """
-        working = self._usual() if grid.counts.keys() <= set(A_WEEK) else self
-        by_calendar = working._by_calendar(grid.counts)
+        working = self._for_typical_week() if grid.counts.keys() <= set(REFERENCE_WEEK) else self
+        by_calendar = working._regroup_by_working_day(grid.counts)
         by_night = {
             day: numbers if hours is None else {hours.minute(at): number for at, number in numbers.items()}
             for day, numbers in grid.counts.items()
             for hours in (working._hours_on(day),)
         }
-        counts = min(by_calendar, by_night, key=working._outside)
-        unknown = tuple((day, at) for day, at in grid.unknown if working._is_missed(day, at, grid, counts))
+        counts = min(by_calendar, by_night, key=working._sum_outside_hours)
+        unknown = tuple(
+            (day, at) for day, at in grid.unknown if working._is_count_missing(day, at, grid, counts)
+        )
         return replace(grid, counts=counts, unknown=unknown)
 
-    def of_rosters(self, rosters: ByDay) -> ByDay:
+    def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
         """People on duty by working day, each number from its minute on.
 
         Where a date does not say who opens, those do who were there last. A last date that says no more than
@@ -104,8 +106,10 @@ class WorkingDays:
         for day, numbers in sorted(rosters.items()):
             hours, next_morning = self._hours_on(day), rosters.get(day + _DAY, {})
             own = {minute: number for minute, number in numbers.items() if minute >= begins[day]}
-            just_an_end = day == max(rosters) and day in ends_of_nights and ends_of_nights != after_nights
-            if hours is not None and not just_an_end:
+            is_night_end_only = (
+                day == max(rosters) and day in ends_of_nights and ends_of_nights != after_nights
+            )
+            if hours is not None and not is_night_end_only:
                 if len(own) < len(numbers) and min(own, default=MINUTES_PER_DAY) > hours.open_min:
                     own[hours.open_min] = numbers[max(numbers.keys() - own.keys())]
                 morning = {minute + MINUTES_PER_DAY: number for minute, number in next_morning.items()}
@@ -114,32 +118,32 @@ class WorkingDays:
                 by_day[day] = dict(sorted(own.items()))
         return by_day
 
-    def _by_calendar(self, table: ByDay) -> ByDay:
+    def _regroup_by_working_day(self, table: CountsByDay) -> CountsByDay:
         """Numbers by working day, where each stands under the date of its clock or of its night."""
         by_day: dict[date, dict[int, float]] = {}
         dates_with_numbers = set()
         for day, numbers in table.items():
             for minute, number in numbers.items():
-                on, working_day, at = self._moment(day, minute)
-                dates_with_numbers.add(on)
+                calendar_date, working_day, at = self._locate_minute(day, minute)
+                dates_with_numbers.add(calendar_date)
                 by_day.setdefault(working_day, {})[at] = number
         by_day |= {day: {} for day in table.keys() - dates_with_numbers - by_day.keys()}
         return {day: dict(sorted(by_day[day].items())) for day in sorted(by_day)}
 
-    def _moment(self, day: date, minute: int) -> tuple[date, date, int]:
+    def _locate_minute(self, day: date, minute: int) -> tuple[date, date, int]:
         """Date of a minute after the midnight of ``day``, its working day, and its minute then."""
         days, clock = divmod(minute, MINUTES_PER_DAY)
-        on = self._beside(day, days)
-        if clock < self.begins_min(on):
-            return on, self._beside(on, -1), clock + MINUTES_PER_DAY
-        return on, on, clock
+        calendar_date = self._add_days(day, days)
+        if clock < self.begins_min(calendar_date):
+            return calendar_date, self._add_days(calendar_date, -1), clock + MINUTES_PER_DAY
+        return calendar_date, calendar_date, clock
 
-    def _beside(self, day: date, days: int) -> date:
+    def _add_days(self, day: date, days: int) -> date:
         """The date so many days later."""
         later = day + days * _DAY
-        return A_WEEK[later.weekday()] if self._are_weekdays else later
+        return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
-    def _outside(self, table: ByDay) -> float:
+    def _sum_outside_hours(self, table: CountsByDay) -> float:
         """Sum of the numbers outside the opening hours."""
         return sum(
             number
@@ -149,26 +153,26 @@ class WorkingDays:
             if hours is None or not hours.open_min <= minute < hours.close_min
         )
 
-    def _is_missed(self, day: date, minute: int, grid: Grid, counts: ByDay) -> bool:
+    def _is_count_missing(self, day: date, minute: int, grid: Grid, counts: CountsByDay) -> bool:
         """Whether a count is missing while the doors are open, and not just as a file begins or ends."""
-        _, working_day, start = self._moment(day, minute)
+        _, working_day, start = self._locate_minute(day, minute)
         hours = self._hours_on(working_day)
         if hours is None or not any(
-            start < shut and start + grid.slot_min > opened for opened, shut in hours.spans
+            start < closes_min and start + grid.slot_min > opens_min for opens_min, closes_min in hours.spans
         ):
             return False
         return not grid.counts[day] or bool(counts.get(working_day))
 
-    def _usual(self) -> WorkingDays:
+    def _for_typical_week(self) -> WorkingDays:
         """The same for weekdays, by the hours that each has most often in a year."""
-        usual = [
+        typical = [
             Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)
-            for day in A_WEEK
+            for day in REFERENCE_WEEK
         ]
-        return WorkingDays(lambda day: usual[day.weekday()][0][0], are_weekdays=True)
+        return WorkingDays(lambda day: typical[day.weekday()][0][0], are_weekdays=True)
 
 
-def counts_by_working_day(grid: Grid) -> Grid:
+def group_by_working_day(grid: Grid) -> Grid:
     """Counts of a place whose hours are not known, by working day.
 
     Where customers come before and after midnight, a night ends with the longest time of the day without any.
@@ -182,7 +186,7 @@ def counts_by_working_day(grid: Grid) -> Grid:
     around = [*sorted(busy), *(minute + MINUTES_PER_DAY for minute in sorted(busy)[:1])]
     last, opens = max(pairwise(around), key=lambda pause: pause[1] - pause[0], default=(0, 0))
     closes = last + grid.slot_min
-    if opens - closes < _SHORTEST_REST_MIN or opens >= MINUTES_PER_DAY:
+    if opens - closes < _MIN_CLOSURE_MIN or opens >= MINUTES_PER_DAY:
         return WorkingDays(lambda _: None).of_table(grid)
     night = OpeningHours(((opens, closes + MINUTES_PER_DAY),), "serve")
     weekdays = {day.weekday() for day in grid.counts}

@@ -13,40 +13,40 @@ from itertools import groupby
 
 from journeysim.errors import Problem, show
 from journeysim.journey.checks.check_days import check_days, warn_of_unserved_queues
-from journeysim.journey.checks.day_texts import days_text
-from journeysim.journey.checks.outcomes import check_outcomes, check_working_days, warn_of_outcomes
+from journeysim.journey.checks.day_texts import describe_dates
+from journeysim.journey.checks.outcomes import check_outcomes, check_working_days, warn_of_uncounted_outcomes
 from journeysim.journey.checks.routes import (
-    MAX_SHOWN,
     MAX_STEPS,
-    Routes,
-    all_targets,
-    reached_by_name,
-    starting_touchpoints,
+    MAX_TOUCHPOINTS_SHOWN,
+    RouteAnalysis,
+    find_all_targets,
+    find_reachable_touchpoints,
+    list_opening_touchpoints,
 )
-from journeysim.journey.checks.workload import kinds_who_come, overloads
-from journeysim.journey.schema.demand import FromLog
-from journeysim.journey.schema.distributions import OTHER, SHARES_TOLERANCE, Distribution
+from journeysim.journey.checks.workload import find_arriving_kinds, find_overloads
+from journeysim.journey.schema.demand import ArrivalLogFile
+from journeysim.journey.schema.distributions import FALLBACK_KEY, SHARES_TOLERANCE, Distribution
 from journeysim.journey.schema.model import Journey, Need
-from journeysim.journey.schema.problems import Checker
+from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.schema.servers import Breakdown
 from journeysim.journey.schema.shift_work import Employee
 from journeysim.journey.schema.touchpoints import (
     LEAVE,
     Balk,
-    LineStart,
+    InitialQueue,
     Queue,
-    Rule,
+    RoutingRule,
+    RuleCondition,
     Touchpoint,
-    When,
 )
-from journeysim.journey.yaml.reader import Document, Loc, look_up
-from journeysim.journey.yaml.scalars import show_duration
+from journeysim.journey.yaml.reader import Document, Loc, get_nested
+from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import filled, in_a_row, marked
 
 MAX_COMBINATIONS = 50_000
 """Most segments × needs × touchpoints: beyond any branch, and checking alone would take minutes."""
 
-_ON_ROUTES = {
+_ROUTE_KEYS_BY_SECTION = {
     "segments": ("patience", "acceptable_wait"),
     "needs": ("start",),
     "queues": ("capacity", "balk", "patience", "line_group", "start_with"),
@@ -54,45 +54,45 @@ _ON_ROUTES = {
 }
 """Keys of each section that decide where customers can go."""
 
-_ROUTING = ("next", "if_failed", "if_balked", "if_reneged", "if_rejected")
+_ROUTING_KEYS = ("next", "if_failed", "if_balked", "if_reneged", "if_rejected")
 
 
-def check(
-    journey: Journey, document: Document, doubtful: frozenset[Loc] = frozenset(), *, sound: bool = True
+def check_journey(
+    journey: Journey, document: Document, invalid_locs: frozenset[Loc] = frozenset(), *, is_valid: bool = True
 ) -> tuple[list[Problem], list[Problem]]:
     """Find what is wrong with a map whose every value is right by itself, and what looks doubtful.
 
     Parameters
     ----------
     journey, document : the map, as models and as plain data with places.
-    doubtful : locations whose values the map's author did not write (see `salvage`): no problem is reported
+    invalid_locs : locations whose values the map's author did not write (see `salvage`): no problem is reported
         there, nor with what depends on them.
-    sound : whether nothing was found wrong with the map so far.
+    is_valid : whether nothing was found wrong with the map so far.
 
     Returns
     -------
     errors and warnings, each in no particular order.
     """
-    checker = Checker(journey, document, doubtful)
+    checker = MapChecker(journey, document, invalid_locs)
     _check_shares(checker)
     _check_references(checker)
     _check_measured(checker)
     check_days(checker)
     _check_queues(checker)
     _check_servers(checker)
-    _check_onward(checker)
+    _check_holds_and_delays(checker)
     _check_population(checker)
     _check_rules(checker)
     check_outcomes(checker)
     _check_distributions(checker)
-    if _too_large(checker):
+    if _reject_if_too_large(checker):
         return checker.errors, checker.warnings
-    _check_reach(checker)
+    _check_reachability(checker)
     _check_routes(checker)
-    if sound and not checker.errors:
+    if is_valid and not checker.errors:
         check_working_days(checker)
-    if sound and not checker.errors:
-        warn_of_outcomes(checker)
+    if is_valid and not checker.errors:
+        warn_of_uncounted_outcomes(checker)
         if journey.empties_at_midnight:
             checker.warn(
                 ("hours",),
@@ -105,13 +105,13 @@ def check(
     return checker.errors, checker.warnings
 
 
-_HINTS_ON_SHARES = {
+_SHARE_HINTS = {
     "segments": marked("for example share: 0.9"),
     "needs": marked("for example share: 0.7"),
 }
 
 
-def _check_shares(checker: Checker) -> None:
+def _check_shares(checker: MapChecker) -> None:
     """Shares of segments, and of needs within each segment, sum to 1."""
     segments, needs = checker.journey.segments, checker.journey.needs.values()
     sums = {
@@ -123,30 +123,34 @@ def _check_shares(checker: Checker) -> None:
             for segment in segments
         },
     }
-    for section, hint in _HINTS_ON_SHARES.items():
+    for section, hint in _SHARE_HINTS.items():
         parts = getattr(checker.journey, section)
-        lacking = [name for name, part in parts.items() if part.share is None]
-        if len(lacking) == len(parts) and _all_named(checker.journey, section.removesuffix("s")):
+        missing_shares = [name for name, part in parts.items() if part.share is None]
+        if len(missing_shares) == len(parts) and _is_always_in_files(
+            checker.journey, section.removesuffix("s")
+        ):
             continue
-        for name in lacking:
+        for name in missing_shares:
             checker.error((section, name, "share"), "the key share is missing", hint=hint, key=True)
-        for text, shares in {} if lacking or checker.doubts(section, "share") else sums[section].items():
-            checker.sum_to_one((section,), shares, text)
+        for text, shares in (
+            {} if missing_shares or checker.has_invalid(section, "share") else sums[section].items()
+        ):
+            checker.check_sum_is_one((section,), shares, text)
 
 
-def _check_measured(checker: Checker) -> None:
+def _check_measured(checker: MapChecker) -> None:
     """What was measured belongs to a touchpoint at which people wait."""
     points = checker.journey.touchpoints
     for name in checker.journey.measured:
         loc: Loc = ("measured", name)
-        checker.known(loc, name, "touchpoints", key=True)
+        checker.check_defined(loc, name, "touchpoints", key=True)
         if name in points and points[name].queue is None:
             waits = in_a_row(point for point in points if points[point].queue is not None)
             hint = filled("people wait at {}", waits) if waits else ""
             checker.error(loc, "nobody waits there, as it has no queue", hint=hint, key=True)
 
 
-def _all_named(journey: Journey, key: str) -> bool:
+def _is_always_in_files(journey: Journey, key: str) -> bool:
     """Whether everybody who comes is listed in a file that names their ``key``: segment or need."""
     arrivals = journey.arrivals
     files = [file for file in (arrivals.from_log, arrivals.appointments) if file is not None]
@@ -156,38 +160,38 @@ def _all_named(journey: Journey, key: str) -> bool:
     return bool(files) and not by_shares and all(getattr(file, key) is not None for file in files)
 
 
-_NAMES: Mapping[type, Mapping[str, tuple[str, ...]]] = {
+_REFERENCE_KEYS: Mapping[type, Mapping[str, tuple[str, ...]]] = {
     Need: {"share": ("segments",), "start": ("touchpoints",)},
-    FromLog: {"service": ("touchpoints",)},
-    LineStart: {"touchpoint": ("touchpoints",)},
+    ArrivalLogFile: {"service": ("touchpoints",)},
+    InitialQueue: {"touchpoint": ("touchpoints",)},
     Employee: {"also": ("staff",)},
     Touchpoint: dict.fromkeys(
         ("if_failed", "if_balked", "if_rejected", "if_reneged"), ("touchpoints", LEAVE)
     ),
-    Rule: {"to": ("touchpoints", LEAVE), "outcome": ("outcomes",)},
-    When: {"segment": ("segments",), "need": ("needs",)},
+    RoutingRule: {"to": ("touchpoints", LEAVE), "outcome": ("outcomes",)},
+    RuleCondition: {"segment": ("segments",), "need": ("needs",)},
 }
 """Keys that name something, with the section that defines it and what else they may say."""
 
 
-def _check_references(checker: Checker) -> None:
+def _check_references(checker: MapChecker) -> None:
     """Every name that is used is defined, and shares of touchpoints to go to sum to 1."""
     journey = checker.journey
     for outer, part in journey.parts:
-        for key, (section, *also) in _NAMES.get(type(part), {}).items():
+        for key, (section, *also) in _REFERENCE_KEYS.get(type(part), {}).items():
             loc, value = (*outer, key), getattr(part, key)
             has_lines = isinstance(value, dict)
             for name in (
                 (value,) if isinstance(value, str) else value if isinstance(value, dict | tuple) else ()
             ):
-                checker.known((*loc, name) if has_lines else loc, name, section, *also, key=has_lines)
-            if has_lines and also and checker.is_sure_of(*loc):
-                checker.sum_to_one(loc, value.values(), marked("these shares"))
+                checker.check_defined((*loc, name) if has_lines else loc, name, section, *also, key=has_lines)
+            if has_lines and also and checker.is_valid(*loc):
+                checker.check_sum_is_one(loc, value.values(), marked("these shares"))
     for name, group in journey.staff.items():
         for number, (inner, queue, _) in enumerate(group.served_from()):
             loc = ("staff", name, "serves", *inner)
             lines = journey.line_groups().get(queue, ())
-            if lines and queue not in checker.names("queues"):
+            if lines and queue not in checker.list_names("queues"):
                 checker.error(
                     loc,
                     "a staff group serves queues, not a line group",
@@ -195,16 +199,16 @@ def _check_references(checker: Checker) -> None:
                     filled("name its queues: {}", ", ".join(lines)),
                 )
             else:
-                checker.known(loc, queue, "queues")
+                checker.check_defined(loc, queue, "queues")
             if queue in group.serves[:number]:
                 checker.error(loc, "the same queue twice", queue)
     for name, touchpoint in journey.touchpoints.items():
         if touchpoint.queue is not None:
             loc = ("touchpoints", name, "queue")
-            checker.known(loc, touchpoint.queue, "queues", *checker.line_group_names())
+            checker.check_defined(loc, touchpoint.queue, "queues", *checker.list_line_groups())
 
 
-def _check_rules(checker: Checker) -> None:
+def _check_rules(checker: MapChecker) -> None:
     """The last rule takes everybody; names are distinct; shares are not written as probabilities."""
     for name, touchpoint in checker.journey.touchpoints.items():
         loc, rules = ("touchpoints", name, "next"), touchpoint.next
@@ -212,7 +216,7 @@ def _check_rules(checker: Checker) -> None:
         for number, rule in enumerate(rules):
             if rule.name is not None and named[rule.name] > 1:
                 checker.error((*loc, number, "name"), "two rules of the same name", rule.name)
-        runs = list(_share_like(rules))
+        runs = list(_find_share_like_runs(rules))
         if rules and not rules[-1].unconditional:
             hint = (
                 "if these are shares, write {to: {a: 0.3, b: 0.7}}"
@@ -235,27 +239,27 @@ def _check_rules(checker: Checker) -> None:
             checker.warn((*loc, ends[0]), marked("nobody gets to this rule: the one above takes everybody"))
 
 
-_CHOICES = {
+_DISTRIBUTION_SELECTORS = {
     "by_need": ("needs", marked("no distribution for need {}")),
     "by_segment": ("segments", marked("no distribution for segment {}")),
 }
 """Keys with a distribution by name: the section that defines these names, and what is said of a gap."""
 
 
-def _check_distributions(checker: Checker) -> None:
+def _check_distributions(checker: MapChecker) -> None:
     """Distributions by need or segment name only known ones, and leave none out."""
     for outer, distribution in checker.journey.distributions():
         for inner, part in distribution.walk():
             loc = (*outer, *inner)
             if outer[-1] == "acceptable_wait" and part.is_zero_possible():
                 checker.error(loc, "an acceptable wait above 0 is required")
-            for key, (section, problem) in _CHOICES.items():
-                choices = getattr(part, key) or {OTHER: part}
+            for key, (section, problem) in _DISTRIBUTION_SELECTORS.items():
+                choices = getattr(part, key) or {FALLBACK_KEY: part}
                 for name in choices:
-                    if name != OTHER:
-                        checker.known((*loc, key, name), name, section, key=True)
-                missing = [name for name in checker.names(section) if name not in choices]
-                if missing and OTHER not in choices:
+                    if name != FALLBACK_KEY:
+                        checker.check_defined((*loc, key, name), name, section, key=True)
+                missing = [name for name in checker.list_names(section) if name not in choices]
+                if missing and FALLBACK_KEY not in choices:
                     checker.error(
                         (*loc, key),
                         filled(problem, in_a_row(missing)),
@@ -264,7 +268,7 @@ def _check_distributions(checker: Checker) -> None:
                     )
 
 
-def _too_large(checker: Checker) -> bool:
+def _reject_if_too_large(checker: MapChecker) -> bool:
     """Refuse a map with so many combinations that following all routes would take minutes."""
     journey = checker.journey
     count = len(journey.segments) * len(journey.needs) * len(journey.touchpoints)
@@ -274,25 +278,29 @@ def _too_large(checker: Checker) -> bool:
             filled("at most {} combinations of segment, need and touchpoint are possible", MAX_COMBINATIONS),
             str(count),
             key=True,
-            sure=True,
+            force=True,
         )
     return count > MAX_COMBINATIONS
 
 
-def _resolved(journey: Journey) -> bool:
+def _are_targets_defined(journey: Journey) -> bool:
     """Whether every touchpoint that something leads to is defined by a usable entry."""
-    named = {need.start for need in journey.needs.values()} | set(starting_touchpoints(journey))
+    named = {need.start for need in journey.needs.values()} | set(list_opening_touchpoints(journey))
     for touchpoint in journey.touchpoints.values():
-        named |= all_targets(touchpoint)
+        named |= find_all_targets(touchpoint)
     return named <= set(journey.touchpoints)
 
 
-def _check_reach(checker: Checker) -> None:
+def _check_reachability(checker: MapChecker) -> None:
     """Every touchpoint is reached."""
-    doubt = checker.doubts("touchpoints", *_ROUTING) or checker.doubts("needs", "start")
-    if doubt or checker.doubts("queues", "start_with") or not _resolved(checker.journey):
+    has_invalid = checker.has_invalid("touchpoints", *_ROUTING_KEYS) or checker.has_invalid("needs", "start")
+    if (
+        has_invalid
+        or checker.has_invalid("queues", "start_with")
+        or not _are_targets_defined(checker.journey)
+    ):
         return
-    reached = reached_by_name(checker.journey)
+    reached = find_reachable_touchpoints(checker.journey)
     for name in checker.journey.touchpoints:
         if name not in reached:
             checker.error(
@@ -300,20 +308,20 @@ def _check_reach(checker: Checker) -> None:
                 "nobody comes to this touchpoint",
                 hint="let a rule, an if_… or the start of a need lead to it",
                 key=True,
-                sure=True,
+                force=True,
             )
 
 
-def _check_routes(checker: Checker) -> None:
+def _check_routes(checker: MapChecker) -> None:
     """Everybody is sure to leave; a touchpoint reached with probability 0 is doubtful."""
-    doubt = any(checker.doubts(section, *keys) for section, keys in _ON_ROUTES.items())
+    has_invalid = any(checker.has_invalid(section, *keys) for section, keys in _ROUTE_KEYS_BY_SECTION.items())
     if (
-        doubt
-        or not _resolved(checker.journey)
+        has_invalid
+        or not _are_targets_defined(checker.journey)
         or any(error.path.startswith("touchpoints") for error in checker.errors)
     ):
         return
-    routes = Routes(checker.journey, kinds_who_come(checker.journey))
+    routes = RouteAnalysis(checker.journey, find_arriving_kinds(checker.journey))
     for name in checker.journey.touchpoints:
         if name not in routes.reached:
             checker.warn(
@@ -332,25 +340,27 @@ def _check_routes(checker: Checker) -> None:
                 f"{loop.survival:.1g}",
             )
             hint = "lower the probability of returning"
-        checker.error(("touchpoints", loop.touchpoints[0]), problem, loop.text, hint, key=True)
-    for names in routes.endless:
+        checker.error(("touchpoints", loop.touchpoints[0]), problem, loop.description, hint, key=True)
+    for names in routes.endless_loops:
         checker.error(
             ("touchpoints", names[0]),
             "a case that never ends: each contact leads to another",
-            ", ".join(names[:MAX_SHOWN]),
+            ", ".join(names[:MAX_TOUCHPOINTS_SHOWN]),
             "let one of these touchpoints lead to leave with a probability above 0",
             key=True,
         )
 
 
-def _check_loads(checker: Checker) -> None:
+def _check_loads(checker: MapChecker) -> None:
     """Warn of touchpoints with more work than their staff can do."""
-    for overload in overloads(checker.journey):
+    for overload in find_overloads(checker.journey):
         if math.isinf(overload.load):
             # Nobody is on duty; the check of queues says so.
             continue
-        days = days_text(checker.journey, overload.days)
-        extent = filled("{load} on {days}", load=overload.text, days=days) if days else overload.text
+        days = describe_dates(checker.journey, overload.days)
+        extent = (
+            filled("{load} on {days}", load=overload.description, days=days) if days else overload.description
+        )
         checker.warn(
             ("touchpoints", overload.touchpoints[0]),
             filled("more work than the staff can do at {places}", places=in_a_row(overload.touchpoints)),
@@ -359,7 +369,7 @@ def _check_loads(checker: Checker) -> None:
         )
 
 
-def _share_like(rules: tuple[Rule, ...]) -> Iterator[tuple[int, int]]:
+def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
     """Start and end of each run of rules that differ only in target, with probabilities that sum to 1."""
     for (_, is_share), run in groupby(
         enumerate(rules), lambda rule: (rule[1].when, 0 < rule[1].probability < 1)
@@ -370,12 +380,12 @@ def _share_like(rules: tuple[Rule, ...]) -> Iterator[tuple[int, int]]:
             yield numbers[0], numbers[-1] + 1
 
 
-def _check_queues(checker: Checker) -> None:
+def _check_queues(checker: MapChecker) -> None:
     """Queues are served and used; line groups and balking make sense."""
     journey = checker.journey
     served = {queue for group in journey.staff.values() for queue in group.serves}
     used = {line for touchpoint in journey.touchpoints.values() for line in journey.lines_of(touchpoint)}
-    served_known = not checker.doubts("staff", "serves") and served <= set(checker.names("queues"))
+    served_known = not checker.has_invalid("staff", "serves") and served <= set(checker.list_names("queues"))
     for name, queue in journey.queues.items():
         loc: Loc = ("queues", name)
         if name not in served and served_known:
@@ -384,20 +394,20 @@ def _check_queues(checker: Checker) -> None:
                 "a queue that no staff group serves",
                 hint=filled("add {} to the serves of a staff group", name),
                 key=True,
-                sure=True,
+                force=True,
             )
         elif name not in used:
             checker.warn(loc, marked("a queue that no touchpoint uses"))
         if queue.balk is not None:
             _check_balk(checker, (*loc, "balk"), queue.balk, queue.capacity)
         if queue.start_with is not None and queue.start_with.touchpoint in journey.touchpoints:
-            _check_start(checker, (*loc, "start_with"), queue.start_with, queue.capacity)
-    _check_windows(checker)
+            _check_initial_queue(checker, (*loc, "start_with"), queue.start_with, queue.capacity)
+    _check_overflow_windows(checker)
     for group, lines in journey.line_groups().items():
-        _check_group(checker, group, lines)
+        _check_line_group(checker, group, lines)
 
 
-def _check_balk(checker: Checker, loc: Loc, balk: Balk, capacity: int | None) -> None:
+def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None) -> None:
     """There is a reason for balking."""
     if balk.at_length is None and not balk.expected_wait:
         checker.error(
@@ -419,7 +429,7 @@ def _check_balk(checker: Checker, loc: Loc, balk: Balk, capacity: int | None) ->
         )
 
 
-def _check_windows(checker: Checker) -> None:
+def _check_overflow_windows(checker: MapChecker) -> None:
     """Warn where a window that opens for a long queue is the only one, or never opens."""
     journey = checker.journey
     for name, group in journey.staff.items():
@@ -428,8 +438,8 @@ def _check_windows(checker: Checker) -> None:
                 continue
             loc: Loc = ("staff", name, "serves", *inner, "from_length")
             if name in journey.groups_always_serving([queue]):
-                alone = filled("nobody serves {queue} until so many people wait there", queue=queue)
-                checker.warn(loc, alone, f"{length}", marked("let another staff group serve it, too"))
+                message = filled("nobody serves {queue} until so many people wait there", queue=queue)
+                checker.warn(loc, message, f"{length}", marked("let another staff group serve it, too"))
             capacity = journey.queues[queue].capacity
             if capacity is not None and capacity < length:
                 checker.warn(
@@ -437,45 +447,45 @@ def _check_windows(checker: Checker) -> None:
                 )
 
 
-def _check_group(checker: Checker, group: str, lines: tuple[str, ...]) -> None:
+def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:
     """Lines of a group are several, and alike in what customers know before they choose one."""
-    if len(lines) == 1 and not checker.doubts("queues", "line_group"):
+    if len(lines) == 1 and not checker.has_invalid("queues", "line_group"):
         checker.warn(("queues", lines[0], "line_group"), marked("this line group has only one line"), group)
     first = checker.journey.queues[lines[0]]
     hint = filled("write the same as for {}, the first line of the group", lines[0])
     for name in lines:
         line, loc = checker.journey.queues[name], ("queues", name)
-        if group in checker.names("queues"):
+        if group in checker.list_names("queues"):
             checker.error(
                 (*loc, "line_group"), "a line group with the name of a queue", group, "choose another name"
             )
-        if line.patience_form != first.patience_form and checker.is_sure_of("queues", lines[0], "patience"):
-            patience = look_up(checker.document.data, (*loc, "patience"))
+        if line.patience_form != first.patience_form and checker.is_valid("queues", lines[0], "patience"):
+            patience = get_nested(checker.document.data, (*loc, "patience"))
             shown = filled("none given") if patience is None else show(patience)
             checker.error(
                 (*loc, "patience"), "all lines of a group need the same patience", shown, hint, key=True
             )
-        chance = _chance_of_balking(line)
-        if chance != _chance_of_balking(first) and checker.is_sure_of("queues", lines[0], "balk"):
+        probability = _get_balk_probability(line)
+        if probability != _get_balk_probability(first) and checker.is_valid("queues", lines[0], "balk"):
             checker.error(
                 (*loc, "balk"),
                 "all lines of a group need the same probability of balking",
-                f"{chance:g}",
+                f"{probability:g}",
                 hint,
                 key=True,
             )
 
 
-def _chance_of_balking(queue: Queue) -> float:
+def _get_balk_probability(queue: Queue) -> float:
     return 0.0 if queue.balk is None else queue.balk.probability
 
 
-def _check_start(checker: Checker, loc: Loc, start: LineStart, capacity: int | None) -> None:
+def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, capacity: int | None) -> None:
     """Those who wait in a queue at opening wait for a touchpoint that has this queue."""
     lines_of, points = checker.journey.lines_of, checker.journey.touchpoints
     users = [name for name, point in points.items() if loc[1] in lines_of(point)]
     if start.touchpoint not in users:
-        if checker.is_sure_of("touchpoints", start.touchpoint, "queue"):
+        if checker.is_valid("touchpoints", start.touchpoint, "queue"):
             hint = filled("touchpoints that use this queue: {}", in_a_row(users)) if users else ""
             checker.error(
                 (*loc, "touchpoint"), "this touchpoint does not use this queue", start.touchpoint, hint
@@ -493,7 +503,7 @@ def _check_start(checker: Checker, loc: Loc, start: LineStart, capacity: int | N
 
 MIN_UPTIME_MIN = 1.0
 """Least mean time until a machine breaks down: below it, a day is nothing but breakdowns."""
-_KINDS_AND_HINTS = {
+_KIND_SPECIFIC_KEYS = {
     "people": ("person", marked("only people have names"), ""),
     "sick": ("person", marked("only people are ill"), marked("use breakdown")),
     "breakdown": ("machine", marked("only machines break down"), marked("add kind: machine")),
@@ -501,15 +511,15 @@ _KINDS_AND_HINTS = {
 """Keys of a staff group that only people or only machines have, what is said of the others, and a hint."""
 
 
-def _check_servers(checker: Checker) -> None:
+def _check_servers(checker: MapChecker) -> None:
     """Staff groups have somebody, and are people or machines in all that is said of them."""
     for name, group in checker.journey.staff.items():
         loc: Loc = ("staff", name)
         has_nobody = group.count is None and group.shifts is None and group.people is None
-        if has_nobody and checker.is_sure_of(*loc, "count"):
+        if has_nobody and checker.is_valid(*loc, "count"):
             checker.error(loc, "the key count is missing", hint="for example count: 3, or shifts", key=True)
-        for key, (kind, problem, hint) in _KINDS_AND_HINTS.items():
-            if getattr(group, key) is not None and group.kind != kind and checker.is_sure_of(*loc, "kind"):
+        for key, (kind, problem, hint) in _KIND_SPECIFIC_KEYS.items():
+            if getattr(group, key) is not None and group.kind != kind and checker.is_valid(*loc, "kind"):
                 checker.error((*loc, key), problem, group.kind, hint, key=True)
         if group.breakdown is not None:
             _check_breakdown(checker, (*loc, "breakdown"), group.breakdown)
@@ -521,7 +531,7 @@ def _check_servers(checker: Checker) -> None:
             )
 
 
-def _check_breakdown(checker: Checker, loc: Loc, breakdown: Breakdown) -> None:
+def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> None:
     """Machines break down whoever comes, and stay up for a while."""
     by_customer = [
         (*loc, key, *inner, part.family)
@@ -534,40 +544,42 @@ def _check_breakdown(checker: Checker, loc: Loc, breakdown: Breakdown) -> None:
             inner, "a breakdown cannot depend on the need or segment of customers", str(inner[-1]), key=True
         )
     if not by_customer:
-        _check_mean(checker, (*loc, "uptime"), breakdown.uptime)
+        _check_minimum_mean(checker, (*loc, "uptime"), breakdown.uptime)
 
 
-def _check_mean(checker: Checker, loc: Loc, distribution: Distribution, scale: float = 1.0) -> None:
+def _check_minimum_mean(
+    checker: MapChecker, loc: Loc, distribution: Distribution, scale: float = 1.0
+) -> None:
     """Times are long enough, unless they stand in a file that could not be read."""
     files = [part.empirical for _, part in distribution.walk() if part.empirical is not None]
     if all(file.is_read for file in files) and distribution.mean_min() / scale < MIN_UPTIME_MIN:
         checker.error(
             loc,
-            filled("a mean of {} or more is required", show_duration(MIN_UPTIME_MIN)),
-            show_duration(distribution.mean_min() / scale),
+            filled("a mean of {} or more is required", format_map_duration(MIN_UPTIME_MIN)),
+            format_map_duration(distribution.mean_min() / scale),
             key=True,
         )
 
 
-def _check_onward(checker: Checker) -> None:
+def _check_holds_and_delays(checker: MapChecker) -> None:
     """Who waits for customers that go on, and where they come back on a later day."""
     journey = checker.journey
     for name, touchpoint in journey.touchpoints.items():
         if touchpoint.wrap_up is not None:
-            _check_served(
+            _require_queue(
                 checker,
                 ("touchpoints", name, "wrap_up"),
                 marked("nobody serves at a touchpoint without a queue, so nobody can wrap up"),
             )
-    for loc, rule in journey.parts_of(Rule):
+    for loc, rule in journey.parts_of(RoutingRule):
         if rule.keep_server:
-            _check_served(
+            _require_queue(
                 checker,
                 (*loc, "keep_server"),
                 marked("nobody serves at a touchpoint without a queue, so nobody can be kept"),
             )
         if rule.after is not None:
-            _check_target(
+            _require_touchpoint_target(
                 checker, loc, rule, marked("after needs a touchpoint to which the customer comes back")
             )
             if journey.arrivals.population is not None:
@@ -585,20 +597,20 @@ def _check_onward(checker: Checker) -> None:
                     key=True,
                 )
         elif rule.keep_server:
-            _check_target(
+            _require_touchpoint_target(
                 checker, loc, rule, marked("keep_server needs a touchpoint to which the customer goes next")
             )
     _check_blocking(checker)
 
 
-def _check_served(checker: Checker, loc: Loc, problem: str) -> None:
+def _require_queue(checker: MapChecker, loc: Loc, problem: str) -> None:
     """Refuse what needs staff at a touchpoint that is known to have no queue, hence none."""
     touchpoint = checker.journey.touchpoints[str(loc[1])]
-    if touchpoint.queue is None and checker.is_sure_of(*loc[:2], "queue"):
+    if touchpoint.queue is None and checker.is_valid(*loc[:2], "queue"):
         checker.error(loc, problem, hint="give it a queue", key=True)
 
 
-def _check_target(checker: Checker, loc: Loc, rule: Rule, problem: str) -> None:
+def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule, problem: str) -> None:
     """Refuse ``leave`` among the targets of a rule."""
     if LEAVE in dict(rule.targets):
         place = (*loc, "to", LEAVE) if isinstance(rule.to, dict) else (*loc, "to")
@@ -611,27 +623,29 @@ def _check_target(checker: Checker, loc: Loc, rule: Rule, problem: str) -> None:
         )
 
 
-def _check_blocking(checker: Checker) -> None:
+def _check_blocking(checker: MapChecker) -> None:
     """Warn where all servers may be kept for customers whom only these same servers could serve."""
     journey, points = checker.journey, checker.journey.touchpoints
     serving = {line: set(journey.groups_serving([line])) for line in journey.queues}
-    keeps: list[tuple[Loc, set[str], set[str]]] = []
-    for loc, rule in journey.parts_of(Rule):
-        keepers = {group for line in journey.lines_of(points[str(loc[1])]) for group in serving[line]}
+    holds: list[tuple[Loc, set[str], set[str]]] = []
+    for loc, rule in journey.parts_of(RoutingRule):
+        held_groups = {group for line in journey.lines_of(points[str(loc[1])]) for group in serving[line]}
         for at in [points[target] for target, _ in rule.targets if rule.keep_server and target in points]:
             # On the back lane whoever is kept may serve meanwhile.
-            helped = keepers if at.lane == "back" else set()
-            keeps += [
-                (loc, keepers, serving[line]) for line in journey.lines_of(at) if not helped & serving[line]
+            available = held_groups if at.lane == "back" else set()
+            holds += [
+                (loc, held_groups, serving[line])
+                for line in journey.lines_of(at)
+                if not available & serving[line]
             ]
-    blocked = {group for _, kept, _ in keeps for group in kept}
+    blocked = {group for _, held, _ in holds for group in held}
     while True:
-        still = {group for _, kept, needed in keeps if needed <= blocked for group in kept} & blocked
-        if still == blocked:
+        still_blocked = {group for _, held, needed in holds if needed <= blocked for group in held} & blocked
+        if still_blocked == blocked:
             break
-        blocked = still
+        blocked = still_blocked
     names = ", ".join(group for group in journey.staff if group in blocked)
-    for loc in dict.fromkeys(loc for loc, _, needed in keeps if needed and needed <= blocked):
+    for loc in dict.fromkeys(loc for loc, _, needed in holds if needed and needed <= blocked):
         checker.warn(
             (*loc, "keep_server"),
             marked(
@@ -643,7 +657,7 @@ def _check_blocking(checker: Checker) -> None:
         )
 
 
-def _check_population(checker: Checker) -> None:
+def _check_population(checker: MapChecker) -> None:
     """A fixed number who come again and again are away for a while."""
     arrivals = checker.journey.arrivals
     for inner, part in () if arrivals.population is None else arrivals.population.back_after.walk():
@@ -653,4 +667,4 @@ def _check_population(checker: Checker) -> None:
                 (*loc, "by_need"), "customers who are away have no need yet", hint="use by_segment", key=True
             )
         elif not any(part.children()):
-            _check_mean(checker, loc, part, arrivals.total_scale or 1)
+            _check_minimum_mean(checker, loc, part, arrivals.total_scale or 1)

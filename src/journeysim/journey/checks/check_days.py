@@ -11,29 +11,29 @@ from typing import Any
 
 from journeysim.errors import Problem, closest, nearest, show
 from journeysim.journey.calendar.days import (
-    A_WEEK,
-    OF_COUNTRY,
+    COUNTRY_DAY_TERMS,
+    REFERENCE_WEEK,
     Calendar,
     OpeningHours,
-    Steps,
-    day_keys,
+    StepFunction,
+    format_ordinal,
+    format_span,
+    get_day_keys,
+    get_step_value,
+    get_value_for_date,
     is_by_day,
-    ordinal,
-    show_span,
-    terms_of,
-    value_at,
-    value_on,
+    parse_day_terms,
 )
-from journeysim.journey.calendar.public_holidays import is_country, is_weekend
-from journeysim.journey.checks.day_texts import WEEKDAYS_SAID, weekdays_key, weekdays_said
-from journeysim.journey.checks.duties import Work, work_on
+from journeysim.journey.calendar.public_holidays import is_supported_country, is_weekend
+from journeysim.journey.checks.day_texts import WEEKDAY_NAMES, describe_weekdays, format_weekdays_key
+from journeysim.journey.checks.duties import DailyWork, list_daily_work
 from journeysim.journey.schema.demand import Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import Checker, problem_at
+from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.servers import RosterFile, RosterTable
-from journeysim.journey.schema.shift_work import Shift, keys_in
-from journeysim.journey.schema.touchpoints import courtesies
-from journeysim.journey.yaml.reader import Loc, look_up
+from journeysim.journey.schema.shift_work import Shift, to_day_keys
+from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
+from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import filled, marked
 from journeysim.tables import Span, date_meant
 from journeysim.units import A_MONDAY, WEEKDAYS, show_end, show_time
@@ -47,9 +47,9 @@ MIN_CV = 0.001
 _MIDNIGHT = 24 * 60
 
 
-def check_days(checker: Checker) -> None:
+def check_days(checker: MapChecker) -> None:
     """Check names of days, opening hours, arrivals and rosters."""
-    is_known = _check_keys(checker) and checker.is_sure_of("hours") and checker.is_sure_of("days")
+    is_known = _check_day_keys(checker) and checker.is_valid("hours") and checker.is_valid("days")
     dates = checker.journey.open_dates if is_known else ()
     if is_known and not dates:
         never_open = not any(checker.journey.hours.lines.values())
@@ -61,17 +61,17 @@ def check_days(checker: Checker) -> None:
             else "",
         )
     elif dates:
-        _check_nights(checker, dates)
+        _check_overnight_overlap(checker, dates)
         _check_weekends(checker)
-        _check_times(checker)
-        _check_lines(checker)
+        _check_roster_times(checker)
+        _check_day_coverage(checker)
         _check_shifts(checker)
-        _check_names(checker)
-        _check_listed(checker)
+        _check_staff_names(checker)
+        _check_arrival_files(checker)
     _check_arrivals(checker, dates)
 
 
-def _keyed(checker: Checker) -> Iterator[tuple[Loc, Any]]:
+def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
     """Every value that may differ by day, with its location."""
     journey = checker.journey
     yield ("hours",), journey.hours.lines
@@ -82,11 +82,11 @@ def _keyed(checker: Checker) -> Iterator[tuple[Loc, Any]]:
         yield ("staff", name, "absent"), numbers or None
 
 
-def _check_keys(checker: Checker) -> bool:
+def _check_day_keys(checker: MapChecker) -> bool:
     """Check that every key for days names some; return whether all do."""
     journey, calendar = checker.journey, checker.journey.calendar
     before = len(checker.errors)
-    if journey.country and not is_country(journey.country):
+    if journey.country and not is_supported_country(journey.country):
         checker.error(
             ("country",),
             "a country whose public holidays are known is required",
@@ -94,46 +94,49 @@ def _check_keys(checker: Checker) -> bool:
             "write its two letters, such as CN",
         )
         return False
-    for name in checker.names("days"):
+    for name in checker.list_names("days"):
         calendar.names.setdefault(name, ())
-    above, of_country = Calendar({}, journey.hours), Calendar({}, journey.hours, journey.country)
-    of_country.names = above.names
+    earlier_names, country_calendar = (
+        Calendar({}, journey.hours),
+        Calendar({}, journey.hours, journey.country),
+    )
+    country_calendar.names = earlier_names.names
     for name, keys in journey.days.items():
         loc: Loc = ("days", name)
-        if above.is_known(name) or "," in name:
+        if earlier_names.is_known(name) or "," in name:
             checker.error(loc, "this name already has another meaning", name, "choose another name", key=True)
-        for key in keys_in(keys):
-            _check_key(checker, loc, key, of_country, key_is_value=True)
-        above.names[name] = ()
+        for key in to_day_keys(keys):
+            _check_day_key(checker, loc, key, country_calendar, key_is_value=True)
+        earlier_names.names[name] = ()
     for loc, key in journey.days_named():
-        _check_key(checker, loc, key, calendar, key_is_value=loc[-1] != key)
+        _check_day_key(checker, loc, key, calendar, key_is_value=loc[-1] != key)
     return len(checker.errors) == before
 
 
-def _check_key(
-    checker: Checker, loc: Loc, key: str, calendar: Calendar, *, key_is_value: bool = False
+def _check_day_key(
+    checker: MapChecker, loc: Loc, key: str, calendar: Calendar, *, key_is_value: bool = False
 ) -> None:
     """Every term of a key names days; ``key_is_value``: the key stands as a value at ``loc``."""
-    for term in terms_of(key, calendar.names):
+    for term in parse_day_terms(key, calendar.names):
         if not calendar.is_known(term):
             others = ("open", "close", "at_close") if loc[0] == "hours" else ()
             checker.error(
                 loc,
                 "this is neither a day nor a name under days",
                 show(term),
-                _days_hint(term, [*calendar.names, *others], checker.journey.country),
+                _build_days_hint(term, [*calendar.names, *others], checker.journey.country),
                 key=not key_is_value,
             )
 
 
 _YEAR = A_MONDAY.year
-_WORDS_FOR_DAYS = {"工作日": "周一至周五"} | {
+_DAY_WORD_TERMS = {"工作日": "周一至周五"} | {
     name[:end].lower(): f"{_YEAR}-{month:02}-01..{_YEAR}-{month:02}-{monthrange(_YEAR, month)[1]}"
     for month, name in enumerate(month_name)
     for end in range(3, len(name) + 1)
 }
 """Usual words for days that a map may also give a meaning of its own, and how it names them otherwise."""
-_HINTS = {
+_DAY_TERM_HINTS = {
     r"\d{1,2}[:.]\d{2}": marked("write times below a day, such as every day: {09:00: 3}"),
     "last (working|business|bank|open|week) ?day( of the month)?": marked(
         "write last day or before: the last day of the month, or the working day before if "
@@ -143,36 +146,38 @@ _HINTS = {
 """What to write in place of texts that need more than other words."""
 
 
-def _days_hint(term: str, names: Sequence[str], country: str) -> str:
+def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
     """How to write a term that names no days: as a map does, else as a name near it, else with its dates."""
     if re.fullmatch(r"[1-9]|[12]\d|3[01]", term):
-        return filled("write {} for the day of the month", ordinal(int(term)))
-    if hint := next((hint for text, hint in _HINTS.items() if re.fullmatch(text, term.lower())), None):
+        return filled("write {} for the day of the month", format_ordinal(int(term)))
+    if hint := next(
+        (hint for text, hint in _DAY_TERM_HINTS.items() if re.fullmatch(text, term.lower())), None
+    ):
         return hint
-    if meant := _spell_part_of_week(term, country) or _as_a_map_says(term):
-        return filled("write {}", meant)
+    if suggestion := _format_part_of_week(term, country) or _to_map_notation(term):
+        return filled("write {}", suggestion)
     named = re.sub("^(after|before) ", "", term)
     known = [*names, *map(str.lower, day_name), "mon-fri", "every day", "last day"]
-    if (near := closest(named, known, cutoff=0.7)) is not None:
-        return filled("did you mean {}{}?", term.removesuffix(named), near)
+    if (close_name := closest(named, known, cutoff=0.7)) is not None:
+        return filled("did you mean {}{}?", term.removesuffix(named), close_name)
     if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
         return marked("for example mon-fri, 10th, 2027-12-24, or a name under days")
     return (
         filled("add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07", named)
-        if named in OF_COUNTRY
+        if named in COUNTRY_DAY_TERMS
         else filled("write its dates under days, such as {}: 2027-10-01..2027-10-07", named)
     )
 
 
-def _spell_part_of_week(term: str, country: str) -> str:
+def _format_part_of_week(term: str, country: str) -> str:
     """Return the key for "weekend" or "weekdays" in a country, such as ``fri-sat``; empty for other terms."""
-    weekend = {day.weekday() for day in A_WEEK if is_weekend(country, day)}
+    weekend = {day.weekday() for day in REFERENCE_WEEK if is_weekend(country, day)}
     parts = {"weekend": weekend, "weekday": set(range(7)) - weekend}
     if not (weekdays := parts.get(term.lower().removesuffix("s"))):
         return ""
     first, length = _find_first_run(weekdays)
     if length < len(weekdays) or length == 1:
-        return weekdays_key(sorted(weekdays))
+        return format_weekdays_key(sorted(weekdays))
     return f"{WEEKDAYS[first]}-{WEEKDAYS[(first + length - 1) % 7]}"
 
 
@@ -182,21 +187,21 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
     return first, next((length for length in range(7) if (first + length) % 7 not in weekdays), 7)
 
 
-def _as_a_map_says(term: str) -> str:
+def _to_map_notation(term: str) -> str:
     """What a map calls days that a text names by a word, a month or dates; empty where it does not."""
     dates = [day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := date_meant(end))]
-    without_year = terms_of(f"{_YEAR}年{term}") if re.match(r"\d+月\d+日", term) else []
-    word = _WORDS_FOR_DAYS.get(term.lower().removesuffix("s"))
+    without_year = parse_day_terms(f"{_YEAR}年{term}") if re.match(r"\d+月\d+日", term) else []
+    word = _DAY_WORD_TERMS.get(term.lower().removesuffix("s"))
     return word or "..".join(dates) or ", ".join(without_year)
 
 
-def _check_nights(checker: Checker, dates: Sequence[date]) -> None:
+def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None:
     """A night has ended when the next day begins, or both have customers and staff of their own."""
     journey = checker.journey
     for day in dates:
         before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
         if before is not None and hours is not None and before.close_min > hours.open_min + _MIDNIGHT:
-            weekday = filled(WEEKDAYS_SAID[day.weekday()])
+            weekday = filled(WEEKDAY_NAMES[day.weekday()])
             opens, ends = show_time(hours.open_min), show_time(before.close_min)
             checker.warn(
                 ("hours",),
@@ -211,10 +216,10 @@ def _check_nights(checker: Checker, dates: Sequence[date]) -> None:
             return
 
 
-def _check_weekends(checker: Checker) -> None:
+def _check_weekends(checker: MapChecker) -> None:
     """Hours of several weeks do not open the branch by mistake on days on which it is closed otherwise."""
-    usual = {day.weekday() for day in checker.journey.calendar.open_weekdays}
-    closed = [weekday for weekday in range(7) if weekday not in usual]
+    open_weekdays = {day.weekday() for day in checker.journey.calendar.open_weekdays}
+    closed = [weekday for weekday in range(7) if weekday not in open_weekdays]
     for key, hours in checker.journey.hours.lines.items():
         dates = [
             date.fromisoformat(text)
@@ -222,31 +227,31 @@ def _check_weekends(checker: Checker) -> None:
         ]
         if hours is None or not closed or len(dates) != 2 or (dates[1] - dates[0]).days < 7:
             continue
-        first, length = _find_first_run(usual)
+        first, length = _find_first_run(open_weekdays)
         start = dates[0] + timedelta(days=(first - dates[0].weekday()) % 7)
         week = f"{start}..{start + timedelta(days=length - 1)}"
         checker.warn(
             ("hours", key),
-            filled("it also opens on {}, when it is closed otherwise", weekdays_said(closed)),
+            filled("it also opens on {}, when it is closed otherwise", describe_weekdays(closed)),
             hint=filled(
                 "write it for each week, such as {}; or in an option, change hours.{} for a period",
                 week,
-                weekdays_key(sorted(usual)),
+                format_weekdays_key(sorted(open_weekdays)),
             ),
         )
 
 
-def _check_times(checker: Checker) -> None:
+def _check_roster_times(checker: MapChecker) -> None:
     """Times of rosters lie within the opening hours of some day."""
     journey = checker.journey
     all_hours = journey.hours_of(journey.open_dates).values()
     opening, closing = min(hours.open_min for hours in all_hours), max(hours.close_min for hours in all_hours)
-    for loc, value in _keyed(checker):
+    for loc, value in _iter_values_by_day(checker):
         if isinstance(value, RosterFile) and value.table is not None:
             _check_roster(checker, loc, value.table, OpeningHours(((opening, closing),), "serve"))
-        lines: list[Loc] = [(line,) for line in day_keys(value)]
+        lines: list[Loc] = [(line,) for line in get_day_keys(value)]
         for key in lines or [()]:
-            profile = look_up(value, key)
+            profile = get_nested(value, key)
             if loc[-1] not in ("per_hour", "count") or not isinstance(profile, dict):
                 continue
             if not profile:
@@ -272,25 +277,25 @@ def _check_times(checker: Checker) -> None:
                 )
 
 
-def _check_lines(checker: Checker) -> None:
+def _check_day_coverage(checker: MapChecker) -> None:
     """Every open day has a line, and every line a day."""
     journey, calendar = checker.journey, checker.journey.calendar
-    for loc, value in _keyed(checker):
+    for loc, value in _iter_values_by_day(checker):
         if not is_by_day(value) or (len(value) < 2 and loc == ("hours",)):
             continue
-        dates = calendar.sample([*day_keys(value), *journey.hours.lines])
+        dates = calendar.sample([*get_day_keys(value), *journey.hours.lines])
         if loc[-1] not in ("hours", "absent"):
             dates = list(journey.hours_of(dates))
-            if missing := [day for day in dates if value_on(value, calendar, day) is None]:
+            if missing := [day for day in dates if get_value_for_date(value, calendar, day) is None]:
                 weekday, weekdays = WEEKDAYS[missing[0].weekday()], sorted({day.weekday() for day in missing})
                 problem = filled(
                     "no line for {} {}, although the branch is open", filled(weekday), missing[0]
                 )
-                lines = weekdays_key(weekdays).replace(",", ": 0,")
+                lines = format_weekdays_key(weekdays).replace(",", ": 0,")
                 checker.error(loc, problem, hint=filled("add {}: 0", lines), key=True)
-        holding = {tuple(key for key in value if calendar.holds(key, day)) for day in dates}
+        matching_keys = {tuple(key for key in value if calendar.holds(key, day)) for day in dates}
         for key in value:
-            below = [keys[-1] for keys in holding if key in keys]
+            below = [keys[-1] for keys in matching_keys if key in keys]
             if below and key not in below:
                 checker.warn(
                     (*loc, key),
@@ -299,7 +304,7 @@ def _check_lines(checker: Checker) -> None:
                 )
 
 
-def _check_shifts(checker: Checker) -> None:
+def _check_shifts(checker: MapChecker) -> None:
     """Shifts lie in the opening hours, their breaks within them; no queue is left alone for a while."""
     journey, calendar = checker.journey, checker.journey.calendar
     for group_name, group in journey.staff.items():
@@ -313,21 +318,21 @@ def _check_shifts(checker: Checker) -> None:
                 # Whoever comes in the evening may be needed when the doors open after midnight.
                 nights = (0, _MIDNIGHT) if shift.is_worked_on(calendar, day - timedelta(days=1)) else (0,)
                 if all(
-                    end - night <= opened or start - night >= shut
-                    for opened, shut in hours.spans
+                    end - night <= opens_min or start - night >= closes
+                    for opens_min, closes in hours.spans
                     for night in nights
                 ):
-                    weekday = filled(WEEKDAYS_SAID[day.weekday()])
+                    weekday = filled(WEEKDAY_NAMES[day.weekday()])
                     checker.warn(
                         (*loc, "hours"),
                         filled("a shift outside the opening hours of {weekday}", weekday=weekday),
-                        show_span(shift.hours),
-                        filled("the hours are {hours}", hours=", ".join(map(show_span, hours.spans))),
+                        format_span(shift.hours),
+                        filled("the hours are {hours}", hours=", ".join(map(format_span, hours.spans))),
                     )
                     break
 
 
-def _check_names(checker: Checker) -> None:
+def _check_staff_names(checker: MapChecker) -> None:
     """Everybody has a name of their own, and whom `shifts` and `absent` name is known."""
     staff = checker.journey.staff
     groups_of: dict[str, str] = {}
@@ -342,7 +347,7 @@ def _check_names(checker: Checker) -> None:
                     key=True,
                 )
     # Whose entry was refused is known all the same.
-    written = [look_up(checker.document.data, ("staff", group_name, "people")) for group_name in staff]
+    written = [get_nested(checker.document.data, ("staff", group_name, "people")) for group_name in staff]
     named: list[tuple[Loc, tuple[str, ...]]] = [
         (("staff", group_name, "shifts", key, "people"), shift.names)
         for group_name, group in staff.items()
@@ -365,7 +370,7 @@ def _check_names(checker: Checker) -> None:
                 checker.error(loc, "nobody has this name", show(name), hint)
 
 
-def _check_break(checker: Checker, loc: Loc, shift: Shift) -> None:
+def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
     """A break has hours in which it is taken, within the shift and long enough."""
     if shift.break_min is None:
         return
@@ -377,49 +382,53 @@ def _check_break(checker: Checker, loc: Loc, shift: Shift) -> None:
             key=True,
         )
     elif shift.hours is not None:
-        between, (start, end) = show_span(shift.between), shift.between
+        between, (start, end) = format_span(shift.between), shift.between
         if end + _MIDNIGHT * (start < shift.hours[0]) > shift.hours[1]:
             checker.error(
                 (*loc, "between"),
                 "the break is outside the shift",
                 between,
-                filled("within {}", show_span(shift.hours)),
+                filled("within {}", format_span(shift.hours)),
             )
         elif not 1 <= shift.break_min <= end - start:
             checker.error((*loc, "between"), "the break does not fit between these hours", between)
 
 
-_LONG_UNSERVED_MIN = 60
+_LONG_GAP_THRESHOLD_MIN = 60
 """Nobody would stand in front of a closed counter for longer."""
 
 
-def warn_of_unserved_queues(checker: Checker) -> None:
+def warn_of_unserved_queues(checker: MapChecker) -> None:
     """Warn of queues that nobody serves for a while of the opening hours, each with its longest such time."""
     journey = checker.journey
     if journey.arrivals.scale == 0:
         return  # closed for good
     recorded = journey.arrivals.recorded
     dates = journey.open_dates if recorded is None else recorded.dates
-    passed_by = courtesies(journey.touchpoints)
-    missed = {
+    skippable = find_skippable_touchpoints(journey.touchpoints)
+    required_queues = {
         queue
-        for name in journey.touchpoints.keys() - passed_by
+        for name in journey.touchpoints.keys() - skippable
         for queue in journey.lines_of(journey.touchpoints[name])
     }
-    gaps: dict[str, dict[Span, list[date]]] = {queue: {} for queue in journey.queues if queue in missed}
-    on_days_alike: dict[Hashable, list[tuple[str, Span]]] = {}
+    gaps: dict[str, dict[Span, list[date]]] = {
+        queue: {} for queue in journey.queues if queue in required_queues
+    }
+    gaps_by_day_kind: dict[Hashable, list[tuple[str, Span]]] = {}
     for day, hours in journey.hours_of(dates).items():
         kind = journey.kind_of(day)
-        if kind not in on_days_alike:
+        if kind not in gaps_by_day_kind:
             rosters = {name: journey.roster_on(name, day) for name in journey.staff}
-            on_days_alike[kind] = [
+            gaps_by_day_kind[kind] = [
                 (queue, gap)
                 for queue in gaps
-                for groups in (_groups_of_day(journey, queue, rosters),)
-                for gap in _unserved([rosters[name] for name in groups], hours)
-                if not any(_is_break(gap, work) for name in groups for work in work_on(journey, name, day))
+                for groups in (_find_serving_groups(journey, queue, rosters),)
+                for gap in _find_unstaffed_spans([rosters[name] for name in groups], hours)
+                if not any(
+                    _is_break(gap, work) for name in groups for work in list_daily_work(journey, name, day)
+                )
             ]
-        for queue, gap in on_days_alike[kind]:
+        for queue, gap in gaps_by_day_kind[kind]:
             gaps[queue].setdefault(gap, []).append(day)
     for queue, gap_days in gaps.items():
         if gap_days:
@@ -427,7 +436,7 @@ def warn_of_unserved_queues(checker: Checker) -> None:
             days = gap_days[begin, end]
             weekdays = sorted({day.weekday() for day in days})
             every = recorded is None and sum(day.weekday() in weekdays for day in dates) == len(days)
-            when = weekdays_said(weekdays) if every else str(days[0])
+            when = describe_weekdays(weekdays) if every else str(days[0])
             texts = {"days": when, "start": show_time(begin), "end": show_end(end)}
             problem = filled("nobody serves it on {days} from {start} to {end}", **texts)
             if len(gap_days) == 2:
@@ -436,7 +445,7 @@ def warn_of_unserved_queues(checker: Checker) -> None:
                 problem = filled("{gap}, and at {n} other times", gap=problem, n=len(gap_days) - 1)
             hint = (
                 ""
-                if end - begin < _LONG_UNSERVED_MIN
+                if end - begin < _LONG_GAP_THRESHOLD_MIN
                 else marked(
                     "nobody can join it then; if_rejected at its touchpoints can send customers elsewhere"
                 )
@@ -450,30 +459,34 @@ def warn_of_unserved_queues(checker: Checker) -> None:
             checker.warn(("queues", queue), problem, hint=hint)
 
 
-def _is_break(gap: Span, work: Work) -> bool:
+def _is_break(gap: Span, work: DailyWork) -> bool:
     """Whether somebody is there before and after: whoever is alone shuts the window for their break."""
     return any((before[1], after[0]) == gap for before, after in pairwise(work.spans))
 
 
-def _groups_of_day(journey: Journey, queue: str, rosters: Mapping[str, Steps]) -> tuple[str, ...]:
+def _find_serving_groups(
+    journey: Journey, queue: str, rosters: Mapping[str, StepFunction]
+) -> tuple[str, ...]:
     """Who serves a queue on a day; those who only help where it is long if the others are away all day."""
     always = journey.groups_always_serving([queue])
-    are_there = any(servers for name in always for _, servers in rosters[name])
-    return always if are_there else journey.groups_serving([queue])
+    is_staffed = any(servers for name in always for _, servers in rosters[name])
+    return always if is_staffed else journey.groups_serving([queue])
 
 
-def _unserved(rosters: Sequence[Steps], hours: OpeningHours) -> Iterator[tuple[int, int]]:
+def _find_unstaffed_spans(rosters: Sequence[StepFunction], hours: OpeningHours) -> Iterator[tuple[int, int]]:
     """Spans of the opening hours in which no roster has anybody."""
-    for opened, shut in hours.spans:
-        changes = {minute for roster in rosters for minute, _ in roster if opened < minute < shut}
-        spans = pairwise(sorted({opened, shut, *changes}))
-        for anybody, run in groupby(spans, lambda span: any(value_at(steps, span[0]) for steps in rosters)):
-            if not anybody:
+    for opens_min, closes in hours.spans:
+        changes = {minute for roster in rosters for minute, _ in roster if opens_min < minute < closes}
+        spans = pairwise(sorted({opens_min, closes, *changes}))
+        for is_staffed, run in groupby(
+            spans, lambda span: any(get_step_value(steps, span[0]) for steps in rosters)
+        ):
+            if not is_staffed:
                 starts, ends = zip(*run, strict=True)
                 yield starts[0], ends[-1]
 
 
-_IDLE = {
+_IGNORED_ARRIVAL_KEYS = {
     "from_log": (
         marked("{key} has no effect on recorded arrivals"),
         ("day_factor", "day_of_week", "day_cv", "steadiness"),
@@ -488,19 +501,19 @@ _IDLE = {
 """Keys without a meaning where nobody comes by rates, by the first of the other ways that a map has."""
 
 
-def _check_arrivals(checker: Checker, dates: Sequence[date]) -> None:
+def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     """Customers arrive either by rates or from a log, and not in absurd numbers."""
     journey, arrivals = checker.journey, checker.journey.arrivals
-    doubt = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.doubtful)
-    ways = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
-    neither = not ways and arrivals.appointments is None and arrivals.population is None
-    if (len(ways) > 1 or neither) and not doubt:
-        several = filled("{} and {}", *ways[:2]) if "counts" in ways else filled("both")
+    has_invalid = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.invalid_locs)
+    sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
+    neither = not sources and arrivals.appointments is None and arrivals.population is None
+    if (len(sources) > 1 or neither) and not has_invalid:
+        several = filled("{} and {}", *sources[:2]) if "counts" in sources else filled("both")
         found = filled("neither") if neither else several
-        checker.error(("arrivals",), "either per_hour or from_log is required", found, sure=True)
+        checker.error(("arrivals",), "either per_hour or from_log is required", found, force=True)
     if arrivals.counts is not None and arrivals.counts.grid is not None:
         loc, grid = ("arrivals", "counts"), arrivals.counts.grid
-        _check_weekdays(
+        _check_weekday_coverage(
             checker,
             loc,
             dates,
@@ -508,8 +521,8 @@ def _check_arrivals(checker: Checker, dates: Sequence[date]) -> None:
             marked("the table has no counts for some weekdays on which the branch is open"),
             marked("add a column, or close these days"),
         )
-        for doubt_on_table in grid.doubts:
-            checker.warn(loc, *doubt_on_table)
+        for table_warning in grid.doubts:
+            checker.warn(loc, *table_warning)
     if arrivals.day_factor is not None and arrivals.day_of_week is not None:
         checker.error(
             ("arrivals", "day_of_week"),
@@ -538,27 +551,33 @@ def _check_arrivals(checker: Checker, dates: Sequence[date]) -> None:
             filled("0, or a number of {:g} or more, is required", MIN_CV),
             f"{arrivals.day_cv:g}",
         )
-    if not doubt:
-        _warn_of_nobody(checker, dates)
-    if arrivals.per_hour is None and arrivals.counts is None and not doubt:
+    if not has_invalid:
+        _warn_if_no_arrivals(checker, dates)
+    if arrivals.per_hour is None and arrivals.counts is None and not has_invalid:
         problem, keys = next(
-            (idle for way, idle in _IDLE.items() if getattr(arrivals, way) is not None), ("", ())
+            (idle for source, idle in _IGNORED_ARRIVAL_KEYS.items() if getattr(arrivals, source) is not None),
+            ("", ()),
         )
         for key in keys:
             if getattr(arrivals, key) != Arrivals.model_fields[key].default:
                 checker.warn(("arrivals", key), filled(problem, key=key))
 
 
-def _check_weekdays(
-    checker: Checker, loc: Loc, weekdays_open: Iterable[date], table: Iterable[date], problem: str, hint: str
+def _check_weekday_coverage(
+    checker: MapChecker,
+    loc: Loc,
+    weekdays_open: Iterable[date],
+    table: Iterable[date],
+    problem: str,
+    hint: str,
 ) -> None:
     """A table by date or weekday has every weekday that is open."""
     missing = sorted({day.weekday() for day in weekdays_open} - {day.weekday() for day in table})
     if missing:
-        checker.error(loc, problem, weekdays_said(missing), hint, key=True)
+        checker.error(loc, problem, describe_weekdays(missing), hint, key=True)
 
 
-def _warn_of_nobody(checker: Checker, dates: Sequence[date]) -> None:
+def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     """Warn where nobody ever comes: no rate is above 0, and there are no other customers."""
     journey, arrivals = checker.journey, checker.journey.arrivals
     waiting = any(queue.start_with is not None for queue in journey.queues.values())
@@ -571,12 +590,12 @@ def _warn_of_nobody(checker: Checker, dates: Sequence[date]) -> None:
     ):
         checker.warn(("arrivals", "scale"), problem, "0", marked("write a number above 0"))
     elif arrivals.per_hour is not None and not others and arrivals.population is None and dates:
-        come = any(
+        has_arrivals = any(
             rate > 0 and start < hours.close_min and end > hours.open_min
             for day, hours in journey.hours_of(dates).items()
             for (start, rate), (end, _) in pairwise([*journey.per_hour_on(day), (2 * _MIDNIGHT, 0.0)])
         )
-        if not come:
+        if not has_arrivals:
             checker.warn(
                 ("arrivals", "per_hour"),
                 problem,
@@ -584,19 +603,21 @@ def _warn_of_nobody(checker: Checker, dates: Sequence[date]) -> None:
             )
 
 
-def _check_listed(checker: Checker) -> None:
+def _check_arrival_files(checker: MapChecker) -> None:
     """Arrivals and appointments in files lie within the opening hours, on dates that are simulated."""
     arrivals, loc = checker.journey.arrivals, ("arrivals", "appointments")
     rule, recorded, booked = arrivals.appointments, arrivals.recorded, arrivals.booked
-    for doubt in arrivals.doubts:
-        checker.warn(("arrivals", "from_log"), doubt)
+    for warning in arrivals.doubts:
+        checker.warn(("arrivals", "from_log"), warning)
     if recorded is not None:
-        all_late = marked("no recorded arrival falls into the opening hours")
-        some_late = marked("recorded arrivals outside the opening hours are left out")
-        late = _late(checker.journey, recorded)
-        _judge(checker, ("arrivals", "from_log"), late, len(recorded.minute), all_late, some_late)
+        all_outside = marked("no recorded arrival falls into the opening hours")
+        some_outside = marked("recorded arrivals outside the opening hours are left out")
+        outside = _count_outside_hours(checker.journey, recorded)
+        _report_outside_hours(
+            checker, ("arrivals", "from_log"), outside, len(recorded.minute), all_outside, some_outside
+        )
     if rule is not None and rule.every_min is not None and rule.need is not None:
-        checker.known((*loc, "need"), rule.need, "needs")
+        checker.check_defined((*loc, "need"), rule.need, "needs")
     if booked is not None:
         rows = len(booked.minute)
         if recorded is not None and booked.day is not None:
@@ -607,12 +628,14 @@ def _check_listed(checker: Checker) -> None:
                     marked("appointments on dates without recorded arrivals are left out"),
                     filled("{} of {}", lost, rows),
                 )
-        all_late = marked("no appointment falls into the opening hours")
-        some_late = marked("appointments outside the opening hours")
-        _judge(checker, loc, _late(checker.journey, booked), rows, all_late, some_late)
+        all_outside = marked("no appointment falls into the opening hours")
+        some_outside = marked("appointments outside the opening hours")
+        _report_outside_hours(
+            checker, loc, _count_outside_hours(checker.journey, booked), rows, all_outside, some_outside
+        )
 
 
-def _late(journey: Journey, listed: ListedArrivals) -> int:
+def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:
     """How many of a file are outside the opening hours: of their date, or without one of any day."""
     if listed.day is None:
         all_hours = {*journey.hours_of(journey.open_dates).values()}
@@ -626,7 +649,9 @@ def _late(journey: Journey, listed: ListedArrivals) -> int:
     return sum((hours := by_date[day]) is None or not hours.includes(minute) for day, minute in moments)
 
 
-def _judge(checker: Checker, loc: Loc, outside: int, rows: int, if_all: str, if_some: str) -> None:
+def _report_outside_hours(
+    checker: MapChecker, loc: Loc, outside: int, rows: int, if_all: str, if_some: str
+) -> None:
     """Refuse a file if all of it lies outside the opening hours, and warn of a part."""
     if outside == rows:
         checker.error(loc, if_all, key=True)
@@ -634,7 +659,7 @@ def _judge(checker: Checker, loc: Loc, outside: int, rows: int, if_all: str, if_
         checker.warn(loc, if_some, filled("{} of {}", outside, rows))
 
 
-def _check_roster(checker: Checker, loc: Loc, table: RosterTable, widest: OpeningHours) -> None:
+def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: OpeningHours) -> None:
     """A roster from a file covers the open days, and somebody is on duty in their opening hours."""
     journey = checker.journey
     days = [(steps, journey.hours_on(day)) for day, steps in table.by_date.items()]
@@ -652,10 +677,10 @@ def _check_roster(checker: Checker, loc: Loc, table: RosterTable, widest: Openin
     some_idle = marked("some counts in the roster are for times outside the opening hours")
     # On recorded days people did come early, or stay.
     if on_duty and (idle == on_duty or journey.arrivals.recorded is None):
-        _judge(checker, loc, idle, on_duty, all_idle, some_idle)
+        _report_outside_hours(checker, loc, idle, on_duty, all_idle, some_idle)
 
 
-def _check_roster_dates(checker: Checker, loc: Loc, table: RosterTable) -> None:
+def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> None:
     """Every day on which the branch opens has a roster."""
     for problem, found in table.doubts:
         checker.warn(loc, problem, found)
@@ -663,17 +688,17 @@ def _check_roster_dates(checker: Checker, loc: Loc, table: RosterTable) -> None:
     recorded = journey.arrivals.recorded
     if recorded is not None:
         dates = list(journey.hours_of(recorded.dates))
-        lacking = [day for day in dates if day not in table.by_date]
-        if lacking:
+        missing = [day for day in dates if day not in table.by_date]
+        if missing:
             checker.error(
                 loc,
                 "the roster has no counts for some dates of the recorded arrivals",
-                filled("{} of {}, the first {}", len(lacking), len(dates), lacking[0].isoformat()),
+                filled("{} of {}, the first {}", len(missing), len(dates), missing[0].isoformat()),
                 "write a count of 0 if nobody is on duty",
                 key=True,
             )
     elif journey.arrivals.from_log is None:
-        _check_weekdays(
+        _check_weekday_coverage(
             checker,
             loc,
             journey.open_dates,
@@ -683,12 +708,12 @@ def _check_roster_dates(checker: Checker, loc: Loc, table: RosterTable) -> None:
         )
 
 
-def absent_days(journey: Journey, first: date, last: date) -> list[Problem]:
+def warn_of_unused_day_names(journey: Journey, first: date, last: date) -> list[Problem]:
     """Warnings of named days of which none falls into a run."""
     dates = [first + timedelta(days=number) for number in range((last - first).days + 1)]
     absent = [name for name in journey.days if not any(journey.calendar.holds(name, day) for day in dates)]
     return [
-        problem_at(
+        make_problem(
             journey.document,
             ("days", name),
             filled("none of these days is in this run ({} to {})", first, last),

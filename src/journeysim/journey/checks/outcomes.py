@@ -6,57 +6,59 @@ from collections.abc import Collection, Iterator
 from datetime import timedelta
 
 from journeysim.errors import Problem
-from journeysim.journey.calendar.days import A_WEEK
-from journeysim.journey.checks.routes import IMPLICIT_EXIT, all_targets
+from journeysim.journey.calendar.days import REFERENCE_WEEK
+from journeysim.journey.checks.routes import IMPLICIT_EXIT, find_all_targets
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import Checker, problem_at
-from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, Rule, reached_from
+from journeysim.journey.schema.problems import MapChecker, make_problem
+from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, RoutingRule, find_reachable_nodes
 from journeysim.language import filled, marked
 
 
-def named_outcomes(journey: Journey) -> list[str]:
+def list_named_outcomes(journey: Journey) -> list[str]:
     """Return the outcomes that have a ``kind``; the others count as unnamed."""
     return [name for name, outcome in journey.outcomes.items() if outcome.kind is not None]
 
 
 def has_outcomes(journey: Journey) -> bool:
     """Return whether the map says of any outcome that it is a success or a loss."""
-    return bool(named_outcomes(journey))
+    return bool(list_named_outcomes(journey))
 
 
-def has_values(journey: Journey) -> bool:
+def has_outcome_values(journey: Journey) -> bool:
     """Return whether any success or loss has a value."""
-    return any(journey.outcomes[name].value for name in named_outcomes(journey))
+    return any(journey.outcomes[name].value for name in list_named_outcomes(journey))
 
 
-def tracked_needs(journey: Journey) -> list[bool]:
+def flag_tracked_needs(journey: Journey) -> list[bool]:
     """Return, by need, whether its cases count in the success rate and the funnel.
 
     These needs can reach a named outcome or, while no outcome has a ``kind``, any outcome of the map.
     """
-    return needs_reaching(journey, named_outcomes(journey) or journey.outcomes)
+    return flag_needs_reaching_outcomes(journey, list_named_outcomes(journey) or journey.outcomes)
 
 
-def valued_needs(journey: Journey) -> list[bool]:
+def flag_valued_needs(journey: Journey) -> list[bool]:
     """Return, by need, whether its cases can reach an outcome that has a value."""
-    return needs_reaching(journey, [name for name in named_outcomes(journey) if journey.outcomes[name].value])
+    return flag_needs_reaching_outcomes(
+        journey, [name for name in list_named_outcomes(journey) if journey.outcomes[name].value]
+    )
 
 
-def needs_reaching(journey: Journey, outcomes: Collection[str]) -> list[bool]:
+def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) -> list[bool]:
     """Return, by need, whether some route leads to one of ``outcomes``, however unlikely."""
     return [
-        bool(outcomes) and any(rule.outcome in outcomes for _, _, rule in reachable_rules(journey, need))
+        bool(outcomes) and any(rule.outcome in outcomes for _, _, rule in iter_reachable_rules(journey, need))
         for need in journey.needs
     ]
 
 
-def reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, Rule]]:
+def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, RoutingRule]]:
     """Yield the touchpoint, position and rule of all rules that may apply to a need, in map order.
 
     A touchpoint without rules has the single rule ``{to: leave}``.
     """
 
-    def rules_at(name: str) -> Iterator[tuple[int, Rule]]:
+    def iter_rules(name: str) -> Iterator[tuple[int, RoutingRule]]:
         for position, rule in enumerate(journey.touchpoints[name].next or (IMPLICIT_EXIT,)):
             when = rule.when
             if when is None or when.needs is None or need in when.needs:
@@ -66,24 +68,24 @@ def reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, Rul
                 if is_for_all and "probability" not in rule.model_fields_set:
                     return
 
-    def onward(name: str) -> set[str]:
-        rules = tuple(rule for _, rule in rules_at(name))
-        return all_targets(journey.touchpoints[name].model_copy(update={"next": rules}))
+    def find_successors(name: str) -> set[str]:
+        rules = tuple(rule for _, rule in iter_rules(name))
+        return find_all_targets(journey.touchpoints[name].model_copy(update={"next": rules}))
 
-    reached = reached_from([journey.needs[need].start], onward)
+    reached = find_reachable_nodes([journey.needs[need].start], find_successors)
     for name in journey.touchpoints:
         if name in reached:
-            yield from ((name, position, rule) for position, rule in rules_at(name))
+            yield from ((name, position, rule) for position, rule in iter_rules(name))
 
 
-def check_outcomes(checker: Checker) -> None:
+def check_outcomes(checker: MapChecker) -> None:
     """Refuse reserved names, and withdrawals in a map that would not count them."""
     for name in BUILT_IN_OUTCOMES:
         if name in checker.journey.outcomes:
             problem = filled("{} is a reserved name", name)
             checker.error(("outcomes", name), problem, hint="choose another name", key=True)
-    for loc, rule in checker.journey.parts_of(Rule):
-        if rule.patience is not None and not checker.names("outcomes"):
+    for loc, rule in checker.journey.parts_of(RoutingRule):
+        if rule.patience is not None and not checker.list_names("outcomes"):
             checker.error(
                 (*loc, "patience"),
                 "withdrawals are counted only in a map with outcomes",
@@ -93,31 +95,31 @@ def check_outcomes(checker: Checker) -> None:
             )
 
 
-def check_working_days(checker: Checker) -> None:
+def check_working_days(checker: MapChecker) -> None:
     """Refuse a delay in working days where the map is open on none; the rest of the map must be valid."""
-    delays = [loc for loc, rule in checker.journey.parts_of(Rule) if rule.in_working_days]
-    a_year = (A_WEEK[0] + timedelta(days=number) for number in range(366))
-    if delays and not any(map(checker.journey.calendar.is_bank_day, a_year)):
+    delays = [loc for loc, rule in checker.journey.parts_of(RoutingRule) if rule.in_working_days]
+    year_dates = (REFERENCE_WEEK[0] + timedelta(days=number) for number in range(366))
+    if delays and not any(map(checker.journey.calendar.is_bank_day, year_dates)):
         for loc in delays:
             checker.error(
                 (*loc, "after"), "the map is open on no working day", hint="write the delay in days"
             )
 
 
-def note_free_delays(journey: Journey) -> list[Problem]:
+def note_cost_free_delays(journey: Journey) -> list[Problem]:
     """Return a note for each delay that has neither ``patience`` nor ``acceptable_wait``."""
     note = marked("this delay costs nothing, since it has neither patience nor acceptable_wait")
     return [
-        problem_at(journey.document, (*loc, "after"), note, key=True)
-        for loc, rule in journey.parts_of(Rule)
+        make_problem(journey.document, (*loc, "after"), note, key=True)
+        for loc, rule in journey.parts_of(RoutingRule)
         if rule.after is not None and rule.patience is None and rule.acceptable_wait is None
     ]
 
 
-def warn_of_outcomes(checker: Checker) -> None:
+def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
     """Warn of outcomes that cannot be counted, in a map without errors."""
     journey = checker.journey
-    used = {rule.outcome for _, rule in journey.parts_of(Rule)}
+    used = {rule.outcome for _, rule in journey.parts_of(RoutingRule)}
     for name, outcome in journey.outcomes.items():
         if name not in used:
             hint = marked("name it as the outcome of a rule that leads to leave")

@@ -10,8 +10,8 @@ from itertools import pairwise
 
 import numpy as np
 
-from journeysim.journey.calendar.days import OpeningHours, Steps, value_at
-from journeysim.journey.checks.routes import expected_case_states, route
+from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_step_value
+from journeysim.journey.checks.routes import compute_case_state_steps, compute_destination_shares
 from journeysim.journey.schema.demand import BookedArrivals, ListedArrivals, Population
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
@@ -21,7 +21,7 @@ from journeysim.units import FloatArray, show_end, show_time
 
 
 @dataclass(frozen=True, eq=False)
-class Source:
+class ArrivalSource:
     """Customers who come in one way."""
 
     per_hour: tuple[tuple[int, float], ...]  # how many an hour from each minute of the day on, ascending
@@ -29,87 +29,103 @@ class Source:
     mix: FloatArray  # shape (segments, needs), the share of each kind, summing to 1
     start: str | None = None  # touchpoint they come to; None: where their need starts
 
-    def per_day(self, hours: OpeningHours) -> float:
+    def count_per_day(self, hours: OpeningHours) -> float:
         """Customers a day."""
         edges = {hours.open_min, hours.close_min, *(minute for minute, _ in self.per_hour)}
-        marks = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
-        customers = sum(value_at(self.per_hour, start) * (end - start) / 60 for start, end in pairwise(marks))
+        breakpoints = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
+        customers = sum(
+            get_step_value(self.per_hour, start) * (end - start) / 60 for start, end in pairwise(breakpoints)
+        )
         return customers + self.at_opening
 
 
-def busiest_day(journey: Journey) -> date:
+def find_busiest_day(journey: Journey) -> date:
     """The open date with the highest rate of arrivals, the first of equals."""
 
-    def busyness(day: date) -> tuple[float, float]:
+    def compute_peak(day: date) -> tuple[float, float]:
         peak = max((rate for _, rate in journey.per_hour_on(day)), default=0.0)
         return peak, journey.arrivals.factor_on(journey.calendar, day)
 
-    return max(journey.open_dates, key=busyness)
+    return max(journey.open_dates, key=compute_peak)
 
 
-def sources(journey: Journey, day: date, alike: Collection[date] = ()) -> list[Source]:
+def list_arrival_sources(
+    journey: Journey, day: date, similar_dates: Collection[date] = ()
+) -> list[ArrivalSource]:
     """All ways in which customers come on an open date.
 
     Parameters
     ----------
-    alike : dates over which a file with dates is averaged; none: all that it has.
+    similar_dates : dates over which a file with dates is averaged; none: all that it has.
     """
     arrivals, hours = journey.arrivals, journey.hours_on(day)
-    ways: list[Source] = []
+    sources: list[ArrivalSource] = []
     if hours is None:
-        return ways
+        return sources
     if arrivals.recorded is not None:
-        ways.append(_listed(journey, arrivals.recorded, hours, alike, comes=arrivals.total_scale))
+        sources.append(
+            _build_file_source(
+                journey, arrivals.recorded, hours, similar_dates, attendance=arrivals.total_scale
+            )
+        )
     elif arrivals.per_hour is not None or arrivals.counts is not None:
-        ways.append(Source(journey.per_hour_on(day), 0, shares_mix(journey)))
+        sources.append(ArrivalSource(journey.per_hour_on(day), 0, compute_mix_from_shares(journey)))
     if arrivals.population is not None:
-        ways.append(_coming_again(journey, arrivals.population))
+        sources.append(_build_population_source(journey, arrivals.population))
     booked = journey.booked_on(day)
     if booked is not None and arrivals.appointments is not None:
-        ways.append(_listed(journey, booked, hours, alike, comes=1 - arrivals.appointments.missing))
+        sources.append(
+            _build_file_source(
+                journey, booked, hours, similar_dates, attendance=1 - arrivals.appointments.missing
+            )
+        )
     for queue in journey.queues.values():
         line = queue.start_with
         if line is not None:
-            ways.append(Source((), line.count, shares_mix(journey), line.touchpoint))
-    return ways
+            sources.append(ArrivalSource((), line.count, compute_mix_from_shares(journey), line.touchpoint))
+    return sources
 
 
-def _coming_again(journey: Journey, population: Population) -> Source:
+def _build_population_source(journey: Journey, population: Population) -> ArrivalSource:
     """A fixed number who come again and again, as often as if they never had to wait."""
-    mix, often = shares_mix(journey), journey.arrivals.total_scale
+    mix, frequency = compute_mix_from_shares(journey), journey.arrivals.total_scale
     away_min = sum(
         share * population.back_after.mean_min(segment)
         for share, segment in zip(mix.sum(axis=1), journey.segments, strict=True)
     )
-    here_min = sum(work_by_touchpoint(journey, mix).values())
-    return Source(((0, population.count * often * 60 / (away_min + often * here_min)),), 0, mix)
+    service_min = sum(compute_work_by_touchpoint(journey, mix).values())
+    return ArrivalSource(
+        ((0, population.count * frequency * 60 / (away_min + frequency * service_min)),), 0, mix
+    )
 
 
-def _listed(
+def _build_file_source(
     journey: Journey,
     file: ListedArrivals,
     hours: OpeningHours,
-    alike: Collection[date],
-    comes: float = 1.0,
-) -> Source:
-    """Customers listed in a file, the share ``comes`` of whom turn up; see `sources`."""
+    similar_dates: Collection[date],
+    attendance: float = 1.0,
+) -> ArrivalSource:
+    """Customers listed in a file, the share ``attendance`` of whom turn up; see `list_arrival_sources`."""
     days = len(file.dates)
-    if alike and file.day is not None:
-        chosen = np.array([day in alike for day in file.dates], dtype=bool)
+    if similar_dates and file.day is not None:
+        chosen = np.array([day in similar_dates for day in file.dates], dtype=bool)
         days, rows = int(chosen.sum()), chosen[file.day]
         segment, need = (None if column is None else column[rows] for column in (file.segment, file.need))
         file = BookedArrivals((), None, file.minute[rows], segment, need)
-    rates = _hourly(file.minute, max(days, 1), hours)
-    return Source(tuple((minute, rate * comes) for minute, rate in rates), 0, _mix_of(journey, file))
+    rates = _compute_hourly_rates(file.minute, max(days, 1), hours)
+    return ArrivalSource(
+        tuple((minute, rate * attendance) for minute, rate in rates), 0, _compute_file_mix(journey, file)
+    )
 
 
-def shares_mix(journey: Journey) -> FloatArray:
+def compute_mix_from_shares(journey: Journey) -> FloatArray:
     """Share of each segment and need by the map's shares, shape (segments, needs); a missing share is 0."""
     shares = np.array([segment.share or 0.0 for segment in journey.segments.values()])
-    return np.asarray(shares[:, None] * _need_shares(journey))
+    return np.asarray(shares[:, None] * _build_need_shares(journey))
 
 
-def kinds_who_come(journey: Journey) -> set[tuple[str, str]]:
+def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
     """Pairs of segment and need that come, by their shares or in a file; a missing share may be anything."""
     slots = journey.arrivals.appointments
     booked = None if slots is None or slots.every_min is None else slots.need
@@ -123,51 +139,53 @@ def kinds_who_come(journey: Journey) -> set[tuple[str, str]]:
     segments, needs = list(journey.segments), list(journey.needs)
     for file in (journey.arrivals.recorded, journey.arrivals.booked):
         if file is not None:
-            cells = np.argwhere(_mix_of(journey, file) > 0).tolist()
+            cells = np.argwhere(_compute_file_mix(journey, file) > 0).tolist()
             kinds |= {(segments[segment], needs[need]) for segment, need in cells}
     return kinds
 
 
-def arrival_mix(journey: Journey) -> FloatArray:
+def compute_arrival_mix(journey: Journey) -> FloatArray:
     """Share of the arrivals of each segment and need, shape (segments, needs), summing to 1.
 
     Of all who come on the busiest weekday, those who wait at opening left out.
     """
-    day = busiest_day(journey)
-    coming = [source for source in sources(journey, day) if source.start is None]
+    day = find_busiest_day(journey)
+    day_sources = [source for source in list_arrival_sources(journey, day) if source.start is None]
     hours = journey.hours_on(day)
-    per_day = [0.0 if hours is None else source.per_day(hours) for source in coming]
+    per_day = [0.0 if hours is None else source.count_per_day(hours) for source in day_sources]
     if sum(per_day) == 0:
-        return coming[0].mix if len(coming) == 1 else shares_mix(journey)
-    total = sum(count * source.mix for count, source in zip(per_day, coming, strict=True))
+        return day_sources[0].mix if len(day_sources) == 1 else compute_mix_from_shares(journey)
+    total = sum(count * source.mix for count, source in zip(per_day, day_sources, strict=True))
     return np.asarray(total / sum(per_day))
 
 
-def _need_shares(journey: Journey) -> FloatArray:
+def _build_need_shares(journey: Journey) -> FloatArray:
     needs = journey.needs.values()
     return np.array([[need.share_for(segment) for need in needs] for segment in journey.segments])
 
 
-def _mix_of(journey: Journey, file: ListedArrivals) -> FloatArray:
+def _compute_file_mix(journey: Journey, file: ListedArrivals) -> FloatArray:
     """Share of each kind of customer in a file, by the map's shares where it does not say."""
     count = len(journey.segments), len(journey.needs)
     rows = len(file.minute)
     if rows == 0:
-        return shares_mix(journey)
+        return compute_mix_from_shares(journey)
     shares = (
         np.bincount(file.segment, minlength=count[0]) / rows
         if file.segment is not None
         else np.array([segment.share or 0.0 for segment in journey.segments.values()])
     )
     if file.need is None:
-        return np.asarray(shares[:, None] * _need_shares(journey))
+        return np.asarray(shares[:, None] * _build_need_shares(journey))
     if file.segment is None:
         return np.asarray(shares[:, None] * np.bincount(file.need, minlength=count[1]) / rows)
     cells = np.bincount(file.segment * count[1] + file.need, minlength=count[0] * count[1])
     return np.asarray(cells.reshape(count) / rows)
 
 
-def _hourly(minute: FloatArray, days: int, hours: OpeningHours) -> tuple[tuple[int, float], ...]:
+def _compute_hourly_rates(
+    minute: FloatArray, days: int, hours: OpeningHours
+) -> tuple[tuple[int, float], ...]:
     """Mean number an hour in each hour of a day."""
     edges = [*range(hours.open_min, hours.close_min, 60), hours.close_min]
     counts, _ = np.histogram(minute, edges)
@@ -177,7 +195,7 @@ def _hourly(minute: FloatArray, days: int, hours: OpeningHours) -> tuple[tuple[i
     )
 
 
-TOLERANCE = 1e-9
+LOAD_TOLERANCE = 1e-9
 
 
 @dataclass(frozen=True)
@@ -189,11 +207,11 @@ class Overload:
     span: tuple[int, int]  # opening and closing time of the day, or of the worst part of it
     # dates on which there is more work than capacity; the load is that of the worst of them
     days: tuple[date, ...]
-    whole_day: bool  # whether the day's work exceeds the day's capacity, not only a part's
+    is_whole_day: bool  # whether the day's work exceeds the day's capacity, not only a part's
     varies: bool = False  # whether the load is lower on some of these dates
 
     @property
-    def text(self) -> str:
+    def description(self) -> str:
         """How much too much, and when."""
         start, end = show_time(self.span[0]), show_end(self.span[1])
         if self.load == math.inf:
@@ -201,12 +219,12 @@ class Overload:
         load = f"{self.load:.2f}"
         if self.varies:
             load = filled("up to {load}", load=load)
-        if self.whole_day:
+        if self.is_whole_day:
             return filled("{load} times as much over the whole day", load=load)
         return filled("{load} times as much from {start} to {end}", load=load, start=start, end=end)
 
 
-def overloads(journey: Journey) -> list[Overload]:
+def find_overloads(journey: Journey) -> list[Overload]:
     """Touchpoints whose staff has too little time for all who come, if nobody balks or gives up.
 
     Assumption: every queue (or group of lines) by itself, and every set of queues that share staff, is held
@@ -219,38 +237,41 @@ def overloads(journey: Journey) -> list[Overload]:
     log = journey.arrivals.recorded
     kinds = {
         days: [
-            (source, _work_by_lines(journey, work_by_touchpoint(journey, source.mix, source.start)))
-            for source in sources(journey, days[0], days if log is None else ())
+            (
+                source,
+                _group_work_by_lines(journey, compute_work_by_touchpoint(journey, source.mix, source.start)),
+            )
+            for source in list_arrival_sources(journey, days[0], days if log is None else ())
         ]
-        for days in _alike(journey)
+        for days in _group_equivalent_days(journey)
     }
     overloaded: list[Overload] = []
     covered: set[str] = set()
-    for queues in _queue_sets(journey):
+    for queues in _iter_queue_sets(journey):
         if queues <= covered:
             continue
         work_by_days = {
             days: [
                 (source, sum(minutes for lines, minutes in by_lines if lines <= queues))
-                for source, by_lines in coming
+                for source, by_lines in day_sources
             ]
-            for days, coming in kinds.items()
+            for days, day_sources in kinds.items()
         }
-        found = (_overload(journey, queues, work, days) for days, work in work_by_days.items())
-        if over := [overload for overload in found if overload is not None]:
-            overloaded.append(_worst(over))
+        candidates = (_compute_overload(journey, queues, work, days) for days, work in work_by_days.items())
+        if over := [overload for overload in candidates if overload is not None]:
+            overloaded.append(_merge_overloads(over))
             covered |= queues
     return overloaded
 
 
-def _worst(over: list[Overload]) -> Overload:
+def _merge_overloads(over: list[Overload]) -> Overload:
     """The highest load of the same touchpoints on several kinds of days, with the dates of all.
 
     Only of those with too much work over the whole day, if there are any.
     """
     # Where nobody is on duty the check of queues says so; that must not hide too much work on other days.
     over = [overload for overload in over if overload.load < math.inf] or over
-    over = [overload for overload in over if overload.whole_day] or over
+    over = [overload for overload in over if overload.is_whole_day] or over
     worst = max(over, key=lambda overload: overload.load)
     varies = any(f"{overload.load:.2f}" != f"{worst.load:.2f}" for overload in over)
     return replace(
@@ -258,28 +279,32 @@ def _worst(over: list[Overload]) -> Overload:
     )
 
 
-def _alike(journey: Journey) -> list[tuple[date, ...]]:
+def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
     """Open dates of each kind: with the same hours, arrivals and staff, and with bookings or without."""
     if journey.arrivals.recorded is not None:
-        return [(busiest_day(journey),)]
+        return [(find_busiest_day(journey),)]
     booked = () if journey.arrivals.booked is None else journey.arrivals.booked.dates
     kinds: dict[Hashable, list[date]] = {}
     for day, hours in journey.hours_of(sorted({*journey.open_dates, *booked})).items():
-        staff = tuple(_mean_roster(journey, group, day) for group in journey.staff)
+        staff = tuple(_compute_mean_roster(journey, group, day) for group in journey.staff)
         kinds.setdefault((hours, journey.per_hour_on(day), staff, day in booked), []).append(day)
     return [tuple(days) for days in kinds.values()]
 
 
-def work_by_touchpoint(journey: Journey, mix: FloatArray, start: str | None = None) -> dict[str, float]:
-    """Mean minutes for which a case occupies servers of each touchpoint; see `Source` for the others."""
-    states = expected_case_states(journey, start)
+def compute_work_by_touchpoint(
+    journey: Journey, mix: FloatArray, start: str | None = None
+) -> dict[str, float]:
+    """Mean minutes for which a case occupies servers of each touchpoint; see `ArrivalSource` for the others."""
+    states = compute_case_state_steps(journey, start)
     shares = mix.ravel()
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
     count = len(journey.touchpoints)
     return {
         name: float(
             sum(
-                shares[column] * states[state, column] * _busy_min(journey, touchpoint, *kind, state >= count)
+                shares[column]
+                * states[state, column]
+                * _compute_busy_min(journey, touchpoint, *kind, state >= count)
                 for column, kind in enumerate(kinds)
                 for state in (row, row + count)
                 if shares[column] * states[state, column] > 0
@@ -289,20 +314,24 @@ def work_by_touchpoint(journey: Journey, mix: FloatArray, start: str | None = No
     }
 
 
-def _busy_min(journey: Journey, touchpoint: Touchpoint, segment: str, need: str, failed: bool) -> float:
+def _compute_busy_min(
+    journey: Journey, touchpoint: Touchpoint, segment: str, need: str, failed: bool
+) -> float:
     """Mean minutes that one step occupies a server: service, wrap-up, and while kept for the next service."""
     minutes = touchpoint.service.mean_min(segment, need)
     if touchpoint.wrap_up is not None:
         minutes += touchpoint.wrap_up.mean_min(segment, need)
     if any(rule.keep_server for rule in touchpoint.next):
-        for goal, probability in route(touchpoint, segment, need, failed_before=failed).items():
-            if goal.keeps_server and goal.touchpoint != LEAVE:
-                kept_for = journey.touchpoints[goal.touchpoint].service.mean_min(segment, need)
-                minutes += probability * (1 - touchpoint.fails) * kept_for
+        for destination, probability in compute_destination_shares(
+            touchpoint, segment, need, failed_before=failed
+        ).items():
+            if destination.keeps_server and destination.touchpoint != LEAVE:
+                held_min = journey.touchpoints[destination.touchpoint].service.mean_min(segment, need)
+                minutes += probability * (1 - touchpoint.fails) * held_min
     return minutes
 
 
-def _work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
+def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
     """Work of each touchpoint that has a queue, with the lines in which its customers may wait."""
     return [
         (frozenset(journey.lines_of(touchpoint)), work[name])
@@ -311,17 +340,17 @@ def _work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[froze
     ]
 
 
-def _queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
+def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
     """Every queue or group of lines by itself, then all that share staff, directly or through others."""
     groups = [frozenset(lines) for lines in journey.line_groups().values()]
     singles = [frozenset([name]) for name in journey.queues]
     units = list(dict.fromkeys([*singles, *groups]))
     yield from units
-    sharing = joined([*units, *(frozenset(group.serves) for group in journey.staff.values())])
+    sharing = merge_overlapping_sets([*units, *(frozenset(group.serves) for group in journey.staff.values())])
     yield from (component for component in sharing if component not in units)
 
 
-def joined(sets: Iterable[frozenset[str]]) -> list[frozenset[str]]:
+def merge_overlapping_sets(sets: Iterable[frozenset[str]]) -> list[frozenset[str]]:
     """Sets that have members in common, directly or through others, as one."""
     components: list[frozenset[str]] = []
     for members in sets:
@@ -330,27 +359,30 @@ def joined(sets: Iterable[frozenset[str]]) -> list[frozenset[str]]:
     return components
 
 
-def _overload(
-    journey: Journey, queues: frozenset[str], work: Sequence[tuple[Source, float]], days: tuple[date, ...]
+def _compute_overload(
+    journey: Journey,
+    queues: frozenset[str],
+    work: Sequence[tuple[ArrivalSource, float]],
+    days: tuple[date, ...],
 ) -> Overload | None:
     """Overload of a set of queues on days that are alike, or None; ``work``: minutes a customer by source."""
     hours = journey.hours_on(days[0])
     if hours is None:
         return None
-    rosters = [_mean_roster(journey, group, days[0]) for group in journey.groups_serving(queues)]
+    rosters = [_compute_mean_roster(journey, group, days[0]) for group in journey.groups_serving(queues)]
     changes = {
         minute for steps in (*(source.per_hour for source, _ in work), *rosters) for minute, _ in steps
     }
     edges = changes | {edge for span in hours.spans for edge in span}
-    marks = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
+    breakpoints = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
     parts = [
         (
             start,
             end,
-            sum(value_at(source.per_hour, start) / 60 * minutes for source, minutes in work),
-            sum(value_at(roster, start) for roster in rosters),
+            sum(get_step_value(source.per_hour, start) / 60 * minutes for source, minutes in work),
+            sum(get_step_value(roster, start) for roster in rosters),
         )
-        for start, end in pairwise(marks)
+        for start, end in pairwise(breakpoints)
         if hours.includes(start)
     ]
     # Nobody joins a line after the last who serve it have gone for the day.
@@ -360,9 +392,11 @@ def _overload(
     demand += sum(source.at_opening * minutes for source, minutes in work)
     capacity = sum((end - start) * capacity for start, end, _, capacity in parts)
     all_day = (hours.open_min, hours.close_min, demand, capacity)
-    over = [part for part in parts if _load(part) > 1 + TOLERANCE]
+    over = [part for part in parts if _compute_load(part) > 1 + LOAD_TOLERANCE]
     over = [part for part in over if part[3]] or over
-    worst = all_day if _load(all_day) > 1 + TOLERANCE else max(over, key=_load, default=None)
+    worst = (
+        all_day if _compute_load(all_day) > 1 + LOAD_TOLERANCE else max(over, key=_compute_load, default=None)
+    )
     if worst is None:
         return None
     names = tuple(
@@ -370,16 +404,16 @@ def _overload(
         for name, touchpoint in journey.touchpoints.items()
         if touchpoint.queue is not None and queues.issuperset(journey.lines_of(touchpoint))
     )
-    return Overload(names, _load(worst), worst[:2], days, whole_day=worst is all_day)
+    return Overload(names, _compute_load(worst), worst[:2], days, is_whole_day=worst is all_day)
 
 
-def _load(part: tuple[int, int, float, float]) -> float:
+def _compute_load(part: tuple[int, int, float, float]) -> float:
     """Work ÷ capacity in a part of a day, from its start, end, work and capacity."""
     demand, capacity = part[2:]
     return demand / capacity if capacity else math.inf if demand else 0.0
 
 
-def _mean_roster(journey: Journey, name: str, day: date) -> Steps:
+def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction:
     """Servers of a group from each minute on, as many as do its work at the usual pace.
 
     The mean over dates, times the share of time they are up.
@@ -391,16 +425,19 @@ def _mean_roster(journey: Journey, name: str, day: date) -> Steps:
         share *= uptime / (uptime + repair)
     if not isinstance(group.count, RosterFile):
         return tuple((minute, count * share) for minute, count in journey.roster_on(name, day))
-    rosters = [journey.roster_on(name, similar_day) for similar_day in _dates(journey, group.count, day)]
-    marks = sorted({minute for roster in rosters for minute, _ in roster})
-    total = np.zeros(len(marks))
+    rosters = [
+        journey.roster_on(name, similar_day)
+        for similar_day in _select_roster_dates(journey, group.count, day)
+    ]
+    breakpoints = sorted({minute for roster in rosters for minute, _ in roster})
+    total = np.zeros(len(breakpoints))
     for roster in rosters:
         counts = np.array([0, *(count for _, count in roster)])
-        total += counts[np.searchsorted([minute for minute, _ in roster], marks, side="right")]
-    return tuple(zip(marks, (total * share / max(len(rosters), 1)).tolist(), strict=True))
+        total += counts[np.searchsorted([minute for minute, _ in roster], breakpoints, side="right")]
+    return tuple(zip(breakpoints, (total * share / max(len(rosters), 1)).tolist(), strict=True))
 
 
-def _dates(journey: Journey, roster: RosterFile, day: date) -> list[date]:
+def _select_roster_dates(journey: Journey, roster: RosterFile, day: date) -> list[date]:
     """Dates over which a roster from a file is averaged: of the log, or of the file on the same weekday."""
     recorded = journey.arrivals.recorded
     if recorded is not None:

@@ -16,42 +16,44 @@ Bound = tuple[str, float]
 """A comparison such as "le", and its number."""
 
 
-def with_tightest_bound(fault: Any, annotation: Any) -> Any:
+def with_tightest_bound(detail: Any, annotation: Any) -> Any:
     """Return a pydantic error with the tightest bound of its type in the direction that was exceeded.
 
     Errors of other kinds are returned as they are.
     """
-    name = next((name for name, kind in _ERROR_TYPES.items() if kind == fault["type"]), None)
+    name = next((name for name, kind in _ERROR_TYPES.items() if kind == detail["type"]), None)
     if name is None:
-        return fault
-    exceeded = (name, fault["ctx"][name])
-    bounds = next((bounds for bounds in bounds_of(annotation) if exceeded in bounds), [exceeded])
+        return detail
+    exceeded = (name, detail["ctx"][name])
+    bounds = next((bounds for bounds in iter_bounds(annotation) if exceeded in bounds), [exceeded])
     sign = 1 if name.startswith("l") else -1
     same_side = [bound for bound in bounds if bound[0][0] == name[0]]
     name, number = min(same_side, key=lambda bound: (sign * bound[1], bound[0].endswith("e")))
-    return {**fault, "type": _ERROR_TYPES[name], "ctx": {name: number}}
+    return {**detail, "type": _ERROR_TYPES[name], "ctx": {name: number}}
 
 
-def annotated_type(field: FieldInfo) -> Any:
+def get_annotated_type(field: FieldInfo) -> Any:
     """Return the type of a field together with the constraints that pydantic keeps apart from it."""
     return Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
 
 
-def bounds_of(annotation: Any, outer: Sequence[Bound] = ()) -> Iterator[list[Bound]]:
+def iter_bounds(annotation: Any, outer: Sequence[Bound] = ()) -> Iterator[list[Bound]]:
     """Yield all bounds of each type that a union or annotated type may stand for."""
     if get_origin(annotation) is Annotated:
-        yield from bounds_of(annotation.__origin__, [*_bounds_in(annotation.__metadata__), *outer])
+        yield from iter_bounds(
+            annotation.__origin__, [*_iter_metadata_bounds(annotation.__metadata__), *outer]
+        )
     elif get_origin(annotation) in (Union, UnionType):
         for alternative in get_args(annotation):
-            yield from bounds_of(alternative, outer)
+            yield from iter_bounds(alternative, outer)
     else:
         yield [*outer]
 
 
-def _bounds_in(metadata: Iterable[Any]) -> Iterator[Bound]:
+def _iter_metadata_bounds(metadata: Iterable[Any]) -> Iterator[Bound]:
     for item in metadata:
         if isinstance(item, FieldInfo):
-            yield from _bounds_in(item.metadata)
+            yield from _iter_metadata_bounds(item.metadata)
         else:
             yield from (
                 (name, bound) for name in _ERROR_TYPES if (bound := getattr(item, name, None)) is not None

@@ -12,22 +12,22 @@ from typing import Annotated, Self
 import numpy as np
 from pydantic import Field, PrivateAttr
 
-from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, Steps, value_on
-from journeysim.journey.schema.distributions import Distribution, Lateness, OneFamily
+from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, StepFunction, get_value_for_date
+from journeysim.journey.schema.distributions import Distribution, DistributionBase, Lateness
 from journeysim.journey.yaml.scalars import (
     NO_WORDS,
-    Conflict,
+    FieldConstraint,
     Name,
-    NotNegative,
+    NonNegative,
     Positive,
     PositiveCount,
     PositiveDuration,
     Share,
-    Strictly,
+    StrictModel,
     Text,
     TimeOfDay,
-    by_shape,
-    tag,
+    discriminate_by_shape,
+    union_tag,
 )
 from journeysim.language import marked
 from journeysim.tables import DateOrder, Grid
@@ -73,17 +73,19 @@ class RecordedArrivals(ListedArrivals):
         """Places of the dates on the weekday of a day."""
         return tuple(place for place, known in enumerate(self.dates) if known.weekday() == day.weekday())
 
-    def per_hour_on(self, day: date) -> Steps:
+    def per_hour_on(self, day: date) -> StepFunction:
         """Mean arrivals in each hour of the dates on the weekday of a day."""
-        if day.weekday() not in self._per_hour:
-            alike = self.dates_like(day)
-            hours = (self.minute[np.isin(self.day, alike)] // 60).astype(np.int64)
-            counts = np.bincount(hours[hours >= 0], minlength=1) / max(len(alike), 1)
-            self._per_hour[day.weekday()] = tuple((60 * hour, float(n)) for hour, n in enumerate(counts))
-        return self._per_hour[day.weekday()]
+        if day.weekday() not in self._per_hour_cache:
+            same_weekday = self.dates_like(day)
+            hours = (self.minute[np.isin(self.day, same_weekday)] // 60).astype(np.int64)
+            counts = np.bincount(hours[hours >= 0], minlength=1) / max(len(same_weekday), 1)
+            self._per_hour_cache[day.weekday()] = tuple(
+                (60 * hour, float(n)) for hour, n in enumerate(counts)
+            )
+        return self._per_hour_cache[day.weekday()]
 
     @cached_property
-    def _per_hour(self) -> dict[int, Steps]:
+    def _per_hour_cache(self) -> dict[int, StepFunction]:
         return {}
 
 
@@ -99,14 +101,15 @@ class BookedArrivals(ListedArrivals):
 
 
 NeedShare = Annotated[
-    Annotated[Share, tag("number")] | Annotated[dict[Name, Share], Field(min_length=1), tag("mapping")],
-    by_shape(
+    Annotated[Share, union_tag("number")]
+    | Annotated[dict[Name, Share], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape(
         "a share, or shares by segment, are required", "for example {regular: 0.7, vip: 0.4}", words=NO_WORDS
     ),
 ]
 
 
-class Observed(Strictly):
+class ObservedColumns(StrictModel):
     """Columns of the log that say what became of each customer, to compare a simulation with."""
 
     wait: Text | None = Field(None, description="Column with the wait in minutes.", examples=["wait_min"])
@@ -115,7 +118,7 @@ class Observed(Strictly):
     )
 
 
-class FromLog(Strictly):
+class ArrivalLogFile(StrictModel):
     """Recorded arrivals: a file with one row per arrival."""
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/day.csv"])
@@ -152,7 +155,7 @@ class FromLog(Strictly):
     place: Text | None = Field(
         None, description="Which branch, if the file has several.", examples=["High Street"]
     )
-    observed: Observed | None = Field(
+    observed: ObservedColumns | None = Field(
         None,
         description="Columns with the wait in minutes and the outcome (`served`, `reneged`, …), to show "
         "beside the simulation; empty if unknown.",
@@ -160,7 +163,7 @@ class FromLog(Strictly):
     )
 
 
-class Appointments(Strictly):
+class Appointments(StrictModel):
     """Booked customers, beside the others: from a file with one row per appointment, or by slots."""
 
     file: Text | None = Field(
@@ -199,15 +202,15 @@ class Appointments(Strictly):
     )
     no_show: Share = Field(0.0, description="Share who never come.", examples=[0.1])
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         has_file = self.file is not None
         return (
-            Conflict(
+            FieldConstraint(
                 has_file != (self.every_min is None),
                 "either a file or every is required",
                 "for example every: 1 h",
             ),
-            Conflict(
+            FieldConstraint(
                 has_file != (self.time is not None),
                 "file and time are only used together",
                 "time: the name of the column with the times",
@@ -220,7 +223,7 @@ class Appointments(Strictly):
         return self.no_show if self.taken == 1 else 1 - self.taken * (1 - self.no_show)
 
 
-class LatenessDistribution(OneFamily):
+class LatenessDistribution(DistributionBase):
     """Distribution of lateness."""
 
     normal: Lateness = Field(
@@ -228,7 +231,7 @@ class LatenessDistribution(OneFamily):
     )
 
 
-class Population(Strictly):
+class Population(StrictModel):
     """A fixed number who come again and again, such as machines that break down and are mended."""
 
     count: Annotated[PositiveCount, Field(le=1000)] = Field(
@@ -241,19 +244,22 @@ class Population(Strictly):
 
 _NUMBERS_HINT = marked("for example {09:00: 24, 12:00: 55}")
 PerHourOfDay = Annotated[
-    Annotated[NotNegative, tag("number")] | Annotated[dict[TimeOfDay, NotNegative], tag("mapping")],
-    by_shape("a number or numbers by time of day are required", _NUMBERS_HINT, words=NO_WORDS),
+    Annotated[NonNegative, union_tag("number")]
+    | Annotated[dict[TimeOfDay, NonNegative], union_tag("mapping")],
+    discriminate_by_shape("a number or numbers by time of day are required", _NUMBERS_HINT, words=NO_WORDS),
 ]
 PerHour = Annotated[
-    Annotated[NotNegative, tag("number")]
-    | Annotated[dict[TimeOfDay, NotNegative], tag("mapping")]
-    | Annotated[dict[DayKey, PerHourOfDay], tag("days")],
-    by_shape("a number or numbers by time of day are required", _NUMBERS_HINT, by_day=True, words=NO_WORDS),
+    Annotated[NonNegative, union_tag("number")]
+    | Annotated[dict[TimeOfDay, NonNegative], union_tag("mapping")]
+    | Annotated[dict[DayKey, PerHourOfDay], union_tag("days")],
+    discriminate_by_shape(
+        "a number or numbers by time of day are required", _NUMBERS_HINT, by_day=True, words=NO_WORDS
+    ),
 ]
-DayFactors = dict[DayKey, NotNegative]
+DayFactors = dict[DayKey, NonNegative]
 
 
-class CountsFile(Strictly):
+class CountsFile(StrictModel):
     """A table of counted arrivals, as a ticket machine gives it."""
 
     file: Text = Field(
@@ -274,7 +280,7 @@ class CountsFile(Strictly):
         return self._grid
 
 
-class Arrivals(Strictly):
+class Arrivals(StrictModel):
     """The customers who come: by rates over the day, or as a log recorded them."""
 
     per_hour: PerHour | None = Field(
@@ -289,7 +295,7 @@ class Arrivals(Strictly):
         "counts, other days the mean of their weekday.",
         examples=[{"file": "tickets.xlsx"}],
     )
-    scale: NotNegative = Field(
+    scale: NonNegative = Field(
         1.0,
         description="Factor on all arrivals. On record, 1.1 adds another customer beside every tenth, "
         "some minutes apart.",
@@ -309,7 +315,7 @@ class Arrivals(Strictly):
     day_of_week: DayFactors | None = Field(
         None, description="Another name of `day_factor`.", examples=[{"sat": 0.6}]
     )
-    day_cv: NotNegative = Field(
+    day_cv: NonNegative = Field(
         0.0,
         le=2,
         description="How much days differ beyond chance: standard deviation ÷ mean of their rates.",
@@ -321,7 +327,7 @@ class Arrivals(Strictly):
         "half of that by chance. Not in a market.",
         examples=[4],
     )
-    from_log: FromLog | None = Field(
+    from_log: ArrivalLogFile | None = Field(
         None,
         description="Recorded arrivals in place of rates, from a file with a row for each.",
         examples=[{"file": "data/day.csv", "time": "arrived_at", "need": "need"}],
@@ -340,7 +346,7 @@ class Arrivals(Strictly):
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)
     _booked: BookedArrivals | None = PrivateAttr(None)
-    _doubts: tuple[str, ...] = PrivateAttr(())
+    _warnings: tuple[str, ...] = PrivateAttr(())
 
     @property
     def recorded(self) -> RecordedArrivals | None:
@@ -350,7 +356,7 @@ class Arrivals(Strictly):
     @property
     def doubts(self) -> tuple[str, ...]:
         """Faults in rows of the log of arrivals, and how they were dealt with."""
-        return self._doubts
+        return self._warnings
 
     @property
     def booked(self) -> BookedArrivals | None:
@@ -371,7 +377,7 @@ class Arrivals(Strictly):
         """Factor on the rates of a date, ``scale`` left out."""
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
-    def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> Steps:
+    def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
         """Arrivals an hour from each minute of an open day on, ``scale`` and factors included."""
         factor = self.factor_on(calendar, day)
         if self.counts is not None and self.counts.grid is not None:
@@ -379,6 +385,6 @@ class Arrivals(Strictly):
         elif self.recorded is not None:
             steps = self.recorded.per_hour_on(day)
         else:
-            steps = hours.steps(value_on(self.per_hour, calendar, day))
+            steps = hours.steps(get_value_for_date(self.per_hour, calendar, day))
         # Nobody comes while the doors are shut.
         return hours.while_open(tuple((minute, rate * self.total_scale * factor) for minute, rate in steps))

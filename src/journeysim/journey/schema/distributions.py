@@ -16,75 +16,75 @@ import numpy as np
 from pydantic import BaseModel, Field, PrivateAttr, ValidationError, model_validator
 
 from journeysim.journey.yaml.scalars import (
-    DATA_UNIT_MIN,
     MAX_DURATION_MIN,
+    MINUTES_PER_DATA_UNIT,
     AnyDuration,
-    Conflict,
     Duration,
+    FieldConstraint,
     Name,
     Number,
     Positive,
     PositiveCount,
     PositiveDuration,
     Share,
-    Strictly,
+    StrictModel,
     Text,
-    duration_meant,
-    fault,
+    make_value_error,
+    normalise_duration,
 )
 from journeysim.language import and_listed, filled, one_text
 
-OTHER = "other"
+FALLBACK_KEY = "other"
 SHARES_TOLERANCE = 1e-6
 
 
-class _InPairs(Strictly):
+class _TwoParameterFamily(StrictModel):
     """A family with several pairs of parameters, of which exactly one is given."""
 
     pairs: ClassVar[tuple[tuple[str, str], ...]]
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         names = {name for name in type(self).model_fields if getattr(self, name) is not None}
-        ways = one_text([f"{{{first}, {second}}}" for first, second in self.pairs], "{} or {}")
+        alternatives = one_text([f"{{{first}, {second}}}" for first, second in self.pairs], "{} or {}")
         return (
-            Conflict(
+            FieldConstraint(
                 all(names != set(pair) for pair in self.pairs),
-                filled("exactly these parameters are required: {}", ways),
+                filled("exactly these parameters are required: {}", alternatives),
             ),
         )
 
 
-_MEAN = Field(None, description="Mean.", examples=["6 min"])
+_MEAN_FIELD = Field(None, description="Mean.", examples=["6 min"])
 
-_CV_MEANING = "Coefficient of variation: standard deviation ÷ mean."
-_CV = Field(None, ge=0.001, le=10, description=_CV_MEANING, examples=[0.7])
+_CV_DESCRIPTION = "Coefficient of variation: standard deviation ÷ mean."
+_CV_FIELD = Field(None, ge=0.001, le=10, description=_CV_DESCRIPTION, examples=[0.7])
 
 
-class Exponential(Strictly):
+class Exponential(StrictModel):
     """Exponential: memoryless; many short, a few very long."""
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["21 min"])
 
 
-class Uniform(_InPairs):
+class Uniform(_TwoParameterFamily):
     """Uniform: all durations between two bounds are equally likely."""
 
     pairs = (("low", "high"), ("mean", "cv"))
     low: Duration | None = Field(None, description="Shortest.", examples=["1 min"])
     high: PositiveDuration | None = Field(None, description="Longest.", examples=["3 min"])
-    mean: PositiveDuration | None = _MEAN
+    mean: PositiveDuration | None = _MEAN_FIELD
     # Its upper bound is checked below, with the reason.
-    cv: Positive | None = Field(None, ge=0.001, description=_CV_MEANING, examples=[0.3])
+    cv: Positive | None = Field(None, ge=0.001, description=_CV_DESCRIPTION, examples=[0.3])
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         return (
-            *super()._conflicts(),
-            Conflict(
+            *super()._list_constraints(),
+            FieldConstraint(
                 self.low_min < -1e-12,
                 "this uniform distribution starts below 0",
                 filled("cv is at most {:.3f}", 1 / math.sqrt(3)),
             ),
-            Conflict(self.low_min >= self.high_min, "low must be below high"),
+            FieldConstraint(self.low_min >= self.high_min, "low must be below high"),
         )
 
     @property
@@ -103,16 +103,16 @@ class Uniform(_InPairs):
         return (self.low_min + self.high_min) / 2
 
 
-class Triangular(Strictly):
+class Triangular(StrictModel):
     """Triangular: shortest, most likely and longest."""
 
     low_min: Duration = Field(alias="low", description="Shortest.", examples=["2.5 min"])
     mode_min: Duration = Field(alias="mode", description="Most likely.", examples=["6 min"])
     high_min: PositiveDuration = Field(alias="high", description="Longest.", examples=["11 min"])
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         is_ordered = self.low_min <= self.mode_min <= self.high_min and self.low_min < self.high_min
-        return (Conflict(not is_ordered, "low ≤ mode ≤ high, with low below high, is required"),)
+        return (FieldConstraint(not is_ordered, "low ≤ mode ≤ high, with low below high, is required"),)
 
     @property
     def mean_min(self) -> float:
@@ -120,13 +120,13 @@ class Triangular(Strictly):
         return (self.low_min + self.mode_min + self.high_min) / 3
 
 
-class Normal(_InPairs):
+class Normal(_TwoParameterFamily):
     """Normal, truncated at 0 (redrawn below it), so its own mean lies a little above ``mean``."""
 
     pairs = (("mean", "sd"), ("mean", "cv"))
     mean: PositiveDuration = Field(description="Mean.", examples=["6 min"])
     sd: PositiveDuration | None = Field(None, description="Standard deviation.", examples=["2 min"])
-    cv: Positive | None = _CV
+    cv: Positive | None = _CV_FIELD
 
     @property
     def location_min(self) -> float:
@@ -152,19 +152,19 @@ class Normal(_InPairs):
         return self.location_min + self.sd_min * density / above
 
 
-class Lateness(Strictly):
+class Lateness(StrictModel):
     """How much later than booked people come: normal, negative for early, not truncated."""
 
     mean_min: AnyDuration = Field(alias="mean", description="Mean; negative is early.", examples=["-2 min"])
     sd_min: PositiveDuration = Field(alias="sd", description="Standard deviation.", examples=["5 min"])
 
 
-class Lognormal(_InPairs):
+class Lognormal(_TwoParameterFamily):
     """Lognormal: the usual shape of service times."""
 
     pairs = (("mean", "cv"), ("median", "sigma"), ("mean", "sigma"))
-    mean: PositiveDuration | None = _MEAN
-    cv: Positive | None = _CV
+    mean: PositiveDuration | None = _MEAN_FIELD
+    cv: Positive | None = _CV_FIELD
     median: PositiveDuration | None = Field(None, description="Median.", examples=["15 min"])
     sigma: Positive | None = Field(
         None, ge=0.001, le=5, description="Standard deviation of the logarithm.", examples=[0.4]
@@ -188,12 +188,12 @@ class Lognormal(_InPairs):
         return self.mean if self.mean is not None else self.median_min * math.exp(self.sigma_log**2 / 2)
 
 
-class Gamma(_InPairs):
+class Gamma(_TwoParameterFamily):
     """Gamma: a sum of exponential parts, with any shape above 0."""
 
     pairs = (("mean", "cv"), ("shape", "scale"), ("mean", "shape"))
-    mean: PositiveDuration | None = _MEAN
-    cv: Positive | None = _CV
+    mean: PositiveDuration | None = _MEAN_FIELD
+    cv: Positive | None = _CV_FIELD
     shape: Positive | None = Field(None, ge=0.01, le=1e6, description="Gamma: 1 ÷ cv².", examples=[2.0])
     scale: PositiveDuration | None = Field(None, description="Gamma: mean ÷ shape.", examples=["3 min"])
 
@@ -213,7 +213,7 @@ class Gamma(_InPairs):
         return self.mean if self.mean is not None else self.shape_value * self.scale_min
 
 
-class Erlang(Strictly):
+class Erlang(StrictModel):
     """Erlang: k exponential parts one after the other; cv = 1 ÷ √k."""
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["20 min"])
@@ -230,12 +230,12 @@ class Erlang(Strictly):
         return self.mean_min / self.k
 
 
-class Weibull(_InPairs):
+class Weibull(_TwoParameterFamily):
     """Weibull: shape above 1 for patience that runs out faster and faster, below 1 for the opposite."""
 
     pairs = (("mean", "shape"), ("scale", "shape"), ("mean", "cv"))
-    mean: PositiveDuration | None = _MEAN
-    cv: Positive | None = _CV
+    mean: PositiveDuration | None = _MEAN_FIELD
+    cv: Positive | None = _CV_FIELD
     shape: Positive | None = Field(
         None, ge=0.1, le=2000, description="Weibull: how fast patience runs out.", examples=[1.2]
     )
@@ -272,7 +272,7 @@ class Weibull(_InPairs):
         return self.mean if self.mean is not None else self.scale_min * math.gamma(1 + 1 / self.shape_value)
 
 
-class Empirical(Strictly):
+class Empirical(StrictModel):
     """Empirical: one of the observed values, all equally likely, from the map itself or from a data file."""
 
     values: tuple[Number, ...] | None = Field(
@@ -287,14 +287,18 @@ class Empirical(Strictly):
     unit: Literal["s", "min", "h"] = Field(description="Unit of the values.", examples=["min"])
     _from_file: tuple[float, ...] | None = PrivateAttr(None)
 
-    def _conflicts(self) -> Iterable[Conflict]:
-        longest = MAX_DURATION_MIN / DATA_UNIT_MIN[self.unit]
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
+        longest = MAX_DURATION_MIN / MINUTES_PER_DATA_UNIT[self.unit]
         values = self.values or (0,)
         return (
-            Conflict((self.values is None) == (self.file is None), "either values or a file is required"),
-            Conflict((self.file is None) != (self.column is None), "file and column are only used together"),
-            Conflict(min(values) < 0, "observed durations of 0 or more are required"),
-            Conflict(max(values) > longest, "observed durations of at most ten years are required"),
+            FieldConstraint(
+                (self.values is None) == (self.file is None), "either values or a file is required"
+            ),
+            FieldConstraint(
+                (self.file is None) != (self.column is None), "file and column are only used together"
+            ),
+            FieldConstraint(min(values) < 0, "observed durations of 0 or more are required"),
+            FieldConstraint(max(values) > longest, "observed durations of at most ten years are required"),
         )
 
     @property
@@ -312,7 +316,7 @@ class Empirical(Strictly):
             They stand in a file that was not read: `load_journey` reads it, validating alone does not.
         """
         if self.values is not None:
-            factor = DATA_UNIT_MIN[self.unit]
+            factor = MINUTES_PER_DATA_UNIT[self.unit]
             return tuple(float(value) * factor for value in self.values)
         if self._from_file is None:
             raise ValueError("the values' file was not read")
@@ -329,46 +333,50 @@ _PARAMETERS = {
     for family in (Exponential, Uniform, Triangular, Normal, Lognormal, Gamma, Erlang, Weibull, Empirical)
     for name, field in family.model_fields.items()
 }
-_LIKELIEST = ("constant", "exponential", "lognormal")
+_PREFERRED_FAMILIES = ("constant", "exponential", "lognormal")
 """Families that are tried first where parameters stand without one; the first that takes them is meant."""
 
 
-class OneFamily(Strictly):
+class DistributionBase(StrictModel):
     """A distribution: the key is its family, the value has the parameters."""
 
     @model_validator(mode="before")
     @classmethod
-    def _has_family(cls, value: Any) -> Any:
+    def _require_family(cls, value: Any) -> Any:
         """Say how to write a duration, or parameters, that stand without a family."""
         if isinstance(value, BaseModel) or value == {}:
             return value
         if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
             return value
-        meant = value if isinstance(value, dict) else duration_meant(value)
-        for family in (*_LIKELIEST, *cls.model_fields):
+        parameters = value if isinstance(value, dict) else normalise_duration(value)
+        for family in (*_PREFERRED_FAMILIES, *cls.model_fields):
             with suppress(ValidationError):
-                cls.model_validate({family: meant})
-                raise fault("a distribution is required", filled("write {}", _shown({family: meant})))
+                cls.model_validate({family: parameters})
+                raise make_value_error(
+                    "a distribution is required", filled("write {}", _format_inline({family: parameters}))
+                )
         family = "exponential" if "exponential" in cls.model_fields else "normal"
         example = {family: (cls.model_fields[family].examples or [""])[0]}
-        raise fault("a distribution is required", filled("for example {}", _shown(example)))
+        raise make_value_error(
+            "a distribution is required", filled("for example {}", _format_inline(example))
+        )
 
 
-def _shown(value: Any) -> str:
+def _format_inline(value: Any) -> str:
     """Plain data on one line of a map, without its lists."""
     if isinstance(value, dict):
-        return f"{{{', '.join(f'{key}: {_shown(inner)}' for key, inner in value.items())}}}"
+        return f"{{{', '.join(f'{key}: {_format_inline(inner)}' for key, inner in value.items())}}}"
     return "[…]" if isinstance(value, list) else str(value)
 
 
-class Component(Strictly):
+class MixtureComponent(StrictModel):
     """One part of a mixture."""
 
     share: Share = Field(description="Share of this part; all parts sum to 1.", examples=[0.9])
     of: Distribution = Field(description="Its distribution.", examples=[{"constant": "4 min"}])
 
 
-class Distribution(OneFamily):
+class Distribution(DistributionBase):
     """A distribution of durations: exactly one family, or one distribution per need or segment."""
 
     constant: Duration | None = Field(None, description="Always the same duration.", examples=["5 min"])
@@ -419,7 +427,7 @@ class Distribution(OneFamily):
         description="Observed values, all equally likely: {values, unit} or {file, column, unit}.",
         examples=[{"values": [2, 3, 7.5], "unit": "min"}],
     )
-    mixture: Annotated[tuple[Component, ...], Field(min_length=1, max_length=20)] | None = Field(
+    mixture: Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=20)] | None = Field(
         None,
         description="Parts, each with its share of the cases; they sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
@@ -437,15 +445,17 @@ class Distribution(OneFamily):
         examples=[{"vip": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         families = [name for name in type(self).model_fields if getattr(self, name) is not None]
         several = filled("exactly one distribution is required, not {}", and_listed(families))
         total = 1.0 if self.mixture is None else math.fsum(part.share for part in self.mixture)
         other_sum = filled("the shares of a mixture sum to {:.6g}, not 1", total)
         return (
-            Conflict(not families, "a distribution is required", "for example {exponential: {mean: 6 min}}"),
-            Conflict(len(families) > 1, several),
-            Conflict(abs(total - 1) > SHARES_TOLERANCE, other_sum),
+            FieldConstraint(
+                not families, "a distribution is required", "for example {exponential: {mean: 6 min}}"
+            ),
+            FieldConstraint(len(families) > 1, several),
+            FieldConstraint(abs(total - 1) > SHARES_TOLERANCE, other_sum),
         )
 
     @property
@@ -469,10 +479,10 @@ class Distribution(OneFamily):
             Neither the name nor ``other`` is given; a checked map has none such.
         """
         if self.by_need is not None:
-            return _chosen(self.by_need, need).resolve(segment, need)
+            return _select_distribution(self.by_need, need).resolve(segment, need)
         if self.by_segment is not None:
-            return _chosen(self.by_segment, segment).resolve(segment, need)
-        if self.mixture is not None and any(part.of.family not in _LEAVES for part in self.mixture):
+            return _select_distribution(self.by_segment, segment).resolve(segment, need)
+        if self.mixture is not None and any(part.of.family not in _LEAF_FAMILIES for part in self.mixture):
             parts = tuple(
                 part.model_copy(update={"of": part.of.resolve(segment, need)}) for part in self.mixture
             )
@@ -487,12 +497,12 @@ class Distribution(OneFamily):
         LookupError
             The distribution differs by segment or need and the one given has none.
         """
-        plain = self.resolve(segment, need)
-        if plain.constant is not None:
-            return plain.constant
-        if plain.mixture is not None:
-            return math.fsum(part.share * part.of.mean_min(segment, need) for part in plain.mixture)
-        return float(plain.params.mean_min)
+        resolved = self.resolve(segment, need)
+        if resolved.constant is not None:
+            return resolved.constant
+        if resolved.mixture is not None:
+            return math.fsum(part.share * part.of.mean_min(segment, need) for part in resolved.mixture)
+        return float(resolved.params.mean_min)
 
     def is_zero_possible(self) -> bool:
         """Whether the value 0 has a probability above 0, apart from the parts of a mixture."""
@@ -516,25 +526,25 @@ class Distribution(OneFamily):
                 yield (*loc, *inner), grandchild
 
 
-FAMILIES = tuple(name for name in Distribution.model_fields if not name.startswith("by_"))
-_LEAVES = frozenset(FAMILIES) - {"mixture"}
+DISTRIBUTION_FAMILIES = tuple(name for name in Distribution.model_fields if not name.startswith("by_"))
+_LEAF_FAMILIES = frozenset(DISTRIBUTION_FAMILIES) - {"mixture"}
 
 
-def _chosen(choices: dict[str, Distribution], name: str) -> Distribution:
+def _select_distribution(choices: dict[str, Distribution], name: str) -> Distribution:
     if name in choices:
         return choices[name]
-    if OTHER in choices:
-        return choices[OTHER]
+    if FALLBACK_KEY in choices:
+        return choices[FALLBACK_KEY]
     raise LookupError(f"no distribution for {name!r}")
 
 
-MOST_VALUES = 50_000
+MAX_INLINE_VALUES = 50_000
 """Observed values that a map may hold itself."""
 _DIGITS = 12
 _NUMBER = re.compile(r"[-+]?[0-9.]+")
 
 
-def scaled_duration(text: str, factor: float) -> str:
+def scale_duration(text: str, factor: float) -> str:
     """Return a duration as a map writes it, multiplied, in its own unit: ``20 s`` times 0.9 is ``18 s``.
 
     Parameters
@@ -543,13 +553,13 @@ def scaled_duration(text: str, factor: float) -> str:
     factor : >= 0; 1 leaves the duration exactly as it is.
     """
 
-    def multiplied(number: re.Match[str]) -> str:
+    def multiply(number: re.Match[str]) -> str:
         return np.format_float_positional(float(number.group()) * factor, precision=_DIGITS, trim="-")
 
-    return _NUMBER.sub(multiplied, text.strip(), count=1)
+    return _NUMBER.sub(multiply, text.strip(), count=1)
 
 
-def scaled_distribution(distribution: Distribution, data: dict[str, Any], factor: float) -> dict[str, Any]:
+def scale_distribution(distribution: Distribution, data: dict[str, Any], factor: float) -> dict[str, Any]:
     """Return the plain data of a distribution whose durations are all multiplied.
 
     Parameters
@@ -575,29 +585,29 @@ def scaled_distribution(distribution: Distribution, data: dict[str, Any], factor
     family = distribution.family
     inner = data[family]
     if family == "constant":
-        return {family: scaled_duration(inner, factor)}
+        return {family: scale_duration(inner, factor)}
     if distribution.mixture is not None:
         parts = [
-            {**part, "of": scaled_distribution(known.of, part["of"], factor)}
-            for known, part in zip(distribution.mixture, inner, strict=True)
+            {**part, "of": scale_distribution(loaded.of, part["of"], factor)}
+            for loaded, part in zip(distribution.mixture, inner, strict=True)
         ]
         return {family: parts}
     if family in ("by_need", "by_segment"):
-        known = distribution.params
+        loaded = distribution.params
         return {
-            family: {name: scaled_distribution(known[name], part, factor) for name, part in inner.items()}
+            family: {name: scale_distribution(loaded[name], part, factor) for name, part in inner.items()}
         }
     if distribution.empirical is not None:
         if distribution.empirical.values is not None:
             return {family: {**inner, "values": [value * factor for value in inner["values"]]}}
         values = distribution.empirical.values_min
-        if len(values) > MOST_VALUES:
-            raise ValueError(filled("a file of more than {} values", MOST_VALUES))
+        if len(values) > MAX_INLINE_VALUES:
+            raise ValueError(filled("a file of more than {} values", MAX_INLINE_VALUES))
         return {family: {"values": [value * factor for value in values], "unit": "min"}}
     # Of the other parameters only durations are text; shapes, counts and cv are numbers and have no unit.
     return {
         family: {
-            name: scaled_duration(value, factor) if isinstance(value, str) else value
+            name: scale_duration(value, factor) if isinstance(value, str) else value
             for name, value in inner.items()
         }
     }

@@ -16,7 +16,7 @@ from pydantic_core import core_schema
 from journeysim.journey.schema.model import Journey
 
 
-class _Generator(GenerateJsonSchema):
+class _SchemaGenerator(GenerateJsonSchema):
     """pydantic's generator without null and without automatic titles."""
 
     def nullable_schema(self, schema: core_schema.NullableSchema) -> JsonSchemaValue:
@@ -34,7 +34,7 @@ class _Generator(GenerateJsonSchema):
         return value
 
 
-_OTHER_NAMES = {
+_KEYWORD_REPLACEMENTS = {
     # Bounds that pydantic leaves under its own names where a validator of ours stands before them.
     "ge": "minimum",
     "gt": "exclusiveMinimum",
@@ -45,7 +45,7 @@ _OTHER_NAMES = {
 }
 
 
-def to_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
+def to_json_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
     """JSON Schema (2020-12) of a file format.
 
     Parameters
@@ -53,32 +53,32 @@ def to_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
     model : pydantic model of the whole file.
     title : what the file is, as editors show it.
     """
-    schema = _tidied(model.model_json_schema(schema_generator=_Generator))
+    schema = _clean_schema(model.model_json_schema(schema_generator=_SchemaGenerator))
     return {"$schema": GenerateJsonSchema.schema_dialect, "title": title, **schema}
 
 
-def journey_schema() -> dict[str, Any]:
+def build_journey_schema() -> dict[str, Any]:
     """JSON Schema (2020-12) of journey maps; ``schemas/journey.json`` is a copy of it."""
-    return to_schema(Journey, "journeysim journey map")
+    return to_json_schema(Journey, "journeysim journey map")
 
 
-def _tidied(node: Any, *, names: bool = False) -> Any:
+def _clean_schema(node: Any, *, names: bool = False) -> Any:
     """Copy of a schema without titles; ``names`` says that the keys of ``node`` are keys of the format."""
     if isinstance(node, list):
-        return [_tidied(inner) for inner in node]
+        return [_clean_schema(inner) for inner in node]
     if not isinstance(node, dict):
         return node
     if names:
-        return {key: _tidied(inner) for key, inner in node.items()}
-    tidy = {}
+        return {key: _clean_schema(inner) for key, inner in node.items()}
+    cleaned = {}
     for key, inner in node.items():
         if key in {"examples", "default", "enum", "const", "required"}:
-            tidy[key] = inner
+            cleaned[key] = inner
         elif key == "description":
-            tidy[key] = " ".join(str(inner).split())
+            cleaned[key] = " ".join(str(inner).split())
         elif key != "title":
             names = key in {"properties", "patternProperties", "$defs"}
-            tidy[_OTHER_NAMES.get(key, key)] = _tidied(inner, names=names)
-    if "patternProperties" in tidy:
-        tidy["additionalProperties"] = False
-    return tidy
+            cleaned[_KEYWORD_REPLACEMENTS.get(key, key)] = _clean_schema(inner, names=names)
+    if "patternProperties" in cleaned:
+        cleaned["additionalProperties"] = False
+    return cleaned

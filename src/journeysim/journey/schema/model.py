@@ -26,30 +26,30 @@ from journeysim.journey.calendar.days import (
     DayName,
     HoursByDay,
     OpeningHours,
-    Steps,
-    day_keys,
-    value_at,
-    value_on,
+    StepFunction,
+    get_day_keys,
+    get_step_value,
+    get_value_for_date,
 )
 from journeysim.journey.calendar.working_days import WorkingDays
 from journeysim.journey.schema.demand import (
     Appointments,
+    ArrivalLogFile,
     Arrivals,
     BookedArrivals,
     CountsFile,
-    FromLog,
     NeedShare,
 )
 from journeysim.journey.schema.distributions import Distribution, Empirical
 from journeysim.journey.schema.limitations import Limitation
 from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
-from journeysim.journey.schema.shift_work import Employee, Rules, Shift, keys_in
-from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, courtesies
+from journeysim.journey.schema.shift_work import Employee, Shift, WorkRules, to_day_keys
+from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Document, Loc
 from journeysim.journey.yaml.scalars import (
     MAX_KINDS,
-    Conflict,
     Duration,
+    FieldConstraint,
     Id,
     Name,
     Number,
@@ -57,7 +57,7 @@ from journeysim.journey.yaml.scalars import (
     PositiveDuration,
     Priority,
     Share,
-    Strictly,
+    StrictModel,
     Text,
     Trust,
 )
@@ -66,13 +66,13 @@ from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, show_time
 
 Part = TypeVar("Part", bound=BaseModel)
 
-_ON_THE_PHONE = {"phone", "telephone", "call", "电话", "客服热线", "热线"}
+_PHONE_CHANNELS = {"phone", "telephone", "call", "电话", "客服热线", "热线"}
 """Channels of touchpoints at which nobody stands in a branch."""
-FileSection = Empirical | FromLog | CountsFile | Appointments | RosterFile
+FileSection = Empirical | ArrivalLogFile | CountsFile | Appointments | RosterFile
 """Sections of a map that may name a data file."""
 
 
-class Segment(Strictly):
+class Segment(StrictModel):
     """A kind of customer."""
 
     share: Share | None = Field(
@@ -121,7 +121,7 @@ class Segment(Strictly):
     )
 
 
-class Need(Strictly):
+class Need(StrictModel):
     """A reason for which customers come."""
 
     share: NeedShare | None = Field(
@@ -144,15 +144,15 @@ class Need(Strictly):
         return float(self.share or 0.0)
 
 
-class ArrivalsOnRecord(Strictly):
+class RecordedArrivalsSection(StrictModel):
     """Who came on the recorded days."""
 
-    from_log: FromLog = Field(
+    from_log: ArrivalLogFile = Field(
         description="As under `arrivals`.", examples=[{"file": "data/day.csv", "time": "arrived_at"}]
     )
 
 
-class RosterOnRecord(Strictly):
+class RecordedRosterSection(StrictModel):
     """Who of a staff group was on duty on the recorded days."""
 
     count: Roster = Field(
@@ -172,20 +172,20 @@ class RosterOnRecord(Strictly):
     )
 
 
-class RecordedDays(Strictly):
+class RecordedDays(StrictModel):
     """Who came and who was on duty on the days from which a map was made, in place of its usual day."""
 
-    arrivals: ArrivalsOnRecord = Field(
+    arrivals: RecordedArrivalsSection = Field(
         description="Who came.", examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}]
     )
-    staff: dict[Id, RosterOnRecord] = Field(
+    staff: dict[Id, RecordedRosterSection] = Field(
         {},
         description="Who was on duty; groups that are not named are there as on a usual day.",
         examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
     )
 
 
-class ServedWithin(Strictly):
+class ServedWithin(StrictModel):
     """A share of customers who were served in time."""
 
     share: Share = Field(description="Of all who came there to wait.", examples=[0.85])
@@ -194,7 +194,7 @@ class ServedWithin(Strictly):
     )
 
 
-class Measured(Strictly):
+class TouchpointMeasurements(StrictModel):
     """Numbers that somebody measured at a touchpoint."""
 
     wait_min: Duration | None = Field(
@@ -212,12 +212,14 @@ class Measured(Strictly):
         None, description="Share who gave up waiting, of all who came there.", examples=[0.05]
     )
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         is_empty = self.wait_min is None and self.served is None and self.gave_up is None
-        return (Conflict(is_empty, "wait, served or gave_up is required", "for example {wait: 7 min}"),)
+        return (
+            FieldConstraint(is_empty, "wait, served or gave_up is required", "for example {wait: 7 min}"),
+        )
 
 
-class Journey(Strictly):
+class Journey(StrictModel):
     """A journey map: segments, needs, touchpoints, queues, staff and hours of one branch."""
 
     name: Annotated[Text, Field(min_length=1)] = Field(
@@ -268,8 +270,8 @@ class Journey(Strictly):
         description="Groups of interchangeable servers, people or machines.",
         examples=[{"tellers": {"count": 3, "serves": ["line"]}}],
     )
-    rules: Rules = Field(
-        Rules(), description="What holds for everybody with a name.", examples=[{"rest": "12 h"}]
+    rules: WorkRules = Field(
+        WorkRules(), description="What holds for everybody with a name.", examples=[{"rest": "12 h"}]
     )
     queues: dict[Id, Queue] = Field(
         {}, max_length=500, description="Lines of people waiting.", examples=[{"counter_line": {}}]
@@ -315,7 +317,7 @@ class Journey(Strictly):
         "one. `journeysim fit` writes it.",
         examples=[0.96],
     )
-    measured: dict[Id, Measured] = Field(
+    measured: dict[Id, TouchpointMeasurements] = Field(
         {},
         description="What was measured at touchpoints. `check` and `run` say how far the map is from it, and "
         "which number would have to be wrong.",
@@ -338,11 +340,11 @@ class Journey(Strictly):
         return [name for name in super().__dir__() if name[0] == "_" or name not in vars(BaseModel)]
 
     @model_validator(mode="after")
-    def _with_leave(self) -> Self:
-        self._tell_leave()
+    def _init_leave(self) -> Self:
+        self._propagate_leave()
         return self
 
-    def _tell_leave(self) -> None:
+    def _propagate_leave(self) -> None:
         """Whoever helps another group is on leave there, too."""
         leave: dict[str, list[str]] = {}
         for group in self.staff.values():
@@ -358,7 +360,9 @@ class Journey(Strictly):
     @property
     def people(self) -> dict[str, Employee]:
         """Everybody who has a name, in file order."""
-        return {name: who for group in self.staff.values() for name, who in (group.people or {}).items()}
+        return {
+            name: employee for group in self.staff.values() for name, employee in (group.people or {}).items()
+        }
 
     @property
     def document(self) -> Document:
@@ -414,7 +418,7 @@ class Journey(Strictly):
     @property
     def working_days(self) -> WorkingDays:
         """Says to which day of this branch a moment of the calendar belongs."""
-        return WorkingDays(lambda day: value_on(self.hours.lines, self.calendar, day))
+        return WorkingDays(lambda day: get_value_for_date(self.hours.lines, self.calendar, day))
 
     def days_named(self) -> Iterator[tuple[Loc, str]]:
         """Keys of all that holds on some days only, each with the location of its line, or of itself."""
@@ -428,16 +432,19 @@ class Journey(Strictly):
             for key in ("count", "absent", "more")
             for name, group in groups
         }
-        yield from (((*loc, key), key) for loc, value in values.items() for key in day_keys(value))
+        yield from (((*loc, key), key) for loc, value in values.items() for key in get_day_keys(value))
         for name, group in groups:
             for shift_name, shift in (group.shifts or {}).items():
                 yield from ((("staff", name, "shifts", shift_name, "on"), key) for key in shift.keys)
                 yield from (
-                    (("staff", name, "shifts", shift_name, "except"), key) for key in keys_in(shift.not_on)
+                    (("staff", name, "shifts", shift_name, "except"), key)
+                    for key in to_day_keys(shift.not_on)
                 )
         for name, group in groups:
             for person, employee in (group.people or {}).items():
-                yield from ((("staff", name, "people", person, "on"), key) for key in keys_in(employee.on))
+                yield from (
+                    (("staff", name, "people", person, "on"), key) for key in to_day_keys(employee.on)
+                )
 
     @cached_property
     def day_keys(self) -> tuple[str, ...]:
@@ -453,26 +460,26 @@ class Journey(Strictly):
         return (*(self.calendar.holds(key, date_) for date_ in dates for key in self.day_keys), *planned)
 
     @property
-    def _lines_to_people(self) -> set[str]:
+    def _staffed_queues(self) -> set[str]:
         return {name for group in self.staff.values() if group.kind == "person" for name in group.serves}
 
     @property
     def is_phone_line(self) -> bool:
         """Whether most touchpoints at which customers wait for people are on the phone, by their channels."""
-        lines = self._lines_to_people
+        lines = self._staffed_queues
         channels = [point.channel.lower() for point in self.touchpoints.values() if point.queue in lines]
-        return 2 * sum(channel in _ON_THE_PHONE for channel in channels) > len(channels)
+        return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
         """Language of what is said of the map, by default its own, in the words for how customers wait."""
-        spoken = LanguageOfMap(language or self.language)
+        map_language = LanguageOfMap(language or self.language)
         if self.is_phone_line:
-            spoken.waiting = "phone"
+            map_language.waiting = "phone"
         else:
-            is_informed = any("informed" in self.queues[line].conditions for line in self._lines_to_people)
+            is_informed = any("informed" in self.queues[line].conditions for line in self._staffed_queues)
             # Branches in China call by number.
-            spoken.waiting = "ticket" if is_informed or self.language == "zh" else ""
-        return cast(Language, spoken)
+            map_language.waiting = "ticket" if is_informed or self.language == "zh" else ""
+        return cast(Language, map_language)
 
     @cached_property
     def _has_night_shifts(self) -> bool:
@@ -498,7 +505,7 @@ class Journey(Strictly):
 
     def hours_on(self, day: date) -> OpeningHours | None:
         """Opening hours of a date; None where the branch is closed: by its hours, or as nobody would come."""
-        hours: OpeningHours | None = value_on(self.hours.lines, self.calendar, day)
+        hours: OpeningHours | None = get_value_for_date(self.hours.lines, self.calendar, day)
         if self.arrivals.recorded is None and self.arrivals.factor_on(self.calendar, day) == 0:
             return None
         return hours
@@ -513,9 +520,11 @@ class Journey(Strictly):
         ]
         now = self.hours_on(day)
         for start, end in () if now is None else now.spans:
-            for (_, shut), (again, _) in pairwise([(0, -MINUTES_PER_DAY), *opened, (2 * MINUTES_PER_DAY, 0)]):
-                if max(start, shut) < min(end, again):
-                    yield max(start, shut), min(end, again), shut
+            for (_, closes), (reopens, _) in pairwise(
+                [(0, -MINUTES_PER_DAY), *opened, (2 * MINUTES_PER_DAY, 0)]
+            ):
+                if max(start, closes) < min(end, reopens):
+                    yield max(start, closes), min(end, reopens), closes
 
     def goes_on(self, day: date) -> bool:
         """Whether the doors stay open from a date to the next, so that who waits then goes on waiting."""
@@ -533,12 +542,12 @@ class Journey(Strictly):
         rules = (rule for touchpoint in self.touchpoints.values() for rule in touchpoint.next)
         return any(rule.after is not None for rule in rules) and any(map(self.goes_on, self.open_dates))
 
-    def per_hour_on(self, day: date) -> Steps:
+    def per_hour_on(self, day: date) -> StepFunction:
         """Arrivals an hour from each minute of a date on, all factors included; none where it is closed."""
         hours = self.hours_on(day)
         return () if hours is None else self.arrivals.per_hour_on(self.calendar, day, hours)
 
-    def roster_on(self, group: str, day: date) -> Steps:
+    def roster_on(self, group: str, day: date) -> StepFunction:
         """Servers of a staff group on duty from each minute of a date on; none where the branch is closed."""
         hours = self.hours_on(day)
         return () if hours is None else self.staff[group].roster_on(self.calendar, day, hours)
@@ -579,9 +588,9 @@ class Journey(Strictly):
         rosters = [self.roster_on(group, day) for group in self.groups_with_slots()]
         # The last slot ends when the doors shut, at noon too.
         slots = np.concatenate(
-            [np.arange(opened, shut - rule.every_min + 1, rule.every_min) for opened, shut in hours.spans]
+            [np.arange(opened, closes - rule.every_min + 1, rule.every_min) for opened, closes in hours.spans]
         )
-        servers = [int(sum(value_at(roster, int(slot)) for roster in rosters)) for slot in slots]
+        servers = [int(sum(get_step_value(roster, int(slot)) for roster in rosters)) for slot in slots]
         minutes = np.repeat(slots.astype(np.float64), servers)
         need = None if rule.need is None else np.full(len(minutes), needs.index(rule.need), dtype=np.int64)
         return BookedArrivals((), None, minutes, None, need)
@@ -592,11 +601,13 @@ class Journey(Strictly):
         if rule is None or rule.every_min is None:
             return ()
         starts = [need.start for name, need in self.needs.items() if rule.need in (None, name)]
-        return self.groups_always_serving({line for start in starts for line in self._first_lines(start)})
+        return self.groups_always_serving(
+            {line for start in starts for line in self._find_first_queues(start)}
+        )
 
-    def _first_lines(self, start: str) -> tuple[str, ...]:
+    def _find_first_queues(self, start: str) -> tuple[str, ...]:
         """Queues of the first touchpoint from ``start`` on that has any, greetings left out."""
-        names, greetings = [start], courtesies(self.touchpoints)
+        names, greetings = [start], find_skippable_touchpoints(self.touchpoints)
         for name in names:
             point = self.touchpoints.get(name)
             if point is not None and self.lines_of(point) and name not in greetings:
@@ -640,7 +651,7 @@ class Journey(Strictly):
     @cached_property
     def parts(self) -> tuple[tuple[Loc, BaseModel], ...]:
         """All models inside the map, each after its location in the document, but for recorded days."""
-        return tuple((loc, part) for loc, part in _parts(self) if loc[:1] != ("recorded",))
+        return tuple((loc, part) for loc, part in _walk_models(self) if loc[:1] != ("recorded",))
 
     def parts_of(self, kind: type[Part]) -> Iterator[tuple[Loc, Part]]:
         """Yield the parts of one kind, such as `Shift`, each after its location."""
@@ -657,7 +668,10 @@ class Journey(Strictly):
                 for inner, each in part.walk():
                     if each.empirical is not None and each.empirical.file is not None:
                         yield (*loc, *inner, "empirical"), each.empirical
-            elif isinstance(part, FromLog | CountsFile | Appointments | RosterFile) and part.file is not None:
+            elif (
+                isinstance(part, ArrivalLogFile | CountsFile | Appointments | RosterFile)
+                and part.file is not None
+            ):
                 yield loc, part
 
     def with_other_hours(self) -> Self:
@@ -677,7 +691,7 @@ class Journey(Strictly):
             for name, group in self.staff.items()
         }
         changed = self.with_sections(staff=staff)
-        changed._tell_leave()
+        changed._propagate_leave()
         return changed
 
     def with_sections(self, **sections: Any) -> Self:
@@ -719,7 +733,7 @@ class Journey(Strictly):
         return self._load_patched(patches, remove)
 
 
-def _parts(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
+def _walk_models(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
     """A model and all inside it, as far as the distributions; see `Journey.parts`."""
     entries: Iterable[tuple[str | int, object]] = ()
     if isinstance(value, BaseModel):
@@ -729,4 +743,4 @@ def _parts(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
     elif isinstance(value, dict | tuple):
         entries = value.items() if isinstance(value, dict) else enumerate(value)
     for key, inner in entries:
-        yield from _parts(inner, (*loc, key))
+        yield from _walk_models(inner, (*loc, key))

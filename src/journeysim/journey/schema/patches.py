@@ -24,20 +24,20 @@ from typing import Any
 from pydantic import BaseModel, ValidationError
 
 from journeysim.errors import InputError, Problem, nearest, show
-from journeysim.journey.calendar.days import lines_below
+from journeysim.journey.calendar.days import find_overriding_keys
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.problems import entry_type, fields_of, models_in
+from journeysim.journey.schema.problems import get_entry_type, get_model_fields, iter_model_types
 from journeysim.journey.yaml.reader import (
     MAX_DEPTH,
     Document,
+    FilePosition,
     Loc,
-    Mark,
-    Place,
-    dotted,
-    look_up,
+    NodePosition,
+    format_loc,
+    get_nested,
     parse_document,
 )
-from journeysim.journey.yaml.scalars import is_like_a_time
+from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import filled, marked
 from journeysim.tables import tidied
 
@@ -51,7 +51,7 @@ class Patch:
 
     path: str  # where, such as ``staff.tellers.count``
     value: Any  # plain data that replaces what stands there; `REMOVE` deletes it
-    place: Place | None = None  # where the change is written, if it has no source
+    place: FilePosition | None = None  # where the change is written, if it has no source
     # source, loc: document in which the change is written, and where in it the value stands, so that
     # problems with the value, or with anything inside it, name a line of that file
     source: Document | None = None
@@ -65,31 +65,31 @@ class Patch:
         return []
 
     @property
-    def path_place(self) -> Place:
+    def path_place(self) -> FilePosition:
         """Where to point for problems with the path."""
         if self.source is not None:
             return self.source.where_key(self.loc)
-        return self.place or Place("patch")
+        return self.place or FilePosition("patch")
 
     @property
-    def value_place(self) -> Place:
+    def value_place(self) -> FilePosition:
         """Where to point for problems with the value."""
         if self.source is not None:
             return self.source.where(self.loc)
-        return self.place or Place("patch")
+        return self.place or FilePosition("patch")
 
 
-def patches_from(document: Document, loc: Loc) -> list[Patch]:
+def read_patches(document: Document, loc: Loc) -> list[Patch]:
     """Changes written as a mapping of paths to values at ``loc`` of a document (a scenario's ``set``)."""
-    values = look_up(document.data, loc)
+    values = get_nested(document.data, loc)
     if not isinstance(values, dict):
         return []
     return [Patch(path, value, None, document, (*loc, path)) for path, value in values.items()]
 
 
-def removals_from(document: Document, loc: Loc) -> list[Patch]:
+def read_removals(document: Document, loc: Loc) -> list[Patch]:
     """Removals written as a list of paths at ``loc`` of a document (a scenario's ``remove``)."""
-    paths = look_up(document.data, loc)
+    paths = get_nested(document.data, loc)
     if not isinstance(paths, list):
         return []
     return [
@@ -99,7 +99,7 @@ def removals_from(document: Document, loc: Loc) -> list[Patch]:
     ]
 
 
-def patch_from_setting(setting: str) -> Patch:
+def parse_setting(setting: str) -> Patch:
     """Read ``PATH=VALUE`` as the command line gives it; the value is strict YAML.
 
     Raises
@@ -115,8 +115,8 @@ def patch_from_setting(setting: str) -> Patch:
         raise InputError.at(file, "nothing follows the =", hint="write a value, or {} for none")
     path, text = match.group(1).strip(), match.group(2).strip()
     written = re.sub(r"(?<=[:\s])\+\d+(?=\s*[,}])", r'"\g<0>"', text) if path.endswith(".count") else text
-    value = text if _ADDED.fullmatch(text) else parse_document(written, file).data
-    return Patch(path, value, Place(file))
+    value = text if _INCREMENT.fullmatch(text) else parse_document(written, file).data
+    return Patch(path, value, FilePosition(file))
 
 
 _PART = re.compile(r'"([^"]+)"|((?:[^."]|(?<=\d)\.\.(?=\d))+)')
@@ -138,14 +138,12 @@ def split_path(path: str) -> list[str]:
     return parts
 
 
-def path_of(*names: str) -> str:
+def join_path(*names: str) -> str:
     """Path of these parts; a name that holds a dot is quoted."""
     return ".".join(f'"{name}"' if "." in name else name for name in names)
 
 
-def patched_document(
-    document: Document, patches: Iterable[Patch], model: type[BaseModel] = Journey
-) -> Document:
+def apply_patches(document: Document, patches: Iterable[Patch], model: type[BaseModel] = Journey) -> Document:
     """Return a document with changes applied in order; changed values get the places of their patches.
 
     Parameters
@@ -192,29 +190,31 @@ class _Patcher:
         place = patch.path_place
         try:
             parts = split_path(patch.path)
-            value = patch.value if patch.value is REMOVE else plain(patch.value)
+            value = patch.value if patch.value is REMOVE else to_plain_data(patch.value)
             self._set(parts, value, patch)
         except _PathError as error:
             problem, found, hint = error.parts
-            self._note(place, patch.path, problem, found, hint)
+            self._add_problem(place, patch.path, problem, found, hint)
         except ValueError as error:
-            self._note(place, patch.path, error.args[0])
+            self._add_problem(place, patch.path, error.args[0])
 
-    def _note(self, place: Place, path: str, problem: str, found: str = "", hint: str = "") -> None:
+    def _add_problem(
+        self, place: FilePosition, path: str, problem: str, found: str = "", hint: str = ""
+    ) -> None:
         self.problems.append(Problem(place.file, place.line, place.column, path, problem, found, hint))
 
     def _set(self, parts: list[str], value: Any, patch: Patch) -> None:
-        group = look_up(self.data, parts[:2]) if _is_staff_count(tuple(parts[:3])) else None
-        if isinstance(group, dict) and (people := _people_added(group, parts[3:], value)):
-            group["more"] = _with_people(group.get("more", {}), people)
-            self._remember((*parts[:2], "more"), patch)
+        group = get_nested(self.data, parts[:2]) if _is_staff_count(tuple(parts[:3])) else None
+        if isinstance(group, dict) and (people := _parse_staff_delta_by_day(group, parts[3:], value)):
+            group["more"] = _merge_staff_deltas(group.get("more", {}), people)
+            self._record_positions((*parts[:2], "more"), patch)
             return
         section: Any = self.data
         kind: Any = self._model
         loc: Loc = ()
-        for part, onward in pairwise(parts):
-            key = _entry(section, kind, part, loc, last=False)
-            kind = entry_type(kind, key)
+        for part, next_part in pairwise(parts):
+            key = _resolve_path_part(section, kind, part, loc, last=False)
+            kind = get_entry_type(kind, key)
             loc = (*loc, key)
             if (
                 value is not REMOVE
@@ -222,19 +222,21 @@ class _Patcher:
                 and "count" not in section
                 and section.keys() & {"shifts", "people"}
             ):
-                self._count_shifts(section, loc[1], onward)
+                self._convert_shifts_to_count(section, loc[1], next_part)
             if value is not REMOVE and isinstance(section, dict):
                 section.setdefault(part, {})
-            if _may_differ_by_day(loc):
-                _make_room_for_day(section, part, onward, removing=value is REMOVE)
-            section = look_up(section, (key,))
+            if _can_differ_by_day(loc):
+                _prepare_day_entry(section, part, next_part, removing=value is REMOVE)
+            section = get_nested(section, (key,))
             if section is None:
                 raise _PathError("there is nothing to remove")
             if not isinstance(section, dict | list):
                 raise _PathError(
-                    filled("there is nothing below {} here", dotted(loc)), show(section), "set it as a whole"
+                    filled("there is nothing below {} here", format_loc(loc)),
+                    show(section),
+                    "set it as a whole",
                 )
-        key = _entry(section, kind, parts[-1], loc, last=True)
+        key = _resolve_path_part(section, kind, parts[-1], loc, last=True)
         loc = (*loc, key)
         if value is REMOVE:
             self._remove(section, key, loc)
@@ -242,28 +244,28 @@ class _Patcher:
         if isinstance(section, list):
             section[int(key)] = value
         else:
-            self._change(section, str(key), value, loc, _default(kind, key))
-        self._remember(loc, patch)
+            self._update_key(section, str(key), value, loc, _get_numeric_default(kind, key))
+        self._record_positions(loc, patch)
 
-    def _change(self, section: dict[str, Any], key: str, value: Any, loc: Loc, default: Any) -> None:
+    def _update_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc, default: Any) -> None:
         """Set a key of a section, or change what it has by ``+1`` or ``-10%``; a roster replaces another."""
-        people = people_more(value) if _is_staff_count(loc[:3]) and "file" not in section else None
+        people = parse_staff_delta(value) if _is_staff_count(loc[:3]) and "file" not in section else None
         new = (
-            _changed(section, key, value, default, _may_differ_by_day(loc))
+            _compute_new_value(section, key, value, default, _can_differ_by_day(loc))
             if people is None
-            else _added(section.get(key), people)
+            else _add_to_value(section.get(key), people)
         )
-        if _is_staff_count(loc) and not _is_counted(section):
-            _forget_roster(section)
-        self._put(section, key, new, loc)
-        if loc[0] == "staff" and loc[2:] == ("shifts",) and _is_measured(section):
+        if _is_staff_count(loc) and not _has_explicit_count(section):
+            _clear_roster(section)
+        self._insert_key(section, key, new, loc)
+        if loc[0] == "staff" and loc[2:] == ("shifts",) and _has_recorded_roster(section):
             del section["count"]
 
-    def _put(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
+    def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
         """Set a key; a new line for some days goes above those for fewer of them, such as holidays."""
         is_new = key not in section
         section[key] = value
-        if not is_new or is_like_a_time(key) or not _may_differ_by_day(loc[:-1]):
+        if not is_new or is_time_like(key) or not _can_differ_by_day(loc[:-1]):
             return
         written = self.data.get("days")
         names = {
@@ -271,30 +273,30 @@ class _Patcher:
             for name, keys in (written.items() if isinstance(written, dict) else ())
             if isinstance(keys, str | list)
         }
-        for line in lines_below(key, [line for line in section if line != key], names):
+        for line in find_overriding_keys(key, [line for line in section if line != key], names):
             section[line] = section.pop(line)
 
     def _remove(self, section: Any, key: str | int, loc: Loc) -> None:
-        is_planned = "shifts" in section and ("count" not in section or _is_measured(section))
+        is_planned = "shifts" in section and ("count" not in section or _has_recorded_roster(section))
         if _is_staff_count(loc) and is_planned:
-            _forget_roster(section)
+            _clear_roster(section)
             return
-        if look_up(section, (key,)) is None:
+        if get_nested(section, (key,)) is None:
             raise _PathError("there is nothing to remove")
         del section[key]
-        self._forget(loc)
+        self._drop_positions(loc)
 
-    def _count_shifts(self, group: dict[str, Any], name: str | int, key: str) -> None:
+    def _convert_shifts_to_count(self, group: dict[str, Any], name: str | int, key: str) -> None:
         """Write the shifts of a staff group as the count that they come to, if ``key`` can be set in it."""
         try:
             count = Journey.model_validate(self.data).count_of(str(name))
         except ValidationError:
             return
-        if count is not None and all(map(is_like_a_time, [key, *count] if is_like_a_time(key) else ())):
-            _forget_roster(group)
+        if count is not None and all(map(is_time_like, [key, *count] if is_time_like(key) else ())):
+            _clear_roster(group)
             group["count"] = count
 
-    def _forget(self, loc: Loc) -> None:
+    def _drop_positions(self, loc: Loc) -> None:
         """Drop the places at and under ``loc``; what follows in the same list moves up."""
         depth, position = len(loc), loc[-1]
         for old in [old for old in self.marks if len(old) >= depth and old[: depth - 1] == loc[:-1]]:
@@ -304,46 +306,52 @@ class _Patcher:
             elif isinstance(part, int) and isinstance(position, int) and part > position:
                 self.marks[(*loc[:-1], part - 1, *old[depth:])] = self.marks.pop(old)
 
-    def _remember(self, loc: Loc, patch: Patch) -> None:
+    def _record_positions(self, loc: Loc, patch: Patch) -> None:
         """Give what now stands at ``loc`` the places it has in the patch's own file."""
         self.refused = {old for old in self.refused if old[: len(loc)] != loc}
         self.marks = {old: mark for old, mark in self.marks.items() if old[: len(loc)] != loc}
         if patch.source is not None:
             inside = patch.source.part(patch.loc).marks
             self.marks |= {(*loc, *inner): mark for inner, mark in inside.items()}
-        self.marks[loc] = Mark(patch.value_place, None if isinstance(loc[-1], int) else patch.path_place)
+        self.marks[loc] = NodePosition(
+            patch.value_place, None if isinstance(loc[-1], int) else patch.path_place
+        )
 
 
-_ADDED = re.compile(r"\+([0-9]+(?:\.[0-9]+)?)")
-_SHARE = re.compile(r"([+-][0-9]+(?:\.[0-9]+)?)%")
+_INCREMENT = re.compile(r"\+([0-9]+(?:\.[0-9]+)?)")
+_PERCENT_CHANGE = re.compile(r"([+-][0-9]+(?:\.[0-9]+)?)%")
 _NUMBER_AND_UNIT = re.compile(r"([0-9]+(?:\.[0-9]+)?)(\D*)")
 
 
-def _default(kind: Any, key: str | int) -> Any:
+def _get_numeric_default(kind: Any, key: str | int) -> Any:
     """Number that holds where a file does not set ``key``; None if there is none."""
-    defaults = (fields_of(model)[str(key)].default for model in models_in(kind) if key in fields_of(model))
+    defaults = (
+        get_model_fields(model)[str(key)].default
+        for model in iter_model_types(kind)
+        if key in get_model_fields(model)
+    )
     return next((default for default in defaults if isinstance(default, int | float)), None)
 
 
-def _changed(
+def _compute_new_value(
     section: dict[str, Any], key: str, change: Any, default: Any = None, by_day: bool = False
 ) -> Any:
     """What ``key`` of a section becomes: the new value, or the old one with ``+1`` or ``-10%`` applied."""
-    if isinstance(change, str) and (share := _SHARE.fullmatch(change)):
+    if isinstance(change, str) and (share := _PERCENT_CHANGE.fullmatch(change)):
         old = section.get(key, default or None)  # a share of 0 would change nothing
-        return _scaled(old, 1 + float(share[1]) / 100, by_day)
+        return _scale_value(old, 1 + float(share[1]) / 100, by_day)
     old = section.get(key, default)
-    more = _ADDED.fullmatch(change) if isinstance(change, str) else None
+    more = _INCREMENT.fullmatch(change) if isinstance(change, str) else None
     if more is None or isinstance(old, str):
         return change
-    by = float(more[1]) if "." in more[1] else int(more[1])
-    return _added(old, by)
+    amount = float(more[1]) if "." in more[1] else int(more[1])
+    return _add_to_value(old, amount)
 
 
-def _scaled(old: Any, factor: float, by_day: bool) -> Any:
+def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
     """A number, a duration, or numbers by day and time, times a factor."""
     if by_day and isinstance(old, dict) and "file" not in old:
-        return {key: _scaled(inner, factor, by_day) for key, inner in old.items()}
+        return {key: _scale_value(inner, factor, by_day) for key, inner in old.items()}
     if isinstance(old, str) and (match := _NUMBER_AND_UNIT.fullmatch(old)):
         return f"{float(match[1]) * factor:.10g}{match[2]}"
     if isinstance(old, bool) or not isinstance(old, int | float):
@@ -355,32 +363,36 @@ def _scaled(old: Any, factor: float, by_day: bool) -> Any:
     return float(f"{old * factor:.10g}")
 
 
-def _added(old: Any, by: float) -> Any:
+def _add_to_value(old: Any, amount: float) -> Any:
     """A number, or numbers by day and time, with another added, down to 0."""
     if isinstance(old, dict) and "file" not in old:
-        return {key: _added(inner, by) for key, inner in old.items()}
-    if isinstance(old, dict) and isinstance(by, int):
-        return {**old, "more": old.get("more", 0) + by}
+        return {key: _add_to_value(inner, amount) for key, inner in old.items()}
+    if isinstance(old, dict) and isinstance(amount, int):
+        return {**old, "more": old.get("more", 0) + amount}
     if isinstance(old, bool) or not isinstance(old, int | float):
         problem = (
-            marked("there is no number to take from") if by < 0 else marked("there is no number to add to")
+            marked("there is no number to take from")
+            if amount < 0
+            else marked("there is no number to add to")
         )
         raise _PathError(problem, filled("nothing") if old is None else show(old))
-    return old + by if by > 0 else max(old + by, 0)
+    return old + amount if amount > 0 else max(old + amount, 0)
 
 
 def _is_staff_count(loc: Loc) -> bool:
     return loc[:1] == ("staff",) and loc[2:] == ("count",)
 
 
-def people_more(change: Any) -> int | None:
+def parse_staff_delta(change: Any) -> int | None:
     """How many people ``+1`` or -1 adds; None: the change is none of these."""
     if isinstance(change, str) and re.fullmatch(r"[+-][0-9]+(?:\.0)?", change):
         return int(float(change))
     return change if isinstance(change, int) and change < 0 else None
 
 
-def _people_added(group: dict[str, Any], days: Sequence[str], change: Any) -> dict[str, int | None]:
+def _parse_staff_delta_by_day(
+    group: dict[str, Any], days: Sequence[str], change: Any
+) -> dict[str, int | None]:
     """How many people ``+1`` or -1 adds by day to a staff group that has no count of its own for these days.
 
     None where ``change`` is another one, or the count itself changes.
@@ -393,14 +405,14 @@ def _people_added(group: dict[str, Any], days: Sequence[str], change: Any) -> di
     elif isinstance(change, dict):
         is_counted = False
     else:
-        is_counted = _is_counted(group) or not group.keys() & {"shifts", "people"}
+        is_counted = _has_explicit_count(group) or not group.keys() & {"shifts", "people"}
         change = {"every day": change}
-    people = {day: people_more(number) for day, number in change.items()}
-    is_another = is_counted or None in people.values() or any(map(is_like_a_time, people))
-    return {} if is_another else people
+    people = {day: parse_staff_delta(number) for day, number in change.items()}
+    is_other_change = is_counted or None in people.values() or any(map(is_time_like, people))
+    return {} if is_other_change else people
 
 
-def rosters_removed_first(patches: Iterable[Patch]) -> list[Patch]:
+def sort_roster_removals_first(patches: Iterable[Patch]) -> list[Patch]:
     """Changes in an order in which a roster that goes makes room for the one that is set."""
     return sorted(
         patches,
@@ -408,80 +420,82 @@ def rosters_removed_first(patches: Iterable[Patch]) -> list[Patch]:
     )
 
 
-def _forget_roster(group: dict[str, Any]) -> None:
+def _clear_roster(group: dict[str, Any]) -> None:
     for key in ("count", "shifts", "more"):
         group.pop(key, None)
 
 
-def _is_measured(group: dict[str, Any]) -> bool:
+def _has_recorded_roster(group: dict[str, Any]) -> bool:
     """Whether a file says who was there in place of the shifts."""
     count = group.get("count")
     return isinstance(count, dict) and "instead_of" in count
 
 
-def _is_counted(group: dict[str, Any]) -> bool:
+def _has_explicit_count(group: dict[str, Any]) -> bool:
     """Whether a count says who is there, and no shifts that a file stands in for."""
-    return group.get("count") is not None and not _is_measured(group)
+    return group.get("count") is not None and not _has_recorded_roster(group)
 
 
-def _with_people(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
+def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
     """``more`` of a staff group with further people by day, who have the hours of most others."""
     lines = dict(more) if isinstance(more, dict) else {"every day": more}
     return lines | {day: lines.get(day, 0) + (people or 0) for day, people in by_day.items()}
 
 
-def _may_differ_by_day(loc: Loc) -> bool:
+def _can_differ_by_day(loc: Loc) -> bool:
     """Whether the value at a location of a map may have lines for days."""
     return loc in (("hours",), ("arrivals", "per_hour")) or _is_staff_count(loc)
 
 
-def _make_room_for_day(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:
+def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:
     """Let the value of ``key`` have a line for ``day``."""
     if key == "count" and section.keys() & {"shifts", "people"} and not section["count"]:
         raise _PathError(
             "this group has shifts, not a count", hint="set count as a whole, or write +1 for one more"
         )
     if not removing:
-        section[key] = _with_days(section[key], day)
+        section[key] = _to_value_by_day(section[key], day)
 
 
-def _with_days(value: Any, key: str) -> Any:
+def _to_value_by_day(value: Any, key: str) -> Any:
     """A value to which a line for the days ``key`` can be added: what it was so far holds on every day."""
-    if is_like_a_time(key) or key in ("open", "close", "at_close", "file", "sheet", "day", "time", "count"):
+    if is_time_like(key) or key in ("open", "close", "at_close", "file", "sheet", "day", "time", "count"):
         return value
     if not isinstance(value, dict):
         return {"every day": value}
     if "open" in value:
         at_close = {name: inner for name, inner in value.items() if name == "at_close"}
         return {"every day": {name: inner for name, inner in value.items() if name != "at_close"}, **at_close}
-    return {"every day": value} if value and all(map(is_like_a_time, value)) else value
+    return {"every day": value} if value and all(map(is_time_like, value)) else value
 
 
-def _entry(current: Any, kind: Any, part: str, loc: Loc, *, last: bool) -> str | int:
+def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bool) -> str | int:
     """Key or list position that one part of a path means."""
     if isinstance(current, list):
-        return _rule(current, part, loc)
-    keys = [key for model in models_in(kind) for key in fields_of(model)]
+        return _find_rule_index(current, part, loc)
+    keys = [key for model in iter_model_types(kind) for key in get_model_fields(model)]
     if part in current or part in keys:
         return part
-    if entry_type(kind, part) is None:
+    if get_entry_type(kind, part) is None:
         raise _PathError("unknown path", part, nearest(part, keys))
     if not last:
-        as_a_whole = (
+        replace_all = (
             filled("set {} as a whole, such as 08:30-18:00", part)
             if loc == ("hours",)
             else filled("set {} as a whole", part)
         )
         raise _PathError(
-            "unknown path", part, as_a_whole if loc == ("hours",) else nearest(part, current) or as_a_whole
+            "unknown path", part, replace_all if loc == ("hours",) else nearest(part, current) or replace_all
         )
     return part
 
 
-def _rule(rules: list[Any], part: str, loc: Loc) -> int:
+def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
     """Position of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
     if loc[-1] != "next":
-        raise _PathError(filled("entries of {} have no names", dotted(loc)), part, "set the list as a whole")
+        raise _PathError(
+            filled("entries of {} have no names", format_loc(loc)), part, "set the list as a whole"
+        )
     entries = [rule if isinstance(rule, dict) else {} for rule in rules]
     for key in ("name", "to", "outcome"):
         positions = [number for number, rule in enumerate(entries) if rule.get(key) == part]
@@ -499,7 +513,7 @@ def _rule(rules: list[Any], part: str, loc: Loc) -> int:
     raise _PathError("unknown rule", part, hint)
 
 
-def plain(value: Any, depth: int = 0) -> Any:
+def to_plain_data(value: Any, depth: int = 0) -> Any:
     """Return a value as a file would hold it: dicts with text keys, lists, text, numbers and booleans.
 
     Raises
@@ -520,28 +534,28 @@ def plain(value: Any, depth: int = 0) -> Any:
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) and key for key in value):
             raise ValueError(marked("keys must be text"))
-        return {tidied(key): plain(inner, depth + 1) for key, inner in value.items()}
+        return {tidied(key): to_plain_data(inner, depth + 1) for key, inner in value.items()}
     if isinstance(value, list | tuple):
-        return [plain(inner, depth + 1) for inner in value]
+        return [to_plain_data(inner, depth + 1) for inner in value]
     return _convert_object(value, depth)
 
 
 def _convert_object(value: Any, depth: int) -> Any:
-    """Convert a date, a duration, or an object of NumPy, pandas or polars; see `plain`."""
+    """Convert a date, a duration, or an object of NumPy, pandas or polars; see `to_plain_data`."""
     if isinstance(value, datetime) and value.time() == time():
         value = value.date()
     if isinstance(value, date | time) and not isinstance(value, datetime):
         return value.isoformat()
     if isinstance(value, timedelta):
         return f"{value.total_seconds() / 60:.15g} min"
-    if (by_time := _read_by_time(value)) is not None:
-        return plain(by_time, depth + 1)
+    if (by_time := _convert_time_series(value)) is not None:
+        return to_plain_data(by_time, depth + 1)
     if value is None:
         raise ValueError(marked("null is not allowed; remove the path instead"))
     # Numbers and arrays of numpy, columns of pandas and polars.
     as_list = getattr(value, "tolist", getattr(value, "to_list", None))
     if as_list is not None:
-        return plain(as_list(), depth + 1)
+        return to_plain_data(as_list(), depth + 1)
     if hasattr(value, "rvs"):
         raise ValueError(
             marked("a SciPy distribution is not supported; draw from it in OwnRules.service_min")
@@ -549,7 +563,7 @@ def _convert_object(value: Any, depth: int) -> Any:
     raise ValueError(filled("a {} cannot stand in a map", type(value).__name__))
 
 
-def _read_by_time(value: Any) -> dict[str, Any] | None:
+def _convert_time_series(value: Any) -> dict[str, Any] | None:
     """Return a pandas Series whose index holds times of day as a mapping; None for anything else."""
     if not hasattr(value, "iloc") or value.ndim != 1:
         return None

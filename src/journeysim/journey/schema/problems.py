@@ -16,11 +16,11 @@ from pydantic.fields import FieldInfo
 
 from journeysim.errors import InputError, Problem, closest, nearest, show
 from journeysim.examples import shipped_file
-from journeysim.journey.schema.bounds import annotated_type, with_tightest_bound
+from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.yaml.reader import Document, Loc, dotted, look_up, read_leniently, touches
-from journeysim.journey.yaml.scalars import TAG_MARK
+from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
+from journeysim.journey.yaml.scalars import TAG_PREFIX
 from journeysim.language import filled, marked
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
@@ -29,15 +29,15 @@ _NUMBER = re.compile(r"[-+]?[\d.]+")
 UNKNOWN_KEY = marked("unknown key")
 
 
-def problem_at(
+def make_problem(
     document: Document, loc: Loc, problem: str, found: str = "", hint: str = "", *, key: bool = False
 ) -> Problem:
     """Problem with the value at ``loc`` of a document (or with its key)."""
     place = document.where_key(loc) if key else document.where(loc)
-    return Problem(place.file, place.line, place.column, dotted(loc), problem, found, hint)
+    return Problem(place.file, place.line, place.column, format_loc(loc), problem, found, hint)
 
 
-def read_named(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:
+def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:
     """Read the file that a document names at ``loc``, and tell what is wrong; None if it cannot be read.
 
     A name without an ending, such as ``city-branch``, may also mean a map that ships.
@@ -52,12 +52,12 @@ def read_named(document: Document, loc: Loc, name: str) -> tuple[Document | None
         hint = filled("to use the example, write {}", path.stem) if shipped else ""
         # A file that is not there is the fault of who names it; anything in it is its own.
         return None, [
-            problem if problem.line else problem_at(document, loc, problem.problem, problem.file, hint)
+            problem if problem.line else make_problem(document, loc, problem.problem, problem.file, hint)
             for problem in error.problems
         ]
 
 
-def in_file_order(problems: Iterable[Problem]) -> list[Problem]:
+def sort_problems(problems: Iterable[Problem]) -> list[Problem]:
     """Sort problems by place, without repetitions; those at one place stay in the order they were found."""
     return sorted(
         dict.fromkeys(problems),
@@ -65,7 +65,7 @@ def in_file_order(problems: Iterable[Problem]) -> list[Problem]:
     )
 
 
-_UNKNOWN = {
+_UNKNOWN_NAME_MESSAGES = {
     "segments": marked("unknown segment"),
     "needs": marked("unknown need"),
     "queues": marked("unknown queue"),
@@ -76,12 +76,12 @@ _UNKNOWN = {
 
 
 @dataclass
-class Checker:
+class MapChecker:
     """Collects the problems of one map."""
 
     journey: Journey  # the map, as models
     document: Document  # the same, as plain data with places
-    doubtful: frozenset[Loc]  # where the map's author did not write the values; see `load.salvage`
+    invalid_locs: frozenset[Loc]  # where the map's author did not write the values; see `load.salvage`
     errors: list[Problem] = field(default_factory=list)
     warnings: list[Problem] = field(default_factory=list)
 
@@ -93,45 +93,47 @@ class Checker:
         hint: str = "",
         *,
         key: bool = False,
-        sure: bool = False,
+        force: bool = False,
     ) -> None:
-        """Note an error, unless its value is doubtful; ``sure``: it is one whatever that value is."""
-        if sure or self.is_sure_of(*loc):
-            self.errors.append(problem_at(self.document, loc, problem, found, hint, key=key))
+        """Note an error, unless its value is doubtful; ``force``: it is one whatever that value is."""
+        if force or self.is_valid(*loc):
+            self.errors.append(make_problem(self.document, loc, problem, found, hint, key=key))
 
     def warn(self, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
         """Note something doubtful."""
-        self.warnings.append(problem_at(self.document, loc, problem, found, hint, key=True))
+        self.warnings.append(make_problem(self.document, loc, problem, found, hint, key=True))
 
-    def doubts(self, section: str, *keys: str) -> bool:
+    def has_invalid(self, section: str, *keys: str) -> bool:
         """Whether some entry of a section is doubtful as a whole, or under one of ``keys``."""
-        return any(loc[0] == section and (len(loc) <= 2 or loc[2] in keys) for loc in self.doubtful if loc)
+        return any(
+            loc[0] == section and (len(loc) <= 2 or loc[2] in keys) for loc in self.invalid_locs if loc
+        )
 
-    def is_sure_of(self, *loc: str | int) -> bool:
+    def is_valid(self, *loc: str | int) -> bool:
         """Whether the map's author wrote what stands at a location, or left it out."""
-        return not touches(loc, self.doubtful)
+        return not overlaps_any(loc, self.invalid_locs)
 
-    def names(self, section: str) -> list[str]:
+    def list_names(self, section: str) -> list[str]:
         """Names defined in a section, including those whose entry the format refused."""
-        written = look_up(self.document.data, (section,))
+        written = get_nested(self.document.data, (section,))
         known = [*(written if isinstance(written, dict) else ()), *getattr(self.journey, section)]
         known += [str(loc[1]) for loc in self.document.refused if len(loc) == 2 and loc[0] == section]
         return list(dict.fromkeys(known))
 
-    def line_group_names(self) -> list[str]:
+    def list_line_groups(self) -> list[str]:
         """Names of line groups, including those of lines whose entry the format refused."""
-        lines = self.names("queues")
-        written = [look_up(self.document.data, ("queues", name, "line_group")) for name in lines]
+        lines = self.list_names("queues")
+        written = [get_nested(self.document.data, ("queues", name, "line_group")) for name in lines]
         return [*self.journey.line_groups(), *(group for group in written if isinstance(group, str))]
 
-    def known(self, loc: Loc, name: str, section: str, *also: str, key: bool = False) -> None:
+    def check_defined(self, loc: Loc, name: str, section: str, *also: str, key: bool = False) -> None:
         """Note an error if ``name`` is neither defined in a section nor one of ``also``."""
-        names = [*self.names(section), *also]
+        names = [*self.list_names(section), *also]
         if name not in names:
             hint = nearest(name, names)
             several = re.split(r"\s*[,;，、；]\s*", name)
             if len(several) > 1 and set(several) <= set(names):
-                is_entry = isinstance(look_up(self.document.data, loc[:-1]), list)
+                is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = filled("write {}" if is_entry else "write [{}]", ", ".join(several))
             elif section == "queues" and closest(name, names, cutoff=0.8) is None:
                 # A queue needs nothing but its name, and names of queues are alike: most end in line.
@@ -139,9 +141,9 @@ class Checker:
                 hint = filled("add {}: {{}} under queues", name)
                 if closest_name:
                     hint = filled("did you mean {}? If not, {}", closest_name, hint)
-            self.error(loc, _UNKNOWN[section], show(name), hint, key=key)
+            self.error(loc, _UNKNOWN_NAME_MESSAGES[section], show(name), hint, key=key)
 
-    def sum_to_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
+    def check_sum_is_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
         """Note an error if the sum of some shares is not 1."""
         total = math.fsum(parts)
         if abs(total - 1) > SHARES_TOLERANCE:
@@ -152,11 +154,11 @@ class Checker:
                 else filled("{} is too much: change another share, too", gap)
             )
             self.error(
-                loc, filled("{} must sum to 1", filled(shares)), f"{total:.6g}", hint, key=True, sure=True
+                loc, filled("{} must sum to 1", filled(shares)), f"{total:.6g}", hint, key=True, force=True
             )
 
 
-def problems_from(
+def convert_validation_error(
     error: ValidationError,
     document: Document,
     model: type[BaseModel],
@@ -167,62 +169,69 @@ def problems_from(
     ``hint_if_missing`` says what to write for a key that is missing; by default its example.
     """
     problems: list[Problem] = []
-    faults = error.errors(include_url=False)
+    details = error.errors(include_url=False)
     misspelt = {
-        (*without_tags(fault["loc"])[:-1], closest(str(fault["loc"][-1]), _free_keys(fault, document, model)))
-        for fault in faults
-        if fault["type"] == "extra_forbidden"
+        (
+            *strip_union_tags(detail["loc"])[:-1],
+            closest(str(detail["loc"][-1]), _list_unused_keys(detail, document, model)),
+        )
+        for detail in details
+        if detail["type"] == "extra_forbidden"
     }
-    for fault in faults:
-        loc = without_tags(fault["loc"])
+    for detail in details:
+        loc = strip_union_tags(detail["loc"])
         if loc in document.unspaced:
             problems += document.unspaced[loc]
-        elif not _is_known(fault, document) and not (fault["type"] == "missing" and loc in misspelt):
-            problems.append(_problem(fault, document, model, hint_if_missing))
+        elif not _is_follow_on_error(detail, document) and not (
+            detail["type"] == "missing" and loc in misspelt
+        ):
+            problems.append(_convert_error_detail(detail, document, model, hint_if_missing))
     return problems
 
 
-def _is_known(fault: Any, document: Document) -> bool:
+def _is_follow_on_error(detail: Any, document: Document) -> bool:
     """Whether what pydantic complains of follows from a value that was refused before."""
-    loc = without_tags(fault["loc"])
-    if fault["type"] == "too_short" and len(fault["input"]) >= fault["ctx"]["min_length"]:
+    loc = strip_union_tags(detail["loc"])
+    if detail["type"] == "too_short" and len(detail["input"]) >= detail["ctx"]["min_length"]:
         return True
     return loc in document.refused or (
-        fault["type"] == "journey" and any(refused[:-1] == loc for refused in document.refused)
+        detail["type"] == "journey" and any(refused[:-1] == loc for refused in document.refused)
     )
 
 
-def _free_keys(fault: Any, document: Document, model: type[BaseModel]) -> list[str]:
+def _list_unused_keys(detail: Any, document: Document, model: type[BaseModel]) -> list[str]:
     """Keys that may stand beside an unknown one, and do not yet."""
-    present = look_up(document.data, without_tags(fault["loc"])[:-1]) or ()
-    return [key for key in fields_of(model_at(model, fault["loc"][:-1])) if key not in present]
+    present = get_nested(document.data, strip_union_tags(detail["loc"])[:-1]) or ()
+    return [key for key in get_model_fields(find_model(model, detail["loc"][:-1])) if key not in present]
 
 
-def _problem(
-    fault: Any,
+def _convert_error_detail(
+    detail: Any,
     document: Document,
     model: type[BaseModel],
     hint_if_missing: Callable[[Loc], str] | None,
 ) -> Problem:
-    loc = without_tags(fault["loc"])
-    kind, context, value = fault["type"], fault.get("ctx", {}), fault["input"]
-    if loc and loc[-1] == "[key]" and look_up(document.data, loc) is None:
-        return problem_at(document, loc[:-1], required(fault), hint=_hint(context), key=True)
+    loc = strip_union_tags(detail["loc"])
+    kind, context, value = detail["type"], detail.get("ctx", {}), detail["input"]
+    if loc and loc[-1] == "[key]" and get_nested(document.data, loc) is None:
+        return make_problem(
+            document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True
+        )
     if kind == "extra_forbidden":
-        name, free = str(loc[-1]), _free_keys(fault, document, model)
+        name, free = str(loc[-1]), _list_unused_keys(detail, document, model)
         # A key that is there already may come from a preset, and be the one that was meant.
-        known = free if closest(name, free) else fields_of(model_at(model, fault["loc"][:-1]))
+        known = free if closest(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
         is_change = "set" in free and "." in name
         hint = "put changes of the map under set" if is_change else nearest(name, known)
-        return problem_at(document, loc, filled(UNKNOWN_KEY), hint=hint, key=True)
+        return make_problem(document, loc, filled(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
-        hint = hint_if_missing(loc) if hint_if_missing else example_hint(model, fault["loc"])
-        return problem_at(document, loc[:-1], filled("the key {} is missing", loc[-1]), hint=hint, key=True)
+        hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
+        return make_problem(document, loc[:-1], filled("the key {} is missing", loc[-1]), hint=hint, key=True)
     # A whole document, or an empty mapping, shows nothing that helps.
     found = "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else show(value)
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
-    hint = example_hint(model, fault["loc"]) if loc and kind == "model_type" else _hint(context)
+    hint = build_example_hint(model, detail["loc"]) if loc and kind == "model_type" else _get_hint(context)
     if kind == "literal_error" and isinstance(value, str):
         closest_word = closest(normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"]))
         hint = filled("did you mean {}?", closest_word) if closest_word else ""
@@ -230,17 +239,21 @@ def _problem(
         hint = "leave out the - before each name"
     if kind == "tuple_type" and isinstance(value, str):
         hint = filled("write [{}]", value)
-    return problem_at(
-        document, loc, required(with_tightest_bound(fault, _type_at(model, fault["loc"]))), found, hint
+    return make_problem(
+        document,
+        loc,
+        describe_requirement(with_tightest_bound(detail, _find_type(model, detail["loc"]))),
+        found,
+        hint,
     )
 
 
-def _hint(context: dict[str, Any]) -> str:
+def _get_hint(context: dict[str, Any]) -> str:
     hint: str = context.get("hint", "")
     return hint
 
 
-_REQUIRED = {
+_REQUIREMENT_MESSAGES = {
     "literal_error": marked("one of {expected} is required"),
     "greater_than": marked("a number above {gt} is required"),
     "greater_than_equal": marked("a number of {ge} or more is required"),
@@ -260,91 +273,98 @@ _REQUIRED = {
     "int_type": marked("a whole number is required"),
 }
 """What is required, by the type of pydantic's error."""
-_ANY_NUMBER = 1e12
+_GENERIC_UPPER_BOUND = 1e12
 """The bound of keys that have none of their own. It is not stated, since later checks may allow far less."""
 
 
-def required(fault: Any) -> str:
+def describe_requirement(detail: Any) -> str:
     """What is required, in plain words, where pydantic refuses a value: one of its error's ``errors()``."""
-    kind, context, message = fault["type"], fault.get("ctx", {}), fault["msg"]
+    kind, context, message = detail["type"], detail.get("ctx", {}), detail["msg"]
     if kind == "journey":
         problem: str = context["problem"]
         return problem
-    if kind == "less_than_equal" and context["le"] >= _ANY_NUMBER:
+    if kind == "less_than_equal" and context["le"] >= _GENERIC_UPPER_BOUND:
         return filled("a number this large cannot be used")
-    context = {key: _bound(value) for key, value in context.items()}
+    context = {key: _format_bound(value) for key, value in context.items()}
     if kind == "too_short" and context["min_length"] == 1:
         kind = "empty"
     if kind == "literal_error":
         others, _, last = context["expected"].rpartition(" or ")
         context["expected"] = filled("{} or {}", others, last) if others else last
-    sentence = _REQUIRED.get(kind)
+    sentence = _REQUIREMENT_MESSAGES.get(kind)
     return filled(sentence, **context) if sentence else message[:1].lower() + message[1:]
 
 
-def _bound(value: Any) -> Any:
+def _format_bound(value: Any) -> Any:
     """A limit as a person writes it: whole numbers without a point or an exponent."""
     if isinstance(value, float):
         return int(value) if value.is_integer() else f"{value:g}"
     return value
 
 
-def example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
+def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
     """Hint that shows the first example of the field at ``loc``, or of the one key that an entry needs."""
-    parent = model_at(model, loc[:-1])
-    examples = {key: about.examples[0] for key, about in fields_of(parent).items() if about.examples}
+    parent = find_model(model, loc[:-1])
+    examples = {
+        key: field_info.examples[0]
+        for key, field_info in get_model_fields(parent).items()
+        if field_info.examples
+    }
     if loc[-1] in examples:
         return filled("for example {}: {}", loc[-1], show(examples[str(loc[-1])]))
-    needed = [item for item in fields_of(model_at(model, loc)).items() if item[1].is_required()]
+    needed = [item for item in get_model_fields(find_model(model, loc)).items() if item[1].is_required()]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
         return filled("for example {}", f"{{{needed[0][0]}: {show(needed[0][1].examples[0])}}}")
     return ""
 
 
-def without_tags(loc: Iterable[str | int]) -> Loc:
+def strip_union_tags(loc: Iterable[str | int]) -> Loc:
     """Location in the document: pydantic's without the tags that tell the forms of a value apart."""
-    return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_MARK)))
+    return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_PREFIX)))
 
 
-def fields_of(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
+def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
     """Fields of a model by their keys, as a map writes them; without a model none."""
-    return {about.alias or name: about for name, about in (model.model_fields if model else {}).items()}
+    return {
+        field_info.alias or name: field_info
+        for name, field_info in (model.model_fields if model else {}).items()
+    }
 
 
-def model_at(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
+def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
     """Model of the value at ``loc``, walking fields, lists, mappings and unions; None if there is none."""
-    return next(iter(models_in(_type_at(model, loc))), None)
+    return next(iter(iter_model_types(_find_type(model, loc))), None)
 
 
-def _type_at(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
+def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
     """Return the type of the value at ``loc``, with its constraints; None if there is none."""
     current: Any = model
-    for part in without_tags(loc):
-        current = entry_type(current, part)
+    for part in strip_union_tags(loc):
+        current = get_entry_type(current, part)
     return current
 
 
-def entry_type(annotation: Any, part: str | int) -> Any:
+def get_entry_type(annotation: Any, part: str | int) -> Any:
     """Type of the entry ``part`` of a value of type ``annotation``; None if it can have none."""
-    for model in models_in(annotation):
-        if part in (fields := fields_of(model)):
-            return annotated_type(fields[str(part)])
+    for model in iter_model_types(annotation):
+        if part in (fields := get_model_fields(model)):
+            return get_annotated_type(fields[str(part)])
         if model.model_config.get("extra") == "allow":
             return get_type_hints(model, include_extras=True)["__pydantic_extra__"].__args__[1]
     containers = dict if isinstance(part, str) else (tuple, list)
     place = 1 if isinstance(part, str) else 0
     entries = tuple(
         inner.__args__[place]
-        for inner in _alternatives(annotation)
+        for inner in _iter_union_members(annotation)
         if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
     )
     # Numbers by time of day and by day are both mappings.
     return Union[entries] if entries else None  # noqa: UP007 -- of a tuple
 
 
-def models_in(annotation: Any) -> Iterable[type[BaseModel]]:
+def iter_model_types(annotation: Any) -> Iterable[type[BaseModel]]:
     """Models that a value of the type ``annotation`` may be."""
-    for inner in _alternatives(annotation):
+    for inner in _iter_union_members(annotation):
         if isinstance(inner, type) and issubclass(inner, BaseModel):
             # Until it is used, a model knows types that are defined below it by name alone.
             if not inner.__pydantic_fields_complete__:
@@ -352,16 +372,16 @@ def models_in(annotation: Any) -> Iterable[type[BaseModel]]:
             yield inner
 
 
-def _alternatives(annotation: Any) -> Iterable[Any]:
+def _iter_union_members(annotation: Any) -> Iterable[Any]:
     """All types that a union, alias or annotated type may stand for."""
     if getattr(annotation, "__metadata__", None) is not None:
-        yield from _alternatives(annotation.__origin__)
+        yield from _iter_union_members(annotation.__origin__)
     elif hasattr(annotation, "__args__") and getattr(annotation, "__origin__", None) not in (
         dict,
         tuple,
         list,
     ):
         for inner in annotation.__args__:
-            yield from _alternatives(inner)
+            yield from _iter_union_members(inner)
     else:
         yield annotation

@@ -1,7 +1,7 @@
 """The recorded days of a map: who came and who was on duty, in place of the usual arrivals and rosters.
 
-A map with the section ``recorded`` describes both. `on_recorded_days` is the map of the days that were, and
-`on_usual_days` that of a usual day, which can also answer what the recorded ones cannot hold.
+A map with the section ``recorded`` describes both. `use_recorded_days` is the map of the days that were, and
+`use_typical_days` that of a usual day, which can also answer what the recorded ones cannot hold.
 """
 
 from __future__ import annotations
@@ -15,26 +15,26 @@ from typing import Any
 from pydantic import ValidationError
 
 from journeysim.errors import InputError
-from journeysim.journey.calendar.days import A_WEEK, Steps
-from journeysim.journey.schema.demand import FromLog, RecordedArrivals
-from journeysim.journey.schema.distributions import Distribution, scaled_distribution
+from journeysim.journey.calendar.days import REFERENCE_WEEK, StepFunction
+from journeysim.journey.schema.demand import ArrivalLogFile, RecordedArrivals
+from journeysim.journey.schema.distributions import Distribution, scale_distribution
 from journeysim.journey.schema.model import Journey
-from journeysim.journey.schema.patches import REMOVE, Patch, patched_document, path_of, people_more
+from journeysim.journey.schema.patches import REMOVE, Patch, apply_patches, join_path, parse_staff_delta
 from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.touchpoints import Touchpoint
-from journeysim.journey.yaml.reader import Document, look_up
+from journeysim.journey.yaml.reader import Document, get_nested
 
-_RECORDED = "recorded"
+_RECORDED_KEY = "recorded"
 _DATES = re.compile(r"[\d., -]+")
 """Days that are named by nothing but dates."""
-_FACTORS = ("scale", "visit_frequency")
+_SCALE_KEYS = ("scale", "visit_frequency")
 """Keys of the arrivals that also apply to recorded days."""
-_BESIDE_COUNT = ("shifts", "people", "more", "absent", "sick")
+_OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sick")
 
 
 def has_recorded_days(document: Document) -> bool:
     """Whether a map has a section with its recorded days; one that the format refuses counts as none."""
-    recorded = look_up(document.data, (_RECORDED,))
+    recorded = get_nested(document.data, (_RECORDED_KEY,))
     sections = ("arrivals", "staff")
     return (
         isinstance(recorded, dict)
@@ -44,27 +44,29 @@ def has_recorded_days(document: Document) -> bool:
     )
 
 
-def on_usual_days(document: Document) -> Document:
+def use_typical_days(document: Document) -> Document:
     """The map without its recorded days."""
-    return replace(document, data={key: value for key, value in document.data.items() if key != _RECORDED})
+    return replace(
+        document, data={key: value for key, value in document.data.items() if key != _RECORDED_KEY}
+    )
 
 
-def on_recorded_days(document: Document) -> Document:
+def use_recorded_days(document: Document) -> Document:
     """The map with recorded arrivals and rosters in place of the usual ones; factors on all arrivals stay."""
-    usual, recorded = on_usual_days(document).data, document.data[_RECORDED]
-    staff = usual["staff"]
-    scale = {key: value for key, value in usual["arrivals"].items() if key in _FACTORS}
+    typical, recorded = use_typical_days(document).data, document.data[_RECORDED_KEY]
+    staff = typical["staff"]
+    scale = {key: value for key, value in typical["arrivals"].items() if key in _SCALE_KEYS}
     rosters = {
         name: _with_roster(staff[name], group)
         for name, group in recorded.get("staff", {}).items()
-        if name in staff and has_usual_roster(staff[name], group)
+        if name in staff and is_roster_unchanged(staff[name], group)
     }
-    data = usual | {"arrivals": {**recorded["arrivals"], **scale}, "staff": staff | rosters}
+    data = typical | {"arrivals": {**recorded["arrivals"], **scale}, "staff": staff | rosters}
     # The recorded sections stand in place of the usual ones.
-    return replace(document, data=data, marks={**document.marks, **document.part((_RECORDED,)).marks})
+    return replace(document, data=data, marks={**document.marks, **document.part((_RECORDED_KEY,)).marks})
 
 
-def has_usual_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> bool:
+def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> bool:
     """Whether nobody has changed the roster of a staff group since it was made of the recorded one.
 
     Single dates that were planned since change no others.
@@ -80,8 +82,8 @@ def has_usual_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> b
     if isinstance(count, dict):
         others = {key: number for key, number in count.items() if number != 0 or not _DATES.fullmatch(key)}
         count = others["every day"] if others.keys() == {"every day"} else others
-    beside = {key for key in _BESIDE_COUNT if key in group and (key != "shifts" or shifts)}
-    return "usual" not in recorded or (count == recorded["usual"] and not beside)
+    other_keys = {key for key in _OTHER_ROSTER_KEYS if key in group and (key != "shifts" or shifts)}
+    return "usual" not in recorded or (count == recorded["usual"] and not other_keys)
 
 
 def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[str, Any]:
@@ -90,43 +92,45 @@ def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[
     if "shifts" in recorded:
         count = {**count, "instead_of": recorded["shifts"]}
     # Options change the usual shifts, and with them who was there.
-    stays = ("shifts", "more") if isinstance(count, dict) and "instead_of" in count else ()
-    rest = {key: value for key, value in group.items() if key not in _BESIDE_COUNT or key in stays}
+    retained_keys = ("shifts", "more") if isinstance(count, dict) and "instead_of" in count else ()
+    rest = {
+        key: value for key, value in group.items() if key not in _OTHER_ROSTER_KEYS or key in retained_keys
+    }
     return {**rest, "count": count}
 
 
-def hold_on_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
+def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
     """Whether changes to a map can be made to its recorded days as well.
 
     They cannot hold other rates, other shares of segments or longer hours, nor a roster of which only a part
-    is named. Other shares of needs they hold if the map has one for each need; see `with_other_needs`.
+    is named. Other shares of needs they hold if the map has one for each need; see `reassign_recorded_needs`.
     """
     patches = tuple(patches)
     shares = [
         patch for patch in patches if patch.parts[:1] == ["needs"] and patch.parts[2:] in ([], ["share"])
     ]
-    if shares and None in _need_shares(document).values():
+    if shares and None in _read_need_shares(document).values():
         return False
     hours = [patch for patch in patches if patch.parts[:1] == ["hours"]]
-    return all(map(_holds, patches)) and not (hours and _is_open_longer(document, hours))
+    return all(map(_is_replayable, patches)) and not (hours and _is_open_longer(document, hours))
 
 
 def _is_open_longer(document: Document, patches: Sequence[Patch]) -> bool:
     """Whether changes open a map when it was closed; False where they are wrong, which making them says."""
     try:
-        documents = document, patched_document(document, patches)
-        before, after = (Journey.model_validate(on_usual_days(plan).data) for plan in documents)
+        documents = document, apply_patches(document, patches)
+        before, after = (Journey.model_validate(use_typical_days(plan).data) for plan in documents)
     except (InputError, ValidationError):
         return False
-    days = {*A_WEEK, *before.open_dates, *after.open_dates}
+    days = {*REFERENCE_WEEK, *before.open_dates, *after.open_dates}
     return any(True for day in days for _ in after.newly_open(before, day))
 
 
-def _holds(patch: Patch) -> bool:
+def _is_replayable(patch: Patch) -> bool:
     section, *inner = patch.parts or [""]
     match section:
         case "arrivals":
-            return len(inner) == 1 and inner[0] in _FACTORS
+            return len(inner) == 1 and inner[0] in _SCALE_KEYS
         case "segments":
             return len(inner) > 1 and inner[1] != "share"
         case "needs":
@@ -136,14 +140,14 @@ def _holds(patch: Patch) -> bool:
             key = inner[1] if len(inner) > 1 else ""
             # Whoever was missing then is missing already.
             return key not in ("count", "absent", "sick") or (
-                key == "count" and (is_whole or people_more(patch.value) is not None)
+                key == "count" and (is_whole or parse_staff_delta(patch.value) is not None)
             )
-    return section not in (_RECORDED, "days")
+    return section not in (_RECORDED_KEY, "days")
 
 
-def _need_shares(document: Document) -> dict[str, dict[str, float] | None]:
+def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
     """Share of each need by segment; None where the map has none that can be read."""
-    needs, segments = (look_up(document.data, (section,)) for section in ("needs", "segments"))
+    needs, segments = (get_nested(document.data, (section,)) for section in ("needs", "segments"))
 
     def by_segment(share: Any) -> dict[str, float] | None:
         shares = share if isinstance(share, dict) else dict.fromkeys(segments, share)
@@ -152,14 +156,14 @@ def _need_shares(document: Document) -> dict[str, dict[str, float] | None]:
 
     if not isinstance(needs, dict) or not isinstance(segments, dict):
         return {}
-    return {name: by_segment(look_up(need, ("share",))) for name, need in needs.items()}
+    return {name: by_segment(get_nested(need, ("share",))) for name, need in needs.items()}
 
 
-_OTHER_MONTH = 0.05
+_SHARE_DRIFT_TOLERANCE = 0.05
 """By how much the shares of a map may differ from those of the month for which a change was written."""
 
 
-def with_other_needs(before: Document, after: Document) -> Document:
+def reassign_recorded_needs(before: Document, after: Document) -> Document:
     """A changed map of recorded days whose customers come for what its shares of needs say.
 
     So an option such as ``needs.cash.share: 0.4`` can be asked of a map that `fit` has made.
@@ -171,14 +175,16 @@ def with_other_needs(before: Document, after: Document) -> Document:
     ----------
     before, after : the map without and with the changes.
     """
-    was, now = _need_shares(before), _need_shares(after)
-    if was == now or None in (*was.values(), *now.values()):
+    old_shares, new_shares = _read_need_shares(before), _read_need_shares(after)
+    if old_shares == new_shares or None in (*old_shares.values(), *new_shares.values()):
         return after
-    shares: dict[str, dict[str, float]] = {name: {} for name in now}
+    shares: dict[str, dict[str, float]] = {name: {} for name in new_shares}
     instead: dict[str, dict[str, dict[str, float]]] = {}
     for segment in after.data["segments"]:
-        old = {name: (was.get(name) or {}).get(segment, 0.0) for name in now}
-        new = _fitted_to(old, {name: (share or {})[segment] for name, share in now.items()})
+        old = {name: (old_shares.get(name) or {}).get(segment, 0.0) for name in new_shares}
+        new = _rescale_changed_shares(
+            old, {name: (share or {})[segment] for name, share in new_shares.items()}
+        )
         gains = {name: share - old[name] for name, share in new.items() if share > old[name]}
         for name, share in new.items():
             shares[name][segment] = share
@@ -187,78 +193,83 @@ def with_other_needs(before: Document, after: Document) -> Document:
                     part = (1 - share / old[name]) * gain / sum(gains.values())
                     instead.setdefault(name, {}).setdefault(other, {})[segment] = round(part, 9)
     needs = {
-        name: {**need, "share": _one_or_each(shares[name])} for name, need in after.data["needs"].items()
+        name: {**need, "share": _collapse_if_equal(shares[name])}
+        for name, need in after.data["needs"].items()
     }
     data = {**after.data, "needs": needs}
-    log = look_up(after.data, ("arrivals", "from_log"))
+    log = get_nested(after.data, ("arrivals", "from_log"))
     if isinstance(log, dict) and "need" in log and instead:
-        of_log = {
-            name: {other: _one_or_each(part) for other, part in others.items()}
+        reassignments = {
+            name: {other: _collapse_if_equal(part) for other, part in others.items()}
             for name, others in instead.items()
         }
-        data["arrivals"] = {**after.data["arrivals"], "from_log": {**log, "instead": of_log}}
+        data["arrivals"] = {**after.data["arrivals"], "from_log": {**log, "instead": reassignments}}
     return replace(after, data=data)
 
 
-_MEASURED_AT = {("measured",): ("queue",), ("arrivals", "from_log", "service"): ()}
+_MEASUREMENT_SECTIONS = {("measured",): ("queue",), ("arrivals", "from_log", "service"): ()}
 """Sections with a line for each touchpoint where something was measured, and what it has to have."""
 
 
-def without_lost_places(before: Document, after: Document) -> Document:
+def drop_orphaned_measurements(before: Document, after: Document) -> Document:
     """A changed map without what was measured where a change has taken the touchpoint away, or its queue."""
-    points = look_up(before.data, ("touchpoints",))
-    lost = [
-        Patch(path_of(*section, name), REMOVE)
+    points = get_nested(before.data, ("touchpoints",))
+    orphaned = [
+        Patch(join_path(*section, name), REMOVE)
         for name in (points if isinstance(points, dict) else ())
-        for section, keys in _MEASURED_AT.items()
-        if look_up(after.data, (*section, name)) is not None
-        and look_up(points, (name, *keys)) is not None
-        and look_up(after.data, ("touchpoints", name, *keys)) is None
+        for section, keys in _MEASUREMENT_SECTIONS.items()
+        if get_nested(after.data, (*section, name)) is not None
+        and get_nested(points, (name, *keys)) is not None
+        and get_nested(after.data, ("touchpoints", name, *keys)) is None
     ]
-    return patched_document(after, lost) if lost else after
+    return apply_patches(after, orphaned) if orphaned else after
 
 
-def _fitted_to(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
+def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
     """New shares of needs; those set for another month sum to what they had together."""
-    moved = [name for name in new if new[name] != old[name]]
+    changed_needs = [name for name in new if new[name] != old[name]]
     missing = 1 - sum(new.values())
-    is_split = any(new[name] > old[name] for name in moved) and any(new[name] < old[name] for name in moved)
-    if not is_split or abs(missing) > _OTHER_MONTH:
+    is_split = any(new[name] > old[name] for name in changed_needs) and any(
+        new[name] < old[name] for name in changed_needs
+    )
+    if not is_split or abs(missing) > _SHARE_DRIFT_TOLERANCE:
         return new
-    factor = 1 + missing / sum(new[name] for name in moved)
-    return new | {name: round(new[name] * factor, 9) for name in moved}
+    factor = 1 + missing / sum(new[name] for name in changed_needs)
+    return new | {name: round(new[name] * factor, 9) for name in changed_needs}
 
 
-def _one_or_each(shares: dict[str, float]) -> float | dict[str, float]:
+def _collapse_if_equal(shares: dict[str, float]) -> float | dict[str, float]:
     """A number where it is the same for each segment."""
     return next(iter(shares.values())) if len({*shares.values()}) == 1 else shares
 
 
-def patched_map(document: Document, patches: Iterable[Patch]) -> Document:
+def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
     """Make changes to a map, and to its recorded days; those that cannot hold them are dropped."""
     patches = tuple(patches)
-    patched = patched_document(document, patches)
+    patched = apply_patches(document, patches)
     if not has_recorded_days(patched):
-        return without_lost_places(document, patched)
-    if not hold_on_recorded_days(document, patches):
-        return on_usual_days(patched)
-    days = on_recorded_days(document)
-    changed = with_other_needs(days, without_lost_places(days, patched_document(days, patches))).data
-    staff, before, usual = changed["staff"], days.data["staff"], patched.data["staff"]
+        return drop_orphaned_measurements(document, patched)
+    if not can_patch_recorded_days(document, patches):
+        return use_typical_days(patched)
+    days = use_recorded_days(document)
+    changed = reassign_recorded_needs(
+        days, drop_orphaned_measurements(days, apply_patches(days, patches))
+    ).data
+    staff, before, typical = changed["staff"], days.data["staff"], patched.data["staff"]
     rosters = {
         name: group if staff[name] == before.get(name) else {"count": staff[name]["count"]}
-        for name, group in patched.data[_RECORDED].get("staff", {}).items()
-        if "count" in staff.get(name, {}) and staff[name]["count"] != usual[name].get("count")
+        for name, group in patched.data[_RECORDED_KEY].get("staff", {}).items()
+        if "count" in staff.get(name, {}) and staff[name]["count"] != typical[name].get("count")
     }
     log = {"from_log": changed["arrivals"]["from_log"]}
-    recorded = {**patched.data[_RECORDED], "arrivals": log, "staff": rosters}
-    return replace(patched, data={**patched.data, "needs": changed["needs"], _RECORDED: recorded})
+    recorded = {**patched.data[_RECORDED_KEY], "arrivals": log, "staff": rosters}
+    return replace(patched, data={**patched.data, "needs": changed["needs"], _RECORDED_KEY: recorded})
 
 
-def replayed(
+def build_replay_journey(
     journey: Journey,
     arrivals: RecordedArrivals,
-    rosters: Mapping[str, Mapping[date, Steps]],
+    rosters: Mapping[str, Mapping[date, StepFunction]],
     service_factor: float = 1.0,
 ) -> Journey:
     """Return the map with other customers and rosters; everything else stays.
@@ -269,9 +280,9 @@ def replayed(
     rosters : by staff group, then date; groups that are not named keep their own.
     service_factor : on the length of all services.
     """
-    from_log = FromLog(file="-", time="-")
+    from_log = ArrivalLogFile(file="-", time="-")
     only_log: dict[str, Any] = {"per_hour": None, "counts": None, "appointments": None, "from_log": from_log}
-    only_log |= dict.fromkeys(_FACTORS, 1.0)
+    only_log |= dict.fromkeys(_SCALE_KEYS, 1.0)
     section = journey.arrivals.model_copy(update=only_log)
     section._recorded, section._booked = arrivals, None
     staff = dict(journey.staff)
@@ -284,12 +295,12 @@ def replayed(
     if service_factor != 1:
         written = journey.document.data["touchpoints"]
         touchpoints = {
-            name: _scaled(touchpoint, written[name]["service"], service_factor)
+            name: _scale_service(touchpoint, written[name]["service"], service_factor)
             for name, touchpoint in touchpoints.items()
         }
     return journey.with_sections(arrivals=section, staff=staff, touchpoints=touchpoints)
 
 
-def _scaled(touchpoint: Touchpoint, written: dict[str, Any], factor: float) -> Touchpoint:
-    service = Distribution.model_validate(scaled_distribution(touchpoint.service, written, factor))
+def _scale_service(touchpoint: Touchpoint, written: dict[str, Any], factor: float) -> Touchpoint:
+    service = Distribution.model_validate(scale_distribution(touchpoint.service, written, factor))
     return touchpoint.model_copy(update={"service": service})

@@ -16,41 +16,41 @@ from journeysim.journey.calendar.days import (
     Calendar,
     DayKey,
     OpeningHours,
-    Steps,
+    StepFunction,
+    get_step_value,
+    get_value_for_date,
     is_by_day,
-    value_at,
-    value_on,
 )
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.shift_work import (
-    BY_NAME,
+    COUNT_OR_NAMES,
     Contract,
     Shift,
-    breaks_wished,
-    by_contract,
-    on_duty,
-    taken_in_turn,
-    with_more,
+    adjust_shift_headcount,
+    build_contract_shifts,
+    count_on_duty,
+    list_break_requests,
+    stagger_breaks,
 )
 from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import (
     MAX_COUNT,
     NO_WORDS,
     ONE_OR_MANY,
-    Conflict,
     Count,
     Factor,
+    FieldConstraint,
     Id,
     Name,
     Names,
-    NotNegative,
+    NonNegative,
     PositiveCount,
     Share,
-    Strictly,
+    StrictModel,
     Text,
     TimeOfDay,
-    by_shape,
-    tag,
+    discriminate_by_shape,
+    union_tag,
 )
 from journeysim.language import marked
 from journeysim.tables import Span, stands_for_weekday
@@ -59,7 +59,7 @@ from journeysim.units import MINUTES_PER_DAY
 _DAYS_PER_WEEK = 7
 
 
-Person = tuple[str, int | str]
+StaffMemberId = tuple[str, int | str]
 """Name of the shift, empty for those of a count; and a number from 1, or a name."""
 
 
@@ -67,8 +67,8 @@ Person = tuple[str, int | str]
 class RosterTable:
     """A roster read from a file: one for every day, or one for each date."""
 
-    every_day: Steps | None  # where the file has no dates, in its order; else None
-    by_date: Mapping[date, Steps]  # by date, ascending; empty where the file has no dates
+    every_day: StepFunction | None  # where the file has no dates, in its order; else None
+    by_date: Mapping[date, StepFunction]  # by date, ascending; empty where the file has no dates
     doubts: tuple[tuple[str, str], ...] = ()  # what was not taken from the file; see `Grid.doubts`
     # of people whom the file names, by date; they are not in ``by_date``. None: it names nobody.
     shifts: Mapping[date, Mapping[str, Shift]] | None = None
@@ -81,30 +81,34 @@ class RosterTable:
         """Dates of the file that fall on the weekday of ``day``, ascending."""
         return [known for known in self.by_date if known.weekday() == day.weekday()]
 
-    def on(self, day: date) -> Steps:
+    def on(self, day: date) -> StepFunction:
         """Roster of a date; see `StaffGroup.roster_on`."""
         if self.every_day is not None:
             return self.every_day
-        return self.by_date.get(self._date_for(day) or day, ())
+        return self.by_date.get(self._find_source_date(day) or day, ())
 
     def shifts_on(self, day: date) -> Mapping[str, Shift]:
         """What those work on a date whom the file names."""
-        return (self.shifts or {}).get(self._date_for(day) or day, {})
+        return (self.shifts or {}).get(self._find_source_date(day) or day, {})
 
     def has(self, day: date) -> bool:
         """Whether the file says of that very date who works, or of its weekday in every week."""
         is_there = day in self.by_date and day not in self.lacking
         return is_there or any(map(stands_for_weekday, self.dates_like(day)))
 
-    def _date_for(self, day: date) -> date | None:
+    def _find_source_date(self, day: date) -> date | None:
         """Date of the file that holds on another: itself, or one of the same weekday; see `roster_on`."""
         if day in self.by_date:
             return day
-        alike = self.dates_like(day)
-        return alike[(day - alike[0]).days // _DAYS_PER_WEEK % len(alike)] if alike else None
+        same_weekday = self.dates_like(day)
+        return (
+            same_weekday[(day - same_weekday[0]).days // _DAYS_PER_WEEK % len(same_weekday)]
+            if same_weekday
+            else None
+        )
 
 
-class RosterFile(Strictly):
+class RosterFile(StrictModel):
     """A roster from a file: a row for each time from which a count holds, or a table with days across."""
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
@@ -139,15 +143,15 @@ class RosterFile(Strictly):
     )
     _table: RosterTable | None = PrivateAttr(None)
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         return (
-            Conflict(
+            FieldConstraint(
                 (self.time is None) != (self.count is None),
                 "time and count are only used together",
                 "write both if the file has one row for each time, and neither if dates or "
                 "weekdays stand across",
             ),
-            Conflict(
+            FieldConstraint(
                 self.team is not None and self.count is not None,
                 "team is not used together with time and count",
                 "name the column of the team under count",
@@ -170,7 +174,7 @@ class RosterFile(Strictly):
         by_date = {} if self._table is None else self._table.shifts or {}
         return {name: shift for shifts in by_date.values() for name, shift in shifts.items()}
 
-    def on(self, day: date) -> Steps:
+    def on(self, day: date) -> StepFunction:
         """Roster of a date.
 
         Raises
@@ -186,7 +190,7 @@ class RosterFile(Strictly):
         return tuple((minute, max(count + self.more, 0)) for minute, count in steps)
 
 
-class Breakdown(Strictly):
+class Breakdown(StrictModel):
     """How machines break down and are repaired, from one day to the next."""
 
     uptime: Distribution = Field(
@@ -197,22 +201,28 @@ class Breakdown(Strictly):
     )
 
 
-Absent = Annotated[
-    Annotated[Count, tag("number")] | Annotated[Names, tag("text")] | Annotated[Names, tag("list")], BY_NAME
+Absentees = Annotated[
+    Annotated[Count, union_tag("number")]
+    | Annotated[Names, union_tag("text")]
+    | Annotated[Names, union_tag("list")],
+    COUNT_OR_NAMES,
 ]
 """How many, or who."""
 
 _ROSTER_HINT = marked("for example {09:00: 3, 11:30: 4}")
 RosterOfDay = Annotated[
-    Annotated[Count, tag("number")] | Annotated[dict[TimeOfDay, Count], Field(min_length=1), tag("mapping")],
-    by_shape("a whole number or numbers by time of day are required", _ROSTER_HINT, words=NO_WORDS),
+    Annotated[Count, union_tag("number")]
+    | Annotated[dict[TimeOfDay, Count], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape(
+        "a whole number or numbers by time of day are required", _ROSTER_HINT, words=NO_WORDS
+    ),
 ]
 Roster = Annotated[
-    Annotated[Count, tag("number")]
-    | Annotated[dict[TimeOfDay, Count], Field(min_length=1), tag("mapping")]
-    | Annotated[dict[DayKey, RosterOfDay], tag("days")]
-    | Annotated[RosterFile, tag("file")],
-    by_shape(
+    Annotated[Count, union_tag("number")]
+    | Annotated[dict[TimeOfDay, Count], Field(min_length=1), union_tag("mapping")]
+    | Annotated[dict[DayKey, RosterOfDay], union_tag("days")]
+    | Annotated[RosterFile, union_tag("file")],
+    discriminate_by_shape(
         "a whole number or numbers by time of day are required",
         _ROSTER_HINT,
         by_day=True,
@@ -222,7 +232,7 @@ Roster = Annotated[
 ]
 
 
-class WhileLong(Strictly):
+class QueueThreshold(StrictModel):
     """How long a queue gets before a staff group serves it, too."""
 
     from_length: PositiveCount = Field(
@@ -230,17 +240,18 @@ class WhileLong(Strictly):
     )
 
 
-Served = Annotated[
-    Annotated[Name, tag("text")] | Annotated[dict[Name, WhileLong], Field(min_length=1), tag("mapping")],
-    by_shape("a queue is required", "for example {counter_line: {from_length: 6}}"),
+ServedQueue = Annotated[
+    Annotated[Name, union_tag("text")]
+    | Annotated[dict[Name, QueueThreshold], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape("a queue is required", "for example {counter_line: {from_length: 6}}"),
 ]
 
 
-_Difference = Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)]
-_ByDay = Annotated[dict[DayKey, _Difference], Field(min_length=1), tag("days")]
+_StaffDelta = Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)]
+_StaffDeltaByDay = Annotated[dict[DayKey, _StaffDelta], Field(min_length=1), union_tag("days")]
 
 
-class StaffGroup(Strictly):
+class StaffGroup(StrictModel):
     """Interchangeable servers, people or machines, with a roster."""
 
     count: Roster | None = Field(
@@ -261,8 +272,10 @@ class StaffGroup(Strictly):
     )
     more: (
         Annotated[
-            Annotated[_Difference, tag("number")] | _ByDay,
-            by_shape("a whole number is required", "for example {mon: 1}", by_day=True, words=NO_WORDS),
+            Annotated[_StaffDelta, union_tag("number")] | _StaffDeltaByDay,
+            discriminate_by_shape(
+                "a whole number is required", "for example {mon: 1}", by_day=True, words=NO_WORDS
+            ),
         ]
         | None
     ) = Field(
@@ -271,7 +284,7 @@ class StaffGroup(Strictly):
         "others on the day. Lines for days add up.",
         examples=[{"mon": 1}],
     )
-    absent: Annotated[dict[DayKey, Absent], Field(min_length=1)] | None = Field(
+    absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
         None,
         description="How many are away, or who, by day; they are paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
@@ -281,7 +294,7 @@ class StaffGroup(Strictly):
         description="Chance that each of them is ill on a day, beside `absent`; they are paid.",
         examples=[0.05],
     )
-    served: Annotated[tuple[Served, ...], *ONE_OR_MANY] = Field(
+    served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
         alias="serves",
         description="Queues that the group serves, in order of preference. With `from_length` it helps "
         "once so many wait, until nobody does.",
@@ -296,7 +309,7 @@ class StaffGroup(Strictly):
     kind: Literal["person", "machine"] = Field(
         "person", description="`person` (default) or `machine`.", examples=["machine"]
     )
-    cost_per_hour: NotNegative = Field(
+    cost_per_hour: NonNegative = Field(
         0.0, description="Cost of one server for an hour on the roster.", examples=[60]
     )
     time_factor: Factor = Field(
@@ -342,8 +355,8 @@ class StaffGroup(Strictly):
         hours: OpeningHours,
         *,
         with_absent: bool = False,
-        ill_on: Callable[[date], Collection[Person]] = lambda _: (),
-    ) -> Steps:
+        ill_on: Callable[[date], Collection[StaffMemberId]] = lambda _: (),
+    ) -> StepFunction:
         """Return how many are on duty from each minute of an open day on; ``with_absent``: if all were.
 
         Between two parts of the day nobody is, except in shifts whose hours say so. ``ill_on`` says who of
@@ -360,31 +373,35 @@ class StaffGroup(Strictly):
             The roster stands in a file that was not read: `load_journey` reads it, validating does not.
         """
         today, before = (
-            self._shifts_on(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
+            self._compute_shift_coverage(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
             for date_ in (day, day - timedelta(days=1))
         )
-        in_shifts = _with_last_night(today, before, hours)
+        in_shifts = _add_overnight_staff(today, before, hours)
         if self.count is None:
             return in_shifts if self.shifts else hours.while_open(in_shifts)
         if self.replaced_shifts:
-            usual = self.model_copy(update={"shifts": self.replaced_shifts, "count": None, "more": None})
-            in_shifts = _together(in_shifts, usual.roster_on(calendar, day, hours, with_absent=True), -1)
-        counted = self._count_on(calendar, day, hours, with_absent=with_absent)
-        if ill := [number for shift, number in ill_on(day) if not shift]:
-            counted = tuple((minute, n - sum(int(number) <= n for number in ill)) for minute, n in counted)
-        together = _together(hours.while_open(counted), in_shifts)
-        return tuple((minute, max(count, 0)) for minute, count in together)
+            replaced = self.model_copy(update={"shifts": self.replaced_shifts, "count": None, "more": None})
+            in_shifts = _combine_rosters(
+                in_shifts, replaced.roster_on(calendar, day, hours, with_absent=True), -1
+            )
+        counted = self._compute_counts(calendar, day, hours, with_absent=with_absent)
+        if sick := [number for shift, number in ill_on(day) if not shift]:
+            counted = tuple((minute, n - sum(int(number) <= n for number in sick)) for minute, n in counted)
+        combined = _combine_rosters(hours.while_open(counted), in_shifts)
+        return tuple((minute, max(count, 0)) for minute, count in combined)
 
-    def _count_on(self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool) -> Steps:
+    def _compute_counts(
+        self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool
+    ) -> StepFunction:
         """The count of a date from each minute on, also while the branch is shut."""
-        absent = 0 if with_absent else self._absent_from_count(calendar, day)
+        absent = 0 if with_absent else self._count_all_absent(calendar, day)
         if isinstance(self.count, RosterFile):
             steps = self.count.on(day)
             if self.count.table is not None and self.count.table.every_day is not None:
                 steps = hours.steps(dict(steps))
         else:
-            steps = hours.steps(value_on(self.count, calendar, day))
-        more = 0 if self.replaced_shifts or self._named_in_file else self._more_on(calendar, day)
+            steps = hours.steps(get_value_for_date(self.count, calendar, day))
+        more = 0 if self.replaced_shifts or self._named_table else self._count_extra_staff(calendar, day)
         absent -= more
         return tuple((minute, max(count - absent, 0)) for minute, count in steps) if absent else steps
 
@@ -392,25 +409,25 @@ class StaffGroup(Strictly):
         """Whether somebody is on leave on a date; a number has no name by which `absent` could say so."""
         return any(calendar.holds(key, day) for key in self._leave.get(str(person), ()))
 
-    def _absent_from_count(self, calendar: Calendar, day: date) -> int:
+    def _count_all_absent(self, calendar: Calendar, day: date) -> int:
         """How many are missing in a count: a number, and those of the group who would be there.
 
         A file has been made by somebody who knew who is on leave.
         """
         if not self.absent or isinstance(self.count, RosterFile):
-            return 0 if self._named_in_file else self._absent_number(calendar, day)
+            return 0 if self._named_table else self._count_unnamed_absent(calendar, day)
         in_shifts = {name for shift in self.shifts_on(calendar, day, None).values() for name in shift.names}
-        return self._absent_number(calendar, day) + sum(
+        return self._count_unnamed_absent(calendar, day) + sum(
             employee.can_work_on(calendar, day) and self.is_away(name, calendar, day)
             for name, employee in (self.people or {}).items()
             if name not in in_shifts
         )
 
-    def _absent_number(self, calendar: Calendar, day: date) -> int:
+    def _count_unnamed_absent(self, calendar: Calendar, day: date) -> int:
         numbers = {key: absent for key, absent in (self.absent or {}).items() if isinstance(absent, int)}
-        return (value_on(numbers, calendar, day) if numbers else 0) or 0
+        return (get_value_for_date(numbers, calendar, day) if numbers else 0) or 0
 
-    def _more_on(self, calendar: Calendar, day: date) -> int:
+    def _count_extra_staff(self, calendar: Calendar, day: date) -> int:
         """How many more people there are on a date; below 0: fewer."""
         if not isinstance(self.more, dict):
             return self.more or 0
@@ -426,45 +443,49 @@ class StaffGroup(Strictly):
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
         }
-        if table := self._named_in_file:
+        if table := self._named_table:
             assert isinstance(self.count, RosterFile)
-            return with_more(
-                {**shifts, **table.shifts_on(day)}, self._more_on(calendar, day) + self.count.more
+            return adjust_shift_headcount(
+                {**shifts, **table.shifts_on(day)}, self._count_extra_staff(calendar, day) + self.count.more
             )
         if self.count is not None and not self.replaced_shifts:
             return shifts
         if self.people is not None and hours is not None and not self.is_planned(calendar, day):
-            shifts = by_contract(self.people, calendar, day, hours)
-        return with_more(shifts, self._more_on(calendar, day))
+            shifts = build_contract_shifts(self.people, calendar, day, hours)
+        return adjust_shift_headcount(shifts, self._count_extra_staff(calendar, day))
 
     @property
-    def _named_in_file(self) -> RosterTable | None:
+    def _named_table(self) -> RosterTable | None:
         """The roster's file, if it says by name who works."""
         return self.count.table if isinstance(self.count, RosterFile) and self.count.names_people else None
 
     def is_planned(self, calendar: Calendar, day: date) -> bool:
         """Whether somebody wrote down who works in the week of a date, from Monday on."""
         monday = day - timedelta(days=day.weekday())
-        planned = _weeks_planned(Same(calendar, self.shifts, self._named_in_file))
+        planned = _get_planned_weeks_cache(Same(calendar, self.shifts, self._named_table))
         if monday not in planned:
             week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
-            table, shifts = self._named_in_file, (self.shifts or {}).values()
+            table, shifts = self._named_table, (self.shifts or {}).values()
             planned[monday] = any(table is not None and table.has(date_) for date_ in week) or any(
                 shift.is_worked_on(calendar, date_) for date_ in week for shift in shifts
             )
         return planned[monday]
 
-    def people_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> tuple[Person, ...]:
+    def people_on(
+        self, calendar: Calendar, day: date, hours: OpeningHours | None
+    ) -> tuple[StaffMemberId, ...]:
         """Everybody who is to work on a date; of a count, number 2 is there while it is 2 or more."""
-        shifts = {} if self.replaced_shifts else self._at_work(calendar, day, hours, with_absent=False)
+        shifts = (
+            {} if self.replaced_shifts else self._get_attended_shifts(calendar, day, hours, with_absent=False)
+        )
         people = [(name, person) for name, shift in shifts.items() for person in shift.everybody]
         if self.count is not None and hours is not None:
-            steps = hours.while_open(self._count_on(calendar, day, hours, with_absent=False))
-            most = int(max((count for _, count in steps), default=0))
-            people += [("", number) for number in range(1, most + 1)]
+            steps = hours.while_open(self._compute_counts(calendar, day, hours, with_absent=False))
+            max_count = int(max((count for _, count in steps), default=0))
+            people += [("", number) for number in range(1, max_count + 1)]
         return tuple(people)
 
-    def _at_work(
+    def _get_attended_shifts(
         self, calendar: Calendar, day: date, hours: OpeningHours | None, *, with_absent: bool
     ) -> dict[str, Shift]:
         """The shifts of a date with those who are there; ``with_absent``: with everybody.
@@ -478,44 +499,44 @@ class StaffGroup(Strictly):
             name: [person for person in shift.everybody if not self.is_away(person, calendar, day)]
             for name, shift in shifts.items()
         }
-        is_counted = not self._named_in_file and value_on(self.count, calendar, day) not in (None, 0)
-        absent = 0 if is_counted else self._absent_number(calendar, day)
+        is_counted = not self._named_table and get_value_for_date(self.count, calendar, day) not in (None, 0)
+        absent = 0 if is_counted else self._count_unnamed_absent(calendar, day)
         for _ in range(min(absent, sum(map(len, present.values())))):
             max(present.values(), key=len).pop()
         return {name: shifts[name].worked_by(people) for name, people in present.items() if people}
 
-    def _shifts_on(
+    def _compute_shift_coverage(
         self,
         calendar: Calendar,
         day: date,
         hours: OpeningHours,
-        ill: Collection[Person],
+        sick: Collection[StaffMemberId],
         *,
         with_absent: bool,
-    ) -> Steps:
+    ) -> StepFunction:
         """How many work the shifts of a date from each minute on."""
-        shifts = self._at_work(calendar, day, hours, with_absent=with_absent)
-        ill_in = Counter(shift for shift, _ in ill)
+        shifts = self._get_attended_shifts(calendar, day, hours, with_absent=with_absent)
+        sick_by_shift = Counter(shift for shift, _ in sick)
         # Whoever is missing leaves no break behind that others would have to cover.
-        at_work = tuple(shift.size - ill_in[name] for name, shift in shifts.items())
-        return on_duty(tuple(shifts.values()), at_work, hours)
+        at_work = tuple(shift.size - sick_by_shift[name] for name, shift in shifts.items())
+        return count_on_duty(tuple(shifts.values()), at_work, hours)
 
     def counted_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
-    ) -> Steps:
+    ) -> StepFunction:
         """How many the count has on duty from each minute of a date on; ``with_absent``: if all were."""
         if self.count is None or self.replaced_shifts:
             return ()
-        return hours.while_open(self._count_on(calendar, day, hours, with_absent=with_absent))
+        return hours.while_open(self._compute_counts(calendar, day, hours, with_absent=with_absent))
 
     def breaks_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
     ) -> list[tuple[Shift, tuple[Span, ...]]]:
         """The shifts of a date with the breaks of their people; ``with_absent``: as if nobody were."""
-        worked = [*self._at_work(calendar, day, hours, with_absent=with_absent).values()]
-        taken = taken_in_turn(breaks_wished(worked, [shift.size for shift in worked], hours))
+        worked = [*self._get_attended_shifts(calendar, day, hours, with_absent=with_absent).values()]
+        breaks = stagger_breaks(list_break_requests(worked, [shift.size for shift in worked], hours))
         return [
-            (shift, tuple(sorted(span for of, span in taken if of == number)))
+            (shift, tuple(sorted(span for shift_index, span in breaks if shift_index == number)))
             for number, shift in enumerate(worked)
         ]
 
@@ -535,21 +556,23 @@ class StaffGroup(Strictly):
 
 
 @lru_cache(maxsize=256)
-def _weeks_planned(key: Same) -> dict[date, bool]:  # noqa: ARG001
+def _get_planned_weeks_cache(key: Same) -> dict[date, bool]:  # noqa: ARG001
     """Whether weeks are planned, by their Monday: asked for each day of a year, of every shift on the map."""
     return {}
 
 
-def _with_last_night(today: Steps, before: Steps, hours: OpeningHours) -> Steps:
+def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: OpeningHours) -> StepFunction:
     """A roster with those of the day before who are still at work when the doors open."""
     night = tuple((minute - MINUTES_PER_DAY, count) for minute, count in before)
-    if not value_at(night, hours.open_min):
+    if not get_step_value(night, hours.open_min):
         return today
     minutes = sorted({hours.open_min, *(minute for minute, _ in (*night, *today) if minute > hours.open_min)})
-    return tuple((minute, value_at(night, minute) + value_at(today, minute)) for minute in minutes)
+    return tuple(
+        (minute, get_step_value(night, minute) + get_step_value(today, minute)) for minute in minutes
+    )
 
 
-def _together(steps: Steps, others: Steps, sign: int = 1) -> Steps:
+def _combine_rosters(steps: StepFunction, others: StepFunction, sign: int = 1) -> StepFunction:
     """Two rosters of a day as one; ``sign`` -1: what the first has beyond the second."""
     if not others:
         return steps
@@ -557,5 +580,6 @@ def _together(steps: Steps, others: Steps, sign: int = 1) -> Steps:
         return ()
     minutes = sorted({minute for minute, _ in (*steps, *others)})
     return tuple(
-        (minute, int(value_at(steps, minute) + sign * value_at(others, minute))) for minute in minutes
+        (minute, int(get_step_value(steps, minute) + sign * get_step_value(others, minute)))
+        for minute in minutes
     )

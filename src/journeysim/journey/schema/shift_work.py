@@ -1,7 +1,7 @@
 """People who work in shifts: what their contracts say, their hours, and breaks taken in turn.
 
 ``staff.tellers.people`` has an `Employee` for each name. Who works when, a `Shift` says: its ``people`` are a
-number or names, those of other groups included. Where a group has neither shifts nor a count, `by_contract`
+number or names, those of other groups included. Where a group has neither shifts nor a count, `build_contract_shifts`
 gives everybody one. `Journey.people` has all names, and `StaffGroup.is_away` knows who is on leave on a date.
 """
 
@@ -23,71 +23,79 @@ from journeysim.journey.calendar.days import (
     DayKey,
     DayKeys,
     OpeningHours,
-    Steps,
+    StepFunction,
     TimeSpan,
+    format_span,
+    get_value_for_date,
     parse_span,
-    show_span,
-    value_on,
 )
 from journeysim.journey.yaml.scalars import (
+    Boolean,
     Names,
     PositiveCount,
     PositiveDuration,
-    ShortForm,
-    Strictly,
-    Truth,
+    ShortFormSchema,
+    StrictModel,
     WeekHours,
-    by_shape,
-    fault,
+    discriminate_by_shape,
+    make_value_error,
     parse_time,
-    tag,
+    union_tag,
 )
 from journeysim.language import marked
 from journeysim.tables import Span
 from journeysim.units import MINUTES_PER_DAY
 
-_BREAKS = ((540, 45), (360, 30))
+_STATUTORY_BREAKS_MIN = ((540, 45), (360, 30))
 """Who works more than so many minutes has a break of so many: German law, and close to most countries'."""
 
 
-YesOrNo = Annotated[Truth, BeforeValidator(lambda value: {"yes": True, "no": False}.get(str(value), value))]
+YesOrNo = Annotated[Boolean, BeforeValidator(lambda value: {"yes": True, "no": False}.get(str(value), value))]
 
 
-_OFF = 0, 0
+_DAY_OFF = 0, 0
 _ALL_DAY = 0, 2 * MINUTES_PER_DAY
 """A night may end on the next morning."""
-_WINDOW_WORDS = {"off": _OFF, "休": _OFF, "休息": _OFF, "all day": _ALL_DAY, "全天": _ALL_DAY}
-_WINDOW_HINT = marked("for example 09:00-13:00, until 15:00, from 10:00, all day or off")
+_AVAILABILITY_WORDS = {
+    "off": _DAY_OFF,
+    "休": _DAY_OFF,
+    "休息": _DAY_OFF,
+    "all day": _ALL_DAY,
+    "全天": _ALL_DAY,
+}
+_AVAILABILITY_HINT = marked("for example 09:00-13:00, until 15:00, from 10:00, all day or off")
 
 
-def _window(value: object) -> object:
+def _parse_availability(value: object) -> object:
     """From when to when somebody can work: ``09:00-13:00``, ``until 15:00``, ``from 10:00`` or ``off``."""
     if not isinstance(value, str):
         if isinstance(value, tuple):
             return value
-        raise fault("from when to when is required", _WINDOW_HINT)
-    if value in _WINDOW_WORDS:
-        return _WINDOW_WORDS[value]
+        raise make_value_error("from when to when is required", _AVAILABILITY_HINT)
+    if value in _AVAILABILITY_WORDS:
+        return _AVAILABILITY_WORDS[value]
     if match := re.fullmatch(r"(until|到|至) ?(.+)", value):
         return 0, parse_time(match[2])
     if match := re.fullmatch(r"(from|从) ?(.+?)起?", value):
         return parse_time(match[2]), _ALL_DAY[1]
     if not re.search(r"\d", value):
-        raise fault("from when to when is required", _WINDOW_HINT)
+        raise make_value_error("from when to when is required", _AVAILABILITY_HINT)
     return parse_span(value)
 
 
-Window = Annotated[Span, BeforeValidator(_window), WithJsonSchema({"type": "string"})]
+Availability = Annotated[Span, BeforeValidator(_parse_availability), WithJsonSchema({"type": "string"})]
 """When somebody can be there on a day, minutes after midnight."""
 DaysOfWork = Annotated[
-    Annotated[DayKey, tag("text")]
-    | Annotated[tuple[DayKey, ...], tag("list")]
-    | Annotated[dict[DayKey, Window], Field(min_length=1), tag("mapping")],
-    by_shape("days are required", "for example mon-thu, or {mon-thu: until 15:00}", numbers_as_text=True),
+    Annotated[DayKey, union_tag("text")]
+    | Annotated[tuple[DayKey, ...], union_tag("list")]
+    | Annotated[dict[DayKey, Availability], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape(
+        "days are required", "for example mon-thu, or {mon-thu: until 15:00}", numbers_as_text=True
+    ),
 ]
 
 
-class Rules(Strictly):
+class WorkRules(StrictModel):
     """Rules of work, which hold for everybody with a name."""
 
     rest: PositiveDuration = Field(
@@ -101,7 +109,7 @@ class Rules(Strictly):
     )
 
 
-class Employee(Strictly):
+class Employee(StrictModel):
     """Somebody with a name: how long they work, on which days, and what else they can do."""
 
     hours: WeekHours = Field(description="Paid hours a week.", examples=[37.5])
@@ -124,42 +132,44 @@ class Employee(Strictly):
     def window_on(self, calendar: Calendar, day: date) -> Span:
         """From when to when they can be there on a date, leave aside; the same minute twice: not at all."""
         if isinstance(self.on, dict):
-            window: Span | None = value_on(self.on, calendar, day)
-            return window or _OFF
-        return _ALL_DAY if any(calendar.holds(key, day) for key in keys_in(self.on)) else _OFF
+            window: Span | None = get_value_for_date(self.on, calendar, day)
+            return window or _DAY_OFF
+        return _ALL_DAY if any(calendar.holds(key, day) for key in to_day_keys(self.on)) else _DAY_OFF
 
 
-def least_break(worked_min: float) -> int:
+def get_required_break_min(worked_min: float) -> int:
     """Minutes of break that somebody has who works so long, the break left out."""
-    return next((pause for longer, pause in _BREAKS if worked_min > longer), 0)
+    return next((pause for longer, pause in _STATUTORY_BREAKS_MIN if worked_min > longer), 0)
 
 
-def keys_in(keys: str | Iterable[str]) -> tuple[str, ...]:
+def to_day_keys(keys: str | Iterable[str]) -> tuple[str, ...]:
     """Keys of days that are written as one or as several."""
     return (keys,) if isinstance(keys, str) else tuple(keys)
 
 
-def _contract(value: object) -> object:
+def _expand_contract(value: object) -> object:
     if isinstance(value, str) and not re.match(r"\d", value):
-        raise fault("hours a week are required", "for example {hours: 20, on: mon-thu}")
+        raise make_value_error("hours a week are required", "for example {hours: 20, on: mon-thu}")
     return {"hours": value} if isinstance(value, int | float | str) else value
 
 
-Contract = Annotated[Employee, BeforeValidator(_contract), ShortForm({"type": "number"})]
+Contract = Annotated[Employee, BeforeValidator(_expand_contract), ShortFormSchema({"type": "number"})]
 """An `Employee`, or only the hours of one."""
 
-BY_NAME = by_shape("a whole number or names are required", "for example [Anna, Ben]")
-AtWork = Annotated[
-    Annotated[PositiveCount, tag("number")] | Annotated[Names, tag("text")] | Annotated[Names, tag("list")],
-    BY_NAME,
+COUNT_OR_NAMES = discriminate_by_shape("a whole number or names are required", "for example [Anna, Ben]")
+ShiftStaff = Annotated[
+    Annotated[PositiveCount, union_tag("number")]
+    | Annotated[Names, union_tag("text")]
+    | Annotated[Names, union_tag("list")],
+    COUNT_OR_NAMES,
 ]
 """How many, or who."""
 
 
-class Shift(Strictly):
+class Shift(StrictModel):
     """People who work the same hours on the same days, and take their breaks in turn."""
 
-    people: AtWork = Field(description="How many people, or who.", examples=[4, ["Anna", "Ben"]])
+    people: ShiftStaff = Field(description="How many people, or who.", examples=[4, ["Anna", "Ben"]])
     on: DayKeys = Field(description="Their days.", examples=["mon-fri", ["sat", "last day"]])
     not_on: DayKeys = Field(
         (),
@@ -196,9 +206,9 @@ class Shift(Strictly):
     def written(self) -> dict[str, Any]:
         """The shift as a map has it."""
         assert self.hours is not None
-        entry: dict[str, Any] = {"people": [*self.names], "on": self.on, "hours": show_span(self.hours)}
+        entry: dict[str, Any] = {"people": [*self.names], "on": self.on, "hours": format_span(self.hours)}
         if self.between is not None:
-            entry |= {"break": f"{self.break_min:g} min", "between": show_span(self.between)}
+            entry |= {"break": f"{self.break_min:g} min", "between": format_span(self.between)}
         return entry
 
     @property
@@ -225,12 +235,12 @@ class Shift(Strictly):
     @property
     def keys(self) -> tuple[str, ...]:
         """Days on which the shift is worked."""
-        return keys_in(self.on)
+        return to_day_keys(self.on)
 
     def is_worked_on(self, calendar: Calendar, day: date) -> bool:
         """Whether the shift is worked on a date."""
         return any(calendar.holds(key, day) for key in self.keys) and not any(
-            calendar.holds(key, day) for key in keys_in(self.not_on)
+            calendar.holds(key, day) for key in to_day_keys(self.not_on)
         )
 
     def times(self, hours: OpeningHours) -> Span:
@@ -247,19 +257,19 @@ class Shift(Strictly):
         length, start = int(self.break_min), self.between[0]
         start += 1440 * (start < self.times(hours)[0])
         end = start + self.between[1] - self.between[0]
-        for (_, shut), (opened, _) in pairwise(hours.spans):
-            if min(end, opened) - max(start, shut) >= length:
-                return range(max(start, shut), max(start, shut) + 1)
+        for (_, closes), (opens, _) in pairwise(hours.spans):
+            if min(end, opens) - max(start, closes) >= length:
+                return range(max(start, closes), max(start, closes) + 1)
         return range(start, end - length + 1)
 
 
-def by_contract(
+def build_contract_shifts(
     people: Mapping[str, Employee], calendar: Calendar, day: date, hours: OpeningHours
 ) -> dict[str, Shift]:
     """A shift for each who can work on an open date, where nobody has written any.
 
     Everybody works equally long on each of their days, one from opening on, the next until closing, and has
-    their break in the middle third; see `least_break`.
+    their break in the middle third; see `get_required_break_min`.
     """
     shifts = {}
     for number, (name, employee) in enumerate(people.items()):
@@ -268,14 +278,14 @@ def by_contract(
         if begin >= end:
             continue
         closed_min = sum(
-            max(min(opened, end) - max(shut, begin), 0) for (_, shut), (opened, _) in pairwise(hours.spans)
+            max(min(opens, end) - max(closes, begin), 0) for (_, closes), (opens, _) in pairwise(hours.spans)
         )
-        usual_days = sum(employee.can_work_on(calendar, usual) for usual in calendar.open_weekdays)
-        paid_min = min(60 * employee.hours / max(usual_days, 1), end - begin - closed_min)
-        break_min = least_break(paid_min)
-        length = min(_to_half_hour(paid_min + max(break_min, closed_min)), end - begin)
+        workdays = sum(employee.can_work_on(calendar, weekday) for weekday in calendar.open_weekdays)
+        paid_min = min(60 * employee.hours / max(workdays, 1), end - begin - closed_min)
+        break_min = get_required_break_min(paid_min)
+        length = min(_round_to_half_hour(paid_min + max(break_min, closed_min)), end - begin)
         start = begin if number % 2 == 0 else end - length
-        middle = _to_half_hour(start + length / 3), _to_half_hour(start + 2 * length / 3)
+        middle = _round_to_half_hour(start + length / 3), _round_to_half_hour(start + 2 * length / 3)
         shifts[name] = Shift.model_construct(
             people=(name,),
             on="every day",
@@ -286,22 +296,22 @@ def by_contract(
     return shifts
 
 
-def _to_half_hour(minutes: float) -> int:
+def _round_to_half_hour(minutes: float) -> int:
     return 30 * round(minutes / 30)
 
 
-def with_more(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
+def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
     """The shifts of a date with more people, or fewer, who have the hours of most others."""
     if more > 0 and not shifts:
         # Nobody works whose hours they could have.
         return {"more": Shift(people=more, on="every day")}
     result = dict(shifts)
     for number in range(abs(more) if shifts else 0):
-        alike = Counter[object]()
+        size_by_hours = Counter[object]()
         for shift in result.values():
-            alike[shift.hours, shift.break_min] += shift.size
+            size_by_hours[shift.hours, shift.break_min] += shift.size
         by_people = {
-            name: (alike[shift.hours, shift.break_min], shift.size) for name, shift in result.items()
+            name: (size_by_hours[shift.hours, shift.break_min], shift.size) for name, shift in result.items()
         }
         name = max(by_people, key=by_people.__getitem__)
         now = result[name].everybody
@@ -313,14 +323,14 @@ def with_more(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
 
 
 @lru_cache(maxsize=4096)
-def on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: OpeningHours) -> Steps:
+def count_on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: OpeningHours) -> StepFunction:
     """How many are at work from each minute on, given the people of each shift."""
     changes: Counter[int] = Counter()
     for shift, number in zip(shifts, people, strict=True):
         for start, end in hours.spans if shift.hours is None else (shift.times(hours),):
             changes[start] += number
             changes[end] -= number
-    for _, (begin, until) in taken_in_turn(breaks_wished(shifts, people, hours)):
+    for _, (begin, until) in stagger_breaks(list_break_requests(shifts, people, hours)):
         changes[begin] -= 1
         changes[until] += 1
     minutes = sorted(minute for minute, change in changes.items() if change)
@@ -329,7 +339,7 @@ def on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: OpeningHo
     return tuple(zip(minutes, counts, strict=True))
 
 
-class _Wish(NamedTuple):
+class _BreakRequest(NamedTuple):
     """A break that somebody is to have: when it can begin, its length, and the number of the shift."""
 
     starts: range
@@ -337,30 +347,34 @@ class _Wish(NamedTuple):
     shift: int
 
 
-def breaks_wished(shifts: Sequence[Shift], people: Sequence[int], hours: OpeningHours) -> list[_Wish]:
+def list_break_requests(
+    shifts: Sequence[Shift], people: Sequence[int], hours: OpeningHours
+) -> list[_BreakRequest]:
     """The breaks of all people on shifts."""
     return [
-        _Wish(starts, int(shift.break_min or 0), number)
+        _BreakRequest(starts, int(shift.break_min or 0), number)
         for number, (shift, count) in enumerate(zip(shifts, people, strict=True))
         if (starts := shift.break_starts(hours))
         for _ in range(count)
     ]
 
 
-def taken_in_turn(wishes: Sequence[_Wish]) -> list[tuple[int, Span]]:
+def stagger_breaks(requests: Sequence[_BreakRequest]) -> list[tuple[int, Span]]:
     """When each break is taken, after the number of the shift.
 
     Whose time for it ends first goes first, and longer breaks before shorter ones. Each begins where it
     overlaps least with those before, minute by minute and person by person; of equals at the earliest.
     """
-    away = np.zeros(max((wish.starts.stop + wish.length for wish in wishes), default=0), dtype=np.int64)
-    taken = []
+    on_break = np.zeros(
+        max((request.starts.stop + request.length for request in requests), default=0), dtype=np.int64
+    )
+    scheduled = []
     for starts, length, shift in sorted(
-        wishes, key=lambda wish: (wish.starts.stop + wish.length, -wish.length)
+        requests, key=lambda request: (request.starts.stop + request.length, -request.length)
     ):
-        until = np.concatenate([[0], np.cumsum(away)])
+        until = np.concatenate([[0], np.cumsum(on_break)])
         overlap = until[starts.start + length : starts.stop + length] - until[starts.start : starts.stop]
         begin = starts.start + int(np.argmin(overlap))
-        away[begin : begin + length] += 1
-        taken.append((shift, (begin, begin + length)))
-    return taken
+        on_break[begin : begin + length] += 1
+        scheduled.append((shift, (begin, begin + length)))
+    return scheduled

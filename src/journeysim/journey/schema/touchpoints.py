@@ -9,25 +9,25 @@ from pydantic import Field, PrivateAttr, model_validator
 
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.yaml.scalars import (
-    Conflict,
+    Boolean,
     Count,
     Duration,
+    FieldConstraint,
     Id,
     Name,
     Names,
-    NotNegative,
+    NonNegative,
     Number,
     PositiveCount,
     PositiveDuration,
     Share,
-    Strictly,
+    StrictModel,
     Text,
-    Truth,
     as_calendar_days,
-    by_shape,
-    fault,
+    discriminate_by_shape,
     is_duration,
-    tag,
+    make_value_error,
+    union_tag,
 )
 
 LEAVE = "leave"
@@ -36,16 +36,18 @@ BUILT_IN_OUTCOMES = ("withdrawn", "unserved", "other")
 
 T = TypeVar("T")
 
-Condition = Literal["occupied", "seated", "informed", "explained", "fair", "alone", "anxious", "comfortable"]
+WaitingCondition = Literal[
+    "occupied", "seated", "informed", "explained", "fair", "alone", "anxious", "comfortable"
+]
 
 
-class Balk(Strictly):
+class Balk(StrictModel):
     """When a customer who sees the queue does not join it."""
 
     at_length: Count | None = Field(
         None, description="Does not join if so many or more are waiting.", examples=[6]
     )
-    expected_wait: Truth = Field(
+    expected_wait: Boolean = Field(
         False,
         description="Does not join if the wait to be expected is longer than acceptable.",
         examples=[True],
@@ -53,7 +55,7 @@ class Balk(Strictly):
     probability: Share = Field(1.0, description="How likely that is when there is a reason.", examples=[0.5])
 
 
-class LineStart(Strictly):
+class InitialQueue(StrictModel):
     """People who wait in a line when the doors open; their segments and needs follow the shares."""
 
     touchpoint: Name = Field(description="Touchpoint they wait for, in this queue.", examples=["till"])
@@ -61,8 +63,8 @@ class LineStart(Strictly):
 
 
 QueuePatience = Annotated[
-    Annotated[Literal["none"], tag("text")] | Annotated[Distribution, tag("mapping")],
-    by_shape(
+    Annotated[Literal["none"], union_tag("text")] | Annotated[Distribution, union_tag("mapping")],
+    discriminate_by_shape(
         "none or a distribution is required",
         "for example {exponential: {mean: 21 min}}",
         words=frozenset({"none"}),
@@ -70,7 +72,7 @@ QueuePatience = Annotated[
 ]
 
 
-class Queue(Strictly):
+class Queue(StrictModel):
     """A line of people waiting."""
 
     discipline: Literal["fifo", "priority", "shortest_service"] = Field(
@@ -93,7 +95,7 @@ class Queue(Strictly):
         description="Patience of all who wait here, in place of their segment's; `none`: nobody gives up.",
         examples=["none", {"exponential": {"mean": "21 min"}}],
     )
-    conditions: tuple[Condition, ...] = Field(
+    conditions: tuple[WaitingCondition, ...] = Field(
         (), description="What waiting here is like.", examples=[["seated", "informed"]]
     )
     line_group: Id | None = Field(
@@ -102,7 +104,7 @@ class Queue(Strictly):
         "people join the shortest, counting those being served.",
         examples=["tills"],
     )
-    start_with: LineStart | None = Field(
+    start_with: InitialQueue | None = Field(
         None,
         description="How many wait here when the doors open, and for what; segments and needs follow the "
         "shares.",
@@ -120,7 +122,7 @@ class Queue(Strictly):
         return isinstance(self.patience_form, str)
 
 
-class When(Strictly):
+class RuleCondition(StrictModel):
     """Conditions of a rule; all that are given must hold."""
 
     segment: Names | None = Field(
@@ -131,7 +133,7 @@ class When(Strictly):
         description="The customer's need, or one of several.",
         examples=[["loan", "mortgage"]],
     )
-    failed_before: Truth | None = Field(
+    failed_before: Boolean | None = Field(
         None, description="Whether a service has failed earlier in the visit.", examples=[True]
     )
     waited_over_min: Duration | None = Field(
@@ -162,29 +164,32 @@ class When(Strictly):
         )
 
 
-Target = Annotated[
-    Annotated[Name, tag("text")] | Annotated[dict[Name, Share], Field(min_length=1), tag("mapping")],
-    by_shape(
+RouteTarget = Annotated[
+    Annotated[Name, union_tag("text")]
+    | Annotated[dict[Name, Share], Field(min_length=1), union_tag("mapping")],
+    discriminate_by_shape(
         "a touchpoint, leave, or shares of several touchpoints are required",
         "for example {kiosk: 0.6, counter: 0.4}",
     ),
 ]
 
 
-def shares_of(target: str | dict[str, float]) -> tuple[tuple[str, float], ...]:
+def to_target_shares(target: str | dict[str, float]) -> tuple[tuple[str, float], ...]:
     """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
     if isinstance(target, dict):
         return tuple((name, float(share)) for name, share in target.items())
     return ((target, 1.0),)
 
 
-After = Annotated[
-    Annotated[PositiveDuration, tag("text")] | Annotated[Distribution, tag("mapping")],
-    by_shape("a duration or distribution is required", "for example 2 days", numbers_as_text=True),
+ContactDelay = Annotated[
+    Annotated[PositiveDuration, union_tag("text")] | Annotated[Distribution, union_tag("mapping")],
+    discriminate_by_shape(
+        "a duration or distribution is required", "for example 2 days", numbers_as_text=True
+    ),
 ]
 
 
-class CaseOutcome(Strictly):
+class CaseOutcome(StrictModel):
     """A way in which a case can end."""
 
     kind: Literal["success", "loss"] | None = Field(
@@ -214,28 +219,28 @@ def _replace_working_days(value: Any, units: set[str]) -> Any:
     return value
 
 
-class Rule(Strictly):
+class RoutingRule(StrictModel):
     """One line of ``next``: where a customer goes on to, and when."""
 
-    to: Target = Field(
+    to: RouteTarget = Field(
         description="A touchpoint, several with shares that sum to 1, or `leave` (not with `after` or "
         "`keep_server`).",
         examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
     )
-    when: When | None = Field(
+    when: RuleCondition | None = Field(
         None, description="Conditions of the rule, which must all hold.", examples=[{"need": "cash"}]
     )
     probability: Share = Field(1.0, description="Share of those whom no rule above took.", examples=[0.5])
     name: Id | None = Field(
         None, description="Name by which a scenario finds the rule.", examples=["to advice"]
     )
-    after: After | None = Field(
+    after: ContactDelay | None = Field(
         None,
         description="Ends the visit. The case goes on there so much later, rounded up to whole days and "
         "moved to the next open day. Also in `working days`.",
         examples=["2 days", "10 working days", {"exponential": {"mean": "3 days"}}],
     )
-    keep_server: Truth = Field(
+    keep_server: Boolean = Field(
         False,
         description="The server waits while the customer is at the next touchpoint, such as an approval.",
         examples=[True],
@@ -265,22 +270,22 @@ class Rule(Strictly):
         units: set[str] = set()
         after = _replace_working_days(data["after"], units)
         if len(units) > 1:
-            raise fault(
+            raise make_value_error(
                 "after mixes working days with other units", "write all of its durations in working days"
             )
         rule = handler(data | {"after": after} if "working" in units else data)
         rule._in_working_days = "working" in units
         return rule
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         reacts_to_delay = self.patience is not None or self.acceptable_wait is not None
         return (
-            Conflict(
+            FieldConstraint(
                 self.outcome is not None and LEAVE not in dict(self.targets),
                 "an outcome ends the case, so its rule must lead to leave",
                 "move outcome to the rule of the last step that has to: leave",
             ),
-            Conflict(
+            FieldConstraint(
                 reacts_to_delay and self.after is None,
                 "patience and acceptable_wait on a rule apply to a delay, and this rule has none",
                 "add after, or move them to the segment for waits in a queue",
@@ -295,7 +300,7 @@ class Rule(Strictly):
     @property
     def targets(self) -> tuple[tuple[str, float], ...]:
         """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
-        return shares_of(self.to)
+        return to_target_shares(self.to)
 
     @property
     def unconditional(self) -> bool:
@@ -303,7 +308,7 @@ class Rule(Strictly):
         return (self.when is None or self.when.is_empty) and self.probability == 1
 
 
-class Touchpoint(Strictly):
+class Touchpoint(StrictModel):
     """A place where the customer and the bank meet. Where no way leads on, the customer leaves."""
 
     stage: Text = Field(description="Phase of the journey.", examples=["Transact"])
@@ -321,7 +326,7 @@ class Touchpoint(Strictly):
     service: Distribution = Field(
         description="How long it takes.", examples=[{"gamma": {"mean": "7 min", "cv": 0.6}}]
     )
-    cost: NotNegative = Field(
+    cost: NonNegative = Field(
         0.0,
         description="Paid whenever a service starts here, even one that fails; not for staff.",
         examples=[350],
@@ -331,7 +336,7 @@ class Touchpoint(Strictly):
     if_balked: Name = Field(
         LEAVE, description="Where to go instead of joining the queue.", examples=["counter"]
     )
-    if_reneged: Target = Field(
+    if_reneged: RouteTarget = Field(
         LEAVE,
         description="Where to go after giving up, also with shares.",
         examples=["counter", {"call": 0.3, "leave": 0.7}],
@@ -345,7 +350,7 @@ class Touchpoint(Strictly):
     reason: Literal["staff", "product"] | None = Field(
         None, description="What a bad service is put down to: `staff` or `product`.", examples=["staff"]
     )
-    moment_of_truth: Truth = Field(
+    moment_of_truth: Boolean = Field(
         False, description="Counts more than others in what is remembered.", examples=[True]
     )
     wrap_up: Distribution | None = Field(
@@ -353,7 +358,7 @@ class Touchpoint(Strictly):
         description="How long the server stays busy after the customer has gone.",
         examples=[{"constant": "1 min"}],
     )
-    next: Annotated[tuple[Rule, ...], Field(max_length=1000)] = Field(
+    next: Annotated[tuple[RoutingRule, ...], Field(max_length=1000)] = Field(
         (),
         description="Where to go on to: rules, read from top to bottom. Where none leads on, the customer "
         "leaves.",
@@ -361,24 +366,24 @@ class Touchpoint(Strictly):
     )
 
 
-def reached_from(starts: Iterable[T], onward: Callable[[T], Iterable[T]]) -> set[T]:
+def find_reachable_nodes(starts: Iterable[T], successors: Callable[[T], Iterable[T]]) -> set[T]:
     """The starts, and all that they lead to."""
     reached: set[T] = set()
-    ahead = list(starts)
-    while ahead:
-        place = ahead.pop()
-        if place not in reached:
-            reached.add(place)
-            ahead += onward(place)
+    pending = list(starts)
+    while pending:
+        node = pending.pop()
+        if node not in reached:
+            reached.add(node)
+            pending += successors(node)
     return reached
 
 
-def courtesies(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
+def find_skippable_touchpoints(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
     """Those that customers pass by where nobody serves: greetings, not what somebody came for.
 
     They delight and are not missed, and they always lead on within the visit.
     """
-    onward = {
+    successors = {
         name: {target for rule in point.next for target, _ in rule.targets}
         for name, point in touchpoints.items()
         if point.kano == "attractive"
@@ -389,6 +394,6 @@ def courtesies(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
     # Who passes one by must not come to it again for ever.
     return frozenset(
         name
-        for name, targets in onward.items()
-        if name not in reached_from(targets, lambda at: onward.get(at, ()))
+        for name, targets in successors.items()
+        if name not in find_reachable_nodes(targets, lambda at: successors.get(at, ()))
     )

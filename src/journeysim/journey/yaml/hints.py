@@ -25,16 +25,16 @@ _QUOTES = str.maketrans("\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019", '"""""\'\'
 
 _COLON, _COMMA = "[:\uff1a]", "[,;\uff0c\uff1b\u3001]"
 _TIME = rf"\d\d?{_COLON}\d\d"
-_WORD = rf"(?!\d+{_COLON})[^\s:\uff1a{{}}\[\]\"'#-]"
+_KEY_START = rf"(?!\d+{_COLON})[^\s:\uff1a{{}}\[\]\"'#-]"
 """How a key begins that is no time of day."""
-_END = rf"{{0,200}}?(?!(?:(?<=\D\d)|(?<=\D\d\d)){_COLON}\d\d(?!\d))"
+_KEY_REST = rf"{{0,200}}?(?!(?:(?<=\D\d)|(?<=\D\d\d)){_COLON}\d\d(?!\d))"
 """How it goes on: a colon between digits is a time's."""
 _AFTER_KEY = rf"\s*{_COLON}(?!//|\\)\s*"
-_KEY_OF_LINE = re.compile(
-    rf"""(\s*(?:- +)*)(?:({_TIME}|"[^"]*"|'[^']*'|{_WORD}[^:\uff1a{{}}\[\]"'#]{_END})({_AFTER_KEY}))?"""
+_LINE_KEY = re.compile(
+    rf"""(\s*(?:- +)*)(?:({_TIME}|"[^"]*"|'[^']*'|{_KEY_START}[^:\uff1a{{}}\[\]"'#]{_KEY_REST})({_AFTER_KEY}))?"""
 )
 _KEY_IN_BRACES = re.compile(
-    rf"(^\s*|{{\s*|{_COMMA}\s*)({_TIME}|{_WORD}[^:\uff1a{{}}\[\]#,;\uff0c\uff1b\u3001]{_END})({_AFTER_KEY})"
+    rf"(^\s*|{{\s*|{_COMMA}\s*)({_TIME}|{_KEY_START}[^:\uff1a{{}}\[\]#,;\uff0c\uff1b\u3001]{_KEY_REST})({_AFTER_KEY})"
 )
 _LIST = re.compile(r"\[[^\[\]{}:]*\]")
 _QUOTED = re.compile(r"""(?<![^\s\[{,:])("[^"]*"|'[^']*')""")
@@ -53,7 +53,7 @@ _DAYS = re.compile(
 )
 
 
-PARSER_SAYS = (
+PARSER_MESSAGES = (
     marked("mapping values are not allowed in this context"),
     marked("mapping keys are not allowed in this context"),
     marked("block sequence entries are not allowed in this context"),
@@ -75,7 +75,7 @@ PARSER_SAYS = (
 """What the parser says of mistakes that are none of the common ones; here to be translated."""
 
 
-class Slip(NamedTuple):
+class SyntaxMistake(NamedTuple):
     """A problem: its place (line and column from 1), what was found and how to mend it."""
 
     line: int
@@ -83,10 +83,10 @@ class Slip(NamedTuple):
     problem: str
     found: str = ""
     hint: str = ""
-    mended: str | None = None  # the line as it should be; None where only its author knows
+    fixed_line: str | None = None  # the line as it should be; None where only its author knows
 
 
-def find_slips(lines: list[str], error: yaml.MarkedYAMLError) -> list[Slip]:
+def find_syntax_mistakes(lines: list[str], error: yaml.MarkedYAMLError) -> list[SyntaxMistake]:
     """Usual cause of a syntax error; nothing where the cause is another.
 
     Returns
@@ -96,96 +96,112 @@ def find_slips(lines: list[str], error: yaml.MarkedYAMLError) -> list[Slip]:
     mark, context, problem = error.problem_mark or error.context_mark, error.context_mark, str(error.problem)
     if mark is None:
         return []
-    line, began = mark.line + 1, context.line + 1 if context else 0
-    if line <= len(lines) and "\t" in _indent(lines[line - 1]):
+    line, context_line = mark.line + 1, context.line + 1 if context else 0
+    if line <= len(lines) and "\t" in _get_indent(lines[line - 1]):
         return [
-            Slip(number, written.index("\t") + 1, "a tab in the indentation", "", "indent with spaces")
+            SyntaxMistake(
+                number, written.index("\t") + 1, "a tab in the indentation", "", "indent with spaces"
+            )
             for number, written in enumerate(lines, 1)
-            if number >= line and "\t" in _indent(written)
+            if number >= line and "\t" in _get_indent(written)
         ]
-    opened = began if "flow" in str(error.context) else 0
-    slip = None
+    bracket_line = context_line if "flow" in str(error.context) else 0
+    mistake = None
     if "expected ':'" in problem:
         # A line was taken for a key, whose colon was looked for as far as the next one.
-        slip = spaced_slip(lines, began) or _without_colon(lines, began)
+        mistake = find_spacing_mistake(lines, context_line) or _diagnose_missing_colon(lines, context_line)
     elif "unexpected end" not in problem and line <= len(lines):
-        is_one_too_many = "mapping values" in problem
-        slip = _missing_near(lines, mark, opened, is_one_too_many=is_one_too_many)
-        slip = slip or _wrong_at(lines, mark, opened, is_one_too_many=is_one_too_many)
-    if slip is None and context and 0 < opened < line:
-        slip = _unclosed_bracket(lines, opened, context.column)
-    elif slip is None and not opened:
-        slip = (_uneven(lines, line) if line <= len(lines) else None) or _unclosed_quote(lines, line)
-    if slip is not None and slip == _two_keys(lines, slip.line):
-        return [found for number in range(slip.line, len(lines) + 1) if (found := _two_keys(lines, number))]
-    return [] if slip is None else [slip]
+        has_extra_colon = "mapping values" in problem
+        mistake = _find_missing_separator(lines, mark, bracket_line, has_extra_colon=has_extra_colon)
+        mistake = mistake or _find_stray_character(lines, mark, bracket_line, has_extra_colon=has_extra_colon)
+    if mistake is None and context and 0 < bracket_line < line:
+        mistake = _diagnose_unclosed_bracket(lines, bracket_line, context.column)
+    elif mistake is None and not bracket_line:
+        mistake = (
+            _find_bad_indentation(lines, line) if line <= len(lines) else None
+        ) or _find_unclosed_quote(lines, line)
+    if mistake is not None and mistake == _find_two_keys(lines, mistake.line):
+        return [
+            found
+            for number in range(mistake.line, len(lines) + 1)
+            if (found := _find_two_keys(lines, number))
+        ]
+    return [] if mistake is None else [mistake]
 
 
-def _missing_near(lines: list[str], mark: yaml.Mark, opened: int, *, is_one_too_many: bool) -> Slip | None:
+def _find_missing_separator(
+    lines: list[str], mark: yaml.Mark, bracket_line: int, *, has_extra_colon: bool
+) -> SyntaxMistake | None:
     """A space or colon that is missing where the parser gave up, or above it where it had not finished that.
 
     Parameters
     ----------
-    opened : line of the bracket that it was reading, from 1; 0 where there is none.
-    is_one_too_many : it gave up at a colon after something that is no key.
+    bracket_line : line of the bracket that it was reading, from 1; 0 where there is none.
+    has_extra_colon : it gave up at a colon after something that is no key.
     """
     line = mark.line + 1
     wrong_line = lines[line - 1]
     if wrong_line.startswith("```"):
-        return Slip(line, 1, "this mark is not part of the map", "```", "delete this line", mended="")
-    if match := _BRACKET_IN_TEXT.fullmatch(_code(wrong_line)):
-        mended = f'{match[1]}"{match[2]}"'
-        return _slip_on(lines, line, match.start(2), "a text that begins with a bracket", "", mended)
-    above = next((number for number in range(line - 1, 0, -1) if _code(lines[number - 1]).strip()), 0)
+        return SyntaxMistake(
+            line, 1, "this mark is not part of the map", "```", "delete this line", fixed_line=""
+        )
+    if match := _BRACKET_IN_TEXT.fullmatch(_strip_comment(wrong_line)):
+        fixed_line = f'{match[1]}"{match[2]}"'
+        return _make_mistake(lines, line, match.start(2), "a text that begins with a bracket", "", fixed_line)
+    above = next(
+        (number for number in range(line - 1, 0, -1) if _strip_comment(lines[number - 1]).strip()), 0
+    )
     text_above = lines[above - 1] if above else ""
-    is_deeper = above > 0 and len(_indent(wrong_line)) > len(_indent(text_above))
+    is_deeper = above > 0 and len(_get_indent(wrong_line)) > len(_get_indent(text_above))
     # Above the first colon of a line stands what is no entry yet; in a list it may be a text, unless the line
     # belongs to it.
-    goes_on = (
-        opened <= above
-        if opened
+    is_continuation = (
+        bracket_line <= above
+        if bracket_line
         else ": " not in wrong_line[: mark.column] and (is_deeper or not text_above.lstrip().startswith("- "))
     )
-    for number in range(above if goes_on else 0, max(opened, 1) - 1, -1):
-        if slip := spaced_slip(lines, number, is_inside=0 < opened < number):
-            return slip
+    for number in range(above if is_continuation else 0, max(bracket_line, 1) - 1, -1):
+        if mistake := find_spacing_mistake(lines, number, in_brackets=0 < bracket_line < number):
+            return mistake
         if _has_key(lines[number - 1]):
             break
-    if slip := spaced_slip(lines, line, is_inside=0 < opened < line):
-        return slip
-    if above and not opened and (is_one_too_many or is_deeper) and not _has_key(text_above):
-        return _without_colon(lines, above)
-    return _without_colon(lines, line) if is_one_too_many and not _has_key(wrong_line) else None
+    if mistake := find_spacing_mistake(lines, line, in_brackets=0 < bracket_line < line):
+        return mistake
+    if above and not bracket_line and (has_extra_colon or is_deeper) and not _has_key(text_above):
+        return _diagnose_missing_colon(lines, above)
+    return _diagnose_missing_colon(lines, line) if has_extra_colon and not _has_key(wrong_line) else None
 
 
-def _wrong_at(lines: list[str], mark: yaml.Mark, opened: int, *, is_one_too_many: bool) -> Slip | None:
-    """Something too many, or of the wrong kind, on the line where the parser gave up; see `_missing_near`."""
+def _find_stray_character(
+    lines: list[str], mark: yaml.Mark, bracket_line: int, *, has_extra_colon: bool
+) -> SyntaxMistake | None:
+    """Something too many, or of the wrong kind, on the line where the parser gave up; see `_find_missing_separator`."""
     line, column = mark.line + 1, mark.column
-    code = _code(lines[line - 1])
-    if code[column : column + 1] in ("}", "]") and not opened:
+    code = _strip_comment(lines[line - 1])
+    if code[column : column + 1] in ("}", "]") and not bracket_line:
         if code.count("{") + code.count("[") == code.count("}") + code.count("]"):
-            return _without_colon(lines, line)
-        mended = code[:column] + code[column + 1 :]
-        return _slip_on(lines, line, column, "a bracket too many", code[column], mended)
+            return _diagnose_missing_colon(lines, line)
+        fixed_line = code[:column] + code[column + 1 :]
+        return _make_mistake(lines, line, column, "a bracket too many", code[column], fixed_line)
     if match := _CURLY_QUOTE.search(code):
-        mended = code.translate(_QUOTES)
-        return _slip_on(lines, line, match.start(1), "a curly quotation mark", match[1], mended)
-    if slip := _two_keys(lines, line):
-        return slip
-    if is_one_too_many and (match := _COLON_IN_TEXT.fullmatch(code)):
+        fixed_line = code.translate(_QUOTES)
+        return _make_mistake(lines, line, match.start(1), "a curly quotation mark", match[1], fixed_line)
+    if mistake := _find_two_keys(lines, line):
+        return mistake
+    if has_extra_colon and (match := _COLON_IN_TEXT.fullmatch(code)):
         text = match[2]
         hint = filled("write {} if it is text, otherwise {}", f'"{text}"', f"{{{text}}}")
-        mended = f'{match[1]}"{text}"'
-        return Slip(line, match.start(2) + 1, "a second colon in an entry", "", hint, mended)
+        fixed_line = f'{match[1]}"{text}"'
+        return SyntaxMistake(line, match.start(2) + 1, "a second colon in an entry", "", hint, fixed_line)
     return None
 
 
-def _two_keys(lines: list[str], line: int) -> Slip | None:
+def _find_two_keys(lines: list[str], line: int) -> SyntaxMistake | None:
     """A key whose entries begin on its own line."""
-    match = _TWO_KEYS.match(_without_quoted(lines[line - 1]))
+    match = _TWO_KEYS.match(_blank_quoted_text(lines[line - 1]))
     if match is None:
         return None
-    return Slip(
+    return SyntaxMistake(
         line,
         match.start(2) + 1,
         "two keys on a line",
@@ -194,135 +210,145 @@ def _two_keys(lines: list[str], line: int) -> Slip | None:
     )
 
 
-def spaced_slip(lines: list[str], line: int, *, is_inside: bool = False) -> Slip | None:
-    """What marks or spaces the keys of a line lack, if any; ``is_inside``: a bracket was opened above it."""
-    code = _code(lines[line - 1])
-    better = _spaced(code, is_inside=is_inside)
-    if better == code:
+def find_spacing_mistake(lines: list[str], line: int, *, in_brackets: bool = False) -> SyntaxMistake | None:
+    """What marks or spaces the keys of a line lack, if any; ``in_brackets``: a bracket was opened above it."""
+    code = _strip_comment(lines[line - 1])
+    corrected = _fix_spacing(code, in_brackets=in_brackets)
+    if corrected == code:
         return None
-    at = sum(1 for _ in takewhile(lambda pair: pair[0] == pair[1], zip(code, better, strict=False)))
-    mark = code[at : at + 1]
+    offset = sum(1 for _ in takewhile(lambda pair: pair[0] == pair[1], zip(code, corrected, strict=False)))
+    mark = code[offset : offset + 1]
     if mark in _FULL_WIDTH:
-        return _slip_on(lines, line, at, "a full-width mark", f"{mark} (U+{ord(mark):04X})", better)
+        return _make_mistake(
+            lines, line, offset, "a full-width mark", f"{mark} (U+{ord(mark):04X})", corrected
+        )
     if mark == ";":
-        return _slip_on(lines, line, at, "a semicolon between entries", mark, better)
-    return _slip_on(lines, line, at - 1, "a colon without a space after it", "", better)
+        return _make_mistake(lines, line, offset, "a semicolon between entries", mark, corrected)
+    return _make_mistake(lines, line, offset - 1, "a colon without a space after it", "", corrected)
 
 
-def key_slip(lines: list[str], line: int, key: str) -> Slip | None:
+def find_key_mistake(lines: list[str], line: int, key: str) -> SyntaxMistake | None:
     """What marks or spaces a line lacks where a key with nothing after it holds its value."""
     if not re.search(_COLON, key):
         return None
-    return spaced_slip(lines, line) or spaced_slip(lines, line, is_inside=True)
+    return find_spacing_mistake(lines, line) or find_spacing_mistake(lines, line, in_brackets=True)
 
 
-def _slip_on(lines: list[str], line: int, at: int, problem: str, found: str, better: str) -> Slip:
+def _make_mistake(
+    lines: list[str], line: int, offset: int, problem: str, found: str, corrected: str
+) -> SyntaxMistake:
     """A slip on a line that is known as it should be; what follows a # on it stays."""
     written = lines[line - 1]
-    return Slip(
+    return SyntaxMistake(
         line,
-        at + 1,
+        offset + 1,
         problem,
         found,
-        filled("write {}", better.strip()),
-        better + written[len(_code(written)) :],
+        filled("write {}", corrected.strip()),
+        corrected + written[len(_strip_comment(written)) :],
     )
 
 
-def _spaced(line: str, *, is_inside: bool) -> str:
+def _fix_spacing(line: str, *, in_brackets: bool) -> str:
     """A line with the half-width marks and the spaces that YAML needs around keys and between entries."""
-    start = _KEY_OF_LINE.match(line)
-    if start is None or is_inside:
-        return _spaced_in_braces(line)
+    start = _LINE_KEY.match(line)
+    if start is None or in_brackets:
+        return _fix_flow_spacing(line)
     rest = line[start.end() :]
     if rest.translate(_BRACKETS).startswith(("{", "[")):
-        rest = _spaced_in_braces(rest)
+        rest = _fix_flow_spacing(rest)
     elif start[2]:
-        rest = _half_width_times(rest)
-    colon = _spaced_colon(start[3] or "", is_last=not rest)
-    return f"{start[1]}{_half_width_times(start[2] or '')}{colon}{rest}"
+        rest = _fix_time_colons(rest)
+    colon = _fix_colon(start[3] or "", is_last=not rest)
+    return f"{start[1]}{_fix_time_colons(start[2] or '')}{colon}{rest}"
 
 
-def _spaced_in_braces(text: str) -> str:
-    def entry(match: re.Match[str]) -> str:
-        colon = _spaced_colon(match[3], is_last=match.end() == len(match.string))
-        return f"{half_width(match[1]).replace(';', ',')}{match[2]}{colon}"
+def _fix_flow_spacing(text: str) -> str:
+    def fix_entry(match: re.Match[str]) -> str:
+        colon = _fix_colon(match[3], is_last=match.end() == len(match.string))
+        return f"{to_half_width(match[1]).replace(';', ',')}{match[2]}{colon}"
 
-    parts = _QUOTED.split(_half_width_times(text).translate(_BRACKETS))
+    parts = _QUOTED.split(_fix_time_colons(text).translate(_BRACKETS))
     for number, part in enumerate(parts[::2]):
-        parts[2 * number] = _LIST.sub(lambda found: half_width(found[0]), _KEY_IN_BRACES.sub(entry, part))
+        parts[2 * number] = _LIST.sub(
+            lambda found: to_half_width(found[0]), _KEY_IN_BRACES.sub(fix_entry, part)
+        )
     return "".join(parts)
 
 
-def _spaced_colon(written: str, *, is_last: bool) -> str:
-    is_right = not written or (":" in written and (is_last or written[-1].isspace()))
-    return written if is_right else ":" if is_last else ": "
+def _fix_colon(written: str, *, is_last: bool) -> str:
+    is_valid = not written or (":" in written and (is_last or written[-1].isspace()))
+    return written if is_valid else ":" if is_last else ": "
 
 
-def _half_width_times(text: str) -> str:
+def _fix_time_colons(text: str) -> str:
     return re.sub(rf"(?<=\d)(?<!{_COLON}\d\d)\uff1a(?=\d\d)", ":", text)
 
 
-def half_width(text: str) -> str:
+def to_half_width(text: str) -> str:
     """A text with the marks that YAML needs in place of those that a Chinese keyboard writes."""
     marks = "".join(_FULL_WIDTH)
-    return re.sub(f"([{marks}]) *", lambda match: _FULL_WIDTH[match[1]], _half_width_times(text))
+    return re.sub(f"([{marks}]) *", lambda match: _FULL_WIDTH[match[1]], _fix_time_colons(text))
 
 
 def _has_key(line: str) -> bool:
-    start = _KEY_OF_LINE.match(line)
+    start = _LINE_KEY.match(line)
     return start is not None and start[2] is not None
 
 
-def _without_colon(lines: list[str], line: int) -> Slip:
+def _diagnose_missing_colon(lines: list[str], line: int) -> SyntaxMistake:
     """A line of text where an entry is expected."""
-    code = _code(lines[line - 1])
-    at, problem = len(_indent(code)), "a key without a colon"
+    code = _strip_comment(lines[line - 1])
+    offset, problem = len(_get_indent(code)), "a key without a colon"
     if match := _VALUE_AFTER_KEY.fullmatch(code):
-        return _slip_on(lines, line, at, problem, "", f"{match[1]}: {match[2]}")
+        return _make_mistake(lines, line, offset, problem, "", f"{match[1]}: {match[2]}")
     hint = (
         "write a colon and a space after the key; if it continues the text above, put more spaces before it"
     )
     # Where the key ends is a guess, good enough to read on.
-    mended = re.sub(r"^(\s*(?:- +)*\S+) +", r"\1: ", code)
-    return Slip(line, at + 1, problem, code.strip(), hint, mended)
+    fixed_line = re.sub(r"^(\s*(?:- +)*\S+) +", r"\1: ", code)
+    return SyntaxMistake(line, offset + 1, problem, code.strip(), hint, fixed_line)
 
 
-def _unclosed_bracket(lines: list[str], line: int, column: int) -> Slip:
+def _diagnose_unclosed_bracket(lines: list[str], line: int, column: int) -> SyntaxMistake:
     """A bracket that the parser still found open on a later line."""
-    code = _code(lines[line - 1])
-    open_ones: list[str] = []
-    for char in _without_quoted(code):
+    code = _strip_comment(lines[line - 1])
+    closers: list[str] = []
+    for char in _blank_quoted_text(code):
         if char in "{[":
-            open_ones.append("}" if char == "{" else "]")
-        elif char in "}]" and open_ones:
-            open_ones.pop()
-    below = next((written for written in lines[line:] if _code(written).strip()), "")
-    if len(_indent(below)) > len(_indent(code)):
-        return Slip(line, column + 1, "a bracket that is not closed", "", "close it after its last entry")
-    mended = code + "".join(reversed(open_ones))
-    return _slip_on(lines, line, column, "a bracket that is not closed", "", mended)
+            closers.append("}" if char == "{" else "]")
+        elif char in "}]" and closers:
+            closers.pop()
+    below = next((written for written in lines[line:] if _strip_comment(written).strip()), "")
+    if len(_get_indent(below)) > len(_get_indent(code)):
+        return SyntaxMistake(
+            line, column + 1, "a bracket that is not closed", "", "close it after its last entry"
+        )
+    fixed_line = code + "".join(reversed(closers))
+    return _make_mistake(lines, line, column, "a bracket that is not closed", "", fixed_line)
 
 
-def _unclosed_quote(lines: list[str], line: int) -> Slip | None:
+def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
     """The nearest quotation mark that nothing on its line closes: the next one on another line did."""
     for number in range(min(line, len(lines)), 0, -1):
-        if match := _OPEN_QUOTE.fullmatch(code := _code(lines[number - 1])):
-            return _slip_on(
+        if match := _OPEN_QUOTE.fullmatch(code := _strip_comment(lines[number - 1])):
+            return _make_mistake(
                 lines, number, match.start(2), "a quotation mark that is not closed", "", code + match[2]
             )
     return None
 
 
-def _uneven(lines: list[str], line: int) -> Slip | None:
+def _find_bad_indentation(lines: list[str], line: int) -> SyntaxMistake | None:
     """A line that is indented like none of the blocks that are open above it."""
-    indent = len(_indent(lines[line - 1]))
+    indent = len(_get_indent(lines[line - 1]))
     open_blocks: dict[int, int] = {}
     begins_block = False
     for number, above in enumerate(lines[: line - 1], 1):
         if written := above.split("#")[0].rstrip():
-            depth = len(_indent(above))
-            open_blocks = {other: at for other, at in open_blocks.items() if other < depth} | {depth: number}
+            depth = len(_get_indent(above))
+            open_blocks = {
+                other: line_number for other, line_number in open_blocks.items() if other < depth
+            } | {depth: number}
             begins_block = written.endswith(":")
     if indent in open_blocks or not open_blocks or (begins_block and indent > max(open_blocks)):
         return None
@@ -334,25 +360,25 @@ def _uneven(lines: list[str], line: int) -> Slip | None:
         if nearest
         else filled("write no spaces before it, as in line {}", open_blocks[nearest])
     )
-    return Slip(line, indent + 1, problem, spaces, hint, " " * nearest + lines[line - 1].lstrip())
+    return SyntaxMistake(line, indent + 1, problem, spaces, hint, " " * nearest + lines[line - 1].lstrip())
 
 
-def _indent(line: str) -> str:
+def _get_indent(line: str) -> str:
     return line[: len(line) - len(line.lstrip())]
 
 
-def _without_quoted(line: str) -> str:
+def _blank_quoted_text(line: str) -> str:
     """A line with its quoted texts blanked out, and its comment left off."""
     blank = _QUOTED.sub(lambda match: " " * len(match[0]), line)
     return re.split(r"(?:^|\s)#", blank)[0]
 
 
-def _code(line: str) -> str:
+def _strip_comment(line: str) -> str:
     """A line without its comment and the spaces before that."""
-    return line[: len(_without_quoted(line))].rstrip()
+    return line[: len(_blank_quoted_text(line))].rstrip()
 
 
-def parted_by_comma(before: str, after: str) -> tuple[str, str] | None:
+def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
     """A value as written and as meant that a comma cut in two within braces; None where it is none.
 
     So are numbers such as ``5,5 min`` and ``9,000``, opening hours and lists of days.
@@ -362,9 +388,9 @@ def parted_by_comma(before: str, after: str) -> tuple[str, str] | None:
         return f"{before},{after}", f"{before}{'' if is_thousands else '.'}{after}"
     if _HOURS.match(before) and _HOURS.match(after):
         return f"{before}, {after}", f'"{before}, {after}"'
-    return (f"{before}, {after}", f"[{before}, {after}]") if are_days(before, after) else None
+    return (f"{before}, {after}", f"[{before}, {after}]") if are_day_keys(before, after) else None
 
 
-def are_days(*keys: str) -> bool:
+def are_day_keys(*keys: str) -> bool:
     """Whether all keys look as if they named days."""
     return all(_DAYS.fullmatch(key) for key in keys)

@@ -21,13 +21,13 @@ import yaml
 from journeysim.errors import InputError, Problem, closest, refuse
 from journeysim.examples import KINDS, found_file, shipped_names, with_recorded_days
 from journeysim.journey.yaml.hints import (
-    Slip,
-    are_days,
-    find_slips,
-    half_width,
-    key_slip,
-    parted_by_comma,
-    spaced_slip,
+    SyntaxMistake,
+    are_day_keys,
+    find_key_mistake,
+    find_spacing_mistake,
+    find_syntax_mistakes,
+    rejoin_comma_split,
+    to_half_width,
 )
 from journeysim.language import filled, marked, system_reason
 from journeysim.tables import COPIED_SPACES, tidied
@@ -40,7 +40,7 @@ MAX_NUMBER_LENGTH = 40
 Loc = tuple[str | int, ...]
 """Where a value stands: the keys and list positions on the way to it."""
 
-_NUMBERS: tuple[tuple[re.Pattern[str], Callable[[str], int | float]], ...] = (
+_NUMBER_PARSERS: tuple[tuple[re.Pattern[str], Callable[[str], int | float]], ...] = (
     (re.compile(r"[-+]?[0-9]+"), int),
     (re.compile(r"0o[0-7]+|0x[0-9a-fA-F]+"), partial(int, base=0)),
     (re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?"), float),
@@ -51,15 +51,15 @@ _NULL = frozenset({"~", "null", "Null", "NULL"})
 _BOOL = {"true": True, "True": True, "TRUE": True, "false": False, "False": False, "FALSE": False}
 _LOADER: Any = getattr(yaml, "CLoader", yaml.Loader)
 _COMMA_IN_BRACES = marked("inside { } a comma ends the entry")
-_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
+_KEY_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
 """In a key: it ends before, and a bracket or a quotation mark begins its value."""
-_WORKBOOKS = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+_WORKBOOK_SIGNATURES = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
 """How files of Excel and WPS begin."""
 _UNPRINTABLE = re.compile("[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 
 @dataclass(frozen=True, order=True)
-class Place:
+class FilePosition:
     """A place in a file; ``line`` and ``column`` count from 1 and are 0 where unknown."""
 
     file: str
@@ -67,11 +67,11 @@ class Place:
     column: int = 0
 
 
-class Mark(NamedTuple):
+class NodePosition(NamedTuple):
     """Where a value stands, and its key; None where it is an entry of a list, or the whole document."""
 
-    value: Place
-    key: Place | None = None
+    value: FilePosition
+    key: FilePosition | None = None
 
 
 @dataclass(frozen=True)
@@ -82,24 +82,24 @@ class Document:
     file: str  # the name that messages use
     # where data files named by the document are looked for; None for a text without a file
     folder: Path | None = None
-    marks: Mapping[Loc, Mark] = field(default_factory=dict, repr=False)  # where each value stands
+    marks: Mapping[Loc, NodePosition] = field(default_factory=dict, repr=False)  # where each value stands
     # locations of values that were left out because reading them found a problem
     refused: frozenset[Loc] = frozenset()
     # what the lines of a text lack that are entries but for their marks and spaces
     unspaced: Mapping[Loc, tuple[Problem, ...]] = field(default_factory=dict, repr=False)
-    writer: Writer | None = None  # the version of journeysim that wrote it; None where it does not say
+    writer: WriterVersion | None = None  # the version of journeysim that wrote it; None where it does not say
     # content of data files that exist only in memory, such as a network given in Python, by name
     attached: Mapping[str, bytes] = field(default_factory=dict, repr=False)
 
-    def where(self, loc: Loc) -> Place:
+    def where(self, loc: Loc) -> FilePosition:
         """Place of the value at ``loc``: a scalar's own, a block's key; the nearest outer one if unknown."""
         while loc and loc not in self.marks:
             loc = loc[:-1]
-        mark = self.marks.get(loc, Mark(Place(self.file)))
-        is_block = isinstance(look_up(self.data, loc), dict | list)
+        mark = self.marks.get(loc, NodePosition(FilePosition(self.file)))
+        is_block = isinstance(get_nested(self.data, loc), dict | list)
         return mark.key if mark.key is not None and is_block else mark.value
 
-    def where_key(self, loc: Loc) -> Place:
+    def where_key(self, loc: Loc) -> FilePosition:
         """Place of the key at ``loc``, for problems with a name rather than with its value."""
         mark = self.marks.get(loc)
         return self.where(loc) if mark is None or mark.key is None else mark.key
@@ -109,10 +109,10 @@ class Document:
         depth = len(loc)
         marks = {old[depth:]: mark for old, mark in self.marks.items() if old[:depth] == loc}
         refused = frozenset(old[depth:] for old in self.refused if old[:depth] == loc)
-        return Document(look_up(self.data, loc), self.file, self.folder, marks, refused)
+        return Document(get_nested(self.data, loc), self.file, self.folder, marks, refused)
 
 
-def look_up(data: Any, loc: Iterable[str | int]) -> Any:
+def get_nested(data: Any, loc: Iterable[str | int]) -> Any:
     """Value at ``loc`` in plain data, or None where there is none."""
     for part in loc:
         if isinstance(data, dict):
@@ -124,7 +124,7 @@ def look_up(data: Any, loc: Iterable[str | int]) -> Any:
     return data
 
 
-def touches(loc: Loc, others: Iterable[Loc]) -> bool:
+def overlaps_any(loc: Loc, others: Iterable[Loc]) -> bool:
     """Whether a location lies at, under or around one of ``others``."""
     return any(other[: len(loc)] == loc or loc[: len(other)] == other for other in others)
 
@@ -165,27 +165,27 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
         Nothing of the file makes sense.
     """
     path = with_recorded_days(Path(path)) if name is not None else found_file(path)
-    shown = name if name is not None else str(path)
-    shown = shown.encode("utf-8", "replace").decode("utf-8")
+    display_text = name if name is not None else str(path)
+    display_text = display_text.encode("utf-8", "replace").decode("utf-8")
     try:
         if path.is_dir():
             maps = (file for kind in (".", *KINDS) for file in sorted((path / kind).glob("*.yaml")))
             example = next((filled("for example {}", file) for file in maps), "")
-            raise InputError.at(shown, "a file is required", filled("a folder"), example)
+            raise InputError.at(display_text, "a file is required", filled("a folder"), example)
         with path.open("rb") as stream:
             raw = stream.read(MAX_BYTES + 1)
         folder = path.resolve().parent
     except FileNotFoundError:
-        hint = _near_name(path) if name is None else ""
-        raise InputError.at(shown, "there is no such file", hint=hint) from None
+        hint = _suggest_file_name(path) if name is None else ""
+        raise InputError.at(display_text, "there is no such file", hint=hint) from None
     except (OSError, ValueError, RuntimeError) as error:
         # ValueError: a NUL in the path; RuntimeError: a loop of symbolic links.
         reason = system_reason(error) if isinstance(error, OSError) else str(error)
-        raise InputError.at(shown, "the file cannot be read", reason) from None
-    return parse_leniently(raw, shown, folder)
+        raise InputError.at(display_text, "the file cannot be read", reason) from None
+    return parse_leniently(raw, display_text, folder)
 
 
-def _near_name(path: Path) -> str:
+def _suggest_file_name(path: Path) -> str:
     """Hint that names a file beside a missing one, or one that ships, if its name is much like it."""
     known = {name: name for kind in KINDS for name in shipped_names(kind)}
     known |= {file.stem: str(file) for file in path.parent.glob("*.yaml")}
@@ -197,12 +197,12 @@ def parse_leniently(
     text: str | bytes, file_name: str, folder: Path | None = None
 ) -> tuple[Document, list[Problem]]:
     """Read YAML text as far as it makes sense; see `read_leniently`."""
-    decoded = _decoded(text, file_name)
-    reader = _Reader(decoded, file_name)
+    decoded = _decode_text(text, file_name)
+    reader = _YamlReader(decoded, file_name)
     try:
         data = reader.read()
     except yaml.MarkedYAMLError as error:
-        problems = _syntax_problems(reader, error)
+        problems = _collect_syntax_problems(reader, error)
         raise InputError(
             sorted(problems, key=lambda problem: (problem.line, problem.column, problem.path))
         ) from None
@@ -217,12 +217,12 @@ def parse_leniently(
         reader.marks,
         refused,
         reader.unspaced,
-        Writer.of(decoded),
+        WriterVersion.of(decoded),
     )
     return document, reader.problems
 
 
-def read_scalar(text: str) -> str | int | float | bool:
+def parse_scalar(text: str) -> str | int | float | bool:
     """Value of a plain scalar by the rules of the YAML 1.2 core schema.
 
     Raises
@@ -236,7 +236,7 @@ def read_scalar(text: str) -> str | int | float | bool:
         return _BOOL[text]
     if _NOT_FINITE.fullmatch(text):
         raise ValueError(marked("a finite number is required"))
-    for pattern, read in _NUMBERS:
+    for pattern, read in _NUMBER_PARSERS:
         if pattern.fullmatch(text):
             if len(text) > MAX_NUMBER_LENGTH:
                 raise ValueError(filled("a number has at most {} characters", MAX_NUMBER_LENGTH))
@@ -246,20 +246,22 @@ def read_scalar(text: str) -> str | int | float | bool:
     return text
 
 
-def _decoded(text: str | bytes, file_name: str) -> str:
+def _decode_text(text: str | bytes, file_name: str) -> str:
     if len(text) > MAX_BYTES:
         raise InputError.at(file_name, filled("the file is larger than {} MB", MAX_BYTES // 1_000_000))
     if isinstance(text, bytes):
-        text = _from_utf8(text, file_name)
+        text = _decode_bytes(text, file_name)
     text = text.removeprefix("\ufeff").translate(COPIED_SPACES)
     if bad := _UNPRINTABLE.search(text):
-        shown = f"U+{ord(bad.group()):04X}"
-        raise _unusable(file_name, text[: bad.start()], "a character that text cannot hold", shown)
+        display_text = f"U+{ord(bad.group()):04X}"
+        raise _make_character_error(
+            file_name, text[: bad.start()], "a character that text cannot hold", display_text
+        )
     return text
 
 
-def _from_utf8(raw: bytes, file_name: str) -> str:
-    if raw.startswith(_WORKBOOKS):
+def _decode_bytes(raw: bytes, file_name: str) -> str:
+    if raw.startswith(_WORKBOOK_SIGNATURES):
         raise InputError.at(
             file_name,
             "this is a spreadsheet, and no map or scenario",
@@ -269,45 +271,51 @@ def _from_utf8(raw: bytes, file_name: str) -> str:
         # Windows writes UTF-16 where the output of a command goes to a file.
         return raw.decode("utf-16" if raw[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8")
     except UnicodeDecodeError as error:
-        before, shown = raw[: error.start].decode("utf-8", "replace"), f"0x{raw[error.start]:02x}"
-        raise _unusable(
-            file_name, before, "the file is not UTF-8 text", filled("byte {}", shown), "save it as UTF-8"
+        before, display_text = raw[: error.start].decode("utf-8", "replace"), f"0x{raw[error.start]:02x}"
+        raise _make_character_error(
+            file_name,
+            before,
+            "the file is not UTF-8 text",
+            filled("byte {}", display_text),
+            "save it as UTF-8",
         ) from None
 
 
-def _unusable(file_name: str, before: str, problem: str, found: str, hint: str = "") -> InputError:
+def _make_character_error(
+    file_name: str, before: str, problem: str, found: str, hint: str = ""
+) -> InputError:
     """Error at the character that comes after a text."""
     lines = before.split("\n")
     return InputError([Problem(file_name, len(lines), len(lines[-1]) + 1, "", problem, found, hint)])
 
 
-MAX_READ_AGAIN = 3_000_000
+MAX_REPARSED_CHARS = 3_000_000
 """Characters that are read again at most, to find further slips."""
 
 
-def _syntax_problems(reader: _Reader, error: yaml.MarkedYAMLError | None) -> list[Problem]:
+def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | None) -> list[Problem]:
     """Everything that stops the parser: each slip is mended as its hint says, and the text read on."""
     problems: list[Problem] = []
-    left, known = MAX_READ_AGAIN, set[tuple[int, str]]()
+    budget, known = MAX_REPARSED_CHARS, set[tuple[int, str]]()
     while error is not None:
-        slips = find_slips(reader.lines, error)
-        if not slips:
+        mistakes = find_syntax_mistakes(reader.lines, error)
+        if not mistakes:
             mark = error.problem_mark or error.context_mark
             line, column = (mark.line + 1, mark.column + 1) if mark else (0, 0)
             problem = filled("not valid YAML: {}", filled(error.problem or error.context or "cannot be read"))
             problems.append(Problem(reader.file, line, column, "", problem))
             break
-        slip, mended = slips[0], slips[0].mended
-        left -= sum(map(len, reader.lines))
-        if (slip.line, slip.problem) in known:
+        mistake, fixed_line = mistakes[0], mistakes[0].fixed_line
+        budget -= sum(map(len, reader.lines))
+        if (mistake.line, mistake.problem) in known:
             break
-        known.add((slip.line, slip.problem))
-        problems += map(reader.problem_of, slips)
-        if mended is None or left < 0:
+        known.add((mistake.line, mistake.problem))
+        problems += map(reader.to_problem, mistakes)
+        if fixed_line is None or budget < 0:
             break
         lines = [*reader.lines]
-        lines[slip.line - 1] = mended
-        reader, error = _Reader("\n".join(lines), reader.file), None
+        lines[mistake.line - 1] = fixed_line
+        reader, error = _YamlReader("\n".join(lines), reader.file), None
         try:
             reader.read()
         except yaml.MarkedYAMLError as next_error:
@@ -319,22 +327,24 @@ def _syntax_problems(reader: _Reader, error: yaml.MarkedYAMLError | None) -> lis
     keys = {loc: mark.key for loc, mark in reader.marks.items() if mark.key is not None}
     names = {loc[-1] for loc in keys}
     unspaced = (
-        slips for loc, slips in reader.unspaced.items() if str(look_up(reader.root, loc)) not in names
+        mistakes
+        for loc, mistakes in reader.unspaced.items()
+        if str(get_nested(reader.root, loc)) not in names
     )
     times = (place.line for loc, place in keys.items() if "\uff1a" in str(loc[-1]))
-    in_times = (spaced_slip(reader.lines, line) for line in dict.fromkeys(times))
-    problems += [reader.problem_of(slip) for slip in in_times if slip is not None]
+    in_times = (find_spacing_mistake(reader.lines, line) for line in dict.fromkeys(times))
+    problems += [reader.to_problem(mistake) for mistake in in_times if mistake is not None]
     return [*reader.problems, *problems, *chain.from_iterable(unspaced)]
 
 
-class _Written(NamedTuple):
+class _RawEntry(NamedTuple):
     """The latest key of a mapping with a plain text for a value, as it was written."""
 
     key: str = ""
     text: str = ""
 
 
-class _Reader:
+class _YamlReader:
     """Turns parse events into plain data, noting places and problems.
 
     What is read is in its place at once, because a syntax error may follow.
@@ -343,13 +353,13 @@ class _Reader:
     def __init__(self, text: str, file: str) -> None:
         self.file = file
         self.problems: list[Problem] = []
-        self.marks: dict[Loc, Mark] = {}
+        self.marks: dict[Loc, NodePosition] = {}
         self.refused: set[Loc] = set()
         self.unspaced: dict[Loc, tuple[Problem, ...]] = {}
         self.lines = text.splitlines()
         self.root: Any = None
         self._events: Iterator[Any] = yaml.parse(text, Loader=_LOADER)
-        self._nodes = 0
+        self._node_count = 0
 
     def read(self) -> Any:
         """All of the text as plain data."""
@@ -360,21 +370,23 @@ class _Reader:
                 if documents > 1:
                     self._fail(event, (), "a file can hold only one document", filled("a second one"))
                 if event.version or event.tags:
-                    self._note(event, (), "directives (%) are not allowed")
-                self._value(self._next(()), (), partial(setattr, self, "root"))
+                    self._add_problem(event, (), "directives (%) are not allowed")
+                self._read_value(self._next_event(()), (), partial(setattr, self, "root"))
         if documents == 0:
             raise InputError([Problem(self.file, 1, 1, "", "the file is empty")])
         return self.root
 
-    def _next(self, loc: Loc) -> Any:
+    def _next_event(self, loc: Loc) -> Any:
         """The next event; what decorates a value is refused, and so are too many values."""
         event = next(self._events)
         if isinstance(event, yaml.AliasEvent):
-            self._note(event, loc, "aliases (*) are not allowed", f"*{event.anchor}", "write the value out")
+            self._add_problem(
+                event, loc, "aliases (*) are not allowed", f"*{event.anchor}", "write the value out"
+            )
         if not isinstance(event, yaml.ScalarEvent | yaml.CollectionStartEvent):
             return event
-        self._nodes += 1
-        if self._nodes > MAX_NODES:
+        self._node_count += 1
+        if self._node_count > MAX_NODES:
             self._fail(
                 event,
                 loc,
@@ -384,7 +396,7 @@ class _Reader:
         if len(loc) >= MAX_DEPTH:
             self._fail(event, loc, filled("nested deeper than {} levels", MAX_DEPTH))
         if event.anchor is not None:
-            self._note(
+            self._add_problem(
                 event,
                 loc,
                 "anchors (&) are not allowed",
@@ -392,39 +404,39 @@ class _Reader:
                 "write the value out where needed",
             )
         if event.tag is not None:
-            self._note(event, loc, "tags (!) are not allowed", event.tag, "remove it")
+            self._add_problem(event, loc, "tags (!) are not allowed", event.tag, "remove it")
         if isinstance(event, yaml.ScalarEvent):
             event.value = tidied(event.value)
             if not event.value.isascii() and any("\ud800" <= char <= "\udfff" for char in event.value):
                 self._fail(event, loc, "this text has an incomplete character")
         return event
 
-    def _value(self, event: Any, loc: Loc, put: Callable[[Any], None] | None) -> None:
+    def _read_value(self, event: Any, loc: Loc, put: Callable[[Any], None] | None) -> None:
         """Read the value that begins with an event, and hand it to ``put``.
 
         Without ``put`` it stands under a refused key: it is read for its own problems, but keeps no place.
         """
         value: Any = None
         if isinstance(event, yaml.ScalarEvent):
-            value = self._scalar(event, loc)
+            value = self._read_scalar(event, loc)
         elif isinstance(event, yaml.CollectionStartEvent):
             value = {} if isinstance(event, yaml.MappingStartEvent) else []
         if put is None:
             loc = (*loc, "")
         else:
-            noted = self.marks.get(loc)
-            self.marks[loc] = Mark(self._place(event), noted and noted.key)
+            existing = self.marks.get(loc)
+            self.marks[loc] = NodePosition(self._get_position(event), existing and existing.key)
             if value is None:
                 self.refused.add(loc)
             else:
                 put(value)
         if isinstance(event, yaml.MappingStartEvent):
-            self._entries(loc, value, is_flow=bool(event.flow_style))
+            self._read_mapping(loc, value, is_flow=bool(event.flow_style))
         elif isinstance(event, yaml.SequenceStartEvent):
-            while not isinstance(entry := self._next((*loc, len(value))), yaml.SequenceEndEvent):
-                self._value(entry, (*loc, len(value)), value.append)
+            while not isinstance(entry := self._next_event((*loc, len(value))), yaml.SequenceEndEvent):
+                self._read_value(entry, (*loc, len(value)), value.append)
 
-    def _scalar(self, event: Any, loc: Loc) -> str | int | float | None:
+    def _read_scalar(self, event: Any, loc: Loc) -> str | int | float | None:
         """Value of a text; None if it has none."""
         text: str = event.value
         if not event.implicit[0]:
@@ -433,32 +445,36 @@ class _Reader:
             if not loc:
                 self._fail(event, loc, "the file is empty")
             if isinstance(loc[-1], int):
-                self._note(event, loc, "an empty list entry", "", "remove it")
+                self._add_problem(event, loc, "an empty list entry", "", "remove it")
             return None
-        self._note_unspaced(event, loc)
+        self._record_spacing_mistakes(event, loc)
         try:
-            return text if _adds(text, loc[:-1]) else read_scalar(text)
+            return text if _is_increment(text, loc[:-1]) else parse_scalar(text)
         except ValueError as error:
             hint = "leave the key out" if text in _NULL else ""
-            self._note(event, loc, error.args[0], text[:40], hint)
+            self._add_problem(event, loc, error.args[0], text[:40], hint)
             return None
 
-    def _note_unspaced(self, event: Any, loc: Loc) -> None:
+    def _record_spacing_mistakes(self, event: Any, loc: Loc) -> None:
         """Remember a text on lines of its own that all look like entries without a right colon."""
         first, last = event.start_mark, event.end_mark.line
         is_prose = not re.search("[:\uff1a]", event.value) or re.search("[。！？]", event.value)
         if is_prose or self.lines[first.line][: first.column].strip(" -"):
             return
-        slips = [
-            spaced_slip(self.lines, line + 1) for line in range(first.line, last + 1) if self.lines[line]
+        mistakes = [
+            find_spacing_mistake(self.lines, line + 1)
+            for line in range(first.line, last + 1)
+            if self.lines[line]
         ]
-        if None not in slips:
-            self.unspaced[loc] = tuple(self.problem_of(slip) for slip in slips if slip is not None)
+        if None not in mistakes:
+            self.unspaced[loc] = tuple(
+                self.to_problem(mistake) for mistake in mistakes if mistake is not None
+            )
 
-    def _entries(self, loc: Loc, entries: dict[str, Any], *, is_flow: bool) -> None:
+    def _read_mapping(self, loc: Loc, entries: dict[str, Any], *, is_flow: bool) -> None:
         """Read the entries of a mapping."""
-        above = _Written()
-        while not isinstance(event := self._next(loc), yaml.MappingEndEvent):
+        previous = _RawEntry()
+        while not isinstance(event := self._next_event(loc), yaml.MappingEndEvent):
             if isinstance(event, yaml.AliasEvent):
                 self._fail(event, loc, "a key must be text", filled("an alias"))
             if isinstance(event, yaml.CollectionStartEvent):
@@ -470,109 +486,118 @@ class _Reader:
                     "put it in quotation marks if it is text",
                 )
             key = event.value
-            if above.text == "," and ":" not in above.key and are_days(above.key, key):
+            if previous.text == "," and ":" not in previous.key and are_day_keys(previous.key, key):
                 self.problems[-1] = replace(
                     self.problems[-1],
                     problem=_COMMA_IN_BRACES,
-                    hint=filled("put `{}, {}: …` on a line of its own", above.key, key),
+                    hint=filled("put `{}, {}: …` on a line of its own", previous.key, key),
                 )
-            is_right = self._is_right_key(event, (*loc, key))
-            value = self._next((*loc, key))
+            is_valid = self._check_key(event, (*loc, key))
+            value = self._next_event((*loc, key))
             # In braces, a key without a colon is what follows a comma.
             after_comma = is_flow and value.start_mark.index == event.end_mark.index
             if isinstance(value, yaml.ScalarEvent) and value.implicit[0]:
-                above = (
-                    _Written(key, value.value)
+                previous = (
+                    _RawEntry(key, value.value)
                     if value.value
-                    else self._refuse_empty(event, loc, entries, above, after_comma=after_comma)
+                    else self._reject_empty_value(event, loc, entries, previous, after_comma=after_comma)
                 )
-            self._value(value, (*loc, key), partial(entries.__setitem__, key) if is_right else None)
+            self._read_value(value, (*loc, key), partial(entries.__setitem__, key) if is_valid else None)
 
-    def _is_right_key(self, event: Any, loc: Loc) -> bool:
+    def _check_key(self, event: Any, loc: Loc) -> bool:
         """Note what is wrong with a key, else its place."""
-        key, place, is_plain, noted = event.value, self._place(event), event.implicit[0], self.marks.get(loc)
-        slip = spaced_slip(self.lines, place.line) if _WITH_VALUE.search(key) and is_plain else None
+        key, place, is_plain, existing = (
+            event.value,
+            self._get_position(event),
+            event.implicit[0],
+            self.marks.get(loc),
+        )
+        mistake = (
+            find_spacing_mistake(self.lines, place.line) if _KEY_WITH_VALUE.search(key) and is_plain else None
+        )
         if key == "":
-            self._note(event, loc, "a key without a name")
-        elif slip is not None:
-            self.problems.append(self.problem_of(slip))
-            self.refused.add((*loc[:-1], half_width(key).partition(":")[0]))
+            self._add_problem(event, loc, "a key without a name")
+        elif mistake is not None:
+            self.problems.append(self.to_problem(mistake))
+            self.refused.add((*loc[:-1], to_half_width(key).partition(":")[0]))
         elif is_plain and key == "<<":
-            self._note(event, loc, "merge keys (<<) are not allowed", "", "write the keys out")
-        elif noted is not None and noted.key is not None:
-            self._note(
+            self._add_problem(event, loc, "merge keys (<<) are not allowed", "", "write the keys out")
+        elif existing is not None and existing.key is not None:
+            self._add_problem(
                 event,
                 loc,
                 "the same key twice",
                 key,
-                filled("line {} already has it", noted.key.line),
+                filled("line {} already has it", existing.key.line),
             )
         else:
-            self.marks[loc] = Mark(place, place)
+            self.marks[loc] = NodePosition(place, place)
             return True
         return False
 
-    def _refuse_empty(
-        self, event: Any, loc: Loc, entries: dict[str, Any], above: _Written, *, after_comma: bool
-    ) -> _Written:
+    def _reject_empty_value(
+        self, event: Any, loc: Loc, entries: dict[str, Any], previous: _RawEntry, *, after_comma: bool
+    ) -> _RawEntry:
         """Refuse ``hours:`` with nothing after it, and what a comma cut in two, as in ``{mean: 5,5 min}``.
 
         Returns
         -------
         What the next key has above it.
         """
-        key, place, cut = event.value, self._place(event), (*loc, above.key)
-        parted = parted_by_comma(above.text, key) if after_comma and cut in self.marks else None
-        if parted is None:
-            problem = self._refusal(
+        key, place, cut = event.value, self._get_position(event), (*loc, previous.key)
+        rejoined = rejoin_comma_split(previous.text, key) if after_comma and cut in self.marks else None
+        if rejoined is None:
+            problem = self._make_problem(
                 place,
                 (*loc, key),
                 "nothing follows this key",
                 "",
                 "write its value, or leave the key out; after a name without values, write {}",
             )
-            self.refused |= {(*loc, entry.partition(":")[0]) for entry in half_width(key).split(", ")}
-            latest = _Written(key, "," if after_comma else "")
+            self.refused |= {(*loc, entry.partition(":")[0]) for entry in to_half_width(key).split(", ")}
+            latest = _RawEntry(key, "," if after_comma else "")
         else:
-            latest, hint = _Written(above.key, parted[0]), filled("write {}", parted[1])
-            problem = self._refusal(self.marks[cut].value, cut, _COMMA_IN_BRACES, parted[0], hint)
-            if entries.pop(above.key, None) is None:
+            latest, hint = _RawEntry(previous.key, rejoined[0]), filled("write {}", rejoined[1])
+            problem = self._make_problem(self.marks[cut].value, cut, _COMMA_IN_BRACES, rejoined[0], hint)
+            if entries.pop(previous.key, None) is None:
                 self.problems.pop()  # It told of the parts before this one.
             self.refused.add(cut)
-        slip = key_slip(self.lines, place.line, key)
-        if slip is not None:
-            problem = self.problem_of(slip)
+        mistake = find_key_mistake(self.lines, place.line, key)
+        if mistake is not None:
+            problem = self.to_problem(mistake)
         # One slip tells how the whole line is written.
         if problem not in self.problems[-1:]:
             self.problems.append(problem)
         return latest
 
-    def problem_of(self, slip: Slip) -> Problem:
+    def to_problem(self, mistake: SyntaxMistake) -> Problem:
         """A slip as a problem of the file."""
-        return Problem(self.file, slip.line, slip.column, "", slip.problem, slip.found, slip.hint)
+        return Problem(
+            self.file, mistake.line, mistake.column, "", mistake.problem, mistake.found, mistake.hint
+        )
 
-    def _place(self, event: Any) -> Place:
-        return Place(self.file, event.start_mark.line + 1, event.start_mark.column + 1)
+    def _get_position(self, event: Any) -> FilePosition:
+        return FilePosition(self.file, event.start_mark.line + 1, event.start_mark.column + 1)
 
-    def _refusal(self, place: Place, loc: Loc, problem: str, found: str, hint: str) -> Problem:
-        return Problem(self.file, place.line, place.column, dotted(loc), problem, found, hint)
+    def _make_problem(self, place: FilePosition, loc: Loc, problem: str, found: str, hint: str) -> Problem:
+        return Problem(self.file, place.line, place.column, format_loc(loc), problem, found, hint)
 
-    def _note(self, event: Any, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
-        self.problems.append(self._refusal(self._place(event), loc, problem, found, hint))
+    def _add_problem(self, event: Any, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
+        self.problems.append(self._make_problem(self._get_position(event), loc, problem, found, hint))
 
     def _fail(self, event: Any, loc: Loc, problem: str, found: str = "", hint: str = "") -> NoReturn:
-        self._note(event, loc, problem, found, hint)
+        self._add_problem(event, loc, problem, found, hint)
         raise InputError(self.problems)
 
 
-def _adds(text: str, section: Loc) -> bool:
+def _is_increment(text: str, section: Loc) -> bool:
     """Whether a number such as ``+1`` stands among changes, where it means one more."""
     keys = section[-2:]
     is_by_day = keys[:1] == ("set",) and str(keys[-1]).endswith(".count")
     return text.startswith("+") and (keys[-1:] == ("set",) or "grid" in keys or is_by_day)
 
 
-def dotted(loc: Iterable[str | int]) -> str:
+def format_loc(loc: Iterable[str | int]) -> str:
     """Path of a location as messages and patches write it: names holding a dot or space are quoted."""
     path = ""
     for part in loc:
@@ -584,11 +609,11 @@ def dotted(loc: Iterable[str | int]) -> str:
     return path
 
 
-_LINE = re.compile(r"# Written by journeysim (\d+(?:\.\d+)*), RESULTS (\d+)")
+_WRITTEN_BY_LINE = re.compile(r"# Written by journeysim (\d+(?:\.\d+)*), RESULTS (\d+)")
 
 
 @dataclass(frozen=True)
-class Writer:
+class WriterVersion:
     """A version of journeysim and the number of its results, named in the first line of a kept scenario.
 
     The line is a comment, because versions that do not know a key refuse it.
@@ -598,24 +623,24 @@ class Writer:
     results: int
 
     @classmethod
-    def here(cls, results: int) -> Writer:
+    def here(cls, results: int) -> WriterVersion:
         """The version that is running."""
         return cls(metadata.version("journeysim"), results)
 
     @classmethod
-    def of(cls, text: str) -> Writer | None:
+    def of(cls, text: str) -> WriterVersion | None:
         """The version that wrote a text; None where it does not say."""
-        match = _LINE.match(text)
+        match = _WRITTEN_BY_LINE.match(text)
         return match and cls(match[1], int(match[2]))
 
     def signed(self, text: str) -> str:
         """A text whose first line says that this version wrote it."""
         return f"# Written by journeysim {self.version}, RESULTS {self.results}\n{text}"
 
-    def is_newer_than(self, other: Writer) -> bool:
+    def is_newer_than(self, other: WriterVersion) -> bool:
         """Whether it came after another version."""
-        return self._numbers > other._numbers or self.results > other.results
+        return self._version_parts > other._version_parts or self.results > other.results
 
     @property
-    def _numbers(self) -> list[int]:
+    def _version_parts(self) -> list[int]:
         return [int(number) for number in re.findall(r"\d+", self.version)]

@@ -37,15 +37,15 @@ from journeysim.tables import minute_meant
 from journeysim.units import show_end
 
 
-class Conflict(NamedTuple):
+class FieldConstraint(NamedTuple):
     """A rule for the values of one entry."""
 
-    is_broken: bool
+    is_violated: bool
     problem: str
     hint: str = ""
 
 
-class Strictly(BaseModel):
+class StrictModel(BaseModel):
     """Base of every model of the format: frozen, unknown keys refused."""
 
     model_config = ConfigDict(
@@ -61,15 +61,15 @@ class Strictly(BaseModel):
             )
             raise
 
-    def _conflicts(self) -> Iterable[Conflict]:
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
         """Rules for its values, which are right by themselves; the first that is broken is told."""
         return ()
 
     @model_validator(mode="after")
-    def _without_conflicts(self) -> Self:
-        for conflict in self._conflicts():
-            if conflict.is_broken:
-                raise fault(conflict.problem, conflict.hint)
+    def _check_constraints(self) -> Self:
+        for constraint in self._list_constraints():
+            if constraint.is_violated:
+                raise make_value_error(constraint.problem, constraint.hint)
         return self
 
 
@@ -79,25 +79,25 @@ _UNITS = (
     (60.0, "h hr hrs hour hours 小时 个小时"),
     (1440.0, "day days d 天"),
 )
-UNIT_MIN = {name: minutes for minutes, names in _UNITS for name in names.split()}
+MINUTES_PER_UNIT = {name: minutes for minutes, names in _UNITS for name in names.split()}
 """Minutes in each unit that a duration may carry."""
 
-DATA_UNIT_MIN = {"s": 1 / 60, "min": 1.0, "h": 60.0}
+MINUTES_PER_DATA_UNIT = {"s": 1 / 60, "min": 1.0, "h": 60.0}
 """Minutes in each unit that a column or list of plain numbers may have."""
 
-TAG_MARK = "\x00"
+TAG_PREFIX = "\x00"
 """Starts every tag of a union; no key of a document can start with it."""
 MAX_DURATION_MIN = 3660 * 1440.0
 MAX_NAME_LENGTH = 80
 MAX_KINDS = 50
 """Segments that a map has at most, and needs."""
-_LONGEST_GIVEN = MAX_NAME_LENGTH - len(" counters")
+_MAX_DERIVED_NAME_LENGTH = MAX_NAME_LENGTH - len(" counters")
 """Leaves room for the names of lines and groups that are made of it."""
 MAX_COUNT = 1_000_000
 RESERVED_NAMES = frozenset({"leave", "none", "other"})
 _WORKING_DAYS = "working days?|business days?|workdays?|个?工作日"
 DURATION_PATTERN = (
-    r"^\s*[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(" + "|".join([*UNIT_MIN, _WORKING_DAYS]) + r")\s*$"
+    r"^\s*[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(" + "|".join([*MINUTES_PER_UNIT, _WORKING_DAYS]) + r")\s*$"
 )
 TIME_PATTERN = r"^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$"
 
@@ -107,10 +107,10 @@ _DURATION = re.compile(
 _IN_WORKING_DAYS = re.compile(rf"([-+0-9.,\s]+)(?:{_WORKING_DAYS})\s*", re.IGNORECASE)
 _TIME = re.compile(r"([01][0-9]|2[0-3]):([0-5][0-9])|24:00", re.ASCII)
 
-_LIKE_A_TIME = re.compile(r"[0-9.:\uff1ahH\s]*")
+_TIME_LIKE = re.compile(r"[0-9.:\uff1ahH\s]*")
 
 
-def fault(problem: str, hint: str = "") -> PydanticCustomError:
+def make_value_error(problem: str, hint: str = "") -> PydanticCustomError:
     """Error for a pydantic validator: what is required, and how to mend it."""
     # Braces in the text would be read as places to fill in, so it goes in as one.
     return PydanticCustomError("journey", "{problem}", {"problem": problem, "hint": hint})
@@ -129,22 +129,26 @@ def parse_duration(value: object) -> float:
         The value is no duration, or its unit is missing or unknown.
     """
     if isinstance(value, bool) or not isinstance(value, str | int | float):
-        raise fault("a duration is required", "for example 6 min")
+        raise make_value_error("a duration is required", "for example 6 min")
     if as_calendar_days(value):
-        raise fault("only after can count working days", "write calendar days: 5 working days are 7 days")
-    match, meant = _DURATION.fullmatch(str(value)), duration_meant(value)
+        raise make_value_error(
+            "only after can count working days", "write calendar days: 5 working days are 7 days"
+        )
+    match, normalised = _DURATION.fullmatch(str(value)), normalise_duration(value)
     if match is None and isinstance(value, str):
-        if meant != value:
-            raise fault("a number with a decimal comma", filled("write {}", meant))
-        raise fault("a duration is required", "write a number and a unit: 90 s, 6 min, 2 h, 3 days")
+        if normalised != value:
+            raise make_value_error("a number with a decimal comma", filled("write {}", normalised))
+        raise make_value_error(
+            "a duration is required", "write a number and a unit: 90 s, 6 min, 2 h, 3 days"
+        )
     if match is None or match[2] == "":
-        raise fault("the unit is missing", filled("write {} (or s, h, days)", meant))
-    unit_min = UNIT_MIN.get(match[2].lower())
+        raise make_value_error("the unit is missing", filled("write {} (or s, h, days)", normalised))
+    unit_min = MINUTES_PER_UNIT.get(match[2].lower())
     if unit_min is None:
-        raise fault(filled("unknown unit {}", match[2]), "units are s, min, h, days")
+        raise make_value_error(filled("unknown unit {}", match[2]), "units are s, min, h, days")
     minutes = float(match[1]) * unit_min if unit_min >= 1 else float(match[1]) / 60
     if abs(minutes) > MAX_DURATION_MIN:
-        raise fault("a duration of at most ten years is required")
+        raise make_value_error("a duration of at most ten years is required")
     return minutes
 
 
@@ -157,19 +161,19 @@ def as_calendar_days(value: object) -> str | None:
 def is_duration(value: object) -> bool:
     """Return whether a value is a number with a known unit of time."""
     match = _DURATION.fullmatch(value) if isinstance(value, str) else None
-    return match is not None and match[2].lower() in UNIT_MIN
+    return match is not None and match[2].lower() in MINUTES_PER_UNIT
 
 
-def minutes_given(option: str, text: str, hint: str = "") -> float:
+def parse_duration_option(option: str, text: str, hint: str = "") -> float:
     """Minutes of a duration that somebody gave to an option of a command; `InputError` where it is none."""
     try:
         return parse_duration(text)
     except PydanticCustomError as error:
-        wrong = error.context or {}
-        raise InputError.at(option, wrong["problem"], text, wrong["hint"] or hint) from None
+        context = error.context or {}
+        raise InputError.at(option, context["problem"], text, context["hint"] or hint) from None
 
 
-def duration_meant(value: object) -> object:
+def normalise_duration(value: object) -> object:
     """The duration that is meant by 10 or 2,5 min, as a map has it; anything else as it is."""
     text = re.sub(r"(?<=\d),(?=\d)", ".", str(value)).strip()
     match = _DURATION.fullmatch(text)
@@ -183,32 +187,32 @@ def parse_time(value: object) -> int:
     match = _TIME.fullmatch(value) if isinstance(value, str) else None
     if match:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
-    meant = minute_meant(str(value)) if isinstance(value, str | float | int) else None
-    hint = "for example 09:00" if meant is None else filled("write {}", show_end(meant))
-    raise fault("a time of day HH:MM is required", hint)
+    normalised = minute_meant(str(value)) if isinstance(value, str | float | int) else None
+    hint = "for example 09:00" if normalised is None else filled("write {}", show_end(normalised))
+    raise make_value_error("a time of day HH:MM is required", hint)
 
 
-def is_like_a_time(key: str) -> bool:
+def is_time_like(key: str) -> bool:
     """Whether a key is meant as a time of day, rightly written or not; else it names days."""
-    return _LIKE_A_TIME.fullmatch(key) is not None or minute_meant(key) is not None
+    return _TIME_LIKE.fullmatch(key) is not None or minute_meant(key) is not None
 
 
-def show_duration(minutes: float) -> str:
+def format_map_duration(minutes: float) -> str:
     """A duration in minutes as a person would write it, such as ``6 min``."""
     return f"{minutes:.6g} min"
 
 
-def _only(
-    is_right: Callable[[Any], bool], problem: str, hint_for: Callable[[object], str] = lambda _: ""
+def _make_validator(
+    is_valid: Callable[[Any], bool], problem: str, hint_for: Callable[[object], str] = lambda _: ""
 ) -> Callable[[Any], Any]:
     """A validator that lets only some values pass."""
 
-    def passed(value: Any) -> Any:
-        if not is_right(value):
-            raise fault(problem, hint_for(value))
+    def validate(value: Any) -> Any:
+        if not is_valid(value):
+            raise make_value_error(problem, hint_for(value))
         return value
 
-    return passed
+    return validate
 
 
 def _is_number(value: object) -> bool:
@@ -224,34 +228,34 @@ def check_name(value: str) -> str:
         It is reserved, empty, too long, or holds what a path or a table cannot show.
     """
     if value in RESERVED_NAMES:
-        raise fault(filled("{} is a reserved name", value), "choose another name")
+        raise make_value_error(filled("{} is a reserved name", value), "choose another name")
     if not value or value != value.strip():
-        raise fault("a name must not start or end with a space")
+        raise make_value_error("a name must not start or end with a space")
     if len(value) > MAX_NAME_LENGTH:
-        raise fault(filled("a name has at most {} characters", MAX_NAME_LENGTH))
+        raise make_value_error(filled("a name has at most {} characters", MAX_NAME_LENGTH))
     if '"' in value or not value.isprintable():
-        raise fault("a name must not hold quotes, line breaks or control characters")
+        raise make_value_error("a name must not hold quotes, line breaks or control characters")
     return value
 
 
-def nearest_name(text: str) -> str:
+def sanitise_name(text: str) -> str:
     """A name that a map may have, as near as possible to one that a machine gave."""
-    plain = " ".join("".join(char if char.isprintable() and char != '"' else " " for char in text).split())
-    if len(plain) > _LONGEST_GIVEN:
-        half = _LONGEST_GIVEN // 2
-        plain = f"{plain[:half].rstrip()}…{plain[1 - half :].lstrip()}"
-    return plain.capitalize() if plain in RESERVED_NAMES else plain
+    cleaned = " ".join("".join(char if char.isprintable() and char != '"' else " " for char in text).split())
+    if len(cleaned) > _MAX_DERIVED_NAME_LENGTH:
+        half = _MAX_DERIVED_NAME_LENGTH // 2
+        cleaned = f"{cleaned[:half].rstrip()}…{cleaned[1 - half :].lstrip()}"
+    return cleaned.capitalize() if cleaned in RESERVED_NAMES else cleaned
 
 
-def _one_or_many(value: object) -> object:
+def _wrap_in_list(value: object) -> object:
     return [value] if isinstance(value, str) else value
 
 
-def _number_hint(value: object) -> str:
+def _build_number_hint(value: object) -> str:
     """The number that a text such as ``60%``, ``0,6``, ``1,200`` or ``25 EUR`` means."""
     if not isinstance(value, str):
         return ""
-    text = re.sub(r"(?<![\d.])([1-9]\d{0,2})((?:,\d{3})+)(?!\d)", _without_commas, normalize("NFKC", value))
+    text = re.sub(r"(?<![\d.])([1-9]\d{0,2})((?:,\d{3})+)(?!\d)", _strip_commas, normalize("NFKC", value))
     pattern = r"\s*(\d+)(?:[.,](\d+))?\s*(%?)\s*(?:[€$£¥人位个名台元]|[A-Z]{3}|people)?\s*"
     match = re.fullmatch(pattern, text)
     if match is None:
@@ -260,13 +264,13 @@ def _number_hint(value: object) -> str:
     return filled("write {:g}", number / 100 if match[3] else number)
 
 
-def _without_commas(match: re.Match[str]) -> str:
+def _strip_commas(match: re.Match[str]) -> str:
     return match[0].replace(",", "")
 
 
-def _count_hint(value: object) -> str:
+def _build_count_hint(value: object) -> str:
     """The same, if the number is whole."""
-    hint = _number_hint(value)
+    hint = _build_number_hint(value)
     return "" if "." in hint else hint
 
 
@@ -284,12 +288,15 @@ AnyDuration = Annotated[float, BeforeValidator(parse_duration), WithJsonSchema(_
 
 Duration = Annotated[
     AnyDuration,
-    AfterValidator(_only(lambda minutes: minutes >= 0, marked("a duration of 0 or more is required"))),
+    AfterValidator(
+        _make_validator(lambda minutes: minutes >= 0, marked("a duration of 0 or more is required"))
+    ),
 ]
 """Minutes, 0 or more; written with a unit."""
 
 PositiveDuration = Annotated[
-    AnyDuration, AfterValidator(_only(lambda minutes: minutes > 0, marked("a duration above 0 is required")))
+    AnyDuration,
+    AfterValidator(_make_validator(lambda minutes: minutes > 0, marked("a duration above 0 is required"))),
 ]
 """Minutes above 0; written with a unit."""
 
@@ -301,27 +308,29 @@ Number = Annotated[
     float,
     Strict(),
     AllowInfNan(False),
-    BeforeValidator(_only(_is_number, marked("a number is required"), _number_hint)),
+    BeforeValidator(_make_validator(_is_number, marked("a number is required"), _build_number_hint)),
 ]
-NotNegative = Annotated[Number, Field(ge=0, le=1e12)]
+NonNegative = Annotated[Number, Field(ge=0, le=1e12)]
 Positive = Annotated[Number, Field(gt=0, le=1e12)]
 Share = Annotated[Number, Field(ge=0, le=1)]
 WeekHours = Annotated[Number, Field(gt=0, le=168)]
 Factor = Annotated[Number, Field(ge=0.1, le=10)]
-_WHOLE = _only(
+_require_integer = _make_validator(
     lambda value: _is_number(value) and isinstance(value, int),
     marked("a whole number is required"),
-    _count_hint,
+    _build_count_hint,
 )
-Count = Annotated[int, Strict(), BeforeValidator(_WHOLE), Field(ge=0, le=MAX_COUNT)]
-PositiveCount = Annotated[int, Strict(), BeforeValidator(_WHOLE), Field(ge=1, le=MAX_COUNT)]
+Count = Annotated[int, Strict(), BeforeValidator(_require_integer), Field(ge=0, le=MAX_COUNT)]
+PositiveCount = Annotated[int, Strict(), BeforeValidator(_require_integer), Field(ge=1, le=MAX_COUNT)]
 MAX_PEOPLE = 10_000_000
-People = Annotated[int, Strict(), BeforeValidator(_WHOLE), Field(ge=1, le=MAX_PEOPLE)]
-Priority = Annotated[int, Strict(), BeforeValidator(_WHOLE), Field(ge=-1000, le=1000)]
-Truth = Annotated[
+PeopleCount = Annotated[int, Strict(), BeforeValidator(_require_integer), Field(ge=1, le=MAX_PEOPLE)]
+Priority = Annotated[int, Strict(), BeforeValidator(_require_integer), Field(ge=-1000, le=1000)]
+Boolean = Annotated[
     bool,
     Strict(),
-    BeforeValidator(_only(lambda value: isinstance(value, bool), marked("true or false is required"))),
+    BeforeValidator(
+        _make_validator(lambda value: isinstance(value, bool), marked("true or false is required"))
+    ),
 ]
 Text = Annotated[str, Strict(), Field(max_length=10_000)]
 
@@ -333,7 +342,7 @@ Id = Annotated[str, Strict(), AfterValidator(check_name), WithJsonSchema(_ID_SCH
 
 Names = Annotated[
     tuple[Name, ...],
-    BeforeValidator(_one_or_many),
+    BeforeValidator(_wrap_in_list),
     Field(min_length=1),
     WithJsonSchema({"anyOf": [_NAME_SCHEMA, {"type": "array", "items": _NAME_SCHEMA, "minItems": 1}]}),
 ]
@@ -341,7 +350,7 @@ Names = Annotated[
 
 
 @dataclass(frozen=True, eq=False)
-class ShortForm:
+class ShortFormSchema:
     """Lets an editor take a short form of a value, too."""
 
     schema: dict[str, Any]
@@ -352,26 +361,26 @@ class ShortForm:
         return {"anyOf": [self.schema, handler(schema)]}
 
 
-ONE_OR_MANY = (Field(min_length=1), BeforeValidator(_one_or_many), ShortForm(_NAME_SCHEMA))
+ONE_OR_MANY = (Field(min_length=1), BeforeValidator(_wrap_in_list), ShortFormSchema(_NAME_SCHEMA))
 """For a list that may be a single name."""
 
 
-class _Context(dict[str, Any]):
+class _ErrorContext(dict[str, Any]):
     """Hashable context of an error: types joined by ``|`` must be hashable."""
 
     __hash__ = object.__hash__  # type: ignore[assignment]
 
 
-def tag(name: str) -> Tag:
+def union_tag(name: str) -> Tag:
     """Tag of one form of a value that has several; messages leave it out of paths."""
-    return Tag(f"{TAG_MARK}{name}")
+    return Tag(f"{TAG_PREFIX}{name}")
 
 
 NO_WORDS = frozenset[str]()
-"""For `by_shape`, where no text is right."""
+"""For `discriminate_by_shape`, where no text is right."""
 
 
-def by_shape(
+def discriminate_by_shape(
     problem: str,
     hint: str = "",
     *,
@@ -391,17 +400,17 @@ def by_shape(
     numbers_as_text : a number is refused as a text is: it lacks a unit, or the ending that makes it a day.
     """
 
-    def shape(value: object) -> str:
+    def classify(value: object) -> str:
         name = "other"
         if isinstance(value, str):
             is_text = words is None or value in words
-            name = "text" if is_text else "number" if _number_hint(value) else "other"
+            name = "text" if is_text else "number" if _build_number_hint(value) else "other"
         elif isinstance(value, dict | BaseModel):
             # A model stands here when a map is written out again.
             keys = value if isinstance(value, dict) else type(value).model_fields
             if file_form and "file" in keys:
                 name = "file"
-            elif by_day and not all(is_like_a_time(str(key)) for key in keys):
+            elif by_day and not all(is_time_like(str(key)) for key in keys):
                 name = "days"
             else:
                 name = "mapping"
@@ -409,11 +418,11 @@ def by_shape(
             name = "list"
         elif isinstance(value, int | float) and not isinstance(value, bool):
             name = "text" if numbers_as_text else "number"
-        return TAG_MARK + name
+        return TAG_PREFIX + name
 
-    context = _Context(problem=problem, hint=hint)
+    context = _ErrorContext(problem=problem, hint=hint)
     return Discriminator(
-        shape, custom_error_type="journey", custom_error_message="{problem}", custom_error_context=context
+        classify, custom_error_type="journey", custom_error_message="{problem}", custom_error_context=context
     )
 
 
@@ -423,9 +432,9 @@ def _parse_date(value: object) -> date:
         with contextlib.suppress(ValueError):
             day = date.fromisoformat(value)
     if day is None:
-        raise fault("a date YYYY-MM-DD is required", "for example 2027-01-04")
+        raise make_value_error("a date YYYY-MM-DD is required", "for example 2027-01-04")
     if not 1900 <= day.year < 2200:
-        raise fault("a date from 1900 to 2199 is required")
+        raise make_value_error("a date from 1900 to 2199 is required")
     return day
 
 
@@ -435,8 +444,10 @@ DateText = Annotated[
 """A date, written YYYY-MM-DD."""
 
 MapOrFile = Annotated[
-    Annotated[Text, tag("text")] | Annotated[dict[str, Any], tag("mapping")],
-    by_shape("a map's file, or the map itself, is required", "for example ../journeys/city-branch.yaml"),
+    Annotated[Text, union_tag("text")] | Annotated[dict[str, Any], union_tag("mapping")],
+    discriminate_by_shape(
+        "a map's file, or the map itself, is required", "for example ../journeys/city-branch.yaml"
+    ),
 ]
 
 

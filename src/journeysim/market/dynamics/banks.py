@@ -44,7 +44,7 @@ from journeysim.experience import (
     sum_scores,
     with_withdrawals,
 )
-from journeysim.journey import Journey, valued_needs
+from journeysim.journey import Journey, flag_valued_needs
 from journeysim.market.customers.satisfaction import Visits, encode_visit_times
 from journeysim.market.customers.state import State
 from journeysim.market.dynamics.visit_demand import BranchDemand
@@ -270,8 +270,8 @@ class SimulatedBranch:
         """
         if id(journey) not in self._valued_needs_cache:
             baseline = journey if self.baseline is None else self.baseline.branch.journey
-            by_name = dict(zip(journey.needs, valued_needs(journey), strict=True))
-            by_name.update(zip(baseline.needs, valued_needs(baseline), strict=True))
+            by_name = dict(zip(journey.needs, flag_valued_needs(journey), strict=True))
+            by_name.update(zip(baseline.needs, flag_valued_needs(baseline), strict=True))
             self._valued_needs_cache[id(journey)] = np.array([by_name[need] for need in journey.needs])
         return self._valued_needs_cache[id(journey)]
 

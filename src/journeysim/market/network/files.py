@@ -12,7 +12,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.errors import Problem
-from journeysim.journey import Document, Loc, fault_problem, find_file
+from journeysim.journey import Document, Loc, data_fault_to_problem, find_data_file
 from journeysim.language import filled
 from journeysim.market.network.graph import Network, Nodes, build_network_from_pairs
 from journeysim.market.network.schema import NetworkForm, NodesForm
@@ -77,11 +77,11 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
         try:
             nodes, problems = _read_nodes(form.nodes, document)
         except DataFault as fault:
-            problems = [fault_problem(document, (*loc, "nodes"), fault)]
+            problems = [data_fault_to_problem(document, (*loc, "nodes"), fault)]
     try:
         edges, tie_problems = _read_ties(form, document, nodes)
     except DataFault as fault:
-        edges, tie_problems = None, [fault_problem(document, loc, fault)]
+        edges, tie_problems = None, [data_fault_to_problem(document, loc, fault)]
     return (None, [*tie_problems, *problems]) if problems else (edges, tie_problems)
 
 
@@ -95,7 +95,7 @@ def read_network(
     if edges.size > people:
         problem = filled("a network of at most {} people is required", people)
         fault = DataFault("file", problem, filled("{} people", edges.size))
-        return None, [fault_problem(document, loc, fault)]
+        return None, [data_fault_to_problem(document, loc, fault)]
     return edges.to_network(people), problems
 
 
@@ -103,7 +103,7 @@ def read_network(
 def _open_file(document: Document, name: str) -> Iterator[DataFile]:
     """Yield a data file from the scenario's folder, or one that is attached to the scenario in memory."""
     if name not in document.attached:
-        yield find_file(document, name)
+        yield find_data_file(document, name)
         return
     with tempfile.TemporaryDirectory(prefix="journeysim-") as folder:
         path = Path(folder, Path(name).name)

@@ -8,7 +8,15 @@ from typing import Annotated, Literal, Self
 from pydantic import Field, model_validator
 
 from journeysim.branch import RandomStreams
-from journeysim.journey import PositiveCount, Share, Strictly, Text, by_shape, fault, tag
+from journeysim.journey import (
+    PositiveCount,
+    Share,
+    StrictModel,
+    Text,
+    discriminate_by_shape,
+    make_value_error,
+    union_tag,
+)
 from journeysim.language import and_listed, filled
 from journeysim.market.network.graph import (
     DegreeStatistics,
@@ -25,7 +33,7 @@ MAX_MEAN_TIES = 1000
 _WEAK_SHARE = Field(0.0, description="Share of ties that are weak, drawn at random.", examples=[0.25])
 
 
-class GeneratedNetworkForm(Strictly):
+class GeneratedNetworkForm(StrictModel):
     """A network made by luck."""
 
     ties: Annotated[PositiveCount, Field(le=MAX_MEAN_TIES)] = Field(
@@ -35,7 +43,9 @@ class GeneratedNetworkForm(Strictly):
     @model_validator(mode="after")
     def _check_even(self) -> Self:
         if self.ties % 2:
-            raise fault("an even number of ties is required", filled("for example {}", self.ties + 1))
+            raise make_value_error(
+                "an even number of ties is required", filled("for example {}", self.ties + 1)
+            )
         return self
 
 
@@ -67,7 +77,7 @@ class BlocksForm(GeneratedNetworkForm):
     weak_share: Share = _WEAK_SHARE
 
 
-class NodesForm(Strictly):
+class NodesForm(StrictModel):
     """A table of the people in a network, with their bank and segment where these are known."""
 
     file: Text = Field(
@@ -87,7 +97,7 @@ class NodesForm(Strictly):
     )
 
 
-class NetworkForm(Strictly):
+class NetworkForm(StrictModel):
     """Who knows whom: exactly one of a kind of network and a file of ties."""
 
     small_world: SmallWorldForm | None = Field(
@@ -134,15 +144,17 @@ class NetworkForm(Strictly):
         networks = [name for name in NETWORK_FAMILIES if getattr(self, name) is not None]
         columns = [key for key, name in COLUMN_FIELDS.items() if getattr(self, name) is not None]
         if len(networks) > 1:
-            raise fault(filled("exactly one network is required, not {}", and_listed(networks)))
+            raise make_value_error(filled("exactly one network is required, not {}", and_listed(networks)))
         if columns and networks != ["file"]:
-            raise fault(
+            raise make_value_error(
                 filled("{} name columns of a file", and_listed(columns)), "for example file: data/ties.csv"
             )
         if networks != ["file"] and (self.nodes is not None or self.strong_from is not None):
-            raise fault("nodes and strong_from need a file of ties", "for example file: data/ties.csv")
+            raise make_value_error(
+                "nodes and strong_from need a file of ties", "for example file: data/ties.csv"
+            )
         if not networks:
-            raise fault(
+            raise make_value_error(
                 "a network is required", "for example {small_world: {ties: 16, rewire: 0.25}}, or none"
             )
         return self
@@ -168,8 +180,8 @@ NETWORK_FAMILIES = ("small_world", "scale_free", "blocks", "file")
 COLUMN_FIELDS = {"from": "from_", "to": "to", "strength": "strength"}
 
 NetworkChoice = Annotated[
-    Annotated[Literal["none"], tag("text")] | Annotated[NetworkForm, tag("mapping")],
-    by_shape(
+    Annotated[Literal["none"], union_tag("text")] | Annotated[NetworkForm, union_tag("mapping")],
+    discriminate_by_shape(
         "none or a network is required", "{small_world: {ties: 16, rewire: 0.25}}", words=frozenset({"none"})
     ),
 ]

@@ -22,19 +22,19 @@ from journeysim.journey import (
     Document,
     Id,
     Loc,
-    NotNegative,
+    NonNegative,
     Positive,
     Share,
-    Strictly,
+    StrictModel,
     Text,
-    by_shape,
-    dotted,
-    fault,
-    look_up,
-    problem_at,
-    required,
-    tag,
-    touches,
+    describe_requirement,
+    discriminate_by_shape,
+    format_loc,
+    get_nested,
+    make_problem,
+    make_value_error,
+    overlaps_any,
+    union_tag,
 )
 from journeysim.language import filled
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
@@ -43,8 +43,8 @@ Recovery = Literal["none", "unresolved", "slow", "fast"]
 
 UNKNOWN: Final = "unknown"
 ShareIfKnown = Annotated[
-    Annotated[Share, tag("number")] | Annotated[Literal["unknown"], tag("text")],
-    by_shape("a share or unknown is required", "for example 0.12", words=frozenset({UNKNOWN})),
+    Annotated[Share, union_tag("number")] | Annotated[Literal["unknown"], union_tag("text")],
+    discriminate_by_shape("a share or unknown is required", "for example 0.12", words=frozenset({UNKNOWN})),
 ]
 
 
@@ -52,20 +52,25 @@ def _refuse_nps_scale(value: object) -> object:
     """Refuse an NPS on its usual scale of -100 to 100, with the value to write instead."""
     if isinstance(value, int | float) and 1 < abs(value) <= 100:
         hint = filled("for an NPS of {:g}, write {:g}", value, value / 100)
-        raise fault("a number from -1 to 1 or unknown is required", hint)
+        raise make_value_error("a number from -1 to 1 or unknown is required", hint)
     return value
 
 
 MAX_SPREAD: Final = 3.0
 SpreadIfKnown = Annotated[
-    Annotated[NotNegative, Field(le=MAX_SPREAD), tag("number")] | Annotated[Literal["unknown"], tag("text")],
-    by_shape("a number from 0 to 3 or unknown is required", "for example 1", words=frozenset({UNKNOWN})),
+    Annotated[NonNegative, Field(le=MAX_SPREAD), union_tag("number")]
+    | Annotated[Literal["unknown"], union_tag("text")],
+    discriminate_by_shape(
+        "a number from 0 to 3 or unknown is required", "for example 1", words=frozenset({UNKNOWN})
+    ),
 ]
 
 ScoreIfKnown = Annotated[
-    Annotated[Score, BeforeValidator(_refuse_nps_scale), tag("number")]
-    | Annotated[Literal["unknown"], tag("text")],
-    by_shape("a number from -1 to 1 or unknown is required", "for example 0.33", words=frozenset({UNKNOWN})),
+    Annotated[Score, BeforeValidator(_refuse_nps_scale), union_tag("number")]
+    | Annotated[Literal["unknown"], union_tag("text")],
+    discriminate_by_shape(
+        "a number from -1 to 1 or unknown is required", "for example 0.33", words=frozenset({UNKNOWN})
+    ),
 ]
 
 
@@ -76,7 +81,7 @@ def _parse_range(value: object) -> tuple[float, float]:
     """Both ends of ``0.03 to 0.2``."""
     match = _RANGE.fullmatch(value) if isinstance(value, str) else None
     if match is None:
-        raise fault("a range is required", "for example 0.03 to 0.2")
+        raise make_value_error("a range is required", "for example 0.03 to 0.2")
     return float(match[1]), float(match[2])
 
 
@@ -101,7 +106,7 @@ MAX_UNCERTAIN_PARAMETERS = 16
 """Numbers of which worlds can be spread evenly."""
 
 
-class SatisfactionRules(Strictly):
+class SatisfactionRules(StrictModel):
     """How a visit's score moves the visitor's satisfaction."""
 
     first_visit: Share = Field(
@@ -115,7 +120,7 @@ class SatisfactionRules(Strictly):
     )
 
 
-class LoyaltyTierRules(Strictly):
+class LoyaltyTierRules(StrictModel):
     """The rungs of loyalty: satisfaction from which on each is reached."""
 
     enthusiast: Score = Field(description="Lowest satisfaction of enthusiasts.")
@@ -129,30 +134,30 @@ class LoyaltyTierRules(Strictly):
     )
 
 
-class StoryRules(Strictly):
+class StoryRules(StrictModel):
     """Who tells how many people."""
 
     good_above: Score = Field(description="A visit that scores more than this is good.")
     bad_below: Score = Field(description="A visit that scores less than this is bad.")
     probability: Share = Field(description="Chance that a customer tells anybody of a good or a bad visit.")
-    intensity: Annotated[NotNegative, Field(le=10)] = Field(
+    intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
         description="How much more often stronger experiences are told: `probability` is multiplied by "
         "(size of the score ÷ 0.5) to this power. 0 switches it off.",
     )
-    told_bad: NotNegative = Field(
+    told_bad: NonNegative = Field(
         description="Number of people whom a customer tells of a bad visit, on average over those who tell."
     )
-    told_good: NotNegative = Field(description="Number of people whom a customer tells of a good visit.")
+    told_good: NonNegative = Field(description="Number of people whom a customer tells of a good visit.")
     dispersion: Positive = Field(
         description="k of the negative binomial distribution; the smaller it is, the more is told by a few."
     )
-    relay: NotNegative = Field(
+    relay: NonNegative = Field(
         description="Number of people to whom a listener passes a story on, on average."
     )
 
 
-class ReputationRules(Strictly):
+class ReputationRules(StrictModel):
     """Effect of a story on those who hear it."""
 
     strong: Share = Field(description="Weight of one story from a strong tie.")
@@ -160,7 +165,7 @@ class ReputationRules(Strictly):
     fading: Share = Field(description="Share of what was heard that is forgotten each month.")
 
 
-class ResidualHarm(Strictly):
+class ResidualHarm(StrictModel):
     """Share of a bad visit's harm that is left after the bank's answer to the complaint."""
 
     none: Share = Field(description="No answer.")
@@ -169,7 +174,7 @@ class ResidualHarm(Strictly):
     fast: Share = Field(description="Resolved at once.")
 
 
-class ComplaintRules(Strictly):
+class ComplaintRules(StrictModel):
     """Consequences of a bad visit."""
 
     grumble: Share = Field(description="Share who only grumble to friends and family.")
@@ -187,7 +192,7 @@ class ComplaintRules(Strictly):
     lessons_most: Share = Field(description="Most that the bank learns from complaints in all.")
 
 
-class ChurnRules(Strictly):
+class ChurnRules(StrictModel):
     """Who leaves when: yearly hazards by reason."""
 
     per_year: ShareIfKnown = Field(
@@ -199,33 +204,33 @@ class ChurnRules(Strictly):
         description="Share of those who leave because of the service: waiting or indifferent staff. If "
         "given, the reasons are scaled to it, and just as many leave.",
     )
-    died: NotNegative = Field(description="Yearly hazard of death.")
-    moved: NotNegative = Field(description="Yearly hazard of moving away.")
-    other_relationships: NotNegative = Field(
+    died: NonNegative = Field(description="Yearly hazard of death.")
+    moved: NonNegative = Field(description="Yearly hazard of moving away.")
+    other_relationships: NonNegative = Field(
         description="Yearly hazard of leaving because of family, an employer or another contract."
     )
-    rival: NotNegative = Field(
+    rival: NonNegative = Field(
         description="Yearly hazard of being won over by a rival, while other banks are as attractive as "
         "usual."
     )
-    product: NotNegative = Field(description="Yearly hazard for each unit of remembered harm by the product.")
-    indifferent_staff: NotNegative = Field(
+    product: NonNegative = Field(description="Yearly hazard for each unit of remembered harm by the product.")
+    indifferent_staff: NonNegative = Field(
         description="Yearly hazard for each unit of remembered harm by indifferent staff."
     )
-    waiting: NotNegative = Field(description="Yearly hazard for each unit of remembered harm by waiting.")
-    heard: NotNegative = Field(description="Fall of the log hazard per unit of what was heard of the bank.")
+    waiting: NonNegative = Field(description="Yearly hazard for each unit of remembered harm by waiting.")
+    heard: NonNegative = Field(description="Fall of the log hazard per unit of what was heard of the bank.")
     usual_heard: Score = Field(
         description="What people usually hear of the bank; it leaves the hazards as they are."
     )
-    satisfied: NotNegative = Field(0.0, description="Fall of the log hazard per unit of satisfaction.")
+    satisfied: NonNegative = Field(0.0, description="Fall of the log hazard per unit of satisfaction.")
     usual_satisfied: Score = Field(0.0, description="Usual satisfaction; it leaves the hazards as they are.")
-    price: NotNegative = Field(
+    price: NonNegative = Field(
         0.0, description="Rise of the log hazard per unit by which the logarithm of the price rises."
     )
-    branch: NotNegative = Field(
+    branch: NonNegative = Field(
         0.0, description="Rise of the log hazard for customers whom the branch or its hours no longer suit."
     )
-    contagion: NotNegative = Field(
+    contagion: NonNegative = Field(
         description="Rise of the hazard for each friend or relative who left the bank lately."
     )
     contagion_strong: Positive = Field(
@@ -244,24 +249,24 @@ class ChurnRules(Strictly):
         "among new customers, divided by its mean. If given, the baseline's churn by tenure follows "
         "`per_year`, `newcomer` and this spread. `fit --customers` estimates all three.",
     )
-    pull: NotNegative = Field(
+    pull: NonNegative = Field(
         description=(
             "Rise of the log hazard of being won over per unit by which other banks become more attractive."
         )
     )
-    pull_if_satisfied: NotNegative = Field(
+    pull_if_satisfied: NonNegative = Field(
         description="How much more that is for each unit of satisfaction, as a share."
     )
 
 
-class BankChoiceRules(Strictly):
+class BankChoiceRules(StrictModel):
     """How people choose who look for a bank."""
 
     by_reputation: Share = Field(description="Share who choose the bank of which they have heard the best.")
     by_strength: Share = Field(description="Share who choose a bank for its size.")
     by_convenience: Share = Field(description="Share who choose the nearest bank.")
-    reputation: NotNegative = Field(description="Rise of utility per unit of what was heard of the bank.")
-    price: NotNegative = Field(
+    reputation: NonNegative = Field(description="Rise of utility per unit of what was heard of the bank.")
+    price: NonNegative = Field(
         0.0, description="Fall of utility per unit by which the logarithm of the price rises."
     )
     another_time: Share = Field(
@@ -271,7 +276,7 @@ class BankChoiceRules(Strictly):
     )
 
 
-class SurveyRules(Strictly):
+class SurveyRules(StrictModel):
     """Results of the bank's own survey on the baseline, to which the scale of satisfaction is then read."""
 
     satisfied: ShareIfKnown = Field(
@@ -282,15 +287,15 @@ class SurveyRules(Strictly):
     )
 
 
-class MoneyRules(Strictly):
+class MoneyRules(StrictModel):
     """Cost and worth of customers."""
 
-    acquisition: NotNegative = Field(description="Cost of winning a customer ÷ yearly cost of keeping one.")
+    acquisition: NonNegative = Field(description="Cost of winning a customer ÷ yearly cost of keeping one.")
     retention_share: Share = Field(description="Yearly cost of keeping a customer ÷ their margin.")
     served_share: Share = Field(
         description="Share of the margin that served cases earn; being a customer earns the rest."
     )
-    discount: NotNegative = Field(description="Yearly interest on money to come.")
+    discount: NonNegative = Field(description="Yearly interest on money to come.")
 
 
 class Behaviour(ExperienceRules):
@@ -366,7 +371,7 @@ def _check_sums(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem
         values = _get_numbers(document, loc, names, invalid)
         if values is not None and abs(sum(values) - 1) > SHARES_TOLERANCE:
             problem = filled("{} must sum to 1", ", ".join(names))
-            yield problem_at(
+            yield make_problem(
                 document, _locate_error(document, loc, names), problem, f"{sum(values):.6g}", key=True
             )
 
@@ -379,18 +384,18 @@ def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Proble
                 place = _locate_error(document, loc, (lower, upper), default=lower)
                 culprit = place[-1] if len(place) > len(loc) else lower
                 limit = upper if culprit == lower else lower
-                bound = look_up(document.data, (*loc, limit))
-                problem = filled("at least {} ({}) is required", dotted((*loc, limit)), show(bound))
+                bound = get_nested(document.data, (*loc, limit))
+                problem = filled("at least {} ({}) is required", format_loc((*loc, limit)), show(bound))
                 if limit == upper:
-                    problem = filled("at most {} ({}) is required", dotted((*loc, limit)), show(bound))
-                yield problem_at(document, place, problem, show(look_up(document.data, place)))
+                    problem = filled("at most {} ({}) is required", format_loc((*loc, limit)), show(bound))
+                yield make_problem(document, place, problem, show(get_nested(document.data, place)))
 
 
 def _check_below_one(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
     for loc in _BELOW_ONE_KEYS:
         values = _get_numbers(document, loc[:-1], (str(loc[-1]),), invalid)
         if values is not None and values[0] >= 1:
-            yield problem_at(document, loc, "a number below 1 is required", show(values[0]))
+            yield make_problem(document, loc, "a number below 1 is required", show(values[0]))
 
 
 def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
@@ -399,19 +404,21 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
     for name, ranges in uncertain.items() if isinstance(uncertain, dict) else ():
         for path, text in ranges.items() if isinstance(ranges, dict) else ():
             loc: Loc = ("worlds", name, path)
-            if touches(loc, invalid):
+            if overlaps_any(loc, invalid):
                 continue
             validator = _find_validator(path)
             if validator is None:
                 hint = filled("for example leaving.per_year, or of the map {}", ", ".join(MAP_FACTOR_PATHS))
-                yield problem_at(document, loc, "the path of a constant is required", path, hint, key=True)
+                yield make_problem(document, loc, "the path of a constant is required", path, hint, key=True)
                 continue
             for end in _parse_range(text):
                 try:
                     validator.validate_python(end)
                 except ValidationError as error:
-                    problem = filled("{} cannot be {:g}: {}", path, end, required(error.errors()[0]))
-                    yield problem_at(document, loc, problem, text)
+                    problem = filled(
+                        "{} cannot be {:g}: {}", path, end, describe_requirement(error.errors()[0])
+                    )
+                    yield make_problem(document, loc, problem, text)
                     break
 
 
@@ -443,10 +450,10 @@ def _get_numbers(
     """Values of several keys, None if one of them is missing or wrong in itself."""
     values = []
     for name in names:
-        value = look_up(document.data, (*loc, name))
+        value = get_nested(document.data, (*loc, name))
         if isinstance(value, bool) or not isinstance(value, int | float):
             return None
-        if touches((*loc, name), invalid):
+        if overlaps_any((*loc, name), invalid):
             return None
         values.append(float(value))
     return values

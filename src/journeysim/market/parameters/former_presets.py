@@ -15,7 +15,7 @@ from typing import Any
 
 from pydantic import BaseModel
 
-from journeysim.journey import Document, Loc, dotted, look_up, split_path
+from journeysim.journey import Document, Loc, format_loc, get_nested, split_path
 from journeysim.market.parameters.behaviour import MAX_UNCERTAIN_PARAMETERS, Behaviour
 
 METADATA_KEYS = frozenset({"behaviour", "description", "preset", "known"})
@@ -95,17 +95,17 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 
 def locate_effect_range(effect: Loc) -> Loc:
     """Return where a behaviour has the uncertainty range of one of the `ADDED_EFFECTS`."""
-    return "worlds", "word_of_mouth", dotted(effect)
+    return "worlds", "word_of_mouth", format_loc(effect)
 
 
 def with_added_effects(behaviour: Document, preset: Document) -> Document:
     """Give a whole behaviour the `ADDED_EFFECTS` that it lacks, with the values and ranges of ``preset``."""
     data, marks = deepcopy(behaviour.data), dict(behaviour.marks)
     for effect in ADDED_EFFECTS:
-        if look_up(data, effect) is not None:
+        if get_nested(data, effect) is not None:
             continue
         for loc in (effect, locate_effect_range(effect)):
-            section, value = look_up(data, loc[:-1]), look_up(preset.data, loc)
+            section, value = get_nested(data, loc[:-1]), get_nested(preset.data, loc)
             if isinstance(section, dict) and value is not None and loc[-1] not in section:
                 section[loc[-1]], marks[loc] = value, preset.marks[loc]
     return replace(behaviour, data=data, marks=marks)
@@ -132,15 +132,15 @@ def find_outdated_defaults(
     present: dict[Loc, FormerParameter] = {
         tuple(split_path(path)): former
         for path, former in FORMER_PARAMETERS.items()
-        if look_up(behaviour, split_path(path)) is not None
+        if get_nested(behaviour, split_path(path)) is not None
         and not (isinstance(known, list) and path in known)
     }
 
     def find_preset_values(results: int) -> frozenset[Loc]:
         former_values = {loc: former.get_value(results, number) for loc, former in present.items()}
-        today = {loc: look_up(preset, loc) for loc, value in former_values.items() if value is None}
+        today = {loc: get_nested(preset, loc) for loc, value in former_values.items() if value is None}
         return frozenset(
-            loc for loc, value in (former_values | today).items() if value == look_up(behaviour, loc)
+            loc for loc, value in (former_values | today).items() if value == get_nested(behaviour, loc)
         )
 
     if results is None:
@@ -177,8 +177,8 @@ def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, t
         data["worlds"] = {
             name: uncertain[name] for name in preset.data["worlds"] if name in uncertain
         } | uncertain
-    places = {loc: place for loc, place in preset.marks.items() if look_up(behaviour.data, loc) is None}
-    return replace(behaviour, data=data, marks={**places, **behaviour.marks}), tuple(map(dotted, missing))
+    places = {loc: place for loc, place in preset.marks.items() if get_nested(behaviour.data, loc) is None}
+    return replace(behaviour, data=data, marks={**places, **behaviour.marks}), tuple(map(format_loc, missing))
 
 
 def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> Iterator[Loc]:

@@ -25,17 +25,17 @@ from journeysim.journey import (
     Document,
     Loc,
     Patch,
-    dotted,
-    in_file_order,
-    look_up,
+    apply_patches,
+    convert_validation_error,
+    format_loc,
+    format_map_duration,
+    get_nested,
+    make_problem,
     parse_document,
     parse_duration,
-    patched_document,
-    patches_from,
-    problem_at,
-    problems_from,
-    read_named,
-    show_duration,
+    read_patches,
+    read_referenced_file,
+    sort_problems,
 )
 from journeysim.language import filled, marked
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, Behaviour, check_behaviour
@@ -123,7 +123,7 @@ def load_behaviour(value: Any = None, folder: str | Path | None = None) -> Loade
         Document(data, BEHAVIOUR_KEY, Path(folder) if folder is not None else None)
     )
     if source is None:
-        raise InputError(in_file_order(problems))
+        raise InputError(sort_problems(problems))
     return resolve_behaviour(source, problems=problems)
 
 
@@ -176,7 +176,7 @@ def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Pro
     the behaviour, None if there is none to be read; and what is wrong so far.
     """
     loc: Loc = (BEHAVIOUR_KEY,)
-    value = look_up(scenario.data, loc)
+    value = get_nested(scenario.data, loc)
     if loc in scenario.refused:
         # Reading the file has said what is wrong with it.
         return None, []
@@ -192,7 +192,7 @@ def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Pro
             return _build_source(scenario.part(loc), is_inline=True), []
         return _read_behaviour_choice(scenario, loc, value)
     problem = "a preset, a file or a mapping is required"
-    return None, [problem_at(scenario, loc, problem, show(value), filled("for example {}", DEFAULT_PRESET))]
+    return None, [make_problem(scenario, loc, problem, show(value), filled("for example {}", DEFAULT_PRESET))]
 
 
 def update_preset_values(scenario: Document) -> Document:
@@ -236,7 +236,7 @@ def resolve_behaviour(
     document, failed = source.base, False
     for patch in patches:
         try:
-            document = patched_document(document, (patch,), Behaviour)
+            document = apply_patches(document, (patch,), Behaviour)
         except InputError as error:
             failed = True
             mistakes += _prefix_paths(
@@ -248,7 +248,7 @@ def resolve_behaviour(
     try:
         behaviour = Behaviour.model_validate(document.data)
     except ValidationError as error:
-        format_problems = problems_from(error, document, Behaviour, _describe_preset_value)
+        format_problems = convert_validation_error(error, document, Behaviour, _describe_preset_value)
         wrong = frozenset(tuple(fault["loc"]) for fault in error.errors(include_url=False))
     else:
         wrong = frozenset()
@@ -258,7 +258,7 @@ def resolve_behaviour(
         (problem for problem in more if not failed or problem.file != source.base.file), source
     )
     if mistakes or behaviour is None:
-        raise InputError(in_file_order(mistakes))
+        raise InputError(sort_problems(mistakes))
     warnings = tuple(_prefix_paths(source.warnings, source))
     return LoadedBehaviour(behaviour, document, source.base, source.text, source.preset, warnings)
 
@@ -290,7 +290,7 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
 
 def _describe_preset_value(loc: Loc) -> str:
     """Say what the default preset has where a key is missing."""
-    value = look_up(load_preset(DEFAULT_PRESET).data, loc)
+    value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
         return filled("a preset with `set` beside it needs only what differs")
     return filled("{} has {}: {}", DEFAULT_PRESET, loc[-1], show(value))
@@ -310,27 +310,29 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
     preset, problems, warnings = data.get("preset") or _find_preset_by_title(data.get(BEHAVIOUR_KEY)), [], []
     if preset not in PRESETS:
         hint = nearest(str(preset), PRESETS)
-        problems.append(problem_at(document, ("preset",), "unknown preset", show(preset), hint))
+        problems.append(make_problem(document, ("preset",), "unknown preset", show(preset), hint))
         preset = DEFAULT_PRESET
-    removed = [loc for loc in find_unknown_keys(data, Behaviour) if find_replacement(dotted(loc))]
-    chosen = [loc for loc in removed if look_up(data, loc) not in FORMER_PARAMETERS[dotted(loc)].values]
+    removed = [loc for loc in find_unknown_keys(data, Behaviour) if find_replacement(format_loc(loc))]
+    chosen = [
+        loc for loc in removed if get_nested(data, loc) not in FORMER_PARAMETERS[format_loc(loc)].values
+    ]
     problems += [
-        problem_at(
+        make_problem(
             document,
             loc,
             _REMOVED_MESSAGE,
-            show(look_up(data, loc)),
-            filled("now {}", find_replacement(dotted(loc))),
+            show(get_nested(data, loc)),
+            filled("now {}", find_replacement(format_loc(loc))),
         )
         for loc in chosen
     ]
-    left_out = [dotted(loc) for loc in removed if loc not in chosen]
+    left_out = [format_loc(loc) for loc in removed if loc not in chosen]
     if left_out:
         problem = filled(
             "constants that no longer exist are left out, because they had the preset's values: {}",
             _format_paths(left_out),
         )
-        warnings.append(problem_at(document, (), problem))
+        warnings.append(make_problem(document, (), problem))
     known = data.get("known")
     entered = frozenset(known) if isinstance(known, list) else _find_entered_parameters(data)
     base = _read_preset(preset).base
@@ -345,17 +347,17 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
     missing = tuple(path for path in missing if MODEL_PATH_PREFIX not in path)
     if missing and "preset" not in data:
         problem = filled("taken from today's preset {}: {}", preset, _format_paths(missing))
-        warnings.append(problem_at(document, (), problem))
+        warnings.append(make_problem(document, (), problem))
     return BehaviourSource(complete, (), text, is_inline, preset, entered, tuple(warnings), tuple(problems))
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
     """Return the `ADDED_EFFECTS` that the user has entered, even with the value of the other preset."""
     return frozenset(
-        dotted(loc)
+        format_loc(loc)
         for loc in ADDED_EFFECTS
-        if (value := look_up(data, loc)) is not None
-        and not (has_all_sections(data) and value == look_up(preset.data, loc))
+        if (value := get_nested(data, loc)) is not None
+        and not (has_all_sections(data) and value == get_nested(preset.data, loc))
     )
 
 
@@ -368,10 +370,10 @@ def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
             path = (*loc, key)
             if isinstance(value, dict):
                 yield from find_entered(value, path)
-            elif value not in [look_up(preset, path) for preset in presets]:
-                former = FORMER_PARAMETERS.get(dotted(path))
+            elif value not in [get_nested(preset, path) for preset in presets]:
+                former = FORMER_PARAMETERS.get(format_loc(path))
                 if former is None or value not in former.values:
-                    yield dotted(path)
+                    yield format_loc(path)
 
     return frozenset(find_entered(data, ()))
 
@@ -396,7 +398,7 @@ def _read_behaviour_choice(
 ) -> tuple[BehaviourSource | None, list[Problem]]:
     """Find what a mapping ``{preset | file, set}`` names."""
     problems = [
-        problem_at(scenario, (*loc, key), "unknown key", "", nearest(key, _CHOICE_KEYS), key=True)
+        make_problem(scenario, (*loc, key), "unknown key", "", nearest(key, _CHOICE_KEYS), key=True)
         for key in value
         if key not in _CHOICE_KEYS
     ]
@@ -404,20 +406,20 @@ def _read_behaviour_choice(
     if not isinstance(changes, dict):
         problem = "a mapping of paths to values is required"
         hint = "for example {telling.told_bad: 12}"
-        problems.append(problem_at(scenario, (*loc, "set"), problem, show(changes), hint))
+        problems.append(make_problem(scenario, (*loc, "set"), problem, show(changes), hint))
     if "preset" in value and "file" in value:
-        problems.append(problem_at(scenario, (*loc, "file"), "a preset or a file, not both", key=True))
+        problems.append(make_problem(scenario, (*loc, "file"), "a preset or a file, not both", key=True))
     key = "file" if "file" in value else "preset"
     name = value.get(key, DEFAULT_PRESET)
     if not isinstance(name, str):
         problem = "a file is required" if key == "file" else "a preset's name is required"
-        problems.append(problem_at(scenario, (*loc, key), problem, show(name)))
+        problems.append(make_problem(scenario, (*loc, key), problem, show(name)))
         return None, problems
     source, more = _read_preset_or_file(
         scenario, (*loc, key) if key in value else loc, name, is_file=key == "file"
     )
     if source is not None:
-        source = replace(source, patches=tuple(patches_from(scenario, (*loc, "set"))))
+        source = replace(source, patches=tuple(read_patches(scenario, (*loc, "set"))))
     return source, problems + more
 
 
@@ -430,14 +432,14 @@ def _read_preset_or_file(
             return _read_preset(name), []
         hint = nearest(name, PRESETS)
         return None, [
-            problem_at(scenario, loc, "unknown preset", show(name), filled("{} A file ends in .yaml", hint))
+            make_problem(scenario, loc, "unknown preset", show(name), filled("{} A file ends in .yaml", hint))
         ]
-    document, problems = read_named(scenario, loc, name)
+    document, problems = read_referenced_file(scenario, loc, name)
     if document is None:
         return None, problems
     for kind in ("scenario", "journey"):
         if isinstance(document.data, dict) and kind in document.data:
-            return None, [problem_at(scenario, loc, "a behaviour is required", f"a {kind}: {name}")]
+            return None, [make_problem(scenario, loc, "a behaviour is required", f"a {kind}: {name}")]
     return _build_source(document, text=_read_text((scenario.folder or Path()) / name)), problems
 
 
@@ -514,9 +516,9 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
         }
         default = load_preset(DEFAULT_PRESET)  # where switched-off effects come from
         preset_sources |= {
-            dotted(loc): find_parameter_sources(default)[dotted(loc)]
+            format_loc(loc): find_parameter_sources(default)[format_loc(loc)]
             for loc in ADDED_EFFECTS
-            if dotted(loc) in taken and loaded.base.where(loc).file == default.base.file
+            if format_loc(loc) in taken and loaded.base.where(loc).file == default.base.file
         }
         return {path: preset_sources[path] for path in taken} | parse_source_comments(
             loaded.base, loaded.text
@@ -568,10 +570,10 @@ def parse_source_comments(document: Document, text: str) -> dict[str, str]:
     lines = text.splitlines()
     comments: dict[str, str] = {}
     for loc in document.marks:
-        if loc and not isinstance(look_up(document.data, loc), dict | list):
+        if loc and not isinstance(get_nested(document.data, loc), dict | list):
             comment = _read_comment(document, loc, lines) or _read_comment(document, loc[:-1], lines)
             if comment:
-                comments[dotted(loc)] = comment
+                comments[format_loc(loc)] = comment
     return comments
 
 
@@ -581,7 +583,11 @@ def _iter_parameters(model: BaseModel, loc: Loc) -> Iterator[tuple[str, float | 
         if isinstance(value, BaseModel):
             yield from _iter_parameters(value, (*loc, name))
         elif loc or name not in {*METADATA_KEYS, "worlds"}:
-            yield dotted((*loc, name)), show_duration(value) if _is_duration(field) else value, field
+            yield (
+                format_loc((*loc, name)),
+                format_map_duration(value) if _is_duration(field) else value,
+                field,
+            )
 
 
 def _is_duration(field: FieldInfo) -> bool:

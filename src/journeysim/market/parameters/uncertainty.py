@@ -15,7 +15,7 @@ import numpy as np
 from pydantic import BaseModel
 
 from journeysim.branch import DrawId, RandomStreams
-from journeysim.journey import Distribution, Journey, scaled_distribution
+from journeysim.journey import Distribution, Journey, scale_distribution
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
 
@@ -230,7 +230,7 @@ def _scale_durations(distribution: Distribution, data: dict[str, Any], factor: f
     """A distribution with its durations multiplied; observed ones are as they were."""
     if factor == 1 or any(part.empirical is not None for _, part in distribution.walk()):
         return distribution
-    return Distribution.model_validate(scaled_distribution(distribution, data, factor))
+    return Distribution.model_validate(scale_distribution(distribution, data, factor))
 
 
 def _replace_values(model: Model, changes: Mapping[str, float]) -> Model:

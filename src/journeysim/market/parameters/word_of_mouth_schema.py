@@ -10,19 +10,19 @@ from journeysim.journey import (
     Count,
     DateText,
     Id,
-    NotNegative,
+    NonNegative,
     Positive,
     PositiveCount,
     Share,
-    Strictly,
-    fault,
+    StrictModel,
+    make_value_error,
 )
 from journeysim.journey.yaml.scalars import Number
 
 _MAX_MONTHS = 600
 
 
-class ThresholdForm(Strictly):
+class ThresholdForm(StrictModel):
     """Complex contagion: people believe a story only when several different people have said the same."""
 
     contacts: PositiveCount = Field(
@@ -48,7 +48,7 @@ class ThresholdForm(Strictly):
     )
 
 
-class ReviewsForm(Strictly):
+class ReviewsForm(StrictModel):
     """A public star rating for each bank, which people see when they choose a bank."""
 
     rating: Annotated[Number, Field(ge=1, le=5)] | None = Field(
@@ -74,7 +74,7 @@ class ReviewsForm(Strictly):
         "unless you enter a value.",
         examples=[12],
     )
-    per_star: NotNegative = Field(
+    per_star: NonNegative = Field(
         0.25,
         description="Rise in the log odds of being chosen for each star, among people who choose by "
         "reputation. The default is an assumption, and is sampled unless you enter a value.",
@@ -82,7 +82,7 @@ class ReviewsForm(Strictly):
     )
 
 
-class WordOfMouthForm(Strictly):
+class WordOfMouthForm(StrictModel):
     """How stories about banks spread."""
 
     model: Literal["cascade", "threshold", "well_mixed", "none"] = Field(
@@ -102,13 +102,15 @@ class WordOfMouthForm(Strictly):
     @classmethod
     def _check_model(cls, model: object) -> object:
         if model == "reviews":
-            raise fault("reviews are added to a model", "write reviews: {} in place of model: reviews")
+            raise make_value_error(
+                "reviews are added to a model", "write reviews: {} in place of model: reviews"
+            )
         return model
 
     @model_validator(mode="after")
     def _check_threshold(self) -> Self:
         if self.threshold is not None and self.model != "threshold":
-            raise fault("threshold has no effect with this model", "write model: threshold")
+            raise make_value_error("threshold has no effect with this model", "write model: threshold")
         return self
 
     @property
@@ -119,7 +121,7 @@ class WordOfMouthForm(Strictly):
         return {key: form for key, form in sections.items() if form is not None}
 
 
-class EventForm(Strictly):
+class EventForm(StrictModel):
     """A story that becomes public on a date, such as a viral video, and is retold from month to month."""
 
     date: DateText = Field(description="The day on which it appears.", examples=["2027-03-10"])
@@ -147,10 +149,10 @@ NEUTRAL_EFFECT_SIZES = {"churn": 1.0, "win_back": 0.0, "referral": 0.0, "stars":
 _DEFAULT_REFERRED_CHURN = 0.82
 
 
-class Programme(Strictly):
+class Programme(StrictModel):
     """A retention or marketing programme of our bank alone. It has exactly one effect."""
 
-    churn: NotNegative | None = Field(
+    churn: NonNegative | None = Field(
         None,
         description="Factor on the hazard of leaving for another bank, for example through onboarding.",
         examples=[0.6],
@@ -171,7 +173,7 @@ class Programme(Strictly):
         description="Months after leaving at which `win_back` contacts a customer; 0 is before they leave.",
         examples=[3],
     )
-    referred_churn: NotNegative = Field(
+    referred_churn: NonNegative = Field(
         _DEFAULT_REFERRED_CHURN,
         description="Factor on the hazard of leaving for another bank of the customers whom `referral` wins. "
         "The default is 18% less churn (Schmitt, Skiera & Van den Bulte 2011).",
@@ -195,7 +197,7 @@ class Programme(Strictly):
     until: DateText | None = Field(
         None, description="A day in the programme's last month.", examples=["2027-05-31"]
     )
-    cost_each: NotNegative = Field(
+    cost_each: NonNegative = Field(
         0.0,
         description="Cost for each customer and month (`churn`), customer contacted (`win_back`), referred "
         "customer (`referral`) or review (`stars`).",
@@ -205,15 +207,15 @@ class Programme(Strictly):
     @model_validator(mode="after")
     def _check_effect(self) -> Self:
         if sum(getattr(self, name) is not None for name in NEUTRAL_EFFECT_SIZES) != 1:
-            raise fault("exactly one of churn, win_back, referral and stars is required")
+            raise make_value_error("exactly one of churn, win_back, referral and stars is required")
         if self.after_months and self.win_back is None:
-            raise fault("after_months has no effect without win_back")
+            raise make_value_error("after_months has no effect without win_back")
         if self.up_to_stars != 5 and self.stars is None:
-            raise fault("up_to_stars has no effect without stars")
+            raise make_value_error("up_to_stars has no effect without stars")
         if self.referred_churn != _DEFAULT_REFERRED_CHURN and self.referral is None:
-            raise fault("referred_churn has no effect without referral")
+            raise make_value_error("referred_churn has no effect without referral")
         if self.from_ is not None and self.until is not None and self.until < self.from_:
-            raise fault("until is earlier than from", "swap the two dates")
+            raise make_value_error("until is earlier than from", "swap the two dates")
         return self
 
     @property

@@ -9,7 +9,7 @@ from math import ceil
 import numpy as np
 
 from journeysim.branch import CaseTotals, count_warm_up_days
-from journeysim.journey import Journey, has_values
+from journeysim.journey import Journey, has_outcome_values
 from journeysim.market.customers.state import OURS
 from journeysim.market.projection.money import NPV_MONTHS, RECENT_MONTHS, extrapolate_amounts
 from journeysim.market.settings import MONTHS_PER_YEAR, Market
@@ -72,7 +72,7 @@ def has_unsettled_cases(option: Market, baseline: Market) -> bool:
     a single wave of successes, which must not be carried forward as a monthly gain.
     """
     maps = (*_iter_maps(option, OURS), *_iter_maps(baseline, OURS))
-    if option is baseline or not any(has_values(each) or _has_step_costs(each) for each in maps):
+    if option is baseline or not any(has_outcome_values(each) or _has_step_costs(each) for each in maps):
         return False
     months = ceil(max(map(count_warm_up_days, maps)) / _DAYS_PER_MONTH)
     has_period = any(branch.period is not None for branch in option.banks[OURS].branches)

@@ -20,10 +20,10 @@ from journeysim.journey import (
     LEAVE,
     Journey,
     Touchpoint,
-    arrival_mix,
-    expected_case_states,
-    routing_matrix,
-    shares_of,
+    build_routing_matrix,
+    compute_arrival_mix,
+    compute_case_state_steps,
+    to_target_shares,
 )
 from journeysim.running import of_each, steps_of_branch, without_each
 from journeysim.units import FloatArray
@@ -78,12 +78,12 @@ def plan_of(journey: Journey) -> tuple[dict[str, Planned], tuple[Route, ...]]:
 
     Notes
     -----
-    Assumption, as of `expected_case_visits`: nobody balks, reneges or is rejected, and no rule with
+    Assumption, as of `compute_case_steps`: nobody balks, reneges or is rejected, and no rule with
     ``waited_over`` holds. Numbers are per visit; where a case goes on on later days, each contact is a visit.
     """
-    names, mix = list(journey.touchpoints), arrival_mix(journey).ravel()
+    names, mix = list(journey.touchpoints), compute_arrival_mix(journey).ravel()
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
-    states = expected_case_states(journey) * mix
+    states = compute_case_state_steps(journey) * mix
     totals = states[: len(names)] + states[len(names) :]
     steps = totals.sum(axis=1)
     # Those who come only at times go on like the average customer.
@@ -95,7 +95,7 @@ def plan_of(journey: Journey) -> tuple[dict[str, Planned], tuple[Route, ...]]:
         """Share of the steps at each touchpoint that lead to each other one, also to later ``contacts``."""
         by_state = np.zeros((len(states), len(states)))
         for at, kind in enumerate(kinds):
-            by_state += weights[:, [at]] * routing_matrix(journey, *kind, contacts=contacts)
+            by_state += weights[:, [at]] * build_routing_matrix(journey, *kind, contacts=contacts)
         return np.asarray(by_state.reshape(2, len(names), 2, len(names)).sum(axis=(0, 2)))
 
     onward, in_case = shares(False), shares(True)
@@ -140,7 +140,7 @@ def _occasional_targets(point: Touchpoint) -> list[str]:
         for target, share in rule.targets
         if share > 0
     ]
-    gave_up = [target for target, share in shares_of(point.if_reneged) if share > 0]
+    gave_up = [target for target, share in to_target_shares(point.if_reneged) if share > 0]
     return [point.if_balked, *gave_up, point.if_rejected, *after_waits]
 
 
@@ -207,7 +207,7 @@ def unserved_by_touchpoint(
         goals = (point.if_balked, point.if_reneged, point.if_rejected, LEAVE)
         fraction = sum(
             values.get(MetricKey("touchpoint", name, f"{outcome}_fraction"), 0.0)
-            * sum(share * stays_unserved[target] for target, share in shares_of(goal))
+            * sum(share * stays_unserved[target] for target, share in to_target_shares(goal))
             for outcome, goal in zip(_UNSERVED, goals, strict=True)
         )
         steps = values.get(MetricKey("touchpoint", name, "visits_per_day"), 0.0)

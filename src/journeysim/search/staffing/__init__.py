@@ -3,7 +3,7 @@
 Owns the targets, the kinds of days, the shifts that may be worked, and the search.
 """
 
-from journeysim.journey import Lack
+from journeysim.journey import RosterViolation
 from journeysim.search.staffing.curves import MoreHours, late_hours
 from journeysim.search.staffing.roster_problem import Illness, Plan, Staffing
 from journeysim.search.staffing.search import staff
@@ -11,6 +11,15 @@ from journeysim.search.staffing.shifts import KindOfDay, ShiftRule, kinds_of_day
 from journeysim.search.staffing.targets import Target
 
 __all__ = [
-    "Illness", "KindOfDay", "Lack", "MoreHours", "Plan", "ShiftRule", "Staffing", "Target", "kinds_of_days",
-    "late_hours", "staff",
+    "Illness",
+    "KindOfDay",
+    "MoreHours",
+    "Plan",
+    "RosterViolation",
+    "ShiftRule",
+    "Staffing",
+    "Target",
+    "kinds_of_days",
+    "late_hours",
+    "staff",
 ]  # fmt: skip

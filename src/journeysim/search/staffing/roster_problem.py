@@ -20,20 +20,20 @@ from journeysim.answer import Run, estimate_document
 from journeysim.branch import compute_weekly_paid_hours
 from journeysim.errors import InputError, nearest
 from journeysim.journey import (
-    MOST_DAYS,
+    MAX_WORKDAYS_PER_WEEK,
+    DailyWork,
     Journey,
-    Lack,
+    RosterViolation,
     Span,
-    Work,
     WorkByName,
-    days_and_hours_due,
-    first_of_week,
-    path_of,
-    unplanned_hours,
-    weekdays_named,
-    work_on,
-    works_by_name,
-    written_dates,
+    collect_work_by_name,
+    compute_unplanned_hours,
+    compute_work_due,
+    find_rostered_dates,
+    find_week_start,
+    join_path,
+    list_daily_work,
+    parse_weekdays,
 )
 from journeysim.language import marked
 from journeysim.search.ranking import folder_document
@@ -78,7 +78,7 @@ class Plan:
 
     rosters: Mapping[str, Roster] = field(default_factory=dict)  # people by shift, by name of the kind of day
     works: Works = field(default_factory=dict)
-    lacks: tuple[Lack, ...] = ()  # what cannot be held
+    lacks: tuple[RosterViolation, ...] = ()  # what cannot be held
     # share by which a better one might be cheaper, rules and customers counted; 0: next to nothing
     gap: float = 0.0
 
@@ -183,7 +183,7 @@ class Illness:
         others = absent.get(day, ())
         if isinstance(others, int):  # a number of people, and not who
             day, others = f"{day}..{day}", ()
-        return journey.patched({path_of("staff", group, "absent", day): sorted({*others, self.name})})
+        return journey.patched({join_path("staff", group, "absent", day): sorted({*others, self.name})})
 
     def able_to_help(self, journey: Journey, workers: Iterable[Worker], before: Plan) -> list[Worker]:
         """Who may be asked to work on that date: nobody who works on five others of that week."""
@@ -191,7 +191,8 @@ class Illness:
         return [
             replace(worker, most_days=1, hours=None)
             for worker in workers
-            if (self.day.isoformat(), worker.name) in before.works or days[worker.name] < MOST_DAYS
+            if (self.day.isoformat(), worker.name) in before.works
+            or days[worker.name] < MAX_WORKDAYS_PER_WEEK
         ]
 
 
@@ -225,9 +226,9 @@ def workers_on(
 ) -> tuple[Worker, ...]:
     """Everybody with a name in some groups, and what they may work on the dates that are planned."""
     planned = {day: kind for kind in kinds for day in kind.dates}
-    first = first_of_week(planned)
-    dates = {*written_dates(journey, first - _WEEKS_IN_TURN * _WEEK, max(planned) + 2 * _DAY)}
-    known = works_by_name(journey, sorted(dates | {*_week_from(first)} if rules.ill else dates))
+    first = find_week_start(planned)
+    dates = {*find_rostered_dates(journey, first - _WEEKS_IN_TURN * _WEEK, max(planned) + 2 * _DAY)}
+    known = collect_work_by_name(journey, sorted(dates | {*_week_from(first)} if rules.ill else dates))
     people = _PeopleOfWeek(journey, planned, frozenset(groups), rules, known, first)
     workers = [
         people.worker(name, group)
@@ -267,7 +268,7 @@ class _PeopleOfWeek:
                 if now and now.group in self.groups and window[0] <= now.start and now.end <= window[1]:
                     shifts |= {now}
                 shifts_on[kind.name] = frozenset(shifts)
-        days, hours = days_and_hours_due(journey, name, self.first, self.planned, self.known)
+        days, hours = compute_work_due(journey, name, self.first, self.planned, self.known)
         stands = any(members.is_planned(journey.calendar, day) for day in self.planned)
         past = [
             (day.weekday() == SATURDAY, is_late(work.spans[-1][1], opened.close_min))
@@ -288,7 +289,7 @@ class _PeopleOfWeek:
             before=before if rules.ill or (stands and not rules.anew) else None,
         )
 
-    def _window_on(self, name: str, day: date, beside: Mapping[date, Work]) -> Span:
+    def _window_on(self, name: str, day: date, beside: Mapping[date, DailyWork]) -> Span:
         """From when to when somebody can work on a date, rested from the day before and for the day after."""
         begin, end = self.journey.people[name].window_on(self.journey.calendar, day)
         rest = int(self.journey.rules.rest)
@@ -322,7 +323,7 @@ def works_on(journey: Journey, dates: Iterable[date]) -> Plan:
     for day in dates:
         roster = rosters[day.isoformat()] = Counter()
         people = [name for name, group in journey.staff.items() if group.kind == "person"]
-        for work in (work for group in people for work in work_on(journey, group, day)):
+        for work in (work for group in people for work in list_daily_work(journey, group, day)):
             shift = _shift_of(work)
             roster[shift] += 1
             if isinstance(work.person, str):
@@ -330,7 +331,7 @@ def works_on(journey: Journey, dates: Iterable[date]) -> Plan:
     return Plan(rosters, works)
 
 
-def _shift_of(work: Work) -> Shift:
+def _shift_of(work: DailyWork) -> Shift:
     """What somebody does on a day as a shift with one break."""
     start, end = work.spans[0][0], work.spans[-1][1]
     pause = (work.spans[0][1], work.spans[1][0]) if len(work.spans) > 1 else (end, end)
@@ -439,7 +440,11 @@ class Staffing:
         """Hours of the week for which contracts pay though nobody is planned, today and with these shifts."""
         dates = [kind.dates[0] for kind in self.kinds if self.by_date]
         before, after = (option.journey for option in self.run.scenario.options[:2])
-        return (unplanned_hours(before, dates), unplanned_hours(after, dates)) if dates else (0.0, 0.0)
+        return (
+            (compute_unplanned_hours(before, dates), compute_unplanned_hours(after, dates))
+            if dates
+            else (0.0, 0.0)
+        )
 
     def _paid_hours(self, option: str) -> dict[str, float]:
         today = self.run.scenario.baseline_option
@@ -452,7 +457,7 @@ class Staffing:
             WEEKDAYS[day]: self.rosters[kind.name]
             for kind in self.kinds
             if not kind.beside
-            for day in sorted(weekdays_named(kind.name) or {kind.dates[0].weekday()})
+            for day in sorted(parse_weekdays(kind.name) or {kind.dates[0].weekday()})
         }
 
     def people_needed(self, hours_a_week: float) -> dict[str, int]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from journeysim.errors import InputError, Problem, nearest, refuse
-from journeysim.journey import Journey, courtesies, minutes_given
+from journeysim.journey import Journey, find_skippable_touchpoints, parse_duration_option
 from journeysim.language import filled, marked
 from journeysim.statistics import Estimate
 
@@ -62,7 +62,7 @@ def parse_target(text: str) -> Target:
     if match is None:
         problem = "a share of customers and the wait that is in time are required"
         raise InputError.at("--target", problem, text, _HINT)
-    limit_min, share = minutes_given("--target", match["limit"]), float(match["share"]) / 100
+    limit_min, share = parse_duration_option("--target", match["limit"]), float(match["share"]) / 100
     if not 0 < share < 1 or limit_min < 0:
         # No number of people can serve every customer in time.
         problem = "a share above 0% and below 100%, and a wait of 0 or more, are required"
@@ -100,7 +100,10 @@ def never_left(journey: Journey) -> dict[str, bool]:
     rules = [rule for point in journey.touchpoints.values() for rule in point.next if rule.keep_server]
     waited_for = {name for rule in rules for name, _ in rule.targets}
     windows = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
-    return {name: name in waited_for for name in (windows - courtesies(journey.touchpoints)) | waited_for}
+    return {
+        name: name in waited_for
+        for name in (windows - find_skippable_touchpoints(journey.touchpoints)) | waited_for
+    }
 
 
 def targets_of(journey: Journey, targets: Iterable[Target], usual_limit_min: float) -> tuple[Target, ...]:

@@ -18,7 +18,7 @@ from journeysim.branch import (
     simulate_batches,
     simulate_replication,
 )
-from journeysim.journey import expected_case_visits, load_journey
+from journeysim.journey import compute_case_steps, load_journey
 
 MONDAY = date(2027, 1, 4)
 SCALE = 100
@@ -211,7 +211,7 @@ def test_expected_visits_allow_for_withdrawals(patience):
         journey.patched({"arrivals.scale": 1000}), list_open_days(journey, MONDAY, 1), RandomStreams(1, 0)
     )
     waiting = 1 - np.mean(batch.endings.outcome >= 0)
-    assert expected_case_visits(journey)[1, 0] == pytest.approx(waiting, abs=0.015)
+    assert compute_case_steps(journey)[1, 0] == pytest.approx(waiting, abs=0.015)
 
 
 def test_engines_agree_on_all_metrics_of_cases():

@@ -14,7 +14,7 @@ from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
 from journeysim.calibration.validation.judgement import trust_in
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.cli.record_texts import fit_text
-from journeysim.journey import TRUST_TEXTS, journey_from, load_journey, on_recorded_days, read_document
+from journeysim.journey import TRUST_TEXTS, build_journey, load_journey, read_document, use_recorded_days
 from journeysim.scenario import scenario_from
 
 ROSTER = ((9, 2), (12, 4), (14, 3))
@@ -129,7 +129,7 @@ def test_a_night_counts_under_the_evening_on_which_it_began(tmp_path):
     assert fit.customers == by_day.height
     path = write_map(tmp_path / "line.yaml", fit, ["calls"], recorded=(fit.steps, fit.presence))
     assert "mon-fri: 22:00-06:00" in path.read_text()
-    journey = journey_from(on_recorded_days(read_document(path)))
+    journey = build_journey(use_recorded_days(read_document(path)))
     assert list(journey.arrivals.recorded.dates) == by_day["date"].unique().sort().to_list()
     for day in journey.arrivals.recorded.dates:
         assert max(count for _, count in journey.roster_on("people", day)) == 2

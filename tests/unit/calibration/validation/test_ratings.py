@@ -12,7 +12,7 @@ from journeysim.branch import list_open_days
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.validation.ratings import satisfying
 from journeysim.experience import SATISFIED_THRESHOLD, score_replication
-from journeysim.journey import journey_from, parse_document
+from journeysim.journey import build_journey, parse_document
 from journeysim.market import default_behaviour
 
 COUNTER = """
@@ -49,7 +49,7 @@ def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
 
 
 def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
-    journey = journey_from(parse_document(COUNTER, "counter.yaml"))
+    journey = build_journey(parse_document(COUNTER, "counter.yaml"))
     days = list_open_days(journey, journey.open_dates[0], 20)
     scored = score_replication(
         journey, days, default_behaviour(), seed=3, replication=0, target_wait_min=10, keep_steps=True

@@ -13,7 +13,7 @@ from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, write_map
 from journeysim.calibration.validation.backtest import Counters, known_tickets, recorded_arrivals
 from journeysim.errors import InputError
-from journeysim.journey import Journey, journey_from, on_recorded_days, read_document
+from journeysim.journey import Journey, build_journey, read_document, use_recorded_days
 
 ROSTER = ((9, 2), (12, 3))
 
@@ -34,7 +34,7 @@ def days(log, tmp_path_factory) -> Journey:
     fit = fit_branch(log)
     path = tmp_path_factory.mktemp("map") / "map.yaml"
     write_map(path, fit, [], recorded=(fit.steps, fit.presence))
-    return journey_from(on_recorded_days(read_document(path)))
+    return build_journey(use_recorded_days(read_document(path)))
 
 
 def services(journey: Journey, replication: int = 0) -> pl.DataFrame:

@@ -11,7 +11,7 @@ import pytest
 from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey, day_text, days_heading, parse_journey, value_at
+from journeysim.journey import Journey, format_day_key, format_days_heading, get_step_value, parse_journey
 from journeysim.language import speaking
 
 NAMES = {"holiday": ["2027-01-01", "2027-02-08..2027-02-12"], "pay day": ["10th or before", "25th or before"]}
@@ -179,7 +179,7 @@ def test_a_shift_is_not_worked_on_days_that_it_excepts() -> None:
     }
     journey = read(group)
     week = [MONDAY + timedelta(days=number) for number in range(5)]
-    on_duty = [value_at(journey.roster_on("tellers", day), 600) for day in week]
+    on_duty = [get_step_value(journey.roster_on("tellers", day), 600) for day in week]
     assert on_duty == [1, 1, 3, 3, 1]
     with pytest.raises(
         InputError, match="except: this is neither a day nor a name under days, found someday"
@@ -452,12 +452,12 @@ def test_a_part_of_a_roster_can_be_set_where_shifts_say_it() -> None:
 
 
 def test_headings_translate_days_of_the_month_but_not_names_of_the_maps_own():
-    assert day_text("15th or before") == days_heading("15th or before") == "15th or before"
-    assert days_heading("周末") == "周末"
+    assert format_day_key("15th or before") == format_days_heading("15th or before") == "15th or before"
+    assert format_days_heading("周末") == "周末"
     with speaking("zh"):
-        assert day_text("payday") == "payday"
-        assert days_heading("周末") == "周末"
-        assert day_text("15th or before, mon-fri") == "每月 15 日、周一至周五"
+        assert format_day_key("payday") == "payday"
+        assert format_days_heading("周末") == "周末"
+        assert format_day_key("15th or before, mon-fri") == "每月 15 日、周一至周五"
 
 
 def test_who_helps_where_a_line_is_long_serves_it_while_the_others_are_away() -> None:

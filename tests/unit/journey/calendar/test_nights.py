@@ -12,7 +12,7 @@ from tests.unit.journey.calendar.test_days import branch
 from xlsxwriter import Workbook
 
 from journeysim.branch import plan_day
-from journeysim.journey import Journey, calendar_text, parse_journey
+from journeysim.journey import Journey, format_calendar, parse_journey
 from journeysim.units import to_ticks
 
 THURSDAY, FRIDAY, SATURDAY = date(2027, 2, 4), date(2027, 2, 5), date(2027, 2, 6)
@@ -69,7 +69,7 @@ ROSTERS = {
 def test_rosters_go_on_past_midnight(tmp_path: Path, form: str) -> None:
     text, columns = ROSTERS[form]
     journey = read(tmp_path, text, {"count": {"file": "t.csv", **columns}})
-    lines = calendar_text(journey, THURSDAY).splitlines()
+    lines = format_calendar(journey, THURSDAY).splitlines()
     # A week later, and ever after, as in the file.
     for line in (*lines[:2], *lines[7:9]):
         assert line.endswith(("tellers 1, 3 from 00:30", "tellers 2, 4 from 00:30")[" fri " in line])

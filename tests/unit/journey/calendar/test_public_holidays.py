@@ -11,10 +11,10 @@ from tests.unit.journey.calendar.test_days import branch
 from journeysim.errors import InputError
 from journeysim.journey import (
     Journey,
-    calendar_text,
-    country_of_zone,
-    holiday_name,
-    holiday_notes,
+    find_time_zone_country,
+    format_calendar,
+    get_holiday_name,
+    list_holiday_notes,
     parse_journey,
 )
 from journeysim.language import speaking
@@ -60,15 +60,15 @@ def test_without_a_country_the_hint_says_what_to_add():
 
 
 def test_holidays_are_named_in_the_language_that_is_spoken():
-    assert holiday_name("CN", date(2026, 10, 1)) == "National Day"
+    assert get_holiday_name("CN", date(2026, 10, 1)) == "National Day"
     with speaking("zh"):
-        assert holiday_name("CN", date(2026, 10, 1)) == "国庆节"
-    assert holiday_name("CN", date(2026, 10, 9)) == ""
+        assert get_holiday_name("CN", date(2026, 10, 1)) == "国庆节"
+    assert get_holiday_name("CN", date(2026, 10, 9)) == ""
 
 
 def test_a_time_zone_tells_the_country():
-    assert country_of_zone("Europe/Warsaw") in ("PL", "")
-    assert country_of_zone("Mars/Base") == ""
+    assert find_time_zone_country("Europe/Warsaw") in ("PL", "")
+    assert find_time_zone_country("Mars/Base") == ""
 
 
 def test_banks_are_shut_on_their_own_holidays_but_not_on_half_days():
@@ -77,7 +77,7 @@ def test_banks_are_shut_on_their_own_holidays_but_not_on_half_days():
     assert journey.hours_on(date(2027, 3, 26)) is None
     assert journey.hours_on(date(2027, 12, 24)) is not None
     assert in_country("AT").hours_on(date(2027, 12, 24)) is None
-    assert holiday_name("LU", date(2027, 3, 26)) == "Good Friday"
+    assert get_holiday_name("LU", date(2027, 3, 26)) == "Good Friday"
 
 
 @pytest.mark.parametrize(
@@ -89,8 +89,8 @@ def test_banks_are_shut_on_their_own_holidays_but_not_on_half_days():
     ],
 )
 def test_the_calendar_says_what_is_not_known_of_holidays(country, first, note):
-    assert note in calendar_text(in_country(country), first)
-    assert "not" not in calendar_text(in_country("LU"), first)
+    assert note in format_calendar(in_country(country), first)
+    assert "not" not in format_calendar(in_country("LU"), first)
 
 
 def test_an_open_holiday_is_asked_about():
@@ -98,13 +98,13 @@ def test_an_open_holiday_is_asked_about():
         to_text(branch(days={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
     )
     with speaking("zh"):
-        (question,) = holiday_notes(journey, [date(2027, 1, 1), date(2027, 1, 4)])
+        (question,) = list_holiday_notes(journey, [date(2027, 1, 1), date(2027, 1, 4)])
     assert question.startswith("2027-01-01 是元旦")
 
 
 def test_windows_has_zones_in_a_package(monkeypatch):
     monkeypatch.setattr("journeysim.journey.calendar.public_holidays.TZPATH", ())
-    assert country_of_zone("Europe/Warsaw") == "PL"
+    assert find_time_zone_country("Europe/Warsaw") == "PL"
 
 
 @pytest.mark.parametrize("holiday", ["", "off"])

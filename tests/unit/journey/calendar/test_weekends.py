@@ -10,10 +10,10 @@ from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.errors import InputError
 from journeysim.journey import (
-    holiday_name,
-    holiday_notes,
+    get_holiday_name,
     is_public_holiday,
-    is_worked_weekend,
+    is_working_weekend,
+    list_holiday_notes,
     parse_journey,
 )
 
@@ -26,7 +26,7 @@ def load(country, hours, days=None):
 
 @pytest.mark.parametrize("country", ["HK", "IL", "EG", "SA", "IN", "DE", "US"])
 def test_ordinary_working_days_are_not_worked_weekends(country):
-    assert [day for day in YEAR if is_worked_weekend(country, day)] == []
+    assert [day for day in YEAR if is_working_weekend(country, day)] == []
 
 
 @pytest.mark.parametrize(
@@ -65,5 +65,5 @@ def test_us_banks_close_on_federal_reserve_holidays_only(country):
     closed = [f"{day:%m-%d}" for day in YEAR if day.weekday() < 5 and is_public_holiday(country, day)]
     assert closed == ["01-01", "01-18", "02-15", "05-31", "07-05", "09-06", "10-11", "11-11", "11-25"]
     assert is_public_holiday(country, date(2027, 12, 25))
-    assert holiday_name(country, date(2027, 7, 5)) == "Independence Day"
-    assert holiday_notes(load(country, {"mon-fri": "09:00-17:00", "holiday": "closed"}), YEAR) == []
+    assert get_holiday_name(country, date(2027, 7, 5)) == "Independence Day"
+    assert list_holiday_notes(load(country, {"mon-fri": "09:00-17:00", "holiday": "closed"}), YEAR) == []

@@ -11,12 +11,12 @@ from journeysim.errors import InputError
 from journeysim.journey import (
     Distribution,
     Journey,
-    arrival_mix,
-    expected_case_visits,
-    expected_visits,
+    compute_arrival_mix,
+    compute_case_steps,
+    compute_visit_steps,
     parse_journey,
 )
-from journeysim.journey.checks.workload import work_by_touchpoint
+from journeysim.journey.checks.workload import compute_work_by_touchpoint
 
 
 def point(queue: str | None = "line", *rules: Data, minutes: float = 10, **also: Any) -> Data:
@@ -82,8 +82,8 @@ def test_a_later_contact_is_no_step_of_the_visit_but_of_the_case() -> None:
     points = {"first": point("line", to("second", 0.5, after="2 days"), to("second", 0.5), LEAVE)}
     points["second"] = point("line")
     journey = read(branch(points))
-    assert expected_visits(journey)[:, 0].tolist() == [1, 0.25]
-    assert expected_case_visits(journey)[:, 0].tolist() == [1, 0.75]
+    assert compute_visit_steps(journey)[:, 0].tolist() == [1, 0.25]
+    assert compute_case_steps(journey)[:, 0].tolist() == [1, 0.75]
 
 
 def test_failures_of_an_earlier_visit_are_forgotten() -> None:
@@ -93,7 +93,7 @@ def test_failures_of_an_earlier_visit_are_forgotten() -> None:
     }
     points["middle"] = point("line", to("first", 0.4, after="1 day"), to("first"))
     points["end"] = point("line")
-    visits = expected_case_visits(read(branch(points)))[:, 0]
+    visits = compute_case_steps(read(branch(points)))[:, 0]
     # F: visits to first without a failure so far; those in failed visits are 0.6 of the middles and go in
     # circles until they succeed: M = 0.5 F + 0.5 × 0.6 M, and F = 1 + 0.25 F + 0.4 M.
     middle = 0.5 / (1 - 0.3)
@@ -159,7 +159,7 @@ def test_a_later_contact_ends_the_visit() -> None:
     points = {"first": point("line", to("second", 0.5, after="1 day"), to("first"))}
     points["second"] = point("line")
     journey = read(branch(points))
-    assert expected_visits(journey)[:, 0].tolist() == [2, 0]
+    assert compute_visit_steps(journey)[:, 0].tolist() == [2, 0]
     points["first"]["next"][0]["probability"] = 0.01
     (problem,) = problems(branch(points))
     assert "customers return too often on this route" in problem
@@ -194,14 +194,14 @@ def test_wrap_up_and_the_service_a_server_is_kept_for_count_as_work() -> None:
         "supervisors": {"count": 1, "serves": ["back"]},
     }
     journey = read(data)
-    work = work_by_touchpoint(journey, arrival_mix(journey))
+    work = compute_work_by_touchpoint(journey, compute_arrival_mix(journey))
     assert work == pytest.approx({"desk": 2 + 0.8 * 0.5 * 5, "approval": 0.4 * 5})
     assert warnings(data) == [load("desk", "1.33")]
     points["desk"]["wrap_up"] = {"constant": "1 min"}
     points["approval"]["wrap_up"] = {"constant": "1 min"}
     # The supervisor wraps up; the teller does not wait for it.
     journey = read(data)
-    assert work_by_touchpoint(journey, arrival_mix(journey)) == pytest.approx(
+    assert compute_work_by_touchpoint(journey, compute_arrival_mix(journey)) == pytest.approx(
         {"desk": 5, "approval": 0.4 * 6}
     )
 

@@ -4,7 +4,7 @@ import pytest
 from tests.support.mortgage import ACCEPTABLE, AFTER, PATIENCE, mortgage
 
 from journeysim.errors import InputError
-from journeysim.journey import note_free_delays, tracked_needs, valued_needs
+from journeysim.journey import flag_tracked_needs, flag_valued_needs, note_cost_free_delays
 
 DROPS = "touchpoints.talk.next.drops"
 REFUSED = {
@@ -43,9 +43,9 @@ def test_outcomes_that_cannot_be_counted_get_a_warning(changes, remove, warning)
 
 
 def test_only_a_delay_without_patience_and_acceptable_wait_is_noted():
-    assert not note_free_delays(mortgage())
-    assert not note_free_delays(mortgage({ACCEPTABLE: {"constant": "9 days"}}, [PATIENCE]))
-    (note,) = note_free_delays(mortgage(remove=[PATIENCE]))
+    assert not note_cost_free_delays(mortgage())
+    assert not note_cost_free_delays(mortgage({ACCEPTABLE: {"constant": "9 days"}}, [PATIENCE]))
+    (note,) = note_cost_free_delays(mortgage(remove=[PATIENCE]))
     assert note.path == "touchpoints.talk.next[2].after"
 
 
@@ -57,4 +57,4 @@ def test_a_need_that_always_leaves_before_an_outcome_is_not_tracked():
             "touchpoints.talk.next": [{"to": "leave", "when": {"need": "query"}}, *rules],
         }
     )
-    assert tracked_needs(journey) == valued_needs(journey) == [True, False]
+    assert flag_tracked_needs(journey) == flag_valued_needs(journey) == [True, False]

@@ -15,12 +15,12 @@ from tests.support.strategies import Data, to_text
 from journeysim.errors import InputError
 from journeysim.journey import (
     Journey,
-    arrival_mix,
-    expected_visits,
-    overloads,
+    compute_arrival_mix,
+    compute_visit_steps,
+    find_overloads,
     parse_journey,
 )
-from journeysim.journey.checks.workload import work_by_touchpoint
+from journeysim.journey.checks.workload import compute_work_by_touchpoint
 
 
 def small_map(touchpoints: Data, queues: Data | None = None, **more: Any) -> Data:
@@ -170,7 +170,7 @@ def test_long_chain_of_touchpoints_is_no_loop() -> None:
     points: Data = {
         name: {"next": [{"to": onward}]} for name, onward in zip(names, [*names[1:], "leave"], strict=True)
     }
-    assert expected_visits(read(small_map(points))).sum() == pytest.approx(600)
+    assert compute_visit_steps(read(small_map(points))).sum() == pytest.approx(600)
 
 
 def test_two_separate_loops_are_both_told() -> None:
@@ -183,7 +183,7 @@ def test_two_separate_loops_are_both_told() -> None:
 
 
 def test_expected_visits_of_the_example() -> None:
-    visits = expected_visits(parse_journey(EXAMPLE, "x"))
+    visits = compute_visit_steps(parse_journey(EXAMPLE, "x"))
     # Columns: regular cash, regular advice, vip cash, vip advice.
     expected = [
         [1, 1, 1, 1],
@@ -197,9 +197,9 @@ def test_expected_visits_of_the_example() -> None:
 
 def test_expected_visits_with_feedback() -> None:
     back = {"a": {"next": [{"to": "b"}]}, "b": {"next": [{"to": "a", "probability": 0.25}, {"to": "leave"}]}}
-    assert expected_visits(read(small_map(back))) == pytest.approx(np.full((2, 2), 1 / 0.75))
+    assert compute_visit_steps(read(small_map(back))) == pytest.approx(np.full((2, 2), 1 / 0.75))
     failing = {"a": {"fails": 0.2, "if_failed": "a"}}
-    assert expected_visits(read(small_map(failing))) == pytest.approx(np.full((1, 2), 1.25))
+    assert compute_visit_steps(read(small_map(failing))) == pytest.approx(np.full((1, 2), 1.25))
 
 
 def test_loops_that_nobody_of_a_need_reaches_do_not_count() -> None:
@@ -207,7 +207,7 @@ def test_loops_that_nobody_of_a_need_reaches_do_not_count() -> None:
         "door": {"next": [{"to": "desk", "when": {"need": "cash"}}, {"to": "leave"}]},
         "desk": {"next": [{"to": "leave", "when": {"need": "cash"}}, {"to": "desk"}]},
     }
-    assert expected_visits(read(small_map(points))).tolist() == [[1, 1], [1, 0]]
+    assert compute_visit_steps(read(small_map(points))).tolist() == [[1, 1], [1, 0]]
 
 
 def test_expected_visits_follow_failed_before() -> None:
@@ -216,7 +216,7 @@ def test_expected_visits_follow_failed_before() -> None:
         "b": {"next": [{"to": "c", "when": {"failed_before": True}, "probability": 0.5}, {"to": "leave"}]},
         "c": {},
     }
-    assert expected_visits(read(small_map(points)))[:, 0] == pytest.approx([1, 1, 0.125])
+    assert compute_visit_steps(read(small_map(points)))[:, 0] == pytest.approx([1, 1, 0.125])
 
 
 def test_expected_visits_leave_waits_out() -> None:
@@ -224,7 +224,7 @@ def test_expected_visits_leave_waits_out() -> None:
         "a": {"queue": "line", "next": [{"to": "b", "when": {"waited_over": "0 s"}}, {"to": "leave"}]},
         "b": {},
     }
-    assert expected_visits(read(small_map(points, {"line": {}})))[:, 0] == pytest.approx([1, 0])
+    assert compute_visit_steps(read(small_map(points, {"line": {}})))[:, 0] == pytest.approx([1, 0])
 
 
 def test_sequential_probabilities_are_of_those_left() -> None:
@@ -233,28 +233,28 @@ def test_sequential_probabilities_are_of_those_left() -> None:
         {"to": "c", "probability": 0.5},
         {"to": {"b": 0.25, "leave": 0.75}},
     ]
-    visits = expected_visits(read(small_map({"a": {"next": rules}, "b": {}, "c": {}})))
+    visits = compute_visit_steps(read(small_map({"a": {"next": rules}, "b": {}, "c": {}})))
     assert visits[:, 0] == pytest.approx([1, 0.5 + 0.25 * 0.25, 0.25])
 
 
 def test_work_counts_visits_shares_and_service() -> None:
     journey = parse_journey(EXAMPLE, "x")
-    work = work_by_touchpoint(journey, arrival_mix(journey))
+    work = compute_work_by_touchpoint(journey, compute_arrival_mix(journey))
     assert work["counter"] == pytest.approx(0.9 * (0.7 * 0.448 * 5 + 0.3 * 9))
     assert work["vip_counter"] == pytest.approx(0.1 * 7)
-    assert arrival_mix(journey) == pytest.approx(np.array([[0.63, 0.27], [0.04, 0.06]]))
+    assert compute_arrival_mix(journey) == pytest.approx(np.array([[0.63, 0.27], [0.04, 0.06]]))
 
 
 def test_overload_is_work_over_capacity() -> None:
     journey = parse_journey(EXAMPLE, "x")
-    by_touchpoints = {overload.touchpoints: overload for overload in overloads(journey)}
+    by_touchpoints = {overload.touchpoints: overload for overload in find_overloads(journey)}
     # 66 customers an hour from 12:00 on a Monday, four tellers.
     counter = by_touchpoints["counter",]
     assert counter.load == pytest.approx(66 / 60 * 0.9 * (0.7 * 0.448 * 5 + 0.3 * 9) / 4)
-    assert (counter.span, counter.whole_day) == ((720, 840), False)
+    assert (counter.span, counter.is_whole_day) == ((720, 840), False)
     arrivals = 1.2 * (24 + 2 * 40 + 2 * 55 + 3 * 30)
     adviser = by_touchpoints["adviser",]
-    assert adviser.whole_day
+    assert adviser.is_whole_day
     assert adviser.load == pytest.approx(arrivals * 0.9 * 0.3 * 0.5 * 20 / (2 * 8 * 60))
 
 
@@ -266,15 +266,15 @@ def test_groups_that_share_queues_are_held_together() -> None:
     staff = {"one": {"count": 1, "serves": ["x", "y"]}, "two": {"count": 1, "serves": ["y"]}}
     data = small_map(points, {"x": {}, "y": {}}, staff=staff)
     data["arrivals"] = {"per_hour": 9}
-    assert overloads(read(data)) == []
+    assert find_overloads(read(data)) == []
     data["arrivals"] = {"per_hour": 11}
-    (over,) = overloads(read(data))
+    (over,) = find_overloads(read(data))
     # 1.1 servers of work at x alone, with one server.
     assert over.touchpoints == ("a",)
     assert over.load == pytest.approx(1.1)
     data["arrivals"] = {"per_hour": 9.9}
     data["touchpoints"]["b"]["service"] = {"constant": "9 min"}
-    (over,) = overloads(read(data))
+    (over,) = find_overloads(read(data))
     assert over.touchpoints == ("a", "b")
     assert over.load == pytest.approx(9.9 * 15 / 60 / 2)
 
@@ -282,12 +282,12 @@ def test_groups_that_share_queues_are_held_together() -> None:
 def test_nobody_on_duty_is_an_infinite_load() -> None:
     data = small_map({"a": {"queue": "line"}}, {"line": {}})
     data["staff"]["tellers"]["count"] = {"12:00": 9}
-    (over,) = overloads(read(data))
+    (over,) = find_overloads(read(data))
     assert over.load == math.inf
-    assert over.text == "nobody on duty from 09:00 to 12:00"
+    assert over.description == "nobody on duty from 09:00 to 12:00"
     # Nobody joins after the last have gone.
     data["staff"]["tellers"]["count"] = {"09:00": 9, "12:00": 0}
-    assert overloads(read(data)) == []
+    assert find_overloads(read(data)) == []
 
 
 def test_long_loop_is_named_in_short() -> None:

@@ -5,7 +5,7 @@ import copy
 import pytest
 import yaml
 
-from journeysim.journey import changed_unnamed_exits, outcome_naming_lines, parse_journey
+from journeysim.journey import find_changed_unnamed_exits, parse_journey, suggest_outcome_yaml
 
 MORTGAGE = """
 journey: Mortgage
@@ -113,27 +113,27 @@ UNCHANGED = {
 def test_a_changed_exit_is_found_and_the_suggested_lines_name_it(in_map, in_option, touchpoint):
     baseline = parse_journey(MORTGAGE).patched(in_map)
     option = baseline.patched(in_option)
-    assert changed_unnamed_exits(baseline, option) == (touchpoint,)
+    assert find_changed_unnamed_exits(baseline, option) == (touchpoint,)
 
-    lines = yaml.safe_load("\n".join(outcome_naming_lines(baseline, {"Option": option})))
+    lines = yaml.safe_load("\n".join(suggest_outcome_yaml(baseline, {"Option": option})))
     named = baseline.patched(
         {"outcomes": baseline.to_dict().get("outcomes", {}) | lines["outcomes"]}
         | {f"touchpoints.{name}.next": point["next"] for name, point in lines.get("touchpoints", {}).items()}
     )
     own = lines.get("options", {}).get("Option", {}).get("set", {})
-    assert changed_unnamed_exits(named, named.patched(copy.deepcopy(in_option)).patched(own)) == ()
+    assert find_changed_unnamed_exits(named, named.patched(copy.deepcopy(in_option)).patched(own)) == ()
     assert "success" in {outcome.kind for outcome in named.outcomes.values()}
 
 
 @pytest.mark.parametrize(("in_map", "in_option"), UNCHANGED.values(), ids=UNCHANGED)
 def test_other_options_can_be_ranked(in_map, in_option):
     baseline = parse_journey(MORTGAGE).patched(in_map)
-    assert changed_unnamed_exits(baseline, baseline.patched(in_option)) == ()
+    assert find_changed_unnamed_exits(baseline, baseline.patched(in_option)) == ()
 
 
 def test_the_lines_guess_a_loss_for_the_early_exit_and_a_success_for_the_last():
     baseline = parse_journey(MORTGAGE)
-    assert outcome_naming_lines(baseline, {"More drop out": baseline.patched(MORE_DROP)}) == [
+    assert suggest_outcome_yaml(baseline, {"More drop out": baseline.patched(MORE_DROP)}) == [
         "outcomes:",
         "  ended_at_talk: {kind: loss}  # or success",
         "  ended_at_sign: {kind: success}  # or loss",

@@ -9,7 +9,7 @@ import pytest
 from tests.support.strategies import to_text
 from tests.unit.journey.calendar.test_days import branch
 
-from journeysim.journey import Journey, broken_rules, parse_journey, rules_said
+from journeysim.journey import Journey, describe_violations, find_roster_violations, parse_journey
 
 MONDAY = date(2027, 2, 1)
 WEEK = [MONDAY + timedelta(days=number) for number in range(5)]
@@ -26,8 +26,8 @@ def read(shifts: dict[str, str], people: dict[str, Any], **more: Any) -> Journey
 
 
 def said(journey: Journey, dates: list[date] = WEEK, week_from: date | None = None) -> list[str]:
-    lacks = broken_rules(journey, dates, week_from)
-    return [*rules_said(journey, lacks, lambda day: f"{day:%a}")]
+    lacks = find_roster_violations(journey, dates, week_from)
+    return [*describe_violations(journey, lacks, lambda day: f"{day:%a}")]
 
 
 def all_day(*people: str) -> dict[str, str]:

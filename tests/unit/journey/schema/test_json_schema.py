@@ -13,9 +13,16 @@ from tests.conftest import ROOT
 from tests.support.example_map import EXAMPLE
 from tests.support.strategies import Data, journey_maps
 
-from journeysim.journey import FAMILIES, Journey, journey_schema, parse_document, parse_journey, read_document
+from journeysim.journey import (
+    DISTRIBUTION_FAMILIES,
+    Journey,
+    build_journey_schema,
+    parse_document,
+    parse_journey,
+    read_document,
+)
 
-SCHEMA = journey_schema()
+SCHEMA = build_journey_schema()
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
 
 
@@ -85,7 +92,7 @@ def test_unknown_keys_are_refused_everywhere() -> None:
 def test_all_keys_of_the_models_are_there() -> None:
     assert list(SCHEMA["properties"]) == [field.alias or name for name, field in Journey.model_fields.items()]
     distribution = SCHEMA["$defs"]["Distribution"]["properties"]
-    assert [*FAMILIES, "by_need", "by_segment"] == list(distribution)
+    assert [*DISTRIBUTION_FAMILIES, "by_need", "by_segment"] == list(distribution)
 
 
 @pytest.mark.parametrize("file", sorted((ROOT / "journeys").glob("*.yaml")), ids=lambda file: file.name)

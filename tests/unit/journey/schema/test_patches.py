@@ -15,18 +15,18 @@ from journeysim.errors import InputError
 from journeysim.journey import (
     REMOVE,
     Document,
+    FilePosition,
     Journey,
     Patch,
-    Place,
-    journey_from,
+    apply_patches,
+    build_journey,
     parse_document,
     parse_journey,
-    patch_from_setting,
-    patched_document,
-    patches_from,
-    plain,
-    removals_from,
+    parse_setting,
+    read_patches,
+    read_removals,
     split_path,
+    to_plain_data,
 )
 
 
@@ -99,7 +99,7 @@ def test_rule_is_addressed_by_name_or_by_its_only_target(city: Journey) -> None:
 def test_name_of_a_rule_goes_before_the_target_of_another() -> None:
     rules = [{"to": "b", "name": "c", "probability": 0.5}, {"to": "c", "probability": 0.5}, {"to": "leave"}]
     data = {"touchpoints": {"a": {"next": rules}}}
-    after = patched_document(Document(data, ""), [Patch("touchpoints.a.next.c.probability", 0.1)]).data
+    after = apply_patches(Document(data, ""), [Patch("touchpoints.a.next.c.probability", 0.1)]).data
     assert [rule.get("probability") for rule in after["touchpoints"]["a"]["next"]] == [0.1, 0.5, None]
     assert data["touchpoints"]["a"]["next"][0]["probability"] == 0.5
 
@@ -151,7 +151,7 @@ def test_values_may_come_as_tuples_and_numpy_numbers(city: Journey) -> None:
 
 @pytest.mark.parametrize("column", [pd.Series([1.0, 1.1]), pl.Series([1.0, 1.1]), np.array([1.0, 1.1])])
 def test_a_column_of_a_table_is_a_list_of_values(column) -> None:
-    assert plain({"arrivals.scale": column}) == {"arrivals.scale": [1.0, 1.1]}
+    assert to_plain_data({"arrivals.scale": column}) == {"arrivals.scale": [1.0, 1.1]}
 
 
 @pytest.mark.parametrize(
@@ -281,22 +281,22 @@ options:
 def test_problems_name_the_line_of_the_file_that_patches(city: Journey) -> None:
     scenario = parse_document(SCENARIO, "scenario.yaml")
     with pytest.raises(InputError) as caught:
-        patched_document(city.document, patches_from(scenario, ("options", "Fewer", "set")))
+        apply_patches(city.document, read_patches(scenario, ("options", "Fewer", "set")))
     expected = "scenario.yaml:6:7: touchpoints.welcome.servce: unknown path, found servce, hint: did you mean"
     assert str(caught.value) == f"{expected} service?"
     with pytest.raises(InputError) as caught:
-        patched_document(city.document, removals_from(scenario, ("options", "Worse", "remove")))
+        apply_patches(city.document, read_removals(scenario, ("options", "Worse", "remove")))
     assert str(caught.value).startswith(
         "scenario.yaml:13:14: segments.vip.patience: there is nothing to remove"
     )
-    first = patches_from(scenario, ("options", "Fewer", "set"))[:1]
+    first = read_patches(scenario, ("options", "Fewer", "set"))[:1]
     with pytest.raises(InputError) as caught:
-        journey_from(patched_document(city.document, first))
+        build_journey(apply_patches(city.document, first))
     assert str(caught.value).startswith(
         "scenario.yaml:5:46: staff.tellers.count.10:00: a number of 0 or more"
     )
     with pytest.raises(InputError) as caught:
-        journey_from(patched_document(city.document, patches_from(scenario, ("options", "Worse", "set"))))
+        build_journey(apply_patches(city.document, read_patches(scenario, ("options", "Worse", "set"))))
     assert str(caught.value).startswith(
         "scenario.yaml:10:13: touchpoints.counter.next[1].to: unknown touchpoint"
     )
@@ -305,7 +305,7 @@ def test_problems_name_the_line_of_the_file_that_patches(city: Journey) -> None:
 def test_problems_with_what_was_not_patched_name_the_map(city: Journey) -> None:
     scenario = parse_document("set: {queues.door.capacity: 5, segments.regular.share: 0.8}", "scenario.yaml")
     with pytest.raises(InputError) as caught:
-        journey_from(patched_document(city.document, patches_from(scenario, ("set",))))
+        build_journey(apply_patches(city.document, read_patches(scenario, ("set",))))
     assert str(caught.value) == (
         "map.yaml:6:1: segments: the shares of the segments must sum to 1, found 0.9, "
         "hint: 0.1 is missing: change another share, too"
@@ -313,7 +313,7 @@ def test_problems_with_what_was_not_patched_name_the_map(city: Journey) -> None:
 
 
 def test_places_move_up_after_a_removed_rule(city: Journey) -> None:
-    document = patched_document(city.document, [Patch("touchpoints.welcome.next.vip_counter", REMOVE)])
+    document = apply_patches(city.document, [Patch("touchpoints.welcome.next.vip_counter", REMOVE)])
     before = city.document.where(("touchpoints", "welcome", "next", 2, "to"))
     assert document.where(("touchpoints", "welcome", "next", 1, "to")) == before
     assert document.where(("touchpoints", "welcome", "next", 2, "to")) == document.where(
@@ -323,7 +323,7 @@ def test_places_move_up_after_a_removed_rule(city: Journey) -> None:
 
 def test_place_can_be_given_without_a_document(city: Journey) -> None:
     with pytest.raises(InputError, match=r"^a\.yaml:3:4: staf: unknown path"):
-        patched_document(city.document, [Patch("staf", 1, Place("a.yaml", 3, 4))])
+        apply_patches(city.document, [Patch("staf", 1, FilePosition("a.yaml", 3, 4))])
 
 
 @pytest.mark.parametrize(
@@ -340,7 +340,7 @@ def test_place_can_be_given_without_a_document(city: Journey) -> None:
     ],
 )
 def test_settings_of_the_command_line(setting: str, path: str, value: Any) -> None:
-    patch = patch_from_setting(setting)
+    patch = parse_setting(setting)
     assert (patch.path, patch.value) == (path, value)
 
 
@@ -359,14 +359,14 @@ def test_settings_of_the_command_line(setting: str, path: str, value: Any) -> No
 )
 def test_settings_that_are_none(setting: str, words: str) -> None:
     with pytest.raises(InputError) as caught:
-        patch_from_setting(setting)
+        parse_setting(setting)
     assert words in str(caught.value)
     str(caught.value).encode("utf-8")
 
 
 def test_setting_is_named_in_problems(city: Journey) -> None:
     with pytest.raises(InputError) as caught:
-        journey_from(patched_document(city.document, [patch_from_setting("staff.tellers.cost_per_hour=-5")]))
+        build_journey(apply_patches(city.document, [parse_setting("staff.tellers.cost_per_hour=-5")]))
     assert str(caught.value).startswith(
         "--set staff.tellers.cost_per_hour=-5: staff.tellers.cost_per_hour: a number of 0 or more"
     )

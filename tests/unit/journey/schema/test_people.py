@@ -12,7 +12,7 @@ from tests.support.strategies import Data, to_text
 from tests.unit.journey.calendar.test_days import branch
 
 from journeysim.errors import InputError
-from journeysim.journey import Journey, parse_journey, work_on
+from journeysim.journey import Journey, list_daily_work, parse_journey
 
 MONDAY, TUESDAY, FRIDAY = date(2027, 1, 4), date(2027, 1, 5), date(2027, 1, 8)
 HOURS = {"mon-fri": "09:00-17:00"}
@@ -64,10 +64,10 @@ def test_people_come_at_their_hours_and_on_no_other_day() -> None:
     spans = [
         (work.spans[0][0], work.spans[-1][1])
         for day in range(4, 8)
-        for work in work_on(journey, "tellers", date(2027, 1, day))
+        for work in list_daily_work(journey, "tellers", date(2027, 1, day))
     ]
     assert spans == [(540, 900), (720, 1020), (600, 780), (540, 1020)]
-    assert work_on(journey, "tellers", FRIDAY) == ()
+    assert list_daily_work(journey, "tellers", FRIDAY) == ()
 
 
 def test_a_roster_for_one_week_leaves_the_others_to_contracts() -> None:
@@ -167,7 +167,7 @@ def test_a_part_of_a_roster_can_be_set_where_contracts_say_it() -> None:
 
 def test_who_is_absent_of_a_count_does_no_work() -> None:
     journey = read({"count": 2, "absent": {"mon": 1}})
-    assert [len(work_on(journey, "tellers", day)) for day in (MONDAY, TUESDAY)] == [1, 2]
+    assert [len(list_daily_work(journey, "tellers", day)) for day in (MONDAY, TUESDAY)] == [1, 2]
 
 
 def test_most_others_may_stand_in_shifts_of_their_own() -> None:

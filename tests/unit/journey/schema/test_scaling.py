@@ -7,7 +7,13 @@ from typing import Any
 import pytest
 from tests.support.market.maps import MAP
 
-from journeysim.journey import FAMILIES, Distribution, parse_journey, scaled_distribution, scaled_duration
+from journeysim.journey import (
+    DISTRIBUTION_FAMILIES,
+    Distribution,
+    parse_journey,
+    scale_distribution,
+    scale_duration,
+)
 
 HALVED: dict[str, list[tuple[Any, Any]]] = {
     "constant": [("20 s", "10 s")],
@@ -57,7 +63,7 @@ HALVED: dict[str, list[tuple[Any, Any]]] = {
 
 
 def test_every_family_has_an_example():
-    assert set(HALVED) == set(FAMILIES)
+    assert set(HALVED) == set(DISTRIBUTION_FAMILIES)
 
 
 @pytest.mark.parametrize(
@@ -65,7 +71,7 @@ def test_every_family_has_an_example():
 )
 def test_durations_are_multiplied_and_nothing_else(family, whole, half):
     before = Distribution.model_validate({family: whole})
-    assert scaled_distribution(before, {family: whole}, 0.5) == {family: half}
+    assert scale_distribution(before, {family: whole}, 0.5) == {family: half}
     assert Distribution.model_validate({family: half}).mean_min() == pytest.approx(before.mean_min() / 2)
 
 
@@ -77,7 +83,7 @@ def test_distributions_by_need_and_segment_are_multiplied_inside():
         }
     }
     before = Distribution.model_validate(data)
-    after = Distribution.model_validate(scaled_distribution(before, data, 0.5))
+    after = Distribution.model_validate(scale_distribution(before, data, 0.5))
     for segment in ("vip", "regular"):
         for need in ("cash", "loan"):
             assert after.mean_min(segment, need) == before.mean_min(segment, need) / 2
@@ -88,7 +94,7 @@ def test_what_was_read_from_a_file_stands_in_the_data(tmp_path):
     text = MAP.replace("{constant: 20 s}", "{empirical: {file: s.csv, column: secs, unit: s}}")
     journey = parse_journey(text, folder=tmp_path)
     data = journey.document.data["touchpoints"]["welcome"]["service"]
-    scaled = scaled_distribution(journey.touchpoints["welcome"].service, data, 0.5)
+    scaled = scale_distribution(journey.touchpoints["welcome"].service, data, 0.5)
     assert scaled == {"empirical": {"values": [0.5, 1.0], "unit": "min"}}
 
 
@@ -102,4 +108,4 @@ def test_what_was_read_from_a_file_stands_in_the_data(tmp_path):
     ],
 )
 def test_a_duration_keeps_its_unit(text, factor, written):
-    assert scaled_duration(text, factor) == written
+    assert scale_duration(text, factor) == written

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from journeysim.errors import InputError
-from journeysim.journey import Document, Loc, dotted, parse_document, parse_leniently, read_document
+from journeysim.journey import Document, Loc, format_loc, parse_document, parse_leniently, read_document
 
 
 def place(document: Document, loc: Loc) -> tuple[int, int]:
@@ -193,9 +193,9 @@ def test_windows_line_ends_do_not_matter() -> None:
 
 
 def test_dotted_paths_quote_what_needs_it() -> None:
-    assert dotted(("staff", "No. 3", "count")) == 'staff."No. 3".count'
-    assert dotted(("touchpoints", "柜台", "next", 0, "to")) == "touchpoints.柜台.next[1].to"
-    assert dotted(()) == ""
+    assert format_loc(("staff", "No. 3", "count")) == 'staff."No. 3".count'
+    assert format_loc(("touchpoints", "柜台", "next", 0, "to")) == "touchpoints.柜台.next[1].to"
+    assert format_loc(()) == ""
 
 
 @pytest.mark.parametrize("loader", ["pure", "C"])

@@ -12,7 +12,7 @@ from pydantic import ValidationError
 from tests.support.market.small_markets import scenario_of
 
 from journeysim.branch import RandomStreams
-from journeysim.journey import to_schema
+from journeysim.journey import to_json_schema
 from journeysim.market import MarketFile, generate_network
 from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
 
@@ -151,7 +151,7 @@ def test_values_out_of_bounds_and_unknown_keys_are_refused(data):
 
 
 def test_schema_takes_what_the_models_take():
-    schema = to_schema(MarketFile, "networks")
+    schema = to_json_schema(MarketFile, "networks")
     checker = jsonschema.Draft202012Validator(schema)
     for data in ("none", {"blocks": {"ties": 8, "within": 0.8}}, {"file": "t.csv", "from": "a", "to": "b"}):
         checker.validate({"network": data})
@@ -160,7 +160,7 @@ def test_schema_takes_what_the_models_take():
 
 
 def test_every_key_is_explained_with_an_example_that_fits():
-    schema = to_schema(MarketFile, "networks")
+    schema = to_json_schema(MarketFile, "networks")
     for name in ("NetworkForm", "SmallWorldForm", "ScaleFreeForm", "BlocksForm"):
         for key, value in schema["$defs"][name]["properties"].items():
             assert value.get("description") or "$ref" in value, key

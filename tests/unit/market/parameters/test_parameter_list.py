@@ -13,7 +13,7 @@ from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.answer.remarks import assumptions_of
 from journeysim.files import to_yaml
-from journeysim.journey import look_up
+from journeysim.journey import get_nested
 from journeysim.market import (
     PRESETS,
     default_behaviour,
@@ -59,7 +59,7 @@ def test_the_list_is_whole_and_says_what_the_file_says(name: str) -> None:
         path for path in leaves(preset.data) if path not in ("behaviour", "description")
     ]
     assert [constant.value for constant in listed] == [
-        look_up(preset.data, constant.path.split(".")) for constant in listed
+        get_nested(preset.data, constant.path.split(".")) for constant in listed
     ]
 
 

@@ -12,7 +12,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
-from journeysim.journey import look_up
+from journeysim.journey import get_nested
 from journeysim.market import (
     PRESETS,
     Behaviour,
@@ -297,8 +297,8 @@ def test_shares_that_do_not_sum_to_one(section: str, name: str) -> None:
     ],
 )
 def test_order_of_constants(path: str, word: str, limit: str) -> None:
-    bound = look_up(load_preset("rules-of-thumb").data, limit.split("."))
-    assert look_up(load_behaviour({"set": {path: bound}}).data, path.split(".")) == bound
+    bound = get_nested(load_preset("rules-of-thumb").data, limit.split("."))
+    assert get_nested(load_behaviour({"set": {path: bound}}).data, path.split(".")) == bound
     beyond = bound + 0.001 if word == "at most" else bound - 0.001
     if path == "encounters.attentive.low":
         # The highest quality is 1 already, so the bound comes down.
@@ -311,7 +311,7 @@ def test_order_of_constants(path: str, word: str, limit: str) -> None:
 
 @pytest.mark.parametrize("path", ["hearing.strong", "hearing.weak", "leaving.per_year"])
 def test_shares_that_must_leave_something(path: str) -> None:
-    assert look_up(load_behaviour({"set": {path: 0.999}}).data, path.split(".")) == 0.999
+    assert get_nested(load_behaviour({"set": {path: 0.999}}).data, path.split(".")) == 0.999
     (line,) = problems_of({"set": {path: 1}})
     assert line.startswith(f"behaviour: behaviour.{path}: a number below 1 is required, found 1")
 
