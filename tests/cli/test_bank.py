@@ -10,9 +10,9 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import tickets
 
-from journeysim.calibration import BankMonth, Change
-from journeysim.calibration.estimation.change_points import Changed
-from journeysim.calibration.maps.bank_folder import alone_in
+from journeysim.calibration import BankMonth, ChangePoint
+from journeysim.calibration.estimation.change_points import ChangePointKind
+from journeysim.calibration.maps.bank_folder import lock_bank_folder
 from journeysim.cli.month_text import month_text, told_month
 from journeysim.journey import load_journey
 from journeysim.language import speaking
@@ -160,8 +160,8 @@ def test_a_folder_without_records_is_met_at_the_door(cli):
 
 def test_a_busy_month_is_told_with_its_days():
     days = {date(2026, 12, 23): 0.47, date(2026, 12, 31): -0.52, date(2027, 1, 25): 0.44}
-    more = Change(Changed.CUSTOMERS, date(2027, 1, 4), 100, 120)
-    month = BankMonth(Path("bank"), (), days=days, everywhere=more)
+    more = ChangePoint(ChangePointKind.CUSTOMERS, date(2027, 1, 4), 100, 120)
+    month = BankMonth(Path("bank"), (), unusual_days=days, bank_wide_change=more)
     assert month_text(told_month(month)).splitlines() == [
         "What changed  busy everywhere on 23 December 2026 (+47%) and 25 January 2027 (+44%)",
         "              quiet everywhere on 31 December 2026 (−52%)",
@@ -172,7 +172,7 @@ def test_a_busy_month_is_told_with_its_days():
 
 
 def test_a_second_person_is_told_who_is_at_it(cli, bank):
-    with alone_in(bank):
+    with lock_bank_folder(bank):
         refused = cli("fit", "bank")
     assert refused.returncode == 2
     assert f"{getpass.getuser()} ({platform.node()}) is renewing these maps right now" in refused.stderr

@@ -7,22 +7,28 @@ from datetime import date
 
 import pytest
 
-from journeysim.calibration import BankMonth, Effect, Outcome, Promise, keep_month
+from journeysim.calibration import (
+    BankMonth,
+    ImplementedChange,
+    OptionForecast,
+    RealisedEffect,
+    save_month_summary,
+)
 from journeysim.cli.month_text import month_text, told_month
 from journeysim.language import speaking
 from journeysim.report import write_month_page
 
 LONG = "Closing at three in the afternoon on all Mondays, as the regional office had asked for"
-TELLER = Promise("Fifth teller", today=0.84, share=0.87, cost=80, currency="CNY")
+TELLER = OptionForecast("Fifth teller", today=0.84, share=0.87, cost=80, currency="CNY")
 
 
-def outcome(*promised: Promise, change: float = 0.05, branch: str = "Ashton") -> Outcome:
+def outcome(*promised: OptionForecast, change: float = 0.05, branch: str = "Ashton") -> ImplementedChange:
     names = tuple(promise.option for promise in promised) or ("Fifth teller",)
-    effect = Effect(0.80 + change, 0.80, change - 0.02, change + 0.02)
-    return Outcome(branch, names, date(2027, 1, 4), 10, effect, promised, customers_a_day=200)
+    effect = RealisedEffect(0.80 + change, 0.80, change - 0.02, change + 0.02)
+    return ImplementedChange(branch, names, date(2027, 1, 4), 10, effect, promised, customers_per_day=200)
 
 
-def said(folder, *outcomes: Outcome) -> str:
+def said(folder, *outcomes: ImplementedChange) -> str:
     return " ".join(month_text(told_month(BankMonth(folder, (), outcomes))).split())
 
 
@@ -62,7 +68,7 @@ def test_whoever_was_not_there_gets_a_page(tmp_path, language):
         tmp_path, (), (outcome(TELLER), outcome(replace(TELLER, option=LONG), branch="<城东支行>"))
     )
     (tmp_path / "made").mkdir()
-    keep_month(month, lambda: told_month(month))
+    save_month_summary(month, lambda: told_month(month))
     with speaking(language):
         page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
         verdict, heading = {"en": ("as promised", "Came true?"), "zh": ("符合预期", "兑现了吗？")}[language]

@@ -12,43 +12,46 @@ from journeysim.calibration import (
     BankMonth,
     BranchMonth,
     Cause,
+    CauseKind,
     Diagnosis,
-    Kind,
-    Month,
-    keep_month,
-    kept_changes,
-    kept_month,
+    ReviewMonth,
+    load_change_messages,
+    load_month_summary,
+    save_month_summary,
 )
 from journeysim.calibration.maps.bank_folder import BankSettings
-from journeysim.calibration.monitoring.attribution import Cost
-from journeysim.calibration.monitoring.bank_month import BranchFigures, told_since
-from journeysim.calibration.monitoring.month_causes import InTime
+from journeysim.calibration.monitoring.attribution import CauseImpact
+from journeysim.calibration.monitoring.bank_month import BranchFigures, load_change_dates
+from journeysim.calibration.monitoring.month_causes import ServiceLevelGap
 from journeysim.cli.month_text import month_text, told_month
 from journeysim.language import speaking
 from journeysim.report import write_month_page
 
-APRIL, MARCH = Month(date(2027, 4, 1), date(2027, 4, 30)), Month(date(2027, 3, 1), date(2027, 3, 31))
-IN_TIME = InTime(came=200, share=0.5, expected=0.8, error=5, clear=6)
+APRIL, MARCH = (
+    ReviewMonth(date(2027, 4, 1), date(2027, 4, 30)),
+    ReviewMonth(date(2027, 3, 1), date(2027, 3, 31)),
+)
+IN_TIME = ServiceLevelGap(arrivals_per_day=200, share=0.5, expected=0.8, error=5, z_score=6)
 CAME = {day: 200 for n in range(61) if (day := MARCH.first + timedelta(days=n)).weekday() < 5}
 FIGURES = BranchFigures(4400, 4000, 20_000.0, 3300, 400, 1000, 950)
 
 
-def cost(kind: Kind, a_day: float = 60, **cause) -> Cost:
-    return Cost(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, IN_TIME)
+def cost(kind: CauseKind, a_day: float = 60, **cause) -> CauseImpact:
+    return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, IN_TIME)
 
 
-GONE = cost(Kind.PEOPLE, size=-1, who=("u1153",))
+GONE = cost(CauseKind.PEOPLE, size=-1, who=("u1153",))
 
 
-def branch(name: str, *costs: Cost, came=CAME) -> BranchMonth:
-    told = Diagnosis(InTime(came=200), costs, 71.0) if came is CAME else None
+def branch(name: str, *costs: CauseImpact, came=CAME) -> BranchMonth:
+    told = Diagnosis(ServiceLevelGap(arrivals_per_day=200), costs, 71.0) if came is CAME else None
     return BranchMonth(name, None, came, FIGURES, replace(FIGURES, customers=4100), told)
 
 
 def lines(folder, *branches: BranchMonth, **settings) -> str:
     """The month as it is printed, in the language that is spoken."""
     month = BankMonth(
-        folder / "Banco", branches, month=APRIL, month_before=MARCH, settings=BankSettings(**settings)
+        folder / "Banco", branches, month=APRIL, previous_month=MARCH, settings=BankSettings(**settings)
     )
     return " ".join(month_text(told_month(month)).split())
 
@@ -67,7 +70,7 @@ def test_a_branch_that_lost_somebody_stands_in_the_first_line(tmp_path):
 
 
 def test_people_are_named_only_where_the_bank_wants_it(tmp_path):
-    slow = cost(Kind.PACE, size=0.71, who=("VIG30",), is_new=True)
+    slow = cost(CauseKind.PACE, size=0.71, who=("VIG30",), is_new=True)
     both = branch("Elche", GONE), branch("Vigo", slow)
     text = lines(tmp_path, *both)
     assert "Vigo: a new colleague takes 71% longer since 12 April." in text
@@ -78,7 +81,7 @@ def test_people_are_named_only_where_the_bank_wants_it(tmp_path):
 
 
 def test_three_branches_have_a_sentence_and_the_others_share_one(tmp_path):
-    more = [branch(f"B{n}", cost(Kind.CUSTOMERS, 60 - n, size=0.2)) for n in range(5)]
+    more = [branch(f"B{n}", cost(CauseKind.CUSTOMERS, 60 - n, size=0.2)) for n in range(5)]
     text = lines(tmp_path, *more)
     assert "5 of 5 branches got worse: B0 (more customers come), B1 (more customers come), B2" in text
     assert "and 2 more B0: 20% more customers since 12 April." in text
@@ -86,7 +89,7 @@ def test_three_branches_have_a_sentence_and_the_others_share_one(tmp_path):
 
 
 def test_what_is_over_is_said_last(tmp_path):
-    leave = replace(cost(Kind.PEOPLE, 90, size=-1), is_over=True)
+    leave = replace(cost(CauseKind.PEOPLE, 90, size=-1), is_over=True)
     text = lines(tmp_path, branch("Alcala", leave), branch("Elche", GONE))
     assert "Elche (a person gone), Alcala (a person gone)" in text
     assert "one person fewer from 12 to 30 April. 90 fewer customers a day were served" in text
@@ -94,7 +97,7 @@ def test_what_is_over_is_said_last(tmp_path):
 
 
 def test_where_none_got_worse_the_better_ones_are_named(tmp_path):
-    more = replace(cost(Kind.PEOPLE, -58, size=1), in_time=replace(IN_TIME, clear=-6))
+    more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(IN_TIME, z_score=-6))
     text = lines(tmp_path, branch("Elche"), branch("León", more))
     assert "none of 2 branches clearly got worse; better: León (one more person)" in text
     assert "58 more customers a day are served within 10 min." in text
@@ -119,7 +122,7 @@ def test_each_branch_has_its_figures_beside_the_month_before(tmp_path):
 
 
 def test_the_first_month_counts_who_came(tmp_path):
-    first = replace(branch("Elche"), diagnosis=None, figures_before=BranchFigures())
+    first = replace(branch("Elche"), diagnosis=None, previous_figures=BranchFigures())
     text = lines(tmp_path, first)
     assert text.startswith("Banco, April 2027: 4,400 customers came.")
     assert "Elche 4,400 5.0 75 9 95" in text
@@ -127,11 +130,11 @@ def test_the_first_month_counts_who_came(tmp_path):
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_the_page_has_what_was_printed(tmp_path, language):
-    month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, month_before=MARCH)
+    month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, previous_month=MARCH)
     (tmp_path / "made").mkdir()
-    keep_month(month, lambda: told_month(month))
+    save_month_summary(month, lambda: told_month(month))
     with speaking(language):
-        assert month_text(kept_month(tmp_path)) == month_text(told_month(month))
+        assert month_text(load_month_summary(tmp_path)) == month_text(told_month(month))
 
 
 def test_a_month_that_an_earlier_version_kept_has_its_page(tmp_path):
@@ -144,8 +147,8 @@ def test_a_month_that_an_earlier_version_kept_has_its_page(tmp_path):
     (tmp_path / "made" / "month.json").write_text(json.dumps({"en": told, "zh": told}))
     page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
     assert "2 branches, 11,739 customers." in page
-    assert kept_changes(tmp_path) == ("Ashton: since 2 April 3 people serve",)
-    assert told_since(tmp_path, date.max) == {}
+    assert load_change_messages(tmp_path) == ("Ashton: since 2 April 3 people serve",)
+    assert load_change_dates(tmp_path, date.max) == {}
 
 
 def test_steps_of_cases_without_waits_have_no_figures_of_them(cli):

@@ -10,7 +10,7 @@ import pytest
 
 from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import Replay, Verdict, back_test
-from journeysim.calibration.validation.judgement import Fitness
+from journeysim.calibration.validation.judgement import MapFitness
 from journeysim.journey import parse_journey
 
 DAYS = 20
@@ -109,7 +109,7 @@ def test_three_days_are_too_few_to_tell():
 
 def test_days_like_those_of_the_map_have_no_cause():
     verdict = Verdict(back_test(parse_journey(MAP), tickets(MAP, 1), None, Replay(replications=20)))
-    assert verdict.verdict is Fitness.FIT
+    assert verdict.verdict is MapFitness.FIT
     assert verdict.test.usual.told == ()
 
 

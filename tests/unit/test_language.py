@@ -46,7 +46,7 @@ MAKE_ERRORS = {
     "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLost", "refused",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
     "_warn", "_warning", "_PathError", "note", "leave_out", "change", "row_problems", "_refuse_rows",
-    "_take_as_given_up", "_slip_on", "Conflict",
+    "_mark_as_reneged", "_slip_on", "Conflict",
 }  # fmt: skip
 """Functions whose texts need no mark, as they are translated with the error."""
 OF_ERRORS = {"problem", "hint", "problems", "faults", "reason", "rule", "done"}

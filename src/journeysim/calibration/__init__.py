@@ -10,7 +10,7 @@ Read it as ``branch_from_log`` (`journeysim fit`) and then ``prediction`` (`jour
   ``real_rosters`` and ``customers``, with ``life_tables`` and ``retention_fit``.
 - Days: ``changes`` says since when the branch is another.
 - Estimating: ``fit``, which calls ``arrival_rates``, ``service_times``, ``routes``, ``skills``
-  and ``presence``. ``usual_rosters`` turns presence into shifts, and ``limitations`` finds the structures
+  and ``presence``. ``build_typical_rosters`` turns presence into shifts, and ``limitations`` finds the structures
   that a map cannot represent.
 - Writing: ``fitted_map``, by ``map_entries``, ``map_routes`` and ``map_values``; ``typed_values`` keeps what
   people typed into the map before.
@@ -19,51 +19,51 @@ Read it as ``branch_from_log`` (`journeysim fit`) and then ``prediction`` (`jour
   came of them.
 - Who got worse: ``month_causes`` finds what is other in a branch, ``got_worse`` what each cause costs.
 - Beside the model: ``ratings`` that customers tapped.
-- Testing: ``back_test`` and ``case_test`` simulate recorded days again; ``judgement`` is how near they come
+- Testing: ``back_test`` and ``backtest_cases`` simulate recorded days again; ``judgement`` is how near they come
   and whether the map is fit, ``verdict`` says it.
 
 Must not know how anything is drawn or printed.
 """
 
-from journeysim.calibration.branch_from_log import MadeMaps as MadeMaps, maps_from_log
-from journeysim.calibration.estimation.change_points import Change as Change
+from journeysim.calibration.branch_from_log import FittedMaps as FittedMaps, maps_from_log
+from journeysim.calibration.estimation.change_points import ChangePoint as ChangePoint
 from journeysim.calibration.estimation.fit import fit_branch
 from journeysim.calibration.estimation.presence import Rule
-from journeysim.calibration.estimation.skills import ServersApart as ServersApart
-from journeysim.calibration.logs.records import Log, day_named as day_named, read_log
+from journeysim.calibration.estimation.skills import ServerSpeeds as ServerSpeeds
+from journeysim.calibration.logs.records import Log, parse_date_argument as parse_date_argument, read_log
 from journeysim.calibration.logs.step_logs import read_own_steps, read_step_log
 from journeysim.calibration.maps.fitted_map import write_map, write_trust as write_trust
-from journeysim.calibration.maps.merge_edits import Renewal as Renewal
+from journeysim.calibration.maps.merge_edits import MapMerge as MapMerge
 from journeysim.calibration.monitoring.attribution import Diagnosis as Diagnosis
 from journeysim.calibration.monitoring.bank_month import (
     BankMonth as BankMonth,
     BranchFigures as BranchFigures,
     BranchMonth as BranchMonth,
-    Told as Told,
-    ToldEffect as ToldEffect,
-    ToldFigures as ToldFigures,
-    ToldMonth as ToldMonth,
-    ToldSection as ToldSection,
-    keep_month as keep_month,
-    kept_changes as kept_changes,
-    kept_month as kept_month,
-    month_of_bank as month_of_bank,
+    EffectSummary as EffectSummary,
+    FlaggedBranch as FlaggedBranch,
+    MonthSummary as MonthSummary,
+    SummarySection as SummarySection,
+    SummaryTable as SummaryTable,
+    load_change_messages as load_change_messages,
+    load_month_summary as load_month_summary,
+    review_bank_month as review_bank_month,
+    save_month_summary as save_month_summary,
 )
 from journeysim.calibration.monitoring.month_causes import (
-    FEWEST_DAYS as FEWEST_DAYS,
+    MIN_REPORTED_DAYS as MIN_REPORTED_DAYS,
     Cause as Cause,
-    Kind as Kind,
-    Month as Month,
+    CauseKind as CauseKind,
+    ReviewMonth as ReviewMonth,
 )
 from journeysim.calibration.monitoring.other_branches import (
-    Missing as Missing,
-    missing_exports as missing_exports,
+    ExportGap as ExportGap,
+    find_export_gaps as find_export_gaps,
 )
 from journeysim.calibration.monitoring.realised_effects import (
-    Effect as Effect,
-    Outcome as Outcome,
-    Promise as Promise,
-    keep_promises as keep_promises,
+    ImplementedChange as ImplementedChange,
+    OptionForecast as OptionForecast,
+    RealisedEffect as RealisedEffect,
+    save_forecasts as save_forecasts,
 )
 from journeysim.calibration.retention.customers import customers_text, fit_customers, write_behaviour
 from journeysim.calibration.validation.backtest import (
@@ -81,12 +81,15 @@ from journeysim.calibration.validation.judgement import Closeness, by_row, over_
 from journeysim.calibration.validation.log_kinds import LogKind, kind_of_log
 from journeysim.calibration.validation.prediction import (
     AnyVerdict as AnyVerdict,
-    judged as judged,
+    build_verdict as build_verdict,
     kept_verdicts,
     months_line,
     predict_days,
 )
-from journeysim.calibration.validation.ratings import Ratings as Ratings, SatisfiedShare as SatisfiedShare
+from journeysim.calibration.validation.ratings import (
+    RatingComparison as RatingComparison,
+    SatisfiedShare as SatisfiedShare,
+)
 from journeysim.calibration.validation.verdict import Verdict
 
 __all__ = [

@@ -15,38 +15,42 @@ from typing import Unpack
 import polars as pl
 from pydantic import ValidationError
 
-from journeysim.calibration.estimation.arrival_rates import closes_on_holidays
-from journeysim.calibration.estimation.change_points import lasting_since, renamed_in_maps
+from journeysim.calibration.estimation.arrival_rates import is_closed_on_holidays
+from journeysim.calibration.estimation.change_points import find_stable_period_start, match_renamed_needs
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import (
-    Asked,
-    DataFrame,
+    DataFrameLike,
     Log,
-    day_named,
-    in_a_file,
+    LogReadOptions,
+    parse_date_argument,
+    write_frame_to_file,
 )
-from journeysim.calibration.logs.roster_files import rostered
-from journeysim.calibration.maps.bank_folder import folder_for, is_bank, settings_of
+from journeysim.calibration.logs.roster_files import read_roster_presence
+from journeysim.calibration.maps.bank_folder import get_generated_folder, is_bank_folder, load_bank_settings
 from journeysim.calibration.maps.fitted_map import write_map
 from journeysim.calibration.maps.map_entries import (
-    in_words_for,
-    in_words_of_map,
-    language_by_names,
-    language_of,
-    named_in,
+    apply_map_names,
+    choose_channel_wording,
+    detect_language_from_names,
+    detect_map_language,
+    translate_fit_names,
 )
 from journeysim.calibration.maps.map_routes import find_reachable
 from journeysim.calibration.maps.merge_edits import (
-    Renewal,
-    beside,
-    renewed_map,
-    with_wages,
-    written_last,
+    MapMerge,
+    add_wages,
+    get_companion_path,
+    merge_map,
+    read_last_fitted_map,
 )
 from journeysim.calibration.validation.backtest import Replay
-from journeysim.calibration.validation.log_kinds import LogKind, Records, headings, read_records
-from journeysim.calibration.validation.prediction import AnyVerdict, last_days_again, trust_in_fit
-from journeysim.calibration.validation.ratings import Ratings, compare_ratings, own_rating
+from journeysim.calibration.validation.log_kinds import CleanedRecords, LogKind, read_headings, read_records
+from journeysim.calibration.validation.prediction import AnyVerdict, assess_trust, validate_on_holdout
+from journeysim.calibration.validation.ratings import (
+    RatingComparison,
+    compare_ratings,
+    estimate_satisfied_share,
+)
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_whole
 from journeysim.journey import (
@@ -66,7 +70,7 @@ from journeysim.tables import DateOrder, Finding, unguard_table, write_csv
 
 
 @dataclass(frozen=True)
-class MadeMaps:
+class FittedMaps:
     """A map made from a log."""
 
     path: Path  # the map; it holds the recorded days and a usual day
@@ -78,7 +82,7 @@ class MadeMaps:
     again: AnyVerdict | None
     trust: Trust | None  # how far the map can be trusted; None where nobody knows how long people waited
     language: Language = "en"  # of the map
-    renewal: Renewal | None = None  # what became of the map that was there before; None where there was none
+    renewal: MapMerge | None = None  # what became of the map that was there before; None where there was none
     before: Path | None = None  # that map, kept
     since: date | None = None  # first day of the map, as the branch was another before; None: it has all days
 
@@ -88,12 +92,12 @@ class MadeMaps:
         return load_journey(self.path)
 
     @cached_property
-    def ratings(self) -> Ratings | None:
+    def ratings(self) -> RatingComparison | None:
         """What customers tapped, held against the map; None where nobody rated."""
         if not self.fit.lines:
             return None
         names = {} if self.renewal is None else self.renewal.names
-        return compare_ratings(self.journey, in_words_of_map(self.fit.steps, names))
+        return compare_ratings(self.journey, apply_map_names(self.fit.steps, names))
 
     @property
     def quality(self) -> tuple[Finding, ...]:
@@ -112,7 +116,7 @@ class MadeMaps:
 
 
 def maps_from_log(
-    paths: str | Path | Iterable[str | Path] | DataFrame | Records,
+    paths: str | Path | Iterable[str | Path] | DataFrameLike | CleanedRecords,
     out: str | Path | None = None,
     *,
     columns: Mapping[str, str] | None = None,
@@ -128,22 +132,22 @@ def maps_from_log(
     tested: AnyVerdict | Trust | None = None,
     say: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] | None = None,
-) -> MadeMaps:
+) -> FittedMaps:
     """Read logs, estimate all that a map needs, and write the map, with its recorded days alone beside it.
 
-    What people typed into a map that is there already stays; see `renewed_map`.
+    What people typed into a map that is there already stays; see `merge_map`.
 
     Parameters
     ----------
     paths, columns, zone, date_order, until : see `read_log`; logs of steps and what displays showed are read
-        as well. Or records of `read_for_map`.
+        as well. Or records of `read_records_for_map`.
     out : the map to be written; its data files go beside it. None: a folder that goes when Python ends, as
-        `MadeMaps.journey` is all that is wanted.
-    roster : the real one; see `rostered`. None: told from the log.
+        `FittedMaps.journey` is all that is wanted.
+    roster : the real one; see `read_roster_presence`. None: told from the log.
     place : which branch, where the records have several.
     by_speed : see `fit_branch`.
     name : of the branch; by default as the records call it, else as the map's file is called.
-    language : of the map's comments and own names; None: see `language_of`.
+    language : of the map's comments and own names; None: see `detect_map_language`.
     may_ask : whether somebody can answer which meaning of the columns is right, where the numbers doubt it;
         else the map is made, and `Log.doubt` says so.
     tested : how far the map can be trusted, or the verdict that tells; None: it is tested on its last days.
@@ -157,89 +161,100 @@ def maps_from_log(
     OpenQuestion
         That question.
     """
-    out, last = _own_folder() / "my-branch.yaml" if out is None else Path(out), day_named("until", until)
-    if isinstance(paths, DataFrame):
-        paths = in_a_file(paths, _own_folder()).path
-    _typed_in(out)  # says what cannot be read before the work, not after it
+    out, last = (
+        _make_temp_folder() / "my-branch.yaml" if out is None else Path(out),
+        parse_date_argument("until", until),
+    )
+    if isinstance(paths, DataFrameLike):
+        paths = write_frame_to_file(paths, _make_temp_folder()).path
+    _read_existing_map(out)  # says what cannot be read before the work, not after it
     records = paths
-    if not isinstance(records, Records):
-        asked = Asked(columns=columns, zone=zone, date_order=date_order, until=last, place=place)
-        records = read_for_map(out, records, language, say, **asked)
+    if not isinstance(records, CleanedRecords):
+        read_options = LogReadOptions(
+            columns=columns, zone=zone, date_order=date_order, until=last, place=place
+        )
+        records = read_records_for_map(out, records, language, say, **read_options)
     if may_ask and records.log.doubt is not None and records.log.doubt.answers:
         raise records.log.doubt.question()
     records = replace(records, by_speed=by_speed)
     dates = records.log.tickets["date"].unique().to_list()
-    since = lasting_since((change.since for change in records.log.changes), records.log.tickets["date"])
+    since = find_stable_period_start(
+        (change.since for change in records.log.changes), records.log.tickets["date"]
+    )
     if since is not None:
         records = replace(records, rows=records.rows.filter(pl.col("date") >= since))
-    language = in_words_for(records.log, language_of(records.log, out) if language is None else language)
+    language = choose_channel_wording(
+        records.log, detect_map_language(records.log, out) if language is None else language
+    )
     say(said_in(language, filled("estimating from {:,} rows", records.rows.height)))
-    fit = named_in(language, records.fit())
+    fit = translate_fit_names(language, records.fit())
     if records.country:
-        days = replace(fit.days, on_holidays=not closes_on_holidays(dates, records.country))
+        days = replace(fit.days, on_holidays=not is_closed_on_holidays(dates, records.country))
         fit = replace(fit, days=days)
     if roster is not None and records.kind is not LogKind.DISPLAYS:
-        presence = rostered(roster, fit.steps, fit.presence, fit.groups, date_order)
+        presence = read_roster_presence(roster, fit.steps, fit.presence, fit.groups, date_order)
         fit = replace(fit, presence=presence, told_by_services=False)
-    again, trust = (None, tested) if isinstance(tested, str) else (tested, None)
+    verdict, trust = (None, tested) if isinstance(tested, str) else (tested, None)
     if fit.lines and tested is None:
         say(said_in(language, filled("predicting the last days from those before")))
         replay = Replay(roster=roster, date_order=date_order, progress=progress)
-        again = last_days_again(fit, records, replay)
+        verdict = validate_on_holdout(fit, records, replay)
     if fit.lines and trust is None:
-        trust = trust_in_fit(fit, again)
+        trust = assess_trust(fit, verdict)
     say(said_in(language, filled("writing the map")))
     with TemporaryDirectory() as folder:
-        made = write_map(
+        fitted_path = write_map(
             Path(folder) / out.name,
             fit,
             records.sources,
             recorded=(fit.steps, fit.presence),
-            stem=str((folder_for(out) / out.stem).relative_to(out.parent)),
+            stem=str((get_generated_folder(out) / out.stem).relative_to(out.parent)),
             name=name or records.log.place or None,
             language=language,
             trust=trust,
-            rating=own_rating(fit.steps),
+            rating=estimate_satisfied_share(fit.steps),
         )
-        journey, renewal, before = _put_in_place(made, out, records.log.renamed)
+        journey, renewal, before = _install_map(fitted_path, out, records.log.renamed)
         recorded_days = _write_recorded_days(journey, out)
-    return MadeMaps(
-        out, recorded_days, records.log, fit, again, trust, journey.spoken(), renewal, before, since
+    return FittedMaps(
+        out, recorded_days, records.log, fit, verdict, trust, journey.spoken(), renewal, before, since
     )
 
 
-_FOLDERS: list[TemporaryDirectory[str]] = []
+_TEMP_FOLDERS: list[TemporaryDirectory[str]] = []
 """Of maps that nobody wanted to keep: their data files are read as long as somebody may change them."""
 
 
-def _own_folder() -> Path:
-    _FOLDERS.append(TemporaryDirectory())
-    return Path(_FOLDERS[-1].name)
+def _make_temp_folder() -> Path:
+    _TEMP_FOLDERS.append(TemporaryDirectory())
+    return Path(_TEMP_FOLDERS[-1].name)
 
 
-def read_for_map(
+def read_records_for_map(
     out: Path,
     paths: str | Path | Iterable[str | Path],
     language: Language | None,
-    say: Callable[[str], None] = lambda _: None,
-    **asked: Unpack[Asked],
-) -> Records:
+    on_status: Callable[[str], None] = lambda _: None,
+    **read_options: Unpack[LogReadOptions],
+) -> CleanedRecords:
     """Read and clean records of a branch, whose map tells its country and language; see `maps_from_log`."""
     # Until it is read, a log tells its language by the names of its columns alone.
-    spoken = language or language_by_names(out, headings(paths))
-    say(said_in(spoken, filled("reading and cleaning")))
-    with speaking(spoken):
-        return read_records(paths, country=_country(out, asked.get("zone"), spoken), **asked)
+    log_language = language or detect_language_from_names(out, read_headings(paths))
+    on_status(said_in(log_language, filled("reading and cleaning")))
+    with speaking(log_language):
+        return read_records(
+            paths, country=_infer_country(out, read_options.get("zone"), log_language), **read_options
+        )
 
 
-def _country(path: Path, zone: str | None, language: str) -> str:
+def _infer_country(path: Path, zone: str | None, language: str) -> str:
     """Country of a branch: that of the map in place of a new one, else by its time zone or language."""
-    typed = read_document(path).data.get("country", "") if path.is_file() and path.stat().st_size else ""
-    country = typed or find_time_zone_country(zone or "") or ("CN" if language == "zh" else "")
+    declared = read_document(path).data.get("country", "") if path.is_file() and path.stat().st_size else ""
+    country = declared or find_time_zone_country(zone or "") or ("CN" if language == "zh" else "")
     return country if country and is_supported_country(country) else ""
 
 
-def _typed_in(path: Path) -> str | None:
+def _read_existing_map(path: Path) -> str | None:
     """Text of the map that is there; None without one.
 
     Raises
@@ -256,85 +271,85 @@ def _typed_in(path: Path) -> str | None:
     return path.read_text(encoding="utf-8-sig")
 
 
-def _put_in_place(
-    made: Path, out: Path, new_needs: Mapping[str, str]
-) -> tuple[Journey, Renewal | None, Path | None]:
+def _install_map(
+    fitted_path: Path, out: Path, renamed_needs: Mapping[str, str]
+) -> tuple[Journey, MapMerge | None, Path | None]:
     """Put a map and its data files where they belong; what people typed into the map that is there stays.
 
     Parameters
     ----------
-    made : the map that follows from the records alone, in a folder with its data files and nothing else.
-    new_needs : see `Log.renamed`.
+    fitted_path : the map that follows from the records alone, in a folder with its data files and nothing else.
+    renamed_needs : see `Log.renamed`.
 
     Returns
     -------
     The new map; what became of the one before, and where it is kept; None where there was none.
     """
-    typed, written = _typed_in(out), made.read_text(encoding="utf-8")
-    wages = settings_of(out.parent).wages if is_bank(out.parent) else {}
-    renewal = before = None
-    if typed is None:
-        written = with_wages(written, wages)
-        made.write_text(written, encoding="utf-8")
+    existing_text, written = _read_existing_map(out), fitted_path.read_text(encoding="utf-8")
+    wages = load_bank_settings(out.parent).wages if is_bank_folder(out.parent) else {}
+    merge = backup = None
+    if existing_text is None:
+        written = add_wages(written, wages)
+        fitted_path.write_text(written, encoding="utf-8")
     else:
-        fitted, needs = written_last(out), read_document(made).data["needs"]
-        if needs.keys() - read_document(out).data["needs"].keys() - {*new_needs.values()}:
+        last_fitted, needs = read_last_fitted_map(out), read_document(fitted_path).data["needs"]
+        if needs.keys() - read_document(out).data["needs"].keys() - {*renamed_needs.values()}:
             with suppress(InputError):  # its data files may be gone
-                last = parse_journey(fitted or typed, str(out), out.parent)
-                new_needs = {**renamed_in_maps(last, load_journey(made)), **new_needs}
-        renewal = renewed_map(fitted, typed, written, new_needs=new_needs, wages=wages)
-        written = renewal.written
-        made.write_text(renewal.text, encoding="utf-8")
+                last = parse_journey(last_fitted or existing_text, str(out), out.parent)
+                renamed_needs = {**match_renamed_needs(last, load_journey(fitted_path)), **renamed_needs}
+        merge = merge_map(last_fitted, existing_text, written, renamed_needs=renamed_needs, wages=wages)
+        written = merge.written
+        fitted_path.write_text(merge.text, encoding="utf-8")
         # The next one takes its place, unless it may hold what people typed.
-        places = (beside(out, f"before-{number}") for number in count(1))
-        before = (
-            beside(out, "before")
-            if renewal.is_known
-            else next(place for place in places if not place.exists())
+        backup_paths = (get_companion_path(out, f"before-{number}") for number in count(1))
+        backup = (
+            get_companion_path(out, "before")
+            if merge.is_known
+            else next(place for place in backup_paths if not place.exists())
         )
     try:
-        if renewal is not None:
-            _rename_customers(made, renewal)
-        journey = load_journey(made)
+        if merge is not None:
+            _rename_recorded_customers(fitted_path, merge)
+        journey = load_journey(fitted_path)
     except InputError as error:
         problem, first = (
             "the records lead to a map that cannot be used, so none was written",
             error.problems[0],
         )
-        if renewal is not None:
+        if merge is not None:
             problem = (
                 "the new map would not run with what was typed into the old one, so the old one was kept"
             )
         reason = filled("{path}: {problem}", path=first.path, problem=first.sentence)
         raise InputError.at(str(out), problem, reason) from None
-    make_folder(folder_for(out))
-    if typed != _typed_in(out):
+    make_folder(get_generated_folder(out))
+    if existing_text != _read_existing_map(out):
         raise InputError.at(
             str(out), "somebody has just saved this map, so it was not changed", "", "run the command again"
         )
-    if before is not None:
-        write_whole(before, out.read_bytes())
-    for file in sorted(made.parent.rglob("*"), key=made.__eq__):  # the map last
+    if backup is not None:
+        write_whole(backup, out.read_bytes())
+    for file in sorted(fitted_path.parent.rglob("*"), key=fitted_path.__eq__):  # the map last
         if file.is_file():
-            write_whole(out.parent / file.relative_to(made.parent), file.read_bytes())
-    write_whole(beside(out, "fitted"), written.encode())
-    return journey, renewal, before
+            write_whole(out.parent / file.relative_to(fitted_path.parent), file.read_bytes())
+    write_whole(get_companion_path(out, "fitted"), written.encode())
+    return journey, merge, backup
 
 
-def _rename_customers(path: Path, renewal: Renewal) -> None:
+def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
     """Call the needs and segments of recorded customers as the map does, and leave out all others."""
-    known = read_document(path).data
-    file = path.parent / get_nested(known, ("recorded", "arrivals", "from_log", "file"))
+    map_data = read_document(path).data
+    file = path.parent / get_nested(map_data, ("recorded", "arrivals", "from_log", "file"))
     rows = unguard_table(pl.read_csv(file, infer_schema=False))
-    rows = in_words_of_map(rows, renewal.names).filter(
-        pl.col(column).is_in([*known.get(f"{column}s", ())]) for column in ("need", "segment")
+    rows = apply_map_names(rows, merge.names).filter(
+        pl.col(column).is_in([*map_data.get(f"{column}s", ())]) for column in ("need", "segment")
     )
     write_csv(file, rows)
 
 
 def _write_recorded_days(journey: Journey, path: Path) -> Path:
     """Write the recorded days of a map as a map of their own beside it, for programs that know only these."""
-    if is_bank(path.parent):
+    if is_bank_folder(path.parent):
         return path
     recorded = path.with_name(f"{path.stem}-recorded{path.suffix}")
     write_whole(recorded, to_yaml(use_recorded_days(journey.document).data).encode())

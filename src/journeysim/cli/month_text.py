@@ -9,22 +9,22 @@ from datetime import date
 
 from journeysim.answer import money, money_scale, signed
 from journeysim.calibration import (
-    FEWEST_DAYS,
+    MIN_REPORTED_DAYS,
     BankMonth,
     BranchFigures,
     BranchMonth,
-    Change,
-    Effect,
-    Kind,
-    Missing,
-    Outcome,
-    Renewal,
-    Told,
-    ToldEffect,
-    ToldFigures,
-    ToldMonth,
-    ToldSection,
-    missing_exports,
+    CauseKind,
+    ChangePoint,
+    EffectSummary,
+    ExportGap,
+    FlaggedBranch,
+    ImplementedChange,
+    MapMerge,
+    MonthSummary,
+    RealisedEffect,
+    SummarySection,
+    SummaryTable,
+    find_export_gaps,
 )
 from journeysim.cli.guard import to_copy
 from journeysim.cli.text_tables import Table, labelled, wrapped
@@ -49,7 +49,7 @@ _MOST_ROWS = 20
 _FEW_MAPS = 3
 
 
-def month_text(month: ToldMonth) -> str:
+def month_text(month: MonthSummary) -> str:
     """The month in lines, the most urgent first."""
     summary = _("{bank}, {summary}").format(bank=month.bank, summary=month.summary)
     lines = [
@@ -67,19 +67,19 @@ def month_text(month: ToldMonth) -> str:
     return "\n".join(lines)
 
 
-def told_month(month: BankMonth) -> ToldMonth:
+def told_month(month: BankMonth) -> MonthSummary:
     """What there is to say of a month, in the language that is spoken."""
     sections = (
-        ToldSection("outcomes", _("Came true?"), tuple(map(_outcome_text, month.outcomes))),
-        ToldSection("changed", _("What changed"), tuple(_changes(month))),
-        ToldSection("look", _("Please look"), tuple(_to_look_at(month))),
-        ToldSection("kept", _("Kept, yours"), tuple(_kept(month.branches))),
-        ToldSection("renewed", _("Renewed"), tuple(_renewed(month.branches))),
-        ToldSection("tested", _("Tested"), tuple(_tested(month.branches))),
-        ToldSection("quality", _("Data quality"), tuple(_summarise_quality(month.branches))),
+        SummarySection("outcomes", _("Came true?"), tuple(map(_outcome_text, month.evaluations))),
+        SummarySection("changed", _("What changed"), tuple(_changes(month))),
+        SummarySection("look", _("Please look"), tuple(_to_look_at(month))),
+        SummarySection("kept", _("Kept, yours"), tuple(_kept(month.branches))),
+        SummarySection("renewed", _("Renewed"), tuple(_renewed(month.branches))),
+        SummarySection("tested", _("Tested"), tuple(_tested(month.branches))),
+        SummarySection("quality", _("Data quality"), tuple(_summarise_quality(month.branches))),
     )
-    effects = tuple(_told_effect(outcome, outcome.effect) for outcome in month.outcomes if outcome.effect)
-    return ToldMonth(
+    effects = tuple(_told_effect(outcome, outcome.effect) for outcome in month.evaluations if outcome.effect)
+    return MonthSummary(
         bank=month.folder.resolve().name,
         summary=first_line(month) if month.month else _describe_first_days(month),
         effects=effects,
@@ -92,28 +92,30 @@ def told_month(month: BankMonth) -> ToldMonth:
 _MOST = 3
 """Branches that have a sentence each; the others share one."""
 _WORSE = {
-    Kind.PEOPLE: marked("a person gone"),
-    Kind.PACE: marked("somebody slower"),
-    Kind.CUSTOMERS: marked("more customers come"),
-    Kind.HOURS: marked("other hours"),
-    Kind.UNKNOWN: marked("reason unknown"),
+    CauseKind.PEOPLE: marked("a person gone"),
+    CauseKind.PACE: marked("somebody slower"),
+    CauseKind.CUSTOMERS: marked("more customers come"),
+    CauseKind.HOURS: marked("other hours"),
+    CauseKind.UNKNOWN: marked("reason unknown"),
 }
 _BETTER = {
     **_WORSE,
-    Kind.PEOPLE: marked("one more person"),
-    Kind.PACE: marked("somebody quicker"),
-    Kind.CUSTOMERS: marked("fewer customers come"),
+    CauseKind.PEOPLE: marked("one more person"),
+    CauseKind.PACE: marked("somebody quicker"),
+    CauseKind.CUSTOMERS: marked("fewer customers come"),
 }
 
 
 def _describe_first_days(month: BankMonth) -> str:
     """Summarise records in which no calendar month has enough days to report on; empty without records."""
-    days = [day for branch in month.branches for day in branch.came]
+    days = [day for branch in month.branches for day in branch.arrivals]
     if not days:
         return ""
     text = _("{period}: {n} customers came. Monthly figures need {days} recorded days in one calendar month.")
-    customers = sum(sum(branch.came.values()) for branch in month.branches)
-    return text.format(period=format_date_range(min(days), max(days)), n=f"{customers:,}", days=FEWEST_DAYS)
+    customers = sum(sum(branch.arrivals.values()) for branch in month.branches)
+    return text.format(
+        period=format_date_range(min(days), max(days)), n=f"{customers:,}", days=MIN_REPORTED_DAYS
+    )
 
 
 def first_line(month: BankMonth) -> str:
@@ -124,11 +126,11 @@ def first_line(month: BankMonth) -> str:
     if not known:
         came = [branch.figures.customers for branch in month.branches if branch.figures.customers]
         text = _("{month}: {n} customers came.")
-        if month.month_before is None:
+        if month.previous_month is None:
             text = _("{month}: {n} customers came. Which branches got worse can be told from next month on.")
         return text.format(month=name, n=f"{sum(came):,}")
-    told = month.told
-    if told and told[0].cost.a_day > 0:
+    told = month.flagged_branches
+    if told and told[0].impact.lost_per_day > 0:
         text = plural(
             "{month}: {n} of {branches} branch got worse: {names}",
             "{month}: {n} of {branches} branches got worse: {names}",
@@ -146,25 +148,25 @@ def first_line(month: BankMonth) -> str:
 
 def reasons(month: BankMonth) -> Iterator[str]:
     """A sentence for each branch that got worse, or else better; then whom to call."""
-    for one in month.told[:_MOST]:
+    for one in month.flagged_branches[:_MOST]:
         yield _sentence(month, one)
     if others := [
         _("{branch}, {reason}: {n} a day").format(
-            branch=one.branch.name, reason=_reason(month, one), n=f"{abs(one.cost.a_day):.0f}"
+            branch=one.branch.name, reason=_reason(month, one), n=f"{abs(one.impact.lost_per_day):.0f}"
         )
-        for one in month.told[_MOST:]
+        for one in month.flagged_branches[_MOST:]
     ]:
         yield _("Also: {}.").format(_("; ").join(others))
     if missing := [
-        _missing_text(gap) for gap in missing_exports(_came(month)) if gap.branch and not gap.moved_to
+        _missing_text(gap) for gap in find_export_gaps(_came(month)) if gap.branch and not gap.moved_to
     ]:
         yield _("Call: {}: closed, or an export missing?").format(_("; ").join(missing))
 
 
-def _names(told: Sequence[Told]) -> str:
-    reasons = _WORSE if told[0].cost.a_day > 0 else _BETTER
+def _names(told: Sequence[FlaggedBranch]) -> str:
+    reasons = _WORSE if told[0].impact.lost_per_day > 0 else _BETTER
     names = _(", ").join(
-        _("{branch} ({reason})").format(branch=one.branch.name, reason=_(reasons[one.cost.cause.kind]))
+        _("{branch} ({reason})").format(branch=one.branch.name, reason=_(reasons[one.impact.cause.kind]))
         for one in told[:_MOST]
     )
     return (
@@ -172,57 +174,59 @@ def _names(told: Sequence[Told]) -> str:
     )
 
 
-def _sentence(month: BankMonth, one: Told) -> str:
+def _sentence(month: BankMonth, one: FlaggedBranch) -> str:
     """Why a branch is other, what that does to its customers, and what one more person would bring."""
     assert month.month is not None
     assert one.branch.diagnosis is not None
-    cost, more = one.cost, one.branch.diagnosis.one_more
+    cost, more = one.impact, one.branch.diagnosis.extra_server_gain
     if cost.is_over:
         text = _("{n} fewer customers a day were served within {target}; that is over.")
-        if cost.a_day < 0:
+        if cost.lost_per_day < 0:
             text = _("{n} more customers a day were served within {target}; that is over.")
-    elif cost.a_day < 0:
+    elif cost.lost_per_day < 0:
         text = _("{n} more customers a day are served within {target}.")
     elif more is None or round(more) < 1:
         text = _("{n} fewer customers a day are served within {target}.")
     else:
         text = _("{n} fewer customers a day are served within {target}; one more person would bring {more}.")
     effect = text.format(
-        n=f"{abs(cost.a_day):.0f}", target=duration_text(month.month.target_min), more=f"{more or 0:.0f}"
+        n=f"{abs(cost.lost_per_day):.0f}",
+        target=duration_text(month.month.target_min),
+        more=f"{more or 0:.0f}",
     )
     return _("{branch}: {reason}. {effect}").format(
         branch=one.branch.name, reason=_reason(month, one), effect=effect
     )
 
 
-def _reason(month: BankMonth, one: Told) -> str:
+def _reason(month: BankMonth, one: FlaggedBranch) -> str:
     """What is other in a branch, and since when."""
-    cause = one.cost.cause
+    cause = one.impact.cause
     since = _("since {day}").format(day=day_name(cause.since))
-    if one.cost.is_over:
+    if one.impact.is_over:
         since = _days_name(cause.since, cause.until)
     who = ""
-    if month.settings.staff_names and cause.who:
-        who = _(" ({names})").format(names=_(", ").join(map(_staff_name, cause.who)))
+    if month.settings.staff_names and cause.servers:
+        who = _(" ({names})").format(names=_(", ").join(map(_staff_name, cause.servers)))
     match cause.kind:
-        case Kind.PEOPLE:
+        case CauseKind.PEOPLE:
             n = round(abs(cause.size))
             text = plural("one person fewer {since}{who}", "{n} people fewer {since}{who}", n)
             if cause.size > 0:
                 text = plural("one person more {since}{who}", "{n} people more {since}{who}", n)
             return text.format(n=n, since=since, who=who)
-        case Kind.PACE:
+        case CauseKind.PACE:
             colleague = _("a new colleague") if cause.is_new else _("a colleague")
             text = _("{colleague}{who} takes {by} longer {since}")
             if cause.size < 0:
                 text = _("{colleague}{who} takes {by} less time {since}")
             return text.format(colleague=colleague, who=who, by=f"{abs(cause.size):.0%}", since=since)
-        case Kind.CUSTOMERS:
+        case CauseKind.CUSTOMERS:
             text = _("{by} more customers {since}") if cause.size > 0 else _("{by} fewer customers {since}")
             text = text.format(by=f"{abs(cause.size):.0%}", since=since)
-            closed = {heir.branch: heir.closed for heir in month.heirs}.get(one.branch.name)
+            closed = {heir.branch: heir.closed_branch for heir in month.migrations}.get(one.branch.name)
             return text + _(" (from {branch}, closed then?)").format(branch=closed) if closed else text
-        case Kind.HOURS:
+        case CauseKind.HOURS:
             assert cause.hours is not None
             return _("{since} {change}").format(since=since, change=translated(cause.hours.text))
     return _("the records do not say why; ask the branch")
@@ -235,7 +239,7 @@ def _staff_name(name: str) -> str:
 
 def unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
     """Times without records that no call to a branch explains: by branch, or "" for all of them."""
-    for gap in missing_exports(_came(month)):
+    for gap in find_export_gaps(_came(month)):
         if gap.moved_to:
             yield (
                 gap.branch,
@@ -253,7 +257,7 @@ def unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
             )
 
 
-def _missing_text(gap: Missing) -> str:
+def _missing_text(gap: ExportGap) -> str:
     if gap.until is None:
         return _("{branch}, no records since {day}").format(branch=gap.branch, day=day_name(gap.since))
     days = _days_name(gap.since, gap.until)
@@ -261,7 +265,7 @@ def _missing_text(gap: Missing) -> str:
 
 
 def _came(month: BankMonth) -> dict[str, Mapping[date, int]]:
-    return {branch.name: branch.came for branch in month.branches}
+    return {branch.name: branch.arrivals for branch in month.branches}
 
 
 def month_name(first: date) -> str:
@@ -282,7 +286,7 @@ def _days_name(first: date, last: date) -> str:
     return f"from {first.day if is_short else day_name(first)} to {day_name(last)}"
 
 
-def _outcome_text(outcome: Outcome) -> str:
+def _outcome_text(outcome: ImplementedChange) -> str:
     """What came of an option: whether that is as promised, then the numbers."""
     what, effect, since = _what(outcome), outcome.effect, format_date_range(outcome.since, outcome.since)
     if effect is None:
@@ -295,13 +299,13 @@ def _outcome_text(outcome: Outcome) -> str:
             since=since,
             target=duration_text(outcome.target_wait_min),
             share=f"{effect.recorded:.0%}",
-            without=f"{effect.without:.0%}",
+            without=f"{effect.counterfactual:.0%}",
             change=signed(100 * effect.change),
             low=signed(100 * effect.low),
             high=signed(100 * effect.high),
         )
     ]
-    promised = [signed(100 * promise.change) for promise in outcome.promised]
+    promised = [signed(100 * promise.change) for promise in outcome.forecasts]
     if verdict := _verdict(outcome, effect):
         sentences = [f"{verdict}{_('.')}", *sentences, _("Promised: {}.").format(*promised)]
     elif len(outcome.options) > 1:
@@ -313,18 +317,18 @@ def _outcome_text(outcome: Outcome) -> str:
     )
 
 
-def _what(outcome: Outcome) -> str:
+def _what(outcome: ImplementedChange) -> str:
     """Which options, and in which branch."""
     return _("{options}, {branch}").format(
         options=translated(and_listed(outcome.options)), branch=outcome.branch
     )
 
 
-def _verdict(outcome: Outcome, effect: Effect) -> str:
+def _verdict(outcome: ImplementedChange, effect: RealisedEffect) -> str:
     """An effect beside what had been promised of one option; empty where nothing was."""
-    if len(outcome.options) != 1 or not outcome.promised:
+    if len(outcome.options) != 1 or not outcome.forecasts:
         return ""
-    promised = outcome.promised[0].change
+    promised = outcome.forecasts[0].change
     # The promise was for other days, which have their luck as well.
     chance = math.sqrt(2) * (effect.high - effect.low) / 2
     if effect.change < promised - chance:
@@ -332,17 +336,17 @@ def _verdict(outcome: Outcome, effect: Effect) -> str:
     return _("more than promised") if effect.change > promised + chance else _("as promised")
 
 
-def _money(outcome: Outcome, effect: Effect) -> Iterator[str]:
+def _money(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
     """What an option costs and what came of that, where its question had money."""
-    promised = outcome.promised
+    promised = outcome.forecasts
     if len(promised) < len(outcome.options):
         return
     changes, currency = (effect.low, effect.change, effect.high), promised[0].currency
-    worth = promised[0].worth(*changes) if len(promised) == 1 else None
+    worth = promised[0].estimate_npv(*changes) if len(promised) == 1 else None
     if worth is not None:
         factor, unit = money_scale(max(map(abs, worth)), currency)
         low, middle, high = (signed(end * factor) for end in worth)
-        before = promised[0].worth(promised[0].change) or worth
+        before = promised[0].estimate_npv(promised[0].change) or worth
         yield _(
             "Over three years that is worth {middle} {unit} ({low} to {high}), if a customer brings as "
             "much as the question assumed; promised: {promised}."
@@ -353,8 +357,8 @@ def _money(outcome: Outcome, effect: Effect) -> Iterator[str]:
         return
     sum_a_day = _("{sum} a week") if promised[0].span == "week" else _("{sum} a day")
     sum_a_day = sum_a_day.format(sum=money(cost, currency))
-    if outcome.customers_a_day and cost > 0:
-        low, middle, high = (signed(outcome.customers_a_day * change) for change in changes)
+    if outcome.customers_per_day and cost > 0:
+        low, middle, high = (signed(outcome.customers_per_day * change) for change in changes)
         yield _("That is {n} customers a day ({low} to {high}) for {sum_a_day}.").format(
             n=middle, low=low, high=high, sum_a_day=sum_a_day
         )
@@ -362,15 +366,15 @@ def _money(outcome: Outcome, effect: Effect) -> Iterator[str]:
         yield (_("It costs {sum}.") if cost > 0 else _("It saves {sum}.")).format(sum=sum_a_day)
 
 
-def _told_effect(outcome: Outcome, effect: Effect) -> ToldEffect:
+def _told_effect(outcome: ImplementedChange, effect: RealisedEffect) -> EffectSummary:
     verdict = _verdict(outcome, effect)
-    return ToldEffect(
+    return EffectSummary(
         name=_what(outcome),
         since=format_date_range(outcome.since, outcome.since),
         low=100 * effect.low,
         change=100 * effect.change,
         high=100 * effect.high,
-        promised=100 * outcome.promised[0].change if verdict else None,
+        promised=100 * outcome.forecasts[0].change if verdict else None,
         verdict=verdict,
     )
 
@@ -379,24 +383,26 @@ def _changes(month: BankMonth) -> Iterator[str]:
     """What changed in all branches, then in each."""
     busy, quiet = marked("busy everywhere on {}"), marked("quiet everywhere on {}")
     days: dict[str, list[str]] = {}
-    for day, by in month.days.items():
+    for day, by in month.unusual_days.items():
         days.setdefault(busy if by > 0 else quiet, []).append(
             f"{format_date_range(day, day)} ({signed(100 * by)}%)"
         )
     yield from (translated(filled(text, and_listed(listed))) for text, listed in days.items())
-    if month.everywhere:
-        yield translated(filled("all branches: {}", with_since(month.everywhere)))
+    if month.bank_wide_change:
+        yield translated(filled("all branches: {}", with_since(month.bank_wide_change)))
     for branch in month.branches:
         for change in branch.changes:
             yield translated(filled("{}: {}", branch.name, with_since(change)))
-    told = {one.branch.name for one in month.told if one.cost.cause.kind is Kind.CUSTOMERS}
-    for heir in (heir for heir in month.heirs if heir.branch not in told):
+    told = {one.branch.name for one in month.flagged_branches if one.impact.cause.kind is CauseKind.CUSTOMERS}
+    for heir in (heir for heir in month.migrations if heir.branch not in told):
         more = _("{branch}: {n} more customers a day since {since}, when {closed} seems to have closed")
         since = format_date_range(heir.since, heir.since)
-        yield more.format(branch=heir.branch, n=f"{heir.more:.0f}", since=since, closed=heir.closed)
+        yield more.format(
+            branch=heir.branch, n=f"{heir.extra_per_day:.0f}", since=since, closed=heir.closed_branch
+        )
 
 
-def with_since(change: Change) -> str:
+def with_since(change: ChangePoint) -> str:
     """What is other in a branch, and since when."""
     return filled("since {} {}", format_date_range(change.since, change.since), change.text)
 
@@ -412,12 +418,12 @@ def _to_look_at(month: BankMonth) -> Iterator[str]:
     of_maps += [(branch.name, branch.problem) for branch in month.branches if branch.problem]
     of_maps += month.problems.items()
     for branch in month.branches:
-        if branch.renewal is not None:
-            of_maps += [(branch.name, text) for text in typed_values_to_check(branch.renewal)]
+        if branch.merge is not None:
+            of_maps += [(branch.name, text) for text in typed_values_to_check(branch.merge)]
     yield from (translated(filled("{}: {}", name, text) if name else text) for name, text in of_maps)
 
 
-def typed_values_to_check(renewal: Renewal) -> Iterator[str]:
+def typed_values_to_check(renewal: MapMerge) -> Iterator[str]:
     """What people typed and the records now contradict, or a map of an earlier version has lost."""
     for path, typed, recorded in renewal.apart:
         yield filled("{}: you typed {}, the records now say {}", path, typed, recorded)
@@ -429,7 +435,7 @@ def _kept(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """Typed values that stay, those first that most maps have."""
     maps: dict[str, list[str]] = {}
     for branch in branches:
-        for path in () if branch.renewal is None else branch.renewal.kept:
+        for path in () if branch.merge is None else branch.merge.kept:
             maps.setdefault(path, []).append(branch.name)
     paths: dict[tuple[str, ...], list[str]] = {}
     for path, names in maps.items():
@@ -444,28 +450,28 @@ def _kept(branches: Sequence[BranchMonth]) -> Iterator[str]:
 def _renewed(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """How many maps were made, and from what."""
     made = [branch for branch in branches if branch.dates]
-    again = sum(branch.renewal is not None for branch in made)
+    again = sum(branch.merge is not None for branch in made)
     new = len(made) - again
     if again:
         yield plural("{n} map, from the records", "{n} maps, from the records", again).format(n=again)
     if new:
         yield plural("{n} new map", "{n} new maps", new).format(n=new)
-    if days := [day for branch in branches for day in branch.came]:
-        came = sum(bool(branch.came) for branch in branches)
+    if days := [day for branch in branches for day in branch.arrivals]:
+        came = sum(bool(branch.arrivals) for branch in branches)
         yield plural(
             "{branches} branch, {customers} customers, {period}",
             "{branches} branches, {customers} customers, {period}",
             came,
         ).format(
             branches=came,
-            customers=f"{sum(sum(branch.came.values()) for branch in branches):,}",
+            customers=f"{sum(sum(branch.arrivals.values()) for branch in branches):,}",
             period=format_date_range(min(days), max(days)),
         )
 
 
 def _tested(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """How many maps foretold the days that they had not seen, and why others did not."""
-    tested = {branch.name: branch.again for branch in branches if branch.again is not None}
+    tested = {branch.name: branch.verdict for branch in branches if branch.verdict is not None}
     fits = {name: again.fits(again=True) for name, again in tested.items()}
     if tested:
         yield _("{n} of {maps} maps predicted the new days well").format(
@@ -514,17 +520,17 @@ def _percent(part: int, of: int) -> str:
 
 _COLUMNS: Mapping[str, Callable[[BranchFigures], str]] = {
     marked("customers"): lambda of: f"{of.customers:,}" if of.customers else "",
-    marked("mean wait,\nmin"): lambda of: f"{of.waited_min / of.served:.1f}" if of.served else "",
-    marked("served within\n{target}, %"): lambda of: _percent(of.in_time, of.known),
-    marked("gave up,\n%"): lambda of: _percent(of.gone, of.known),
+    marked("mean wait,\nmin"): lambda of: f"{of.total_wait_min / of.served:.1f}" if of.served else "",
+    marked("served within\n{target}, %"): lambda of: _percent(of.within_target, of.with_known_outcome),
+    marked("gave up,\n%"): lambda of: _percent(of.abandoned, of.with_known_outcome),
     marked("satisfied, by\nown ratings, %"): lambda of: _percent(of.satisfied, of.rated),
 }
 """Headings, and how a number is written; empty where the records do not tell."""
 
 
-def _figures(month: BankMonth) -> ToldFigures | None:
+def _figures(month: BankMonth) -> SummaryTable | None:
     """The figures of all branches; None where nobody came."""
-    both = {branch.name: (branch.figures, branch.figures_before) for branch in month.branches}
+    both = {branch.name: (branch.figures, branch.previous_figures) for branch in month.branches}
     both = {name: pair for name, pair in both.items() if any(figures.customers for figures in pair)}
     if month.month is None or not both:
         return None
@@ -538,10 +544,10 @@ def _figures(month: BankMonth) -> ToldFigures | None:
     }
     known = {heading: cells for heading, cells in columns.items() if any(cells)}
     title = month_name(month.month.first)
-    if month.month_before is not None:
-        before_it = month_name(month.month_before.first)
+    if month.previous_month is not None:
+        before_it = month_name(month.previous_month.first)
         title = _("{month} (in brackets: {before})").format(month=title, before=before_it)
-    return ToldFigures(title, ("", *known), tuple(zip(both, *known.values(), strict=True)))
+    return SummaryTable(title, ("", *known), tuple(zip(both, *known.values(), strict=True)))
 
 
 def _cell(now: str, before: str) -> str:

@@ -39,7 +39,7 @@ from journeysim.language import (
 )
 
 if TYPE_CHECKING:
-    from journeysim.calibration import AnyVerdict, BankMonth, MadeMaps
+    from journeysim.calibration import AnyVerdict, BankMonth, FittedMaps
     from journeysim.journey import Journey
 
 T = TypeVar("T")
@@ -120,9 +120,9 @@ def fit(
         return
     from journeysim.calibration import (
         customers_text,
-        day_named,
         fit_customers,
         maps_from_log,
+        parse_date_argument,
         write_behaviour,
     )
     from journeysim.cli.record_texts import fit_text
@@ -139,11 +139,11 @@ def fit(
         show(f"{text}\n" if logs else text)
     if not logs:
         return
-    last, spoken = day_named("--until", until), spoken_language()
+    last, spoken = parse_date_argument("--until", until), spoken_language()
     # A person at a Chinese terminal gets a Chinese map of any records, unless it is made again.
     map_language = lang or (spoken if spoken == "zh" and not out.is_file() else None)
 
-    def make_maps(**options: Any) -> MadeMaps:
+    def make_maps(**options: Any) -> FittedMaps:
         # What the records leave open is asked when the bar is gone.
         with stages(out.stem) as watchers:
             return maps_from_log(
@@ -176,7 +176,7 @@ def _fit_bank(
 ) -> None:
     """Make the maps of all branches of a bank."""
     say(_("finding the exports"))  # before what loads slowly
-    from journeysim.calibration import keep_month, month_of_bank
+    from journeysim.calibration import review_bank_month, save_month_summary
     from journeysim.cli.month_text import month_text, told_month
     from journeysim.cli.terminal import stages
 
@@ -187,17 +187,17 @@ def _fit_bank(
         del how["place"]
         with stages(folders[0].name, marked("branches")) as watchers:
             assert watchers.replications is not None
-            return month_of_bank(
+            return review_bank_month(
                 folders[0],
                 zone=zone,
                 language=lang,
-                say=lambda text: watchers.begin(partial(translated, text)),
+                on_status=lambda text: watchers.begin(partial(translated, text)),
                 progress=watchers.replications,
                 **how,
             )
 
     month = RecordOptions(tuple(column or ()), date_order, None).read(make_month)
-    keep_month(month, lambda: told_month(month))
+    save_month_summary(month, lambda: told_month(month))
     with speaking(lang or language_unread(folders, None)):
         show(month_text(told_month(month)))
 
@@ -237,10 +237,10 @@ def validate(
     """Simulate recorded days again and say how far the map can be trusted."""
     from journeysim.calibration import (
         CaseVerdict,
-        day_named,
-        judged,
+        build_verdict,
         kept_verdicts,
         months_line,
+        parse_date_argument,
         predict_days,
     )
     from journeysim.cli.record_texts import cases_text, validation_text
@@ -262,14 +262,14 @@ def validate(
             logs,
             zone=zone,
             roster=roster,
-            first=day_named("--from", from_),
+            first=parse_date_argument("--from", from_),
             all_days=all_days,
             replications=replications,
             seed=1 if seed is None else seed,
             progress=watchers.replications,
         )
         test = RecordOptions(tuple(column or ()), date_order, place).read(predict)
-    verdict = judged(test)
+    verdict = build_verdict(test)
     kept = kept_verdicts(verdict, folder / f"{journey.stem}-validation.json")
     picture = folder / f"{journey.stem}-validation.svg"
     with speaking(language_for(branch, lang, as_json=json_)):

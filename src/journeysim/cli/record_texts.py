@@ -13,11 +13,11 @@ from journeysim.calibration import (
     AnyVerdict,
     CaseVerdict,
     Closeness,
-    MadeMaps,
-    Ratings,
-    Renewal,
+    FittedMaps,
+    MapMerge,
+    RatingComparison,
     SatisfiedShare,
-    ServersApart,
+    ServerSpeeds,
     Verdict,
     by_row,
     over_days,
@@ -35,7 +35,7 @@ _MATTERS = 0.1
 """Share of the wait from which on it matters who is on duty."""
 
 
-def fit_text(maps: MadeMaps) -> str:
+def fit_text(maps: FittedMaps) -> str:
     """How far the map can be trusted, the quality of the records, what was found, and what to do next."""
     lines = [
         *wrapped(translated(_made_of(maps)), "  "),
@@ -58,7 +58,7 @@ def _section(heading: str, texts: Iterable[str]) -> list[str]:
     return ["", heading, *lines] if lines else []
 
 
-def _renewal(renewal: Renewal | None, before: Path | None) -> Iterator[str]:
+def _renewal(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
     """What became of the map that was there before, if there was one."""
     if renewal is None:
         return
@@ -90,7 +90,7 @@ def quality_lines(quality: Sequence[Finding]) -> list[str]:
     return lines
 
 
-def _made_of(maps: MadeMaps) -> str:
+def _made_of(maps: FittedMaps) -> str:
     fit = maps.fit
     return filled(
         "{} is a map of your branch, made from {:,} customers on {} usual days, {}.",
@@ -101,7 +101,7 @@ def _made_of(maps: MadeMaps) -> str:
     )
 
 
-def _changes(maps: MadeMaps) -> Iterator[str]:
+def _changes(maps: FittedMaps) -> Iterator[str]:
     """What changed in the branch, and whether the map is of the days since then."""
     for change in maps.log.changes:
         since = with_since(change)
@@ -113,7 +113,7 @@ def _changes(maps: MadeMaps) -> Iterator[str]:
             yield since
 
 
-def _trust(maps: MadeMaps) -> Iterator[str]:
+def _trust(maps: FittedMaps) -> Iterator[str]:
     """Say how far to trust the map, and how well its last days were predicted from those before."""
     for kind, evidence in maps.fit.limitations.items():
         yield filled("{} ({})", filled(LIMITATION_TEXTS[kind]), evidence)
@@ -150,7 +150,7 @@ def _waits(verdict: Verdict) -> str:
     return filled("{}; {:.1%} give up, recorded {:.1%}", waits, gave_up.simulated, gave_up.observed)
 
 
-def _facts(maps: MadeMaps) -> Iterator[str]:
+def _facts(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
     per_day, needs, lines = fit.customers / len(fit.dates), len(fit.start), len(fit.lines)
     of_needs = filled(marked("{} need") if needs == 1 else marked("{} needs"), needs)
@@ -191,7 +191,7 @@ def _facts(maps: MadeMaps) -> Iterator[str]:
         )
 
 
-def _ratings(ratings: Ratings | None) -> list[str]:
+def _ratings(ratings: RatingComparison | None) -> list[str]:
     """How many rated, if anybody did, and their satisfied share beside that of the map."""
     if ratings is None:
         return []
@@ -227,7 +227,7 @@ def _who(shares: SatisfiedShare) -> str:
     return filled("waited {:.0f} to {:.0f} min", since, until)
 
 
-def _people_differ(servers: ServersApart) -> str:
+def _people_differ(servers: ServerSpeeds) -> str:
     """How much longer the slowest take than the quickest, and whether it matters for the wait."""
     if round(servers.slowest_over_quickest, 2) == 0:
         return filled("{} people who seem to serve equally fast", servers.people)
@@ -245,7 +245,7 @@ def _people_differ(servers: ServersApart) -> str:
     )
 
 
-def _assumed(maps: MadeMaps) -> Iterator[str]:
+def _assumed(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
 
     def is_read_as(sentence: str) -> bool:

@@ -28,7 +28,7 @@ from journeysim.answer import (
     signed,
     standing,
 )
-from journeysim.calibration import ToldEffect, kept_month
+from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_whole
 from journeysim.language import Language, _, speaking, spoken_language
 from journeysim.metric_table import METRICS
@@ -241,14 +241,14 @@ def write_month_page(bank: Path, path: Path) -> Path:
     StoppedEarly
         The file cannot be written.
     """
-    month = kept_month(bank)
+    month = load_month_summary(bank)
     effects = _effects_table(month.effects) if len(month.effects) >= _FEWEST_COMPARED else None
     page = template("month.html.j2").render(_=_, language=spoken_language(), month=month, effects=effects)
     write_whole(path, f"{page}\n".encode(errors="replace"))
     return path
 
 
-def _effects_table(effects: Sequence[ToldEffect]) -> Changes:
+def _effects_table(effects: Sequence[EffectSummary]) -> Changes:
     """What each change did beside what had been promised of it."""
     width, height = INTERVAL_SIZE
     x = places((end for effect in effects for end in (effect.low, effect.high)), width)

@@ -12,8 +12,8 @@ from tests.support.records.known_branch import tickets
 from tests.support.records.random_logs import generate_log
 
 from journeysim.calibration import maps_from_log, read_log
-from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
-from journeysim.calibration.maps.usual_rosters import as_shifts
+from journeysim.calibration.estimation.arrival_rates import fit_arrivals
+from journeysim.calibration.maps.usual_rosters import infer_shifts
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
 from journeysim.journey import format_span, load_journey
@@ -54,7 +54,7 @@ def test_inferred_opening_hours_are_read_back_as_written():
         edges = cut + np.sort(rng.choice(48, 2 * rng.integers(1, 4), replace=False))
         slots = [slot for first, last in edges.reshape(-1, 2) for slot in range(first, last)] * 30
         came = [datetime.combine(monday, time()) + timedelta(minutes=30 * int(slot)) for slot in slots]
-        spans = arrivals_by_day(pl.DataFrame({"date": monday, "came": came}), ()).opened(0)
+        spans = fit_arrivals(pl.DataFrame({"date": monday, "came": came}), ()).opened(0)
         assert parse_spans(", ".join(map(format_span, spans))) == spans
         assert all(any(opens <= 30 * slot < closes for opens, closes in spans) for slot in set(slots))
 
@@ -64,10 +64,15 @@ def test_breaks_lie_within_their_shifts():
     with_breaks = []
     for _ in range(2000):
         counts = np.repeat(rng.integers(0, 4, 7), rng.integers(1, 7, 7))
-        with_breaks += [shift for shift in as_shifts(counts) if shift.length]
+        with_breaks += [shift for shift in infer_shifts(counts) if shift.break_length]
     assert len(with_breaks) > 100
     for shift in with_breaks:
-        assert shift.span[0] < shift.away[0] <= shift.away[1] - shift.length < shift.span[1] - shift.length
+        assert (
+            shift.span[0]
+            < shift.break_window[0]
+            <= shift.break_window[1] - shift.break_length
+            < shift.span[1] - shift.break_length
+        )
 
 
 def shift_times(rows, **by):

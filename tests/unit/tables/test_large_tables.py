@@ -9,7 +9,7 @@ from zipfile import ZipFile
 import pytest
 from xlsxwriter import Workbook
 
-from journeysim.calibration.validation.log_kinds import LAYOUTS
+from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS
 from journeysim.tables import DataFault, checked_file, find_grid, find_roster, read_sheets, rows_by_branch
 from journeysim.tables.binary_workbooks import measure_xls
 from journeysim.tables.cell_dates import is_log_of_moments
@@ -101,7 +101,9 @@ def test_branches_report_the_skipped_columns_of_a_wide_export(tmp_path):
     rows = [["branch", "arrived", *(f"x{number}" for number in range(205))]]
     rows += [[name, str(MOMENTS[0]), *"1" * 205] for name in ("Ashton", "Ashton", "Kelby")]
     (tmp_path / "all.csv").write_text("\n".join(map(",".join, rows)))
-    branches = rows_by_branch([checked_file(tmp_path / "all.csv", "all.csv", "")], LAYOUTS, {}, tmp_path, {})
+    branches = rows_by_branch(
+        [checked_file(tmp_path / "all.csv", "all.csv", "")], LOG_LAYOUTS, {}, tmp_path, {}
+    )
     found = {name: [(one.rule, one.rows) for one in branch.findings] for name, branch in branches.items()}
     rule = "7 columns of a very wide table, such as x198"
     assert found == {"Ashton": [(rule, 2)], "Kelby": [(rule, 1)]}

@@ -13,7 +13,7 @@ import pytest
 from tests.support.records.visits import Visit, measures, read, truth, visits, write
 
 from journeysim.calibration import kind_of_log, read_log, read_step_log
-from journeysim.calibration.validation.log_kinds import LAYOUTS
+from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS
 from journeysim.errors import InputError, OpenQuestion
 from journeysim.tables import OWN_NAMES, checked_file, rows_by_branch
 
@@ -232,7 +232,7 @@ def exports(folder: Path, **columns: str) -> dict[str, tuple[float, ...]]:
     files = [path for path in sorted((folder / "records").iterdir()) if path.name != OWN_NAMES]
     checked = [checked_file(path, path.name, path.name) for path in files]
     found = {}
-    for name, rows in rows_by_branch(checked, LAYOUTS, columns, folder / "records", {}).items():
+    for name, rows in rows_by_branch(checked, LOG_LAYOUTS, columns, folder / "records", {}).items():
         own = folder / name
         own.mkdir(exist_ok=True)
         (own / OWN_NAMES).write_text(str(rows.names).replace("'", '"'), encoding="utf-8")

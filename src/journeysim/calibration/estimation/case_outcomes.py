@@ -13,13 +13,13 @@ CASE_OUTCOME = "case_outcome"
 """The meaning that ``--column`` takes for the result, and the name of the cleaned column."""
 MAX_OUTCOMES = 50
 """The most outcomes that a map may have."""
-_MISSING = ("", "-", "--", "null", "nan", "n/a", "na", "#n/a")
+_MISSING_VALUES = ("", "-", "--", "null", "nan", "n/a", "na", "#n/a")
 
 
 def read_outcome_text() -> pl.Expr:
     """Return the result column as text, with null for blanks and placeholders such as ``N/A``."""
     text = pl.col(CASE_OUTCOME).cast(pl.String).str.strip_chars()
-    return pl.when(~text.str.to_lowercase().is_in(_MISSING)).then(text).alias(CASE_OUTCOME)
+    return pl.when(~text.str.to_lowercase().is_in(_MISSING_VALUES)).then(text).alias(CASE_OUTCOME)
 
 
 def assign_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> None:

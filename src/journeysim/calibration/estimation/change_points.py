@@ -12,44 +12,48 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.arrival_rates import BUSY_FROM, HALF_HOURS, by_half_hour
-from journeysim.calibration.estimation.likelihoods import FEWEST
+from journeysim.calibration.estimation.arrival_rates import (
+    HALF_HOUR_SLOTS,
+    OPEN_SHARE_THRESHOLD,
+    count_by_half_hour,
+)
+from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
 from journeysim.language import filled, marked
 from journeysim.units import FloatArray, IntArray, show_end, show_time
 
-_FEWEST = 5
+_MIN_DAYS = 5
 """Days that a change has to last."""
-_WEEKS_BEFORE, _WEEKS_SINCE = 4, 3
+_MIN_WEEKS_BEFORE, _MIN_WEEKS_AFTER = 4, 3
 """Weeks before and since a day that tell whether other people serve: two weeks of leave are no change."""
-_MISSED = 20.0
+_MIN_MISSED_ARRIVALS = 20.0
 """Customers who would have come at a time at which nobody comes any more, so that it cannot be chance."""
-_MISSED_OF_ALL = 0.02
+_MIN_MISSED_SHARE = 0.02
 """Likewise as a share of all customers: a Saturday evening without calls changes no call centre."""
-_STRAY = 1
+_MAX_STRAY_PER_DAY = 1
 """Tickets of a day that are no customers: a machine that is tried after hours."""
-_CLEAR = 5.0
+_Z_THRESHOLD = 5.0
 """Standard errors from which on a level has changed: some hundred places are looked at."""
-_AROUND = 30
+_WINDOW_DAYS = 30
 """Days on either side of a change that are compared, so that a season is none."""
-_LEAST = 0.15
+_MIN_RELATIVE_CHANGE = 0.15
 """Change of a need from which on it is told."""
-_LEAST_OF_ALL = 0.05
+_MIN_CHANGE_SHARE = 0.05
 """Likewise as a share of all customers: what few come for changes no branch."""
-_MOSTLY = 0.85
+_MIN_CONSISTENCY = 0.85
 """Share of the days before and after a change on which there are fewer, then more, people."""
-_FEWEST_A_DAY = 5
+_MIN_DAILY_CUSTOMERS = 5
 """Customers a day from which on a need is looked at."""
-_WEEKS_OF_MAP = 8
+_BASELINE_WEEKS = 8
 """Weeks of a map's usual days with which records are compared."""
-ENOUGH_DAYS = 10
+MIN_STABLE_DAYS = 10
 """Days from which on they tell how a branch is: since a change, or before it."""
 
 
-class Changed(Enum):
+class ChangePointKind(Enum):
     """What has changed: when the first or last customers come, on which weekdays, who serves, or a need.
 
-    Likewise all customers of a bank, and those of a single branch beside the others; see `beside_others`.
+    Likewise all customers of a bank, and those of a single branch beside the others; see `compare_with_peers`.
     """
 
     OPENING = "opening"
@@ -61,22 +65,22 @@ class Changed(Enum):
     SHARE = "share"
 
 
-_SENTENCES = {
-    Changed.OPENING: (marked("nobody comes before {}"), marked("customers come from {} on")),
-    Changed.CLOSING: (marked("customers come until {}"), marked("nobody comes after {}")),
-    Changed.WEEKDAY: (marked("customers come as well"), marked("nobody comes")),
-    Changed.PEOPLE: (marked("{} people serve, not {}"),) * 2,
-    Changed.NEED: (
+_CHANGE_TEMPLATES = {
+    ChangePointKind.OPENING: (marked("nobody comes before {}"), marked("customers come from {} on")),
+    ChangePointKind.CLOSING: (marked("customers come until {}"), marked("nobody comes after {}")),
+    ChangePointKind.WEEKDAY: (marked("customers come as well"), marked("nobody comes")),
+    ChangePointKind.PEOPLE: (marked("{} people serve, not {}"),) * 2,
+    ChangePointKind.NEED: (
         marked("{:.0%} more customers come for {}"),
         marked("{:.0%} fewer customers come for {}"),
     ),
-    Changed.CUSTOMERS: (marked("{:.0%} more customers come"), marked("{:.0%} fewer customers come")),
+    ChangePointKind.CUSTOMERS: (marked("{:.0%} more customers come"), marked("{:.0%} fewer customers come")),
 }
 """What is said where something is more, or later, and where it is less."""
 
 
 @dataclass(frozen=True)
-class Change:
+class ChangePoint:
     """Something that is other since a day.
 
     Parameters
@@ -88,7 +92,7 @@ class Change:
     need : of ``NEED``.
     """
 
-    what: Changed
+    what: ChangePointKind
     since: date
     before: float
     after: float
@@ -98,32 +102,35 @@ class Change:
     @property
     def text(self) -> str:
         """What is other, in words, without since when."""
-        what = Changed.CUSTOMERS if self.what is Changed.SHARE else self.what
-        (more, less), by = _SENTENCES[what], abs(self.after / self.before - 1) if self.before else math.inf
-        values: Mapping[Changed, tuple[object, ...]] = {
-            Changed.OPENING: (show_time(int(self.after)),),
-            Changed.CLOSING: (show_end(int(self.after)),),
-            Changed.PEOPLE: (int(self.after), int(self.before)),
-            Changed.NEED: (by, self.need),
+        what = ChangePointKind.CUSTOMERS if self.what is ChangePointKind.SHARE else self.what
+        (more, less), relative_change = (
+            _CHANGE_TEMPLATES[what],
+            abs(self.after / self.before - 1) if self.before else math.inf,
+        )
+        values: Mapping[ChangePointKind, tuple[object, ...]] = {
+            ChangePointKind.OPENING: (show_time(int(self.after)),),
+            ChangePointKind.CLOSING: (show_end(int(self.after)),),
+            ChangePointKind.PEOPLE: (int(self.after), int(self.before)),
+            ChangePointKind.NEED: (relative_change, self.need),
         }
-        text = filled(more if self.after > self.before else less, *values.get(what, (by,)))
-        if what is Changed.PEOPLE and self.after == 1:
+        text = filled(more if self.after > self.before else less, *values.get(what, (relative_change,)))
+        if what is ChangePointKind.PEOPLE and self.after == 1:
             text = filled("one person serves, not {1}", *values[what])
-        if what is Changed.NEED and min(self.before, self.after) < 1:
+        if what is ChangePointKind.NEED and min(self.before, self.after) < 1:
             sentence = (
                 marked("customers come for {} as well")
                 if self.after > self.before
                 else marked("nobody comes for {}")
             )
             text = filled(sentence, self.need)
-        if self.what is Changed.SHARE:
+        if self.what is ChangePointKind.SHARE:
             text = filled("{}, unlike in other branches", text)
         return (
             text if self.weekday is None else filled("on {} {}", filled(WEEKDAY_PLURALS[self.weekday]), text)
         )
 
 
-def changes_in(tickets: pl.DataFrame) -> tuple[Change, ...]:
+def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
     """Tell what changed within some records, by date.
 
     Parameters
@@ -136,17 +143,19 @@ def changes_in(tickets: pl.DataFrame) -> tuple[Change, ...]:
     return tuple(
         sorted(
             (
-                *_hours(by_half_hour(tickets, dates, "arrived").astype(np.float64), dates),
-                *_weekdays(dates),
-                *_people(tickets, dates),
-                *_needs(tickets, dates),
+                *_detect_hours_changes(
+                    count_by_half_hour(tickets, dates, "arrived").astype(np.float64), dates
+                ),
+                *_detect_weekday_changes(dates),
+                *_detect_staff_changes(tickets, dates),
+                *_detect_need_changes(tickets, dates),
             ),
             key=lambda change: change.since,
         )
     )
 
 
-def lasting_since(begins: Iterable[date], dates: pl.Series) -> date | None:
+def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date | None:
     """The last of some days that enough days follow, and from which on a branch is as it is today.
 
     Parameters
@@ -158,10 +167,10 @@ def lasting_since(begins: Iterable[date], dates: pl.Series) -> date | None:
     None where it is as it always was, or too few days follow.
     """
     days = dates.unique()
-    return max((begin for begin in begins if (days >= begin).sum() >= ENOUGH_DAYS), default=None)
+    return max((begin for begin in begins if (days >= begin).sum() >= MIN_STABLE_DAYS), default=None)
 
 
-def changes_from(journey: Journey, tickets: pl.DataFrame) -> tuple[Change, ...]:
+def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
     """Tell since when the first or last customers of some records come at other times than a map has.
 
     Parameters
@@ -171,96 +180,106 @@ def changes_from(journey: Journey, tickets: pl.DataFrame) -> tuple[Change, ...]:
     if tickets.is_empty():
         return ()
     dates = tickets["date"].unique().sort().to_list()
-    weeks_before = [dates[0] - timedelta(days=day) for day in range(7 * _WEEKS_OF_MAP, 0, -1)]
+    weeks_before = [dates[0] - timedelta(days=day) for day in range(7 * _BASELINE_WEEKS, 0, -1)]
     opened = {day: hours for day in weeks_before if (hours := journey.hours_on(day)) is not None}
-    middle = range(15, 30 * HALF_HOURS, 30)
+    middle = range(15, 30 * HALF_HOUR_SLOTS, 30)
     per_hour = {day: journey.per_hour_on(day) for day in opened}
     usual = [
         [get_step_value(per_hour[day], at) / 2 * hours.includes(at) for at in middle]
         for day, hours in opened.items()
     ]
-    counts = np.vstack([np.array(usual).reshape(-1, HALF_HOURS), by_half_hour(tickets, dates, "arrived")])
-    return tuple(change for change in _hours(counts, [*opened, *dates]) if change.since >= dates[0])
+    counts = np.vstack(
+        [np.array(usual).reshape(-1, HALF_HOUR_SLOTS), count_by_half_hour(tickets, dates, "arrived")]
+    )
+    return tuple(
+        change for change in _detect_hours_changes(counts, [*opened, *dates]) if change.since >= dates[0]
+    )
 
 
-def _hours(counts: FloatArray, dates: Sequence[date]) -> list[Change]:
+def _detect_hours_changes(counts: FloatArray, dates: Sequence[date]) -> list[ChangePoint]:
     """Other hours, on all days or else on some weekdays; ``counts`` by date and half hour."""
     weekday_of = np.array([day.weekday() for day in dates])
-    every = float(counts.sum())
-    found = list(_ends_moved(counts, dates, weekday_of, None, every))
-    for weekday in () if found else range(7):
+    total = float(counts.sum())
+    changes = list(_detect_boundary_shifts(counts, dates, weekday_of, None, total))
+    for weekday in () if changes else range(7):
         rows = np.flatnonzero(weekday_of == weekday).tolist()
-        found += _ends_moved(counts[rows], [dates[row] for row in rows], weekday_of[rows], weekday, every)
-    return found
+        changes += _detect_boundary_shifts(
+            counts[rows], [dates[row] for row in rows], weekday_of[rows], weekday, total
+        )
+    return changes
 
 
-def _ends_moved(
-    counts: FloatArray, dates: Sequence[date], weekday_of: IntArray, weekday: int | None, every: float
-) -> Iterator[Change]:
+def _detect_boundary_shifts(
+    counts: FloatArray, dates: Sequence[date], weekday_of: IntArray, weekday: int | None, total: float
+) -> Iterator[ChangePoint]:
     """First and last customers who come at another time than before.
 
     Parameters
     ----------
     counts : shape (dates, half hours).
-    every : customers of all weekdays.
+    total : customers of all weekdays.
     """
-    least = _MISSED_OF_ALL * every / max(len(dates), 1)
-    for what in (Changed.CLOSING, Changed.OPENING):
+    min_missed = _MIN_MISSED_SHARE * total / max(len(dates), 1)
+    for what in (ChangePointKind.CLOSING, ChangePointKind.OPENING):
         # Seen from the other end of the day an opening is a closing, and longer hours were shorter before.
-        of_day = counts if what is Changed.CLOSING else counts[:, ::-1]
+        of_day = counts if what is ChangePointKind.CLOSING else counts[:, ::-1]
         for longer in (False, True):
             in_order, weekdays = (of_day[::-1], weekday_of[::-1]) if longer else (of_day, weekday_of)
-            quiet = _quiet_since(in_order, weekdays, least)
+            quiet = _find_earlier_closing(in_order, weekdays, min_missed)
             if quiet is None:
                 continue
             first, end = quiet
             while not longer and not in_order[first, max(end - 2, 0) :].any():
                 first += 1  # a short day, such as New Year's Eve, begins nothing
             usual = in_order[:first].mean(axis=0)
-            ends = end, int(np.flatnonzero(usual >= BUSY_FROM * usual.max())[-1]) + 1
-            here, there = (30 * (slot if what is Changed.CLOSING else HALF_HOURS - slot) for slot in ends)
-            before, after = (here, there) if longer else (there, here)
-            yield Change(what, dates[len(dates) - first if longer else first], before, after, weekday)
+            ends = end, int(np.flatnonzero(usual >= OPEN_SHARE_THRESHOLD * usual.max())[-1]) + 1
+            new_boundary, old_boundary = (
+                30 * (slot if what is ChangePointKind.CLOSING else HALF_HOUR_SLOTS - slot) for slot in ends
+            )
+            before, after = (new_boundary, old_boundary) if longer else (old_boundary, new_boundary)
+            yield ChangePoint(what, dates[len(dates) - first if longer else first], before, after, weekday)
 
 
-def _quiet_since(counts: FloatArray, weekday_of: IntArray, least: float) -> tuple[int, int] | None:
+def _find_earlier_closing(
+    counts: FloatArray, weekday_of: IntArray, min_missed: float
+) -> tuple[int, int] | None:
     """From which day on nobody comes after which half hour, though many used to; None: people still do.
 
     Parameters
     ----------
-    least : customers a day that have to be missed.
+    min_missed : customers a day that have to be missed.
     """
-    best, most = None, _MISSED
-    for slot in range(1, HALF_HOURS):
+    best, best_missed = None, _MIN_MISSED_ARRIVALS
+    for slot in range(1, HALF_HOUR_SLOTS):
         late = counts[:, slot:].sum(axis=1)
-        busy = np.flatnonzero(late > _STRAY)
+        busy = np.flatnonzero(late > _MAX_STRAY_PER_DAY)
         first = int(busy[-1]) + 1 if busy.size else 0
         # Where few came so late before, none may come for months.
-        if len(late) - first < _FEWEST or 2 * (late[:first] > _STRAY).sum() <= first:
+        if len(late) - first < _MIN_DAYS or 2 * (late[:first] > _MAX_STRAY_PER_DAY).sum() <= first:
             continue
         missed = sum(
             (weekday_of[first:] == weekday).sum() * late[:first][weekday_of[:first] == weekday].mean()
             for weekday in set(weekday_of[:first].tolist())
         )
-        if missed > max(most, least * (len(late) - first)):
-            best, most = (first, slot), float(missed)
+        if missed > max(best_missed, min_missed * (len(late) - first)):
+            best, best_missed = (first, slot), float(missed)
     return best
 
 
-def _weekdays(dates: Sequence[date]) -> Iterator[Change]:
+def _detect_weekday_changes(dates: Sequence[date]) -> Iterator[ChangePoint]:
     """Weekdays on which the branch no longer opens, or opens as well."""
     week = timedelta(weeks=1)
     for weekday in range(7):
         opened = [day for day in dates if day.weekday() == weekday]
-        if len(opened) < _FEWEST or (opened[-1] - opened[0]) / week > 1.25 * len(opened):
+        if len(opened) < _MIN_DAYS or (opened[-1] - opened[0]) / week > 1.25 * len(opened):
             continue  # never, or now and then
-        if (dates[-1] - opened[-1]) / week > _FEWEST:
-            yield Change(Changed.WEEKDAY, opened[-1] + week, 1, 0, weekday)
-        if (opened[0] - dates[0]) / week > _FEWEST:
-            yield Change(Changed.WEEKDAY, opened[0], 0, 1, weekday)
+        if (dates[-1] - opened[-1]) / week > _MIN_DAYS:
+            yield ChangePoint(ChangePointKind.WEEKDAY, opened[-1] + week, 1, 0, weekday)
+        if (opened[0] - dates[0]) / week > _MIN_DAYS:
+            yield ChangePoint(ChangePointKind.WEEKDAY, opened[0], 0, 1, weekday)
 
 
-def _people(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[Change]:
+def _detect_staff_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
     """More or fewer people who serve, on all days or else on some weekdays."""
     serving = tickets.filter("served", pl.col("server").is_not_null())
     by_date = dict(serving.group_by("date").agg(pl.col("server").n_unique()).iter_rows())
@@ -269,113 +288,121 @@ def _people(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[Change]:
     usual = {weekday: people[weekday_of == weekday].mean() for weekday in set(weekday_of.tolist())}
     # Saturdays have fewer people, and seldom get more when the other days do.
     full = np.isin(weekday_of, [day for day, mean in usual.items() if mean >= 0.8 * max(usual.values())])
-    is_told = False
+    is_reported = False
     for weekday in (None, *usual):
         rows = np.flatnonzero(full if weekday is None else weekday_of == weekday)
-        of_days = people[rows]
+        headcounts = people[rows]
         weekdays = len(set(weekday_of[rows].tolist()))
-        fewest = _WEEKS_BEFORE * weekdays, _WEEKS_SINCE * weekdays
-        at = _step(of_days, fewest, _MOSTLY if weekday is None else 1.0)
-        if at is not None and not is_told:
-            is_told = weekday is None
-            before, after = float(np.median(of_days[:at])), float(np.median(of_days[at:]))
-            yield Change(Changed.PEOPLE, dates[rows[at]], before, after, weekday)
+        min_days = _MIN_WEEKS_BEFORE * weekdays, _MIN_WEEKS_AFTER * weekdays
+        at = _find_headcount_step(headcounts, min_days, _MIN_CONSISTENCY if weekday is None else 1.0)
+        if at is not None and not is_reported:
+            is_reported = weekday is None
+            before, after = float(np.median(headcounts[:at])), float(np.median(headcounts[at:]))
+            yield ChangePoint(ChangePointKind.PEOPLE, dates[rows[at]], before, after, weekday)
 
 
-def _step(people: IntArray, fewest: tuple[int, int], mostly: float) -> int | None:
+def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consistency: float) -> int | None:
     """From which day on more people serve than nearly ever before, or fewer; None: there is no such day.
 
     Parameters
     ----------
-    fewest : days before and since.
-    mostly : share of the days on either side that must be so; leave and illness make others.
+    min_days : days before and since.
+    min_consistency : share of the days on either side that must be so; leave and illness make others.
     """
-    best, clearest = None, mostly
-    for most in range(int(people.min(initial=0)), int(people.max(initial=0))):
-        more = people > most
-        for at in range(fewest[0], len(people) - fewest[1] + 1):
+    best, best_consistency = None, min_consistency
+    for threshold in range(int(people.min(initial=0)), int(people.max(initial=0))):
+        more = people > threshold
+        for at in range(min_days[0], len(people) - min_days[1] + 1):
             before, after = more[:at].mean(), more[at:].mean()
-            clear = max(min(1 - before, after), min(before, 1 - after))
-            if clear > clearest or (best is None and clear == clearest):
-                best, clearest = at, clear
+            consistency = max(min(1 - before, after), min(before, 1 - after))
+            if consistency > best_consistency or (best is None and consistency == best_consistency):
+                best, best_consistency = at, consistency
     return best
 
 
-def _needs(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[Change]:
+def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
     """Needs with more or fewer customers, while those of the others stayed as many."""
     # No need has an empty name, but one may be called "date".
     by_date = tickets.group_by("date", "need").len().rename({"date": "", "len": " "})
     counts = by_date.pivot("need", index="", values=" ").sort("").fill_null(0)
-    every = counts.drop("").sum_horizontal().to_numpy().astype(np.float64)
-    clearest, found = 0.0, None
+    total = counts.drop("").sum_horizontal().to_numpy().astype(np.float64)
+    largest_shift, best_change = 0.0, None
     for need in counts.columns[1:]:
         own = counts[need].to_numpy().astype(np.float64)
-        rest = every - own
-        if min(own.mean(), rest.mean()) < _FEWEST_A_DAY:
+        rest = total - own
+        if min(own.mean(), rest.mean()) < _MIN_DAILY_CUSTOMERS:
             continue
         levels = np.log((own + 0.5) / (rest + 0.5))
-        at = split(levels, 1 / (own.mean() + 0.5) + 1 / (rest + 0.5), _FEWEST)
+        at = find_change_point(levels, 1 / (own.mean() + 0.5) + 1 / (rest + 0.5), _MIN_DAYS)
         if at is None:
             continue
         shares = own[:at].sum() / rest[:at].sum(), own[at:].sum() / rest[at:].sum()
-        by = abs(math.log(max(shares[1], 1e-9) / max(shares[0], 1e-9)))
+        shift = abs(math.log(max(shares[1], 1e-9) / max(shares[0], 1e-9)))
         before = float(own[:at].mean())
         after = before * shares[1] / max(shares[0], 1e-9)
         # Where one need goes, the share of every other one rises.
-        if by > max(math.log1p(_LEAST), clearest) and abs(after - before) > _LEAST_OF_ALL * every.mean():
-            clearest, found = by, Change(Changed.NEED, dates[at], before, after, need=need)
-    if found is not None:
-        yield found
+        if (
+            shift > max(math.log1p(_MIN_RELATIVE_CHANGE), largest_shift)
+            and abs(after - before) > _MIN_CHANGE_SHARE * total.mean()
+        ):
+            largest_shift, best_change = (
+                shift,
+                ChangePoint(ChangePointKind.NEED, dates[at], before, after, need=need),
+            )
+    if best_change is not None:
+        yield best_change
 
 
-def split(levels: FloatArray, by_chance: FloatArray, fewest: int) -> int | None:
+def find_change_point(levels: FloatArray, min_variance: FloatArray, min_days: int) -> int | None:
     """From which day on a level is clearly another and stays so; None: it is the same all the time.
 
     Parameters
     ----------
-    by_chance : least variance of each day.
-    fewest : days on either side.
+    min_variance : least variance of each day.
+    min_days : days on either side.
     """
-    best, clearest = None, _CLEAR
-    for at in range(fewest, len(levels) - fewest + 1):
-        sides = levels[max(at - _AROUND, 0) : at], levels[at : at + _AROUND]
+    best, best_z = None, _Z_THRESHOLD
+    for at in range(min_days, len(levels) - min_days + 1):
+        sides = levels[max(at - _WINDOW_DAYS, 0) : at], levels[at : at + _WINDOW_DAYS]
         spread = sum(((side - side.mean()) ** 2).sum() for side in sides) / (sum(map(len, sides)) - 2)
-        variance = max(float(spread), float(by_chance[max(at - _AROUND, 0) : at + _AROUND].mean()))
+        variance = max(
+            float(spread), float(min_variance[max(at - _WINDOW_DAYS, 0) : at + _WINDOW_DAYS].mean())
+        )
         step = sides[1].mean() - sides[0].mean()
-        apart = abs(step) / math.sqrt(variance * sum(1 / len(side) for side in sides))
-        later = np.array_split(levels[at:], max(2 * (len(levels) - at) // _AROUND, 1))
-        if apart > clearest and all((part.mean() - sides[0].mean()) / step > 1 / 2 for part in later):
-            best, clearest = at, apart
+        z_score = abs(step) / math.sqrt(variance * sum(1 / len(side) for side in sides))
+        later = np.array_split(levels[at:], max(2 * (len(levels) - at) // _WINDOW_DAYS, 1))
+        if z_score > best_z and all((part.mean() - sides[0].mean()) / step > 1 / 2 for part in later):
+            best, best_z = at, z_score
     return best
 
 
 # -- needs that only have a new name ----------------------------------------------------------------------
 
-_STRAY_TICKETS = 2
+_MAX_STRAY_TICKETS = 2
 """Tickets of a name outside its time: somebody tries the new machine, or uses the old one once more."""
-_BY_CHANCE = 5
+_MAX_GAP_CUSTOMERS = 5
 """Customers who would have come between two names of one need: so many do not stay away by chance."""
-_ALIKE = 0.4
-"""Largest distance between two names of one need; see `_distance`."""
+_MAX_RENAME_DISTANCE = 0.4
+"""Largest distance between two names of one need; see `_compute_distance`."""
 
-Shares = Mapping[Any, float]
+Proportions = Mapping[Any, float]
 """Parts of a whole, which sum to 1."""
 
 
 @dataclass(frozen=True)
-class _Need:
+class _NeedProfile:
     """What records know of a need under one name."""
 
     name: str
-    first: int  # day on which it begins, counted from the first in the records
-    last: int
-    a_day: float  # customers
-    served_by: Shares
-    hours: Shares  # at which customers come
-    lengths: Shares  # of their services, in steps that double every second time
+    first_day: int  # day on which it begins, counted from the first in the records
+    last_day: int
+    per_day: float  # customers
+    served_by: Proportions
+    hours: Proportions  # at which customers come
+    durations: Proportions  # of their services, in steps that double every second time
 
 
-def renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
+def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
     """Find needs that have another name since a day.
 
     Parameters
@@ -388,7 +415,7 @@ def renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
     """
     days = {day: number for number, day in enumerate(tickets["date"].unique().sort())}
     by_name = tickets.drop_nulls("need").partition_by("need", maintain_order=True)
-    needs = [_need(own, days) for own in by_name if own.height >= FEWEST]
+    needs = [_build_need_profile(own, days) for own in by_name if own.height >= MIN_SAMPLE_SIZE]
     last_days = {
         server: days[day] for server, day in tickets.group_by("server").agg(pl.col("date").max()).iter_rows()
     }
@@ -396,17 +423,17 @@ def renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
         (distance, old.name, new.name)
         for old in needs
         for new in needs
-        if 0 < new.first - old.last <= 1 + _BY_CHANCE / min(old.a_day, new.a_day)
-        if (distance := _distance(old, new, last_days)) < _ALIKE
+        if 0 < new.first_day - old.last_day <= 1 + _MAX_GAP_CUSTOMERS / min(old.per_day, new.per_day)
+        if (distance := _compute_distance(old, new, last_days)) < _MAX_RENAME_DISTANCE
     )
-    following = _nearest_pairs(pairs)
-    return {name: _last_of(name, following) for name in following}
+    successors = _match_nearest_pairs(pairs)
+    return {name: _resolve_latest_name(name, successors) for name in successors}
 
 
-def renamed_in_maps(before: Journey, now: Journey) -> dict[str, str]:
+def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
     """The same where the records before are gone, but not the map that was made of them."""
 
-    def share_and_work(journey: Journey, name: str) -> tuple[float, float]:
+    def get_share_and_work(journey: Journey, name: str) -> tuple[float, float]:
         need, segments = journey.needs[name], journey.segments
         share = sum((segment.share or 0) * need.share_for(kind) for kind, segment in segments.items())
         return share, journey.touchpoints[need.start].service.mean_min(next(iter(segments)), name)
@@ -414,57 +441,57 @@ def renamed_in_maps(before: Journey, now: Journey) -> dict[str, str]:
     pairs = []
     for old in before.needs.keys() - now.needs.keys():
         for new in now.needs.keys() - before.needs.keys():
-            ratios = zip(share_and_work(before, old), share_and_work(now, new), strict=True)
+            ratios = zip(get_share_and_work(before, old), get_share_and_work(now, new), strict=True)
             share, work = (abs(math.log(max(one, 1e-9) / max(other, 1e-9))) for one, other in ratios)
             pairs.append((share / 2 + work, old, new))
-    return _nearest_pairs(sorted(pair for pair in pairs if pair[0] < _ALIKE))
+    return _match_nearest_pairs(sorted(pair for pair in pairs if pair[0] < _MAX_RENAME_DISTANCE))
 
 
-def _nearest_pairs(pairs: Iterable[tuple[float, str, str]]) -> dict[str, str]:
+def _match_nearest_pairs(pairs: Iterable[tuple[float, str, str]]) -> dict[str, str]:
     """New names by old ones, of pairs by distance; each name stands for one need."""
-    following: dict[str, str] = {}
+    successors: dict[str, str] = {}
     for _, old, new in pairs:
-        if old not in following and new not in following.values():
-            following[old] = new
-    return following
+        if old not in successors and new not in successors.values():
+            successors[old] = new
+    return successors
 
 
-def _last_of(name: str, following: Mapping[str, str]) -> str:
-    while name in following:
-        name = following[name]
+def _resolve_latest_name(name: str, successors: Mapping[str, str]) -> str:
+    while name in successors:
+        name = successors[name]
     return name
 
 
-def _need(tickets: pl.DataFrame, days: Mapping[date, int]) -> _Need:
+def _build_need_profile(tickets: pl.DataFrame, days: Mapping[date, int]) -> _NeedProfile:
     dates = tickets["date"].sort()
-    first, last = days[dates[_STRAY_TICKETS]], days[dates[-1 - _STRAY_TICKETS]]
+    first, last = days[dates[_MAX_STRAY_TICKETS]], days[dates[-1 - _MAX_STRAY_TICKETS]]
     length = (2 * pl.col("service_s").clip(1).log(2)).round()
-    return _Need(
+    return _NeedProfile(
         tickets["need"][0],
         first,
         last,
         tickets.height / (last - first + 1),
-        _shares(tickets["server"]),
-        _shares(tickets["arrived"].dt.hour()),
-        _shares(tickets.select(length).to_series()),
+        _compute_proportions(tickets["server"]),
+        _compute_proportions(tickets["arrived"].dt.hour()),
+        _compute_proportions(tickets.select(length).to_series()),
     )
 
 
-def _shares(values: pl.Series) -> Shares:
+def _compute_proportions(values: pl.Series) -> Proportions:
     return dict(values.drop_nulls().value_counts(normalize=True).iter_rows())
 
 
-def _distance(old: _Need, new: _Need, last_days: Mapping[str, int]) -> float:
+def _compute_distance(old: _NeedProfile, new: _NeedProfile, last_days: Mapping[str, int]) -> float:
     """How far two needs are apart: by customers a day, and by shares who would have to be others.
 
     ``last_days``: of whoever serves.
     """
-    pairs = [(old.hours, new.hours), (old.lengths, new.lengths)]
+    pairs = [(old.hours, new.hours), (old.durations, new.durations)]
     # A new machine may know people by new numbers as well.
-    if any(last_days[server] >= new.first for server in old.served_by):
+    if any(last_days[server] >= new.first_day for server in old.served_by):
         pairs.append((old.served_by, new.served_by))
-    apart = abs(math.log(old.a_day / new.a_day)) / 2
+    distance = abs(math.log(old.per_day / new.per_day)) / 2
     for one, other in pairs:
         if one and other:
-            apart += sum(abs(one.get(key, 0) - other.get(key, 0)) for key in {*one, *other}) / 2
-    return apart
+            distance += sum(abs(one.get(key, 0) - other.get(key, 0)) for key in {*one, *other}) / 2
+    return distance

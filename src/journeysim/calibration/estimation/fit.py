@@ -9,51 +9,68 @@ from datetime import date
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.arrival_rates import Days, ReturningDays, arrivals_by_day, within_hours
+from journeysim.calibration.estimation.arrival_rates import (
+    ArrivalFit,
+    RecurringDays,
+    filter_opening_hours,
+    fit_arrivals,
+)
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME
-from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, Patience, fit_durations, share
+from journeysim.calibration.estimation.likelihoods import (
+    MIN_SAMPLE_SIZE,
+    IntervalEstimate,
+    PatienceFit,
+    estimate_share,
+    fit_durations,
+)
 from journeysim.calibration.estimation.limitations import find_limitations
-from journeysim.calibration.estimation.log_times import GOLDEN
-from journeysim.calibration.estimation.presence import Presence, Rule, on_duty
-from journeysim.calibration.estimation.routes import Route, Turned, route_after, turned_away, with_next
+from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE
+from journeysim.calibration.estimation.presence import Presence, Rule, infer_presence
+from journeysim.calibration.estimation.routes import (
+    BalkingFit,
+    RoutingFit,
+    add_next_steps,
+    fit_balking,
+    fit_routing,
+)
 from journeysim.calibration.estimation.service_times import (
     ANY,
-    Service,
-    lines_without_reneging,
-    parts_by,
-    patience_by_segment,
-    service_by_need,
-    with_gaps,
-    with_kept_servers,
-    work_after,
+    ServiceFit,
+    add_held_servers,
+    add_service_gaps,
+    find_non_reneging_lines,
+    fit_patience_by_segment,
+    fit_service_by_need,
+    fit_wrap_up,
+    partition_by_size,
 )
 from journeysim.calibration.estimation.skills import (
-    Priorities,
-    ServersApart,
-    choice_of_lines,
-    head_starts,
-    lines_by_need,
-    priorities,
-    servers_apart,
-    slower_apart,
-    staff_groups,
+    PriorityFit,
+    ServerSpeeds,
+    compare_server_speeds,
+    count_line_choices,
+    estimate_head_starts,
+    infer_lines_by_need,
+    infer_priorities,
+    infer_staff_groups,
+    split_off_slow_servers,
 )
 from journeysim.errors import InputError
 from journeysim.journey import Limitation
 from journeysim.language import filled, one_text
 
-CUSTOMER = "customer"
+DEFAULT_SEGMENT = "customer"
 """The segment of a log that names none."""
 
 
 @dataclass(frozen=True)
-class Place:
+class TouchpointFit:
     """A touchpoint."""
 
     line: str | None  # in which customers wait for it; None where nobody ever does and nobody serves
-    service: Mapping[str, Mapping[str, Service]]  # how long it takes, by need, then segment
-    after: Service | None  # how long a server is busy when the customer has gone; None: not at all
-    route: Route  # where customers go on to
+    service: Mapping[str, Mapping[str, ServiceFit]]  # how long it takes, by need, then segment
+    after: ServiceFit | None  # how long a server is busy when the customer has gone; None: not at all
+    route: RoutingFit  # where customers go on to
     keeps_server: frozenset[str] = frozenset()  # touchpoints at which the server stays with the customer
 
     @property
@@ -69,24 +86,26 @@ class BranchFit:
     # dates, customers: what it rests on: usual days only
     dates: tuple[date, ...]
     customers: int
-    days: Days  # when people come
-    segments: Mapping[str, Measured]  # share of each
-    needs: Mapping[str, Mapping[str, Measured]]  # share of each, by segment
+    days: ArrivalFit  # when people come
+    segments: Mapping[str, IntervalEstimate]  # share of each
+    needs: Mapping[str, Mapping[str, IntervalEstimate]]  # share of each, by segment
     start: Mapping[str, str]  # touchpoint at which each need begins
-    places: Mapping[str, Place]  # touchpoints by name
+    places: Mapping[str, TouchpointFit]  # touchpoints by name
     groups: Mapping[str, tuple[str, ...]]  # lines that each staff group serves, in order of preference
     longest_wait: frozenset[str]  # groups that take whoever has waited longest, of all their lines
-    priorities: Priorities  # which segments or needs go first, and in which lines
-    turned: Mapping[str, Turned]  # by line, when customers do not join it
-    head_start_s: Mapping[str, Measured]  # by how much segments count as having joined earlier; those that do
+    priorities: PriorityFit  # which segments or needs go first, and in which lines
+    turned: Mapping[str, BalkingFit]  # by line, when customers do not join it
+    head_start_s: Mapping[
+        str, IntervalEstimate
+    ]  # by how much segments count as having joined earlier; those that do
     # by segment, then need; without segments of which too few gave up to tell
-    patience: Mapping[str, Mapping[str, Patience]]
+    patience: Mapping[str, Mapping[str, PatienceFit]]
     never_reneges: frozenset[str]  # lines in which nobody gives up
-    gave_up: Mapping[str, Measured]  # share of the waits that ended so, by segment; `ANY`: of all
+    gave_up: Mapping[str, IntervalEstimate]  # share of the waits that ended so, by segment; `ANY`: of all
     presence: Presence  # who was on duty on the days of the log
-    steps: pl.DataFrame = field(repr=False)  # of all who came within the hours, see `as_steps`
+    steps: pl.DataFrame = field(repr=False)  # of all who came within the hours, see `to_steps`
     told_by_services: bool = True  # whether that follows from who was served; else the records say it
-    servers: ServersApart | None = None  # how much the people who serve differ; None where too few are named
+    servers: ServerSpeeds | None = None  # how much the people who serve differ; None where too few are named
     # by group of slower people, times as long as the others that they take
     time_factor: Mapping[str, float] = field(default_factory=dict)
     # structures in the records that the map cannot represent, each with its evidence
@@ -109,7 +128,7 @@ def fit_branch(
     rule: object = None,  # noqa: ARG001
     *,
     by_speed: bool = False,
-    returning: Sequence[ReturningDays] | None = None,
+    returning: Sequence[RecurringDays] | None = None,
     country: str = "",
 ) -> BranchFit:
     """Estimate everything that a map needs from the usual days of a log.
@@ -120,53 +139,57 @@ def fit_branch(
         `read_own_steps` does.
     rule : not used; earlier versions had several, see `Rule`.
     by_speed : whether people who clearly take longer than others get groups of their own.
-    returning, country : see `arrivals_by_day`.
+    returning, country : see `fit_arrivals`.
 
     Raises
     ------
     InputError
         There are too few services to say anything.
     """
-    usual = with_segments(tickets.filter("usual_day"))
-    services = int((usual["service_s"] > 0).sum())
-    if services < FEWEST:
-        raise _too_few(usual, services)
-    steps = as_steps(usual)
-    days = arrivals_by_day(steps.filter("begins"), returning, country)
-    steps = within_hours(steps, days)
-    came = steps.filter("begins")
-    groups, longest_wait = _in_order(_groups(steps), steps)
-    servers, time_factor = servers_apart(steps), dict[str, float]()
+    typical = impute_segments(tickets.filter("usual_day"))
+    services = int((typical["service_s"] > 0).sum())
+    if services < MIN_SAMPLE_SIZE:
+        raise _build_too_few_error(typical, services)
+    steps = to_steps(typical)
+    days = fit_arrivals(steps.filter("begins"), returning, country)
+    steps = filter_opening_hours(steps, days)
+    arrivals = steps.filter("begins")
+    groups, longest_wait = _rank_group_lines(_find_group_lines(steps), steps)
+    servers, time_factor = compare_server_speeds(steps), dict[str, float]()
     if by_speed and servers is not None and servers.slower:
-        steps, slower = slower_apart(steps, groups, servers.slower)
-        groups |= {name: groups[like] for name, like in slower.items()}
-        longest_wait |= {name for name, like in slower.items() if like in longest_wait}
+        steps, slower = split_off_slow_servers(steps, groups, servers.slower)
+        groups |= {name: groups[template] for name, template in slower.items()}
+        longest_wait |= {name for name, template in slower.items() if template in longest_wait}
         time_factor = dict.fromkeys(slower, servers.time_factor)
-    presence = on_duty(steps, {name: frozenset(lines) for name, lines in groups.items()}, *days.span_s)
-    first = priorities(steps)
+    presence = infer_presence(steps, {name: frozenset(lines) for name, lines in groups.items()}, *days.span_s)
+    priority_fit = infer_priorities(steps)
     waited = steps.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_not_null())
-    never = lines_without_reneging(waited)
-    routed = _add_routes(_at_usual_pace(steps, time_factor))
+    no_reneging = find_non_reneging_lines(waited)
+    routed = _add_routes(_normalise_pace(steps, time_factor))
     return BranchFit(
         dates=presence.dates,
-        customers=came.height,
+        customers=arrivals.height,
         days=days,
-        segments=shares_of(came, "segment"),
-        needs={segment: shares_of(part, "need") for segment, part in parts_by(came, "segment")},
-        start={need: parts_by(part, "place")[0][0] for need, part in parts_by(came, "need")},
-        places=_places(routed),
+        segments=estimate_shares(arrivals, "segment"),
+        needs={
+            segment: estimate_shares(part, "need") for segment, part in partition_by_size(arrivals, "segment")
+        },
+        start={
+            need: partition_by_size(part, "place")[0][0] for need, part in partition_by_size(arrivals, "need")
+        },
+        places=_fit_touchpoints(routed),
         groups=groups,
         longest_wait=longest_wait,
-        priorities=first,
+        priorities=priority_fit,
         turned={
-            line: turned_away(part)
-            for line, part in parts_by(steps.filter(pl.col("line").is_not_null()), "line")
+            line: fit_balking(part)
+            for line, part in partition_by_size(steps.filter(pl.col("line").is_not_null()), "line")
         },
-        head_start_s={} if first.lines else head_starts(steps),
-        patience=patience_by_segment(waited.filter(~pl.col("line").is_in(list(never)))),
-        never_reneges=never,
-        gave_up={ANY: _gave_up(waited)}
-        | {name: _gave_up(part) for name, part in parts_by(waited, "segment")},
+        head_start_s={} if priority_fit.lines else estimate_head_starts(steps),
+        patience=fit_patience_by_segment(waited.filter(~pl.col("line").is_in(list(no_reneging)))),
+        never_reneges=no_reneging,
+        gave_up={ANY: _estimate_abandonment(waited)}
+        | {name: _estimate_abandonment(part) for name, part in partition_by_size(waited, "segment")},
         presence=presence,
         steps=steps,
         servers=servers,
@@ -176,17 +199,17 @@ def fit_branch(
     )
 
 
-def _at_usual_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl.DataFrame:
+def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl.DataFrame:
     """Steps in which slower people took as long as the others; see `BranchFit.time_factor`."""
     pace = pl.col("group").replace_strict(dict(time_factor), default=1.0, return_dtype=pl.Float64)
     return steps.with_columns(pl.col("service_s") / pace)
 
 
-def _too_few(usual: pl.DataFrame, services: int) -> InputError:
+def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
     """Say what the records lack, and what to export for it."""
-    problem = filled("at least {} services with a start and an end are required", FEWEST)
-    missing = next((key for key in ("started", "ended") if usual[key].null_count() == usual.height), None)
-    if "visit" in usual.columns:
+    problem = filled("at least {} services with a start and an end are required", MIN_SAMPLE_SIZE)
+    missing = next((key for key in ("started", "ended") if tickets[key].null_count() == tickets.height), None)
+    if "visit" in tickets.columns:
         hint = "export both when each step began and when it ended" if services == 0 else "take more cases"
     elif missing is None:
         hint = "take more days" if services else "export when services began and when they ended"
@@ -195,14 +218,14 @@ def _too_few(usual: pl.DataFrame, services: int) -> InputError:
             "export when services {}, or if a column has it, add --column {}=NAME", missing, missing
         )
     if missing == "started":
-        alone = filled(
+        counts_hint = filled(
             "if you only know how many came, count them by date and half hour and use journeysim new --from"
         )
-        hint = one_text((filled(hint), alone))
+        hint = one_text((filled(hint), counts_hint))
     return InputError.at("", problem, filled("{} on usual days", services), hint)
 
 
-def with_segments(tickets: pl.DataFrame) -> pl.DataFrame:
+def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
     """Tickets of which each has a segment.
 
     Where some have none, evenly spread as many are given each as others of their need have it: phone systems
@@ -210,23 +233,23 @@ def with_segments(tickets: pl.DataFrame) -> pl.DataFrame:
     """
     known = tickets["segment"].drop_nulls()
     if known.len() == 0:
-        return tickets.with_columns(segment=pl.lit(CUSTOMER))
+        return tickets.with_columns(segment=pl.lit(DEFAULT_SEGMENT))
     if known.len() == tickets.height:
         return tickets
     segment = tickets["segment"].to_numpy().copy()
     missing, needs = tickets["segment"].is_null().to_numpy(), tickets["need"].to_numpy()
     for need in tickets["need"].unique():
         of_need = needs == need
-        alike = tickets["segment"].filter(pl.Series(of_need & ~missing))
-        shares = (alike if alike.len() else known).value_counts().sort("segment")
+        same_need = tickets["segment"].filter(pl.Series(of_need & ~missing))
+        shares = (same_need if same_need.len() else known).value_counts().sort("segment")
         edges = np.cumsum(shares["count"].to_numpy()) / shares["count"].sum()
         place = np.flatnonzero(of_need & missing)
-        chance = np.arange(place.size) * GOLDEN % 1
-        segment[place] = shares["segment"].to_numpy()[np.searchsorted(edges, chance, side="right")]
+        quantiles = np.arange(place.size) * GOLDEN_RATIO_CONJUGATE % 1
+        segment[place] = shares["segment"].to_numpy()[np.searchsorted(edges, quantiles, side="right")]
     return tickets.with_columns(segment=pl.Series(segment, dtype=pl.String))
 
 
-def as_steps(tickets: pl.DataFrame) -> pl.DataFrame:
+def to_steps(tickets: pl.DataFrame) -> pl.DataFrame:
     """Tickets with what a log with a row a step says by itself.
 
     Parameters
@@ -239,18 +262,18 @@ def as_steps(tickets: pl.DataFrame) -> pl.DataFrame:
     does), ``failed`` and ``group`` (null where unknown).
     """
     if "place" in tickets.columns:
-        return with_kept_servers(tickets)
-    line_of = lines_by_need(tickets)
+        return add_held_servers(tickets)
+    line_of = infer_lines_by_need(tickets)
     place_of = {
         need: "counter" if line == "line" else line.removesuffix(" line") for need, line in line_of.items()
     }
 
-    def told(by_need: Mapping[str, str]) -> pl.Expr:
+    def map_need(by_need: Mapping[str, str]) -> pl.Expr:
         return pl.col("need").replace_strict(dict(by_need), default=None, return_dtype=pl.String)
 
     return tickets.with_columns(
-        place=told(place_of),
-        line=told(line_of),
+        place=map_need(place_of),
+        line=map_need(line_of),
         came="arrived",
         begins=pl.lit(value=True),
         failed=pl.lit(value=False),
@@ -261,23 +284,28 @@ def as_steps(tickets: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def shares_of(customers: pl.DataFrame, column: str) -> dict[str, Measured]:
+def estimate_shares(customers: pl.DataFrame, column: str) -> dict[str, IntervalEstimate]:
     """Share of each value of a column, the largest first."""
-    return {name: share(part.height, customers.height) for name, part in parts_by(customers, column)}
+    return {
+        name: estimate_share(part.height, customers.height)
+        for name, part in partition_by_size(customers, column)
+    }
 
 
-def _gave_up(waited: pl.DataFrame) -> Measured:
-    return share(waited.height - int(waited["served"].sum()), waited.height)
+def _estimate_abandonment(waited: pl.DataFrame) -> IntervalEstimate:
+    return estimate_share(waited.height - int(waited["served"].sum()), waited.height)
 
 
 def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add the columns of `with_next`; a ticket with a recorded result is a case of one step."""
+    """Add the columns of `add_next_steps`; a ticket with a recorded result is a case of one step."""
     if "visit" in steps.columns:
-        return with_next(steps)
+        return add_next_steps(steps)
     if CASE_OUTCOME not in steps.columns:
         return steps
     number = pl.int_range(pl.len())
-    return with_next(steps.with_columns(case=number, visit=number, step=1, kept_for=pl.lit(None, pl.String)))
+    return add_next_steps(
+        steps.with_columns(case=number, visit=number, step=1, kept_for=pl.lit(None, pl.String))
+    )
 
 
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
@@ -285,71 +313,71 @@ def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
     if "exit" not in steps.columns:
         return {}
     ended = steps.filter(pl.col("served"), ~pl.col("failed")).drop_nulls("exit")
-    return {name: part.height for name, part in parts_by(ended, "exit")}
+    return {name: part.height for name, part in partition_by_size(ended, "exit")}
 
 
-def _places(steps: pl.DataFrame) -> dict[str, Place]:
+def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
     """Touchpoints, those with most steps first."""
     has_routes = "next" in steps.columns
-    after = {name: work_after(part) for name, part in parts_by(with_gaps(steps), "place")}
+    after = {name: fit_wrap_up(part) for name, part in partition_by_size(add_service_gaps(steps), "place")}
     return {
-        name: Place(
+        name: TouchpointFit(
             line=next(iter(part["line"].drop_nulls().unique().sort().to_list()), None),
-            service=service_by_need(part) or _assume_service(steps),
+            service=fit_service_by_need(part) or _assume_service(steps),
             after=after.get(name),
-            route=route_after(part) if has_routes else Route(),
+            route=fit_routing(part) if has_routes else RoutingFit(),
             keeps_server=frozenset(part["kept_for"].drop_nulls()) if has_routes else frozenset(),
         )
-        for name, part in parts_by(steps, "place")
+        for name, part in partition_by_size(steps, "place")
     }
 
 
-def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, Service]]:
+def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
     """Return the service time of all touchpoints together, for one that has no recorded times."""
     fitted = fit_durations(steps.filter(pl.col("service_s") > 0)["service_s"].to_numpy())
-    return {ANY: {ANY: Service(replace(fitted, mean_s=replace(fitted.mean_s, n=0)))}}
+    return {ANY: {ANY: ServiceFit(replace(fitted, mean_s=replace(fitted.mean_s, n=0)))}}
 
 
 # -- staff -------------------------------------------------------------------------------------------------
 
 
-def _groups(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
+def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
     """Lines of each staff group: as the log names groups, else by what each person took."""
     served = steps.filter(pl.col("line").is_not_null())
     if served.is_empty():
         return {}
     if served["group"].null_count() == served.height:
-        return staff_groups(served)
+        return infer_staff_groups(served)
     lines = served.filter(pl.col("group").is_not_null()).group_by("group").agg(pl.col("line").unique())
     return {str(group): frozenset(own) for group, own in lines.sort("group").iter_rows()}
 
 
-def _in_order(
+def _rank_group_lines(
     groups: Mapping[str, frozenset[str]], steps: pl.DataFrame
 ) -> tuple[dict[str, tuple[str, ...]], frozenset[str]]:
     """Lines of each group in order of preference, and groups that take whoever waited longest instead."""
     several = [name for name, lines in groups.items() if len(lines) > 1]
     if steps["group"].null_count() < steps.height:
-        choices = {name: choice_of_lines(steps, name) for name in several}
+        choices = {name: count_line_choices(steps, name) for name in several}
     else:
-        choices = dict.fromkeys(several, choice_of_lines(steps)) if several else {}
-    ranks = {name: choice.ranks() for name, choice in choices.items()}
+        choices = dict.fromkeys(several, count_line_choices(steps)) if several else {}
+    ranks = {name: choice.compute_ranks() for name, choice in choices.items()}
     in_order = {
         name: tuple(sorted(lines, key=lambda line: (ranks[name][line], line)))
         if name in ranks
         else tuple(lines)
         for name, lines in groups.items()
     }
-    return in_order, frozenset(name for name, choice in choices.items() if not choice.ahead.any())
+    return in_order, frozenset(name for name, choice in choices.items() if not choice.has_priority.any())
 
 
 # -- the customers of the recorded days, as a map reads them ---------------------------------------------
 
-_FURTHEST = 1e-12
+_QUANTILE_EPSILON = 1e-12
 """How near to 0 and 1 a share may be: no duration is endless."""
 
 
-def columns_of_lengths(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str, str]:
+def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str, str]:
     """Column with the lengths of the services at each touchpoint at which they differ."""
     if "place" not in fit.steps.columns:
         return {}  # displays show how many wait, and no single service
@@ -365,13 +393,13 @@ def columns_of_lengths(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str, 
     }
 
 
-def customers_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping[str, str]) -> pl.DataFrame:
+def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping[str, str]) -> pl.DataFrame:
     """Recorded customers, with what became of each and how long they were served.
 
     Parameters
     ----------
-    tickets : see `as_steps`; of a log with a row a step, the waits of a visit are added up.
-    columns : see `columns_of_lengths`.
+    tickets : see `to_steps`; of a log with a row a step, the waits of a visit are added up.
+    columns : see `list_service_columns`.
 
     Returns
     -------
@@ -380,7 +408,7 @@ def customers_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping[str,
     """
     if "visit" not in tickets.columns:
         tickets = tickets.with_columns(visit=pl.int_range(pl.len()))
-    customers = as_visits(tickets).sort("came", maintain_order=True)
+    customers = to_visits(tickets).sort("came", maintain_order=True)
     ended = (
         pl.when("served").then(pl.lit("served")).when(pl.col("left").is_not_null()).then(pl.lit("reneged"))
     )
@@ -392,17 +420,19 @@ def customers_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping[str,
         wait_min=(pl.col("wait_s") / 60).round(3),
         outcome=ended,
     )
-    tickets = _at_usual_pace(tickets, fit.time_factor) if columns else tickets
+    tickets = _normalise_pace(tickets, fit.time_factor) if columns else tickets
     for touchpoint, column in columns.items():
-        there = tickets.filter(pl.col("place") == touchpoint).unique(
+        at_touchpoint = tickets.filter(pl.col("place") == touchpoint).unique(
             "visit", keep="first", maintain_order=True
         )
-        lengths = _shorter(there, fit.places[touchpoint].service).rename({"shorter": column})
+        lengths = _compute_service_quantiles(at_touchpoint, fit.places[touchpoint].service).rename(
+            {"shorter": column}
+        )
         table = table.join(lengths, on="visit", how="left", maintain_order="left")
     return table.drop("visit")
 
 
-def as_visits(tickets: pl.DataFrame) -> pl.DataFrame:
+def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
     """One row a customer; of a log with a row a step, the waits of a visit are added up."""
     if "step" in tickets.columns:
         tickets = tickets.sort("visit", "step").with_columns(
@@ -411,7 +441,9 @@ def as_visits(tickets: pl.DataFrame) -> pl.DataFrame:
     return tickets.filter("begins") if "begins" in tickets.columns else tickets
 
 
-def _shorter(steps: pl.DataFrame, service: Mapping[str, Mapping[str, Service]]) -> pl.DataFrame:
+def _compute_service_quantiles(
+    steps: pl.DataFrame, service: Mapping[str, Mapping[str, ServiceFit]]
+) -> pl.DataFrame:
     """``visit`` and ``shorter``, the share of such services that are shorter.
 
     Parameters
@@ -424,6 +456,10 @@ def _shorter(steps: pl.DataFrame, service: Mapping[str, Mapping[str, Service]]) 
     for (need, segment), part in noted.partition_by("need", "segment", as_dict=True).items():
         of_need = service.get(need) or service[ANY]
         of_kind = of_need.get(segment) or of_need[ANY]
-        shares = of_kind.share_below(part["service_s"].to_numpy()).clip(_FURTHEST, 1 - _FURTHEST).round(12)
+        shares = (
+            of_kind.share_below(part["service_s"].to_numpy())
+            .clip(_QUANTILE_EPSILON, 1 - _QUANTILE_EPSILON)
+            .round(12)
+        )
         parts.append(part.select("visit", shorter=pl.Series(np.asarray(shares))))
     return pl.concat(parts)

@@ -10,9 +10,9 @@ from collections.abc import Iterator
 import polars as pl
 from scipy import special
 
-from journeysim.calibration.estimation.log_times import LONGEST_S, ROUNDING_S, find_time_step_s
-from journeysim.calibration.estimation.routes import select_uncensored, with_next
-from journeysim.calibration.estimation.service_times import parts_by
+from journeysim.calibration.estimation.log_times import MAX_DURATION_S, ROUNDING_S, find_time_step_s
+from journeysim.calibration.estimation.routes import add_next_steps, select_uncensored
+from journeysim.calibration.estimation.service_times import partition_by_size
 from journeysim.journey import Limitation
 from journeysim.language import and_listed, filled
 
@@ -26,7 +26,7 @@ _SIGNIFICANCE = 1e-4
 """Chance of a false alarm at one touchpoint, over all the features of the history that are tested there."""
 _MIN_MISROUTED = 0.05
 """Steps that the map would send elsewhere, as a share of the cases and of the steps at the touchpoint."""
-_MAX_REMEMBERED = 12
+_MAX_HISTORY_TOUCHPOINTS = 12
 """Number of the busiest touchpoints for which an earlier visit is tested as a feature of the history."""
 
 
@@ -36,28 +36,30 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
     Parameters
     ----------
     steps : polars.DataFrame
-        One row per ticket or step, as `as_steps` returns them.
+        One row per ticket or step, as `to_steps` returns them.
 
     Returns
     -------
     dict
         For each limitation found, a clause that gives the evidence.
     """
-    found: dict[Limitation, str] = {}
+    limitations: dict[Limitation, str] = {}
     has_cases = "case" in steps.columns
     if has_cases and (share := _measure_overlap(steps, "case", per_owner=True)):
-        found["overlapping-steps"] = filled("{:.0%} of cases have steps that overlap", share)
+        limitations["overlapping-steps"] = filled("{:.0%} of cases have steps that overlap", share)
     if share := _measure_overlap(steps, "server", per_owner=False):
-        found["shared-servers"] = filled("{:.0%} of services overlap the same server's next one", share)
+        limitations["shared-servers"] = filled("{:.0%} of services overlap the same server's next one", share)
     if has_cases and (places := [*_find_history_dependence(steps)]):
-        found["route-history"] = filled("earlier steps decide where cases go after {}", and_listed(places))
-    return found
+        limitations["route-history"] = filled(
+            "earlier steps decide where cases go after {}", and_listed(places)
+        )
+    return limitations
 
 
 def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> float:
     """Return the share of services (or owners) that overlap the owner's next one; 0 if it is negligible."""
     length_s = (pl.col("ended") - pl.col("started")).dt.total_seconds()
-    was_closed = pl.col("service_s").is_not_null() | (length_s <= LONGEST_S)
+    was_closed = pl.col("service_s").is_not_null() | (length_s <= MAX_DURATION_S)
     services = steps.filter(pl.col(owner).is_not_null(), length_s > 0, was_closed).select(
         owner, "started", "ended", length_s=length_s
     )
@@ -78,7 +80,9 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
     """Yield the touchpoints at which the next step depends on the case's earlier steps."""
     place = pl.col("place")
     busiest = place.value_counts(name="steps").struct.unnest()
-    remembered = steps.select(busiest).sort("steps", "place", descending=True)["place"].head(_MAX_REMEMBERED)
+    remembered = (
+        steps.select(busiest).sort("steps", "place", descending=True)["place"].head(_MAX_HISTORY_TOUCHPOINTS)
+    )
     features = {
         "previous": place.shift(1).over("case"),
         "repeats": pl.int_range(pl.len()).over("case", "place").clip(upper_bound=3),
@@ -88,18 +92,18 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
         },
     }
     cases = steps["case"].n_unique()
-    for name, part in parts_by(with_next(steps).with_columns(**features), "place"):
+    for name, part in partition_by_size(add_next_steps(steps).with_columns(**features), "place"):
         # Cases that were still open when the log ended would all seem to leave.
         routed = select_uncensored(part).filter(pl.col("served"), ~pl.col("failed"))
-        fewest_misrouted = _MIN_MISROUTED * max(cases, routed.height)
-        if routed.height >= fewest_misrouted and any(
-            _predicts_route(routed, feature, fewest_misrouted, _SIGNIFICANCE / len(features))
+        min_misrouted = _MIN_MISROUTED * max(cases, routed.height)
+        if routed.height >= min_misrouted and any(
+            _predicts_route(routed, feature, min_misrouted, _SIGNIFICANCE / len(features))
             for feature in features
         ):
             yield name
 
 
-def _predicts_route(steps: pl.DataFrame, feature: str, fewest_misrouted: float, significance: float) -> bool:
+def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, significance: float) -> bool:
     """Test whether a feature of the history predicts the route, beyond need and segment.
 
     This is the G-test of conditional independence (Agresti 2013, Categorical Data Analysis, chapter 3).
@@ -115,7 +119,7 @@ def _predicts_route(steps: pl.DataFrame, feature: str, fewest_misrouted: float, 
     by_stratum = cells.group_by(stratum).agg(
         freedom=(pl.col(feature).n_unique() - 1) * (pl.struct(route).n_unique() - 1)
     )
-    freedom = int(by_stratum["freedom"].sum())
+    dof = int(by_stratum["freedom"].sum())
     # In sparse tables the statistic runs above its chi-squared distribution, but not twice as high.
-    is_large = freedom > 0 and statistic > 2 * freedom and misrouted >= fewest_misrouted
-    return bool(is_large and special.chdtrc(freedom, statistic) < significance)
+    is_large = dof > 0 and statistic > 2 * dof and misrouted >= min_misrouted
+    return bool(is_large and special.chdtrc(dof, statistic) < significance)

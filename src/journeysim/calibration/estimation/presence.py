@@ -19,23 +19,23 @@ DAY_S = 86_400
 STEP_S = 300
 """The grid of a dated roster: finer ones change little, half hours lose when people came and went."""
 HALF_HOUR_S = 1800
-BRIEF_S = 30
+BRIEF_GAP_S = 30
 """The work after a service and the way to the counter: nobody is free in a gap no longer than this."""
-LONGEST_GAP_S = 900
+MAX_IDLE_GAP_S = 900
 """Assumption: who serves again within this time was there in between, unless somebody waited."""
-TELLS_S = 3600
+EVIDENCE_WINDOW_S = 3600
 """Assumption: how many are there when somebody waits tells of the hour before and the hour after."""
 
 _CELL_S = 10
-_MANY = 10**9
-_DAYS_AT_ONCE = 500
-_CALM = 0.05
+_FAR_CELL = 10**9
+_DAYS_PER_BATCH = 500
+_NO_QUEUE_WEIGHT = 0.05
 """Weight of a time at which nobody waited, beside one at which somebody did, in a usual roster."""
-_NEAR = 0.25
+_MEDIAN_TOLERANCE = 0.25
 """Largest gap between the mean and the most frequent number of people for which the latter is taken."""
-_OFF = 0.6
+_MAX_HEADCOUNT_ERROR = 0.6
 """People by which a usual roster may be off at a time before it changes."""
-_OWED = 1.5
+_MAX_CARRIED_ERROR = 1.5
 """People times half hours that a usual roster may be off before it changes."""
 
 
@@ -64,7 +64,7 @@ class Presence:
         On a weekday without any, a back office may work on what came before: it stays as it is.
         """
         # Whole numbers, as rounding half a person would let somebody come and go all night.
-        people, last = whole_numbers(self.people).astype(np.float64), self.people.shape[2]
+        people, last = round_headcounts(self.people).astype(np.float64), self.people.shape[2]
         for day, of_day in zip(self.dates, people.transpose(1, 0, 2), strict=True):
             if day.weekday() not in hours:
                 continue
@@ -79,7 +79,7 @@ class Presence:
         If any of the ``hours`` pass midnight, each day also gets a row at its opening time, because a map may
         take an earlier row for the end of the night before.
         """
-        counts = whole_numbers(self.people)
+        counts = round_headcounts(self.people)
         changes = np.ones(counts.shape[1:], bool)
         changes[:, 1:] = (np.diff(counts, axis=2) != 0).any(axis=0)
         if hours and any(60 * closes >= DAY_S for _, closes in hours.values()):
@@ -110,22 +110,22 @@ class Presence:
         """
         rows = [chosen is None or day in chosen for day in self.dates]
         of_days = self.people[:, rows]
-        counts = np.floor(np.median(_in_half_hours(of_days), axis=1) + 0.5).astype(np.int64)
+        counts = np.floor(np.median(_average_over_half_hours(of_days), axis=1) + 0.5).astype(np.int64)
         for pool in merge_overlapping_sets(map(frozenset, lines or ())):
             together = [number for number, own in enumerate(lines or ()) if not pool.isdisjoint(own)]
             if len(together) > 1:
                 known = None if self.known is None else self.known[together][:, rows]
-                counts[together] = steady_numbers(_usual_means(of_days[together], known))
+                counts[together] = smooth_headcounts(_compute_typical_means(of_days[together], known))
         return counts
 
 
-def on_duty(
+def infer_presence(
     tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
 ) -> Presence:
     """People on duty on every date of a log.
 
     While somebody waits, those on duty are those who serve. At other times it is the usual number then, kept
-    between those at the last wait and at the next; dips of up to `LONGEST_GAP_S` in the number who serve are
+    between those at the last wait and at the next; dips of up to `MAX_IDLE_GAP_S` in the number who serve are
     filled, and somebody is there. So there are never fewer people than services in progress. Where nobody
     ever waits, it is the most who served: how many more there were with nothing to do, nobody knows.
 
@@ -142,44 +142,48 @@ def on_duty(
     steps = -(-(close_s - open_s) // STEP_S)
     if not groups:
         return Presence((), dates, open_s, np.zeros((0, len(dates), steps)))
-    if len(dates) > _DAYS_AT_ONCE:
+    if len(dates) > _DAYS_PER_BATCH:
         # A day has thousands of cells, for which many years at once would leave no room.
-        count = -(-len(dates) // _DAYS_AT_ONCE)
+        count = -(-len(dates) // _DAYS_PER_BATCH)
         parts = [
-            on_duty(tickets.filter(pl.col("date").is_in(some)), groups, open_s, close_s)
+            infer_presence(tickets.filter(pl.col("date").is_in(some)), groups, open_s, close_s)
             for some in (dates[len(dates) * n // count : len(dates) * (n + 1) // count] for n in range(count))
         ]
-        people, sure = (
+        people, certainty = (
             np.concatenate([getattr(part, name) for part in parts], axis=1) for name in ("people", "known")
         )
-        return Presence(tuple(groups), dates, open_s, people, sure)
-    moments = _Moments.of(tickets, groups, open_s, close_s)
-    waited = np.stack([moments.waiting[takes].any(axis=0) for takes in moments.takes])
+        return Presence(tuple(groups), dates, open_s, people, certainty)
+    grid = _OccupancyGrid.from_tickets(tickets, groups, open_s, close_s)
+    waited = np.stack([grid.waiting[serves_line].any(axis=0) for serves_line in grid.serves_line])
     weekday = np.array([day.weekday() for day in dates])
-    people = np.stack([_of_group(busy, own, weekday) for busy, own in zip(moments.busy, waited, strict=True)])
+    people = np.stack(
+        [_infer_group_headcount(busy, own, weekday) for busy, own in zip(grid.busy, waited, strict=True)]
+    )
     for pool in merge_overlapping_sets(groups.values()):
         of_pool = np.array([not pool.isdisjoint(lines) for lines in groups.values()])
         nobody = (people[of_pool].sum(axis=0) == 0) & ~waited[of_pool].any(axis=0)
         people[of_pool.argmax(), nobody] = 1
-    of_steps, sure = (mean_in_steps(cells)[:, :, :steps] for cells in (people, waited))
-    return Presence(tuple(groups), dates, open_s, of_steps, sure)
+    of_steps, certainty = (average_over_steps(cells)[:, :, :steps] for cells in (people, waited))
+    return Presence(tuple(groups), dates, open_s, of_steps, certainty)
 
 
-def mean_in_steps(cells: IntArray | BoolArray) -> FloatArray:
+def average_over_steps(cells: IntArray | BoolArray) -> FloatArray:
     """Means over steps of `STEP_S`, from numbers in each cell; the last axis is that of time."""
     return np.asarray(cells.reshape(*cells.shape[:-1], -1, STEP_S // _CELL_S).mean(axis=-1))
 
 
-def _of_group(busy: IntArray, waited: BoolArray, weekday: IntArray) -> IntArray:
+def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray) -> IntArray:
     """People of one group on duty, from how many served and whether somebody waited, shape (days, cells)."""
-    before, after = at_waits(without_dips(busy, BRIEF_S), waited)
+    before, after = count_at_nearest_waits(fill_dips(busy, BRIEF_GAP_S), waited)
     fewer, more = np.fmin(before, after), np.fmax(before, after)
-    between = np.fmax(np.fmin(usual_number(fewer, weekday, most_nearby(busy)), more), fewer)
-    at_calm = np.maximum(without_dips(busy, LONGEST_GAP_S), between.astype(np.int64))
-    return np.where(waited, busy, at_calm)
+    between = np.fmax(
+        np.fmin(compute_typical_headcount(fewer, weekday, compute_rolling_peak(busy)), more), fewer
+    )
+    without_queue = np.maximum(fill_dips(busy, MAX_IDLE_GAP_S), between.astype(np.int64))
+    return np.where(waited, busy, without_queue)
 
 
-def at_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
+def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
     """How many served when somebody last waited on the day, and when somebody next does.
 
     Parameters
@@ -188,32 +192,34 @@ def at_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]
 
     Returns
     -------
-    both of that shape; NaN where that is longer away than `TELLS_S`.
+    both of that shape; NaN where that is longer away than `EVIDENCE_WINDOW_S`.
     """
     cells = np.arange(busy.shape[-1])
-    last = np.maximum.accumulate(np.where(waited, cells, -_MANY), axis=-1)
-    following = np.minimum.accumulate(np.where(waited, cells, _MANY)[:, ::-1], axis=-1)[:, ::-1]
+    last = np.maximum.accumulate(np.where(waited, cells, -_FAR_CELL), axis=-1)
+    following = np.minimum.accumulate(np.where(waited, cells, _FAR_CELL)[:, ::-1], axis=-1)[:, ::-1]
 
-    def known(at: IntArray) -> FloatArray:
+    def count_at(at: IntArray) -> FloatArray:
         there = np.take_along_axis(busy, at.clip(0, cells[-1]), axis=-1)
-        return np.where(abs(at - cells) <= TELLS_S // _CELL_S, there, np.nan)
+        return np.where(abs(at - cells) <= EVIDENCE_WINDOW_S // _CELL_S, there, np.nan)
 
-    return known(last), known(following)
-
-
-def most_nearby(busy: IntArray) -> IntArray:
-    """The most who served on any day within `TELLS_S` of each time, shape (cells,)."""
-    return np.asarray(maximum_filter1d(busy.max(axis=0), 2 * TELLS_S // _CELL_S + 1, mode="constant"))
+    return count_at(last), count_at(following)
 
 
-def usual_number(known: FloatArray, weekday: IntArray, most: IntArray) -> FloatArray:
-    """The middle number of the same weekday, else of all days, else the ``most``.
+def compute_rolling_peak(busy: IntArray) -> IntArray:
+    """The most who served on any day within `EVIDENCE_WINDOW_S` of each time, shape (cells,)."""
+    return np.asarray(
+        maximum_filter1d(busy.max(axis=0), 2 * EVIDENCE_WINDOW_S // _CELL_S + 1, mode="constant")
+    )
+
+
+def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArray) -> FloatArray:
+    """The middle number of the same weekday, else of all days, else the ``peak``.
 
     Parameters
     ----------
     known : shape (days, cells), NaN where nobody knows.
     weekday : shape (days,).
-    most : shape (cells,).
+    peak : shape (cells,).
 
     Returns
     -------
@@ -221,16 +227,16 @@ def usual_number(known: FloatArray, weekday: IntArray, most: IntArray) -> FloatA
     """
     per = STEP_S // _CELL_S
     steps = known[:, per // 2 :: per]
-    usual = np.tile(most[per // 2 :: per].astype(np.float64), (weekday.size, 1))
-    for alike in (np.ones_like(weekday, bool), *(weekday == day for day in np.unique(weekday))):
-        own = np.sort(steps[alike], axis=0)  # NaN last
+    typical = np.tile(peak[per // 2 :: per].astype(np.float64), (weekday.size, 1))
+    for same_days in (np.ones_like(weekday, bool), *(weekday == day for day in np.unique(weekday))):
+        own = np.sort(steps[same_days], axis=0)  # NaN last
         count = np.isfinite(own).sum(axis=0, keepdims=True)
-        middle = np.take_along_axis(own, np.minimum(count // 2, own.shape[0] - 1), axis=0)
-        usual[alike] = np.where(count > 0, middle, usual[alike])
-    return np.repeat(usual, per, axis=1)
+        median = np.take_along_axis(own, np.minimum(count // 2, own.shape[0] - 1), axis=0)
+        typical[same_days] = np.where(count > 0, median, typical[same_days])
+    return np.repeat(typical, per, axis=1)
 
 
-def without_dips(busy: IntArray, longest_s: float) -> IntArray:
+def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
     """Numbers over the cells of each day, with dips of up to some length filled, also at either end.
 
     A number becomes the least, over all spans of that length that hold it, of the highest in each: the
@@ -241,7 +247,7 @@ def without_dips(busy: IntArray, longest_s: float) -> IntArray:
 
 
 @dataclass(frozen=True)
-class WaitsWhenFree:
+class IdleServerWaits:
     """Waits of who came while somebody was free: while fewer served than shortly before and after."""
 
     share: float  # of all waiting, what these customers waited
@@ -250,64 +256,74 @@ class WaitsWhenFree:
     ratio: float
 
 
-def waits_when_free(
+def measure_idle_server_waits(
     tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
-) -> WaitsWhenFree:
-    """Whether people also wait while somebody is free; see `on_duty` for the parameters."""
-    moments = _Moments.of(tickets, groups, open_s, close_s)
-    free = without_dips(moments.busy, BRIEF_S) < without_dips(moments.busy, LONGEST_GAP_S)
+) -> IdleServerWaits:
+    """Whether people also wait while somebody is free; see `infer_presence` for the parameters."""
+    grid = _OccupancyGrid.from_tickets(tickets, groups, open_s, close_s)
+    free = fill_dips(grid.busy, BRIEF_GAP_S) < fill_dips(grid.busy, MAX_IDLE_GAP_S)
     lines = sorted(frozenset().union(*groups.values()))
-    came = tickets.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_in(lines)).select(
+    arrivals = tickets.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_in(lines)).select(
         "wait_s",
-        day=numbers_of("date", tickets["date"].unique().sort().to_list()),
-        line=numbers_of("line", lines),
+        day=encode_as_index("date", tickets["date"].unique().sort().to_list()),
+        line=encode_as_index("line", lines),
         # The cell before, as who found somebody free is served in the next one.
-        cell=((_second_of_day("arrived") - open_s) // _CELL_S - 1).clip(0, free.shape[2] - 1).cast(pl.Int64),
+        cell=((_to_second_of_day("arrived") - open_s) // _CELL_S - 1)
+        .clip(0, free.shape[2] - 1)
+        .cast(pl.Int64),
     )
-    wait, day, line, cell = (came[name].to_numpy() for name in ("wait_s", "day", "line", "cell"))
-    found_free = np.stack([free[takes].any(axis=0) for takes in moments.takes.T])[line, day, cell]
+    wait, day, line, cell = (arrivals[name].to_numpy() for name in ("wait_s", "day", "line", "cell"))
+    found_free = np.stack([free[serves_line].any(axis=0) for serves_line in grid.serves_line.T])[
+        line, day, cell
+    ]
     count, waited = (np.bincount(found_free, weights, 2) for weights in (None, wait))
     means = waited / np.maximum(count, 1)
-    return WaitsWhenFree(float(waited[1] / max(waited.sum(), 1.0)), float(means[1] / max(means[0], 1.0)))
+    return IdleServerWaits(float(waited[1] / max(waited.sum(), 1.0)), float(means[1] / max(means[0], 1.0)))
 
 
 @dataclass(frozen=True)
-class _Moments:
+class _OccupancyGrid:
     """How many were served and how many waited at each moment of some days, in cells of `_CELL_S`."""
 
-    takes: BoolArray  # shape (groups, lines), which lines each group serves
+    serves_line: BoolArray  # shape (groups, lines), which lines each group serves
     busy: IntArray  # shape (groups, days, cells), services in progress
-    waiting: IntArray  # shape (lines, days, cells), who waited longer than `BRIEF_S`
+    waiting: IntArray  # shape (lines, days, cells), who waited longer than `BRIEF_GAP_S`
 
     @classmethod
-    def of(
+    def from_tickets(
         cls, tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
-    ) -> _Moments:
+    ) -> _OccupancyGrid:
         lines = sorted(frozenset().union(*groups.values()))
-        takes = np.array([[line in own for line in lines] for own in groups.values()])
+        serves_line = np.array([[line in own for line in lines] for own in groups.values()])
         known = tickets.filter(pl.col("line").is_in(lines)).with_columns(
-            day=numbers_of("date", tickets["date"].unique().sort().to_list()),
-            line_number=numbers_of("line", lines),
+            day=encode_as_index("date", tickets["date"].unique().sort().to_list()),
+            line_number=encode_as_index("line", lines),
             # Where nobody noted who served, it was somebody of his own.
             server=pl.coalesce("server", pl.format("row {}", pl.int_range(pl.len()))),
         )
-        served = _with_busy_times(known.filter("served", pl.col("started").is_not_null()))
-        shifts = _with_groups(served, ("date", "server"), groups)
+        served = _add_busy_times(known.filter("served", pl.col("started").is_not_null()))
+        shifts = _add_group_numbers(served, ("date", "server"), groups)
         if "group" in served.columns:
-            noted = numbers_of("group", list(groups))
-            shifts = shifts.with_columns(group_number=pl.coalesce(noted, "group_number"))
-        waited = known.filter(pl.col("wait_s") > BRIEF_S)
+            recorded_group = encode_as_index("group", list(groups))
+            shifts = shifts.with_columns(group_number=pl.coalesce(recorded_group, "group_number"))
+        waited = known.filter(pl.col("wait_s") > BRIEF_GAP_S)
 
-        def counted(rows: pl.DataFrame, what: str, since: str, length: pl.Expr, kinds: int) -> IntArray:
-            begin = _second_of_day(since)
+        def count_intervals(
+            rows: pl.DataFrame, what: str, since: str, length: pl.Expr, kinds: int
+        ) -> IntArray:
+            begin = _to_second_of_day(since)
             columns = rows.select(what, "day", begin=begin, end=begin + length).to_numpy().T
-            return in_cells(columns, (kinds, tickets["date"].n_unique()), open_s, close_s)
+            return count_covering_intervals(columns, (kinds, tickets["date"].n_unique()), open_s, close_s)
 
-        busy = counted(shifts, "group_number", "started", pl.col("busy_s"), len(groups))
-        return cls(takes, busy, counted(waited, "line_number", "arrived", pl.col("wait_s"), len(lines)))
+        busy = count_intervals(shifts, "group_number", "started", pl.col("busy_s"), len(groups))
+        return cls(
+            serves_line, busy, count_intervals(waited, "line_number", "arrived", pl.col("wait_s"), len(lines))
+        )
 
 
-def in_cells(intervals: FloatArray, shape: tuple[int, int], open_s: int, close_s: int) -> IntArray:
+def count_covering_intervals(
+    intervals: FloatArray, shape: tuple[int, int], open_s: int, close_s: int
+) -> IntArray:
     """How many intervals cover each cell of the opening hours.
 
     Parameters
@@ -329,7 +345,7 @@ def in_cells(intervals: FloatArray, shape: tuple[int, int], open_s: int, close_s
     return np.asarray(np.cumsum(change.reshape(*shape, cells + 1), axis=2)[:, :, :cells])
 
 
-def _with_busy_times(services: pl.DataFrame) -> pl.DataFrame:
+def _add_busy_times(services: pl.DataFrame) -> pl.DataFrame:
     """Services with ``busy_s``: how long each took its server, with the work afterwards.
 
     One of unknown length goes on until the server's next, or else as long as others of its need. The work
@@ -337,30 +353,30 @@ def _with_busy_times(services: pl.DataFrame) -> pl.DataFrame:
     """
     next_s = (pl.col("started").shift(-1) - pl.col("started")).dt.total_milliseconds() / 1000
     next_s = next_s.over("date", "server", order_by="started")
-    usual_s = pl.col("service_s").mean().over("need")
-    until_next = pl.when(next_s <= usual_s + LONGEST_GAP_S).then(next_s).otherwise(usual_s)
+    mean_s = pl.col("service_s").mean().over("need")
+    until_next = pl.when(next_s <= mean_s + MAX_IDLE_GAP_S).then(next_s).otherwise(mean_s)
     kept_s = pl.col("kept_s") if "kept_s" in services.columns else 0.0
     served_s = pl.coalesce("service_s", until_next, 0.0) + kept_s
     gap_s = next_s - served_s
-    brief_s = pl.when(gap_s.is_between(0, BRIEF_S)).then(gap_s)
+    brief_s = pl.when(gap_s.is_between(0, BRIEF_GAP_S)).then(gap_s)
     after_s = pl.col("after_s") if "after_s" in services.columns else pl.lit(None, pl.Float64)
-    noted_s = pl.when(after_s.is_not_null()).then(pl.min_horizontal(after_s, gap_s.clip(0)))
-    return services.with_columns(busy_s=served_s + pl.max_horizontal(brief_s, noted_s).fill_null(0.0))
+    recorded_s = pl.when(after_s.is_not_null()).then(pl.min_horizontal(after_s, gap_s.clip(0)))
+    return services.with_columns(busy_s=served_s + pl.max_horizontal(brief_s, recorded_s).fill_null(0.0))
 
 
-def _second_of_day(column: str) -> pl.Expr:
+def _to_second_of_day(column: str) -> pl.Expr:
     """Seconds from midnight of a ticket's date to one of its times."""
     return (pl.col(column) - pl.col("date").cast(pl.Datetime("us"))).dt.total_milliseconds() / 1000
 
 
-def numbers_of(column: str, names: Sequence[object]) -> pl.Expr:
+def encode_as_index(column: str, names: Sequence[object]) -> pl.Expr:
     """Place of each value among some names; null where it is none of them."""
     return pl.col(column).replace_strict(
         list(names), list(range(len(names))), default=None, return_dtype=pl.Int64
     )
 
 
-def _with_groups(
+def _add_group_numbers(
     services: pl.DataFrame, by: tuple[str, ...], groups: Mapping[str, frozenset[str]]
 ) -> pl.DataFrame:
     """Services with ``group_number``: that whose lines hold most of a server's, of equals the smallest group.
@@ -372,25 +388,25 @@ def _with_groups(
     by : what all services of one server in one group share.
     """
     lines = sorted(frozenset().union(*groups.values()))
-    takes = np.array([[line in own for line in lines] for own in groups.values()])
+    serves_line = np.array([[line in own for line in lines] for own in groups.values()])
     counts = services.group_by(by).agg((pl.col("line") == line).sum().alias(f"line {line}") for line in lines)
     share = counts.drop(by).to_numpy() / np.maximum(counts.drop(by).to_numpy().sum(axis=1, keepdims=True), 1)
-    spare = ((share < 0.01) @ takes.T) / len(lines)
-    nearest = np.argmax(np.round(share @ takes.T, 2) - 0.02 * spare, axis=1)
+    spare = ((share < 0.01) @ serves_line.T) / len(lines)
+    nearest = np.argmax(np.round(share @ serves_line.T, 2) - 0.02 * spare, axis=1)
     return services.join(counts.select(by).with_columns(group_number=nearest), on=by, maintain_order="left")
 
 
-def group_of_server(tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]]) -> dict[str, str]:
-    """Staff group of each server, by all the lines that he served in a log; see `on_duty`."""
+def assign_server_groups(tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]]) -> dict[str, str]:
+    """Staff group of each server, by all the lines that he served in a log; see `infer_presence`."""
     lines = frozenset().union(*groups.values())
     served = tickets.filter(pl.col("served"), pl.col("server").is_not_null(), pl.col("line").is_in(lines))
-    names, of_server = list(groups), _with_groups(served, ("server",), groups)
+    names, of_server = list(groups), _add_group_numbers(served, ("server",), groups)
     return {
         server: names[number] for server, number in of_server.select("server", "group_number").iter_rows()
     }
 
 
-def whole_numbers(people: FloatArray) -> IntArray:
+def round_headcounts(people: FloatArray) -> IntArray:
     """Whole numbers whose total is the rounded total of all groups; what a step takes a later one gives.
 
     Parameters
@@ -398,15 +414,15 @@ def whole_numbers(people: FloatArray) -> IntArray:
     people : shape (groups, days, steps).
     """
     counts = np.zeros(people.shape, np.int64)
-    owed = np.zeros(people.shape[:-1])
+    carry = np.zeros(people.shape[:-1])
     for step in range(people.shape[-1]):
-        wanted = people[..., step] + owed
-        counts[..., step] = _rounded(wanted)
-        owed = wanted - counts[..., step]
+        wanted = people[..., step] + carry
+        counts[..., step] = _round_preserving_total(wanted)
+        carry = wanted - counts[..., step]
     return counts
 
 
-def _rounded(wanted: FloatArray) -> IntArray:
+def _round_preserving_total(wanted: FloatArray) -> IntArray:
     """Whole numbers with the rounded total of all groups, the first axis; who lacks most is rounded up."""
     low = np.maximum(np.floor(wanted), 0)
     more = np.round(wanted.sum(axis=0)) - low.sum(axis=0)
@@ -414,14 +430,14 @@ def _rounded(wanted: FloatArray) -> IntArray:
     return np.asarray(low + (rank < more), np.int64)
 
 
-def _in_half_hours(people: FloatArray) -> FloatArray:
+def _average_over_half_hours(people: FloatArray) -> FloatArray:
     """Means over half hours, the last axis being steps of `STEP_S`."""
     per = HALF_HOUR_S // STEP_S
     missing = [(0, 0)] * (people.ndim - 1) + [(0, -people.shape[-1] % per)]
     return np.asarray(np.pad(people, missing, mode="edge").reshape(*people.shape[:-1], -1, per).mean(axis=-1))
 
 
-def _usual_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
+def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
     """Means over days by half hour; where one is close to what most days have, that is taken.
 
     So somebody missing on a few days is no shorter shift on all.
@@ -430,12 +446,12 @@ def _usual_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
     ----------
     people, known : as those of `Presence`.
     """
-    weights = np.ones(people.shape) if known is None else _CALM + known
-    means, most = np.average(people, axis=1, weights=weights), np.median(people, axis=1)
-    return _in_half_hours(np.where(np.abs(means - most) < _NEAR, most, means))
+    weights = np.ones(people.shape) if known is None else _NO_QUEUE_WEIGHT + known
+    means, medians = np.average(people, axis=1, weights=weights), np.median(people, axis=1)
+    return _average_over_half_hours(np.where(np.abs(means - medians) < _MEDIAN_TOLERANCE, medians, means))
 
 
-def steady_numbers(people: FloatArray) -> IntArray:
+def smooth_headcounts(people: FloatArray) -> IntArray:
     """Whole numbers that keep to means over time and change as seldom as that allows.
 
     They change where the total is off by a person, or it or a group was off by less for long.
@@ -445,12 +461,15 @@ def steady_numbers(people: FloatArray) -> IntArray:
     people : shape (groups, steps).
     """
     counts = np.zeros(people.shape, np.int64)
-    now, owed = _rounded(people[:, 0]), np.zeros(people.shape[0])
+    now, carry = _round_preserving_total(people[:, 0]), np.zeros(people.shape[0])
     for step, wanted in enumerate(people.T):
-        off = owed + wanted - now
-        total_off = abs(float((wanted - now).sum())) > _OFF or abs(float(off.sum())) > _OWED
-        if total_off or np.abs(off).max() > 2 * _OWED:
-            now = _rounded(np.maximum(wanted + owed, 0))
-        owed = np.clip(owed + wanted - now, -_OWED, _OWED)
+        error = carry + wanted - now
+        exceeds_tolerance = (
+            abs(float((wanted - now).sum())) > _MAX_HEADCOUNT_ERROR
+            or abs(float(error.sum())) > _MAX_CARRIED_ERROR
+        )
+        if exceeds_tolerance or np.abs(error).max() > 2 * _MAX_CARRIED_ERROR:
+            now = _round_preserving_total(np.maximum(wanted + carry, 0))
+        carry = np.clip(carry + wanted - now, -_MAX_CARRIED_ERROR, _MAX_CARRIED_ERROR)
         counts[:, step] = now
     return counts

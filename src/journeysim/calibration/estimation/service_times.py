@@ -10,37 +10,37 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.likelihoods import (
-    FEWEST,
-    Fitted,
-    Measured,
-    Patience,
+    MIN_SAMPLE_SIZE,
+    DistributionFit,
+    IntervalEstimate,
+    PatienceFit,
+    estimate_share,
     fit_durations,
     fit_patience,
-    share,
 )
-from journeysim.calibration.estimation.presence import BRIEF_S
+from journeysim.calibration.estimation.presence import BRIEF_GAP_S
 from journeysim.units import FloatArray
 
 ANY = ""
 """Stands for all needs or segments that are not named."""
-SHORT_S = 10
+SHORT_SERVICE_S = 10
 """Services that end sooner may be mishaps, such as a server hanging up."""
-_ALWAYS = 0.95
+_MIN_HELD_SHARE = 0.95
 """Share of the times from which on something counts as a rule."""
-_EXPECTED = 5
-_FEW = 5
+_MIN_EXPECTED_RENEGES = 5
+_MIN_POOLED_RENEGES = 5
 """People who gave up from whom on it is better to take theirs for all than to let all wait for ever."""
-_CLEARLY = 10.0
+_AIC_THRESHOLD = 10.0
 """Difference of AIC from which on one description is taken in place of a simpler one."""
 
 
 @dataclass(frozen=True)
-class Service:
+class ServiceFit:
     """How long a service takes."""
 
-    fitted: Fitted  # family and parameters
+    fitted: DistributionFit  # family and parameters
     # share of services that end at once and follow no family; None where there are none to speak of
-    short: Measured | None = None
+    short: IntervalEstimate | None = None
     short_s: float = 0.0  # their mean, seconds
 
     @property
@@ -52,44 +52,50 @@ class Service:
         """Share of such services that are shorter, those that end at once being the last."""
         share = self.short_share
         others = (1 - share) * self.fitted.share_below(seconds)
-        return np.where(seconds < SHORT_S, 1 - share / 2, others) if share else others
+        return np.where(seconds < SHORT_SERVICE_S, 1 - share / 2, others) if share else others
 
 
-def service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, Service]]:
+def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
     """Service by need, then segment, where those clearly differ; `ANY` stands for all that are not named."""
     known = tickets.filter(pl.col("service_s").is_not_null()).select("need", "segment", "service_s")
     if known.is_empty():
         return {}
     in_minutes = bool((known["service_s"].to_numpy() % 60 == 0).all())
     services = {}
-    for need, service in _apart(known, parts_by(known, "need"), in_minutes=in_minutes).items():
+    for need, service in _fit_pooled_or_separate(
+        known, partition_by_size(known, "need"), in_minutes=in_minutes
+    ).items():
         own = known if need == ANY else known.filter(pl.col("need") == need)
-        segments = parts_by(own, "segment")
-        services[need] = _apart(own, segments, in_minutes=in_minutes) if len(segments) > 1 else {ANY: service}
+        segments = partition_by_size(own, "segment")
+        services[need] = (
+            _fit_pooled_or_separate(own, segments, in_minutes=in_minutes)
+            if len(segments) > 1
+            else {ANY: service}
+        )
     return services
 
 
-def _apart(
+def _fit_pooled_or_separate(
     services: pl.DataFrame, parts: Sequence[tuple[str, pl.DataFrame]], *, in_minutes: bool
-) -> dict[str, Service]:
+) -> dict[str, ServiceFit]:
     """A fit for each part that has enough services, where parts clearly differ; else one for all."""
-    together = fit_service(services["service_s"].to_numpy(), in_minutes=in_minutes)
-    enough = [(name, part["service_s"].to_numpy()) for name, part in parts if part.height >= FEWEST]
+    pooled = fit_service(services["service_s"].to_numpy(), in_minutes=in_minutes)
+    enough = [(name, part["service_s"].to_numpy()) for name, part in parts if part.height >= MIN_SAMPLE_SIZE]
     if len(enough) < 2:
-        return {ANY: together}
-    apart = {name: fit_service(seconds, in_minutes=in_minutes) for name, seconds in enough}
-    means = [service.fitted.mean_s for service in apart.values()]
+        return {ANY: pooled}
+    separate = {name: fit_service(seconds, in_minutes=in_minutes) for name, seconds in enough}
+    means = [service.fitted.mean_s for service in separate.values()]
     differ = any(mean.low > other.high for mean in means for other in means)
-    if not differ and len(apart) == len(parts) and together.short is None:
+    if not differ and len(separate) == len(parts) and pooled.short is None:
         # Each part of its own costs as many parameters as a family has.
-        gain = sum(service.fitted.log_likelihood - 2 for service in apart.values())
-        differ = 2 * (gain - together.fitted.log_likelihood + 2) >= _CLEARLY
+        gain = sum(service.fitted.log_likelihood - 2 for service in separate.values())
+        differ = 2 * (gain - pooled.fitted.log_likelihood + 2) >= _AIC_THRESHOLD
     if not differ:
-        return {ANY: together}
-    return apart if len(apart) == len(parts) else {**apart, ANY: together}
+        return {ANY: pooled}
+    return separate if len(separate) == len(parts) else {**separate, ANY: pooled}
 
 
-def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> Service:
+def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> ServiceFit:
     """Fit a family; services that end at once are told apart where that describes the records better.
 
     Parameters
@@ -98,18 +104,22 @@ def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> Service:
     in_minutes : whether times were noted in whole minutes, so that nobody knows what ended at once.
     """
     whole = fit_durations(seconds)
-    short = seconds < SHORT_S
+    short = seconds < SHORT_SERVICE_S
     count, n = int(short.sum()), seconds.size
-    if in_minutes or count < FEWEST or n - count < FEWEST:
-        return Service(whole)
+    if in_minutes or count < MIN_SAMPLE_SIZE or n - count < MIN_SAMPLE_SIZE:
+        return ServiceFit(whole)
     rest = fit_durations(seconds[~short])
-    apart = rest.log_likelihood + (n - count) * math.log1p(-count / n) + count * math.log(count / n / SHORT_S)
-    if 2 * (apart - whole.log_likelihood) < _CLEARLY:
-        return Service(whole)
-    return Service(rest, share(count, n), float(np.maximum(seconds[short], 0.5).mean()))
+    mixture_likelihood = (
+        rest.log_likelihood
+        + (n - count) * math.log1p(-count / n)
+        + count * math.log(count / n / SHORT_SERVICE_S)
+    )
+    if 2 * (mixture_likelihood - whole.log_likelihood) < _AIC_THRESHOLD:
+        return ServiceFit(whole)
+    return ServiceFit(rest, estimate_share(count, n), float(np.maximum(seconds[short], 0.5).mean()))
 
 
-def patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patience]]:
+def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, PatienceFit]]:
     """Patience by segment, then need, as far as enough people gave up.
 
     Parameters
@@ -121,25 +131,25 @@ def patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patience]]:
     A segment of which nobody gave up is left out; one of which few did takes what holds for all.
     """
 
-    def fitted(part: pl.DataFrame) -> Patience | None:
+    def fit_part(part: pl.DataFrame) -> PatienceFit | None:
         return fit_patience(part["wait_s"].to_numpy(), ~part["served"].to_numpy())
 
-    everybody = fit_patience(waited["wait_s"].to_numpy(), ~waited["served"].to_numpy(), _FEW)
-    if everybody is None:
+    pooled = fit_patience(waited["wait_s"].to_numpy(), ~waited["served"].to_numpy(), _MIN_POOLED_RENEGES)
+    if pooled is None:
         return {}
-    by_segment: dict[str, dict[str, Patience]] = {}
-    for segment, part in parts_by(waited, "segment"):
+    by_segment: dict[str, dict[str, PatienceFit]] = {}
+    for segment, part in partition_by_size(waited, "segment"):
         if part["served"].all():
             continue
-        needs = {need: fitted(of_need) for need, of_need in parts_by(part, "need")}
+        needs = {need: fit_part(of_need) for need, of_need in partition_by_size(part, "need")}
         own = {need: patience for need, patience in needs.items() if patience is not None and len(needs) > 1}
         # Also where each need has its own: what-ifs add needs.
-        by_segment[segment] = {**own, ANY: fitted(part) or everybody}
+        by_segment[segment] = {**own, ANY: fit_part(part) or pooled}
     return by_segment
 
 
-def lines_without_reneging(waited: pl.DataFrame) -> frozenset[str]:
-    """Lines in which nobody gave up, though with the patience of other lines `_EXPECTED` or more would have.
+def find_non_reneging_lines(waited: pl.DataFrame) -> frozenset[str]:
+    """Lines in which nobody gave up, though with the patience of other lines `_MIN_EXPECTED_RENEGES` or more would have.
 
     Parameters
     ----------
@@ -149,11 +159,15 @@ def lines_without_reneging(waited: pl.DataFrame) -> frozenset[str]:
     others = lines.filter(pl.col("gave_up") > 0)
     if others.is_empty():
         return frozenset()
-    each_s = float(others["wait_s"].sum()) / float(others["gave_up"].sum())
-    return frozenset(lines.filter(pl.col("gave_up") == 0, pl.col("wait_s") >= _EXPECTED * each_s)["line"])
+    mean_patience_s = float(others["wait_s"].sum()) / float(others["gave_up"].sum())
+    return frozenset(
+        lines.filter(pl.col("gave_up") == 0, pl.col("wait_s") >= _MIN_EXPECTED_RENEGES * mean_patience_s)[
+            "line"
+        ]
+    )
 
 
-def work_after(tickets: pl.DataFrame) -> Service | None:
+def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
     """How long servers go on working when a customer has gone, as recorded.
 
     Else it is the gaps between two services of a person while the next customer had been waiting all along.
@@ -162,14 +176,18 @@ def work_after(tickets: pl.DataFrame) -> Service | None:
     ----------
     tickets : by server and start, with ``gap_s`` to the next service and how long its customer had waited.
     """
-    if "after_s" in tickets.columns and tickets["after_s"].count() >= FEWEST and tickets["after_s"].sum() > 0:
-        return Service(fit_durations(tickets["after_s"].drop_nulls().to_numpy()))
+    if (
+        "after_s" in tickets.columns
+        and tickets["after_s"].count() >= MIN_SAMPLE_SIZE
+        and tickets["after_s"].sum() > 0
+    ):
+        return ServiceFit(fit_durations(tickets["after_s"].drop_nulls().to_numpy()))
     while_waiting = pl.col("next_wait_s") > pl.col("gap_s")
-    gaps = tickets.filter(pl.col("gap_s").is_between(0, BRIEF_S), while_waiting)["gap_s"].to_numpy()
-    return Service(fit_durations(gaps)) if gaps.size >= FEWEST and gaps.mean() >= 1 else None
+    gaps = tickets.filter(pl.col("gap_s").is_between(0, BRIEF_GAP_S), while_waiting)["gap_s"].to_numpy()
+    return ServiceFit(fit_durations(gaps)) if gaps.size >= MIN_SAMPLE_SIZE and gaps.mean() >= 1 else None
 
 
-def with_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
+def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
     """Services by a known server, with the time to his next one and how long its customer had waited.
 
     The gap begins when he is free: after ``kept_s``, where he stays with a customer who is elsewhere.
@@ -185,7 +203,7 @@ def with_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def with_kept_servers(steps: pl.DataFrame) -> pl.DataFrame:
+def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
     """Steps with ``kept_s``: how long the server stayed while the customer was at the next touchpoint.
 
     That he did is told where somebody else had been waiting for him: if he began nothing until the customer
@@ -203,23 +221,25 @@ def with_kept_servers(steps: pl.DataFrame) -> pl.DataFrame:
     ordered = steps.with_columns(kept_s=pl.lit(0.0)).sort("visit", "step").with_columns(following)
     stays = (pl.col("then_ended") - pl.col("ended")).dt.total_milliseconds() / 1000
     ordered = ordered.with_columns(stays_s=stays)
-    awaited = with_gaps(ordered).filter(pl.col("stays_s") > 0, pl.col("next_wait_s") >= pl.col("gap_s"))
-    ways = (
+    awaited = add_service_gaps(ordered).filter(
+        pl.col("stays_s") > 0, pl.col("next_wait_s") >= pl.col("gap_s")
+    )
+    held_routes = (
         awaited.group_by("place", "then_place")
         .agg(n=pl.len(), stayed=(pl.col("gap_s") >= pl.col("stays_s") - 1).mean())
-        .filter(pl.col("n") >= FEWEST, pl.col("stayed") >= _ALWAYS)
+        .filter(pl.col("n") >= MIN_SAMPLE_SIZE, pl.col("stayed") >= _MIN_HELD_SHARE)
         .select("place", "then_place", kept_for="then_place")
     )
-    kept = pl.when(pl.col("kept_for").is_not_null()).then(pl.col("stays_s").clip(0)).fill_null(0.0)
+    held_s = pl.when(pl.col("kept_for").is_not_null()).then(pl.col("stays_s").clip(0)).fill_null(0.0)
     return (
-        ordered.join(ways, on=["place", "then_place"], how="left", maintain_order="left")
-        .with_columns(kept_s=kept)
+        ordered.join(held_routes, on=["place", "then_place"], how="left", maintain_order="left")
+        .with_columns(kept_s=held_s)
         .drop("then_place", "then_ended", "stays_s")
         .sort("arrived", maintain_order=True)
     )
 
 
-def parts_by(frame: pl.DataFrame, column: str) -> list[tuple[str, pl.DataFrame]]:
+def partition_by_size(frame: pl.DataFrame, column: str) -> list[tuple[str, pl.DataFrame]]:
     """Parts of a table by the values of a column, the largest first."""
     parts = [(str(name), part) for (name,), part in frame.partition_by(column, as_dict=True).items()]
     return sorted(parts, key=lambda one: (-one[1].height, one[0]))

@@ -9,27 +9,27 @@ from dataclasses import dataclass
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.likelihoods import FEWEST, Measured
-from journeysim.calibration.estimation.presence import group_of_server
-from journeysim.calibration.estimation.service_times import parts_by
+from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE, IntervalEstimate
+from journeysim.calibration.estimation.presence import assign_server_groups
+from journeysim.calibration.estimation.service_times import partition_by_size
 from journeysim.journey import MAX_NAME_LENGTH
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-_EXPECTED = 5
+_MIN_EXPECTED_SERVICES = 5
 """Services of a need that a person would have had by chance; from so many on, none means that he has not
 learnt it."""
-_TAKES = 0.2
+_SKILL_SHARE_THRESHOLD = 0.2
 """Share of the services expected by chance from which on somebody takes a need."""
-_ALIKE = 0.8
+_MIN_SKILL_AGREEMENT = 0.8
 """Needs that are taken, or not, by the same people in so much of the work wait in one line."""
-_PASSED = 0.35
+_OVERTAKING_THRESHOLD = 0.35
 """Share of them of whom the later one was called first, from which on their needs have lines of their own; in
 two lines it is about half."""
-_SMALL_SET = 0.02
-_MOST_GROUPS = 12
+_MIN_GROUP_SHARE = 0.02
+_MAX_GROUPS = 12
 
 
-def lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
+def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
     """Name of the line in which each need waits: one for all needs that the same people take.
 
     Where nobody noted who served, needs are in one line whose customers are called in the order in which they
@@ -45,15 +45,18 @@ def lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
     if len(needs) == 1:
         return dict.fromkeys(needs, "line")
     if served.is_empty():
-        met, passed = met_and_passed(tickets, "need", needs)
-        alike, least = np.where(met >= FEWEST, 1 - passed / np.maximum(met, 1), 1.0), 1 - _PASSED
+        pair_counts, overtook = count_overtaking(tickets, "need", needs)
+        similarity, threshold = (
+            np.where(pair_counts >= MIN_SAMPLE_SIZE, 1 - overtook / np.maximum(pair_counts, 1), 1.0),
+            1 - _OVERTAKING_THRESHOLD,
+        )
     else:
-        alike, least = _taken(served, needs).agree(), _ALIKE
+        similarity, threshold = _infer_skills(served, needs).compute_agreement(), _MIN_SKILL_AGREEMENT
     leaders: list[int] = []
     line_of: dict[int, int] = {}
     for number in range(len(needs)):
-        nearest = max(((float(alike[number, leader]), leader) for leader in leaders), default=(0.0, 0))
-        if nearest[0] >= least or (leaders and counts["len"][number] < 0.005 * tickets.height):
+        nearest = max(((float(similarity[number, leader]), leader) for leader in leaders), default=(0.0, 0))
+        if nearest[0] >= threshold or (leaders and counts["len"][number] < 0.005 * tickets.height):
             line_of[number] = nearest[1]
         else:
             leaders.append(number)
@@ -64,49 +67,51 @@ def lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class _Taken:
+class _SkillMatrix:
     """Which needs were taken in each shift, and how much work that was."""
 
-    takes: BoolArray
+    has_skill: BoolArray
     work: FloatArray
 
-    def agree(self) -> FloatArray:
+    def compute_agreement(self) -> FloatArray:
         """Shape (needs, needs): share of the work of people who take both needs or neither.
 
         It is 0 where most of those who take one of them do not take the other: the many who take neither say
         nothing of two small needs.
         """
-        one, other = self.takes[:, :, None], self.takes[:, None, :]
+        one, other = self.has_skill[:, :, None], self.has_skill[:, None, :]
         same, both, either = (
             np.tensordot(self.work, takes, 1) for takes in (one == other, one & other, one | other)
         )
         return np.asarray(np.where(2 * both >= either, same / self.work.sum(), 0.0))
 
 
-def _taken(served: pl.DataFrame, needs: Sequence[str]) -> _Taken:
+def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:
     """A day's work tells where it is enough to, else all the days of the same person do."""
     person = served["server"].rank("dense").to_numpy().astype(np.int64) - 1
     day = served["date"].rank("dense").to_numpy().astype(np.int64) - 1
     need = served["need"].replace_strict(needs, list(range(len(needs)))).to_numpy().astype(np.int64)
     shifts, shift = np.unique(day * (person.max() + 1) + person, return_inverse=True)
-    of_shift, of_person = _table(shift, need, len(needs)), _table(person, need, len(needs))
+    of_shift, of_person = _cross_tabulate(shift, need, len(needs)), _cross_tabulate(person, need, len(needs))
     share = of_shift.sum(axis=0) / served.height
 
-    def told(counts: IntArray) -> tuple[BoolArray, BoolArray]:
+    def classify(counts: IntArray) -> tuple[BoolArray, BoolArray]:
         expected = counts.sum(axis=1, keepdims=True) * share
-        return counts >= np.maximum(_TAKES * expected, 1), expected >= _EXPECTED
+        return counts >= np.maximum(_SKILL_SHARE_THRESHOLD * expected, 1), expected >= _MIN_EXPECTED_SERVICES
 
-    of_day, day_tells = told(of_shift)
-    all_days, person_tells = told(of_person)
-    whose = shifts % (person.max() + 1)
+    of_day, day_is_conclusive = classify(of_shift)
+    all_days, person_is_conclusive = classify(of_person)
+    shift_owner = shifts % (person.max() + 1)
     # Of whom even all days tell nothing, what most of the others do counts.
-    work = of_person.sum(axis=1, keepdims=True) * person_tells
-    most = (work * all_days).sum(axis=0) * 2 >= work.sum(axis=0)
-    beyond_the_day = np.where(person_tells, all_days, most | (of_person > 0))[whose]
-    return _Taken(np.where(day_tells, of_day, beyond_the_day), of_shift.sum(axis=1).astype(np.float64))
+    work = of_person.sum(axis=1, keepdims=True) * person_is_conclusive
+    majority = (work * all_days).sum(axis=0) * 2 >= work.sum(axis=0)
+    fallback = np.where(person_is_conclusive, all_days, majority | (of_person > 0))[shift_owner]
+    return _SkillMatrix(
+        np.where(day_is_conclusive, of_day, fallback), of_shift.sum(axis=1).astype(np.float64)
+    )
 
 
-def _table(row: IntArray, column: IntArray, columns: int) -> IntArray:
+def _cross_tabulate(row: IntArray, column: IntArray, columns: int) -> IntArray:
     counts: IntArray = np.bincount(row * columns + column, minlength=(row.max() + 1) * columns)
     return counts.reshape(-1, columns)
 
@@ -115,7 +120,7 @@ _ROSTER_COLUMNS = ("date", "from")
 """Columns of a fitted roster file, whose other columns are named after the staff groups."""
 
 
-def staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
+def infer_staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
     """Lines that each staff group serves: the sets that people served day by day, the frequent ones.
 
     Where nobody noted who served, each line has people of its own.
@@ -129,15 +134,15 @@ def staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
     if len(lines) == 1:
         return {"people": frozenset(lines)}
     if served.is_empty():
-        return {_group_name(frozenset([line]), lines): frozenset([line]) for line in lines}
-    taken = _taken(served.with_columns(need=pl.col("line")), lines)
+        return {_name_group(frozenset([line]), lines): frozenset([line]) for line in lines}
+    skills = _infer_skills(served.with_columns(need=pl.col("line")), lines)
     work: Counter[frozenset[str]] = Counter()
-    for row, amount in zip(taken.takes, taken.work, strict=True):
+    for row, amount in zip(skills.has_skill, skills.work, strict=True):
         work[frozenset(line for line, takes in zip(lines, row, strict=True) if takes)] += int(amount)
     frequent = [
         line_set
-        for line_set, amount in work.most_common(_MOST_GROUPS)
-        if line_set and amount >= _SMALL_SET * served.height
+        for line_set, amount in work.most_common(_MAX_GROUPS)
+        if line_set and amount >= _MIN_GROUP_SHARE * served.height
     ]
     for line in lines:
         # A line that only small sets serve must not be left without anybody.
@@ -145,14 +150,14 @@ def staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
             frequent.append(
                 next((line_set for line_set, _ in work.most_common() if line in line_set), frozenset([line]))
             )
-    names = [_group_name(line_set, lines) for line_set in frequent]
+    names = [_name_group(line_set, lines) for line_set in frequent]
     return {
         name if len(name) <= MAX_NAME_LENGTH and name not in _ROSTER_COLUMNS else f"group {number}": line_set
         for number, (name, line_set) in enumerate(zip(names, frequent, strict=True), 1)
     }
 
 
-def _group_name(served: frozenset[str], lines: Sequence[str]) -> str:
+def _name_group(served: frozenset[str], lines: Sequence[str]) -> str:
     if len(served) == len(lines):
         return "all lines"
     return " and ".join(
@@ -162,15 +167,15 @@ def _group_name(served: frozenset[str], lines: Sequence[str]) -> str:
 
 # -- people who take longer ------------------------------------------------------------------------------
 
-_WAIT_PER_LENGTH = 4
+_WAIT_ELASTICITY = 4
 """Services that are 1% longer make waits so many percent longer, where people wait at all: assumption."""
-_SLOWER = 1.15
+_SLOW_FACTOR_THRESHOLD = 1.15
 """Times as long as half of the others that somebody takes who counts as slower."""
 
 
 @dataclass(frozen=True)
-class ServersApart:
-    """How people differ who served at least `FEWEST` customers."""
+class ServerSpeeds:
+    """How people differ who served at least `MIN_SAMPLE_SIZE` customers."""
 
     people: int  # how many they are
     slowest_over_quickest: float  # by how much longer the slowest take than the quickest for the same needs
@@ -180,7 +185,7 @@ class ServersApart:
     time_factor: float  # times as long as the others that these take
 
 
-def servers_apart(steps: pl.DataFrame) -> ServersApart | None:
+def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
     """Compare how long people take for the same need and step; None where no two do enough of the same.
 
     What few services tell of somebody by chance is taken off, as by James & Stein (1961).
@@ -194,12 +199,12 @@ def servers_apart(steps: pl.DataFrame) -> ServersApart | None:
     of_tasks = known.group_by("server", *task).agg(
         n=pl.len(), mean=pl.col("service_s").mean(), variance=pl.col("service_s").var()
     )
-    shared = of_tasks.filter(pl.col("n") >= FEWEST).filter(pl.len().over(task) > 1)
+    shared = of_tasks.filter(pl.col("n") >= MIN_SAMPLE_SIZE).filter(pl.len().over(task) > 1)
     # The middle person, not the mean: beside one who takes long, the others are not quick.
-    usual_s = pl.col("mean").quantile(0.5, interpolation="lower").over(task)
+    median_s = pl.col("mean").quantile(0.5, interpolation="lower").over(task)
     services = pl.col("n").sum()
     people = (
-        shared.with_columns(usual_s=usual_s)
+        shared.with_columns(usual_s=median_s)
         .group_by("server", maintain_order=True)
         .agg(
             len=services,
@@ -210,30 +215,32 @@ def servers_apart(steps: pl.DataFrame) -> ServersApart | None:
     )
     if people.is_empty():
         return None
-    length, by_chance = people["length"].to_numpy(), people["by_chance"].to_numpy()
-    apart = max(float(length.var(ddof=1) - by_chance.mean()), 0.0)
-    true = length.mean() + (length - length.mean()) * apart / np.maximum(apart + by_chance, 1e-12)
-    levels = people.select("server", "len", level=pl.Series(true))
+    length, sampling_variance = people["length"].to_numpy(), people["by_chance"].to_numpy()
+    between_variance = max(float(length.var(ddof=1) - sampling_variance.mean()), 0.0)
+    shrunk = length.mean() + (length - length.mean()) * between_variance / np.maximum(
+        between_variance + sampling_variance, 1e-12
+    )
+    levels = people.select("server", "len", level=pl.Series(shrunk))
     of_days = known.join(levels, on="server").group_by("date").agg(pl.col("level").mean())["level"].to_numpy()
-    usual = float(np.quantile(true, 0.5, method="lower"))
+    median = float(np.quantile(shrunk, 0.5, method="lower"))
     slower, others = (
-        levels.filter(pl.col("level") > _SLOWER * usual),
-        levels.filter(pl.col("level") <= _SLOWER * usual),
+        levels.filter(pl.col("level") > _SLOW_FACTOR_THRESHOLD * median),
+        levels.filter(pl.col("level") <= _SLOW_FACTOR_THRESHOLD * median),
     )
     means = [
-        float(np.average(part["level"], weights=part["len"])) if part.height else usual
+        float(np.average(part["level"], weights=part["len"])) if part.height else median
         for part in (slower, others)
     ]
-    return ServersApart(
+    return ServerSpeeds(
         people.height,
-        float(true.max() / true.min() - 1),
-        _WAIT_PER_LENGTH * float(of_days.std()),
+        float(shrunk.max() / shrunk.min() - 1),
+        _WAIT_ELASTICITY * float(of_days.std()),
         frozenset(slower["server"]),
         means[0] / means[1],
     )
 
 
-def slower_apart(
+def split_off_slow_servers(
     steps: pl.DataFrame, groups: Mapping[str, tuple[str, ...]], slower: frozenset[str]
 ) -> tuple[pl.DataFrame, dict[str, str]]:
     """Steps with the ``group`` of each server, where slower people have groups of their own.
@@ -242,7 +249,7 @@ def slower_apart(
     -------
     the steps, and the new groups, each with the one whose lines it serves.
     """
-    group_of = group_of_server(steps, {name: frozenset(lines) for name, lines in groups.items()})
+    group_of = assign_server_groups(steps, {name: frozenset(lines) for name, lines in groups.items()})
     new = {f"slower {group}": group for server, group in sorted(group_of.items()) if server in slower}
     named = {server: f"slower {group}" if server in slower else group for server, group in group_of.items()}
     own = pl.col("server").replace_strict(named, default=None, return_dtype=pl.String)
@@ -251,17 +258,17 @@ def slower_apart(
 
 # -- who goes first --------------------------------------------------------------------------------------
 
-_AHEAD = 0.9
+_PRIORITY_THRESHOLD = 0.9
 """Share of the choices between two kinds of customers from which on one has priority."""
-_HEAD_STARTS_S = np.arange(-1800.0, 1801.0, 5.0)
-_SHORTEST_HEAD_START_S = 10
-_EXPLAINS = 0.8
+_HEAD_START_GRID_S = np.arange(-1800.0, 1801.0, 5.0)
+_MIN_HEAD_START_S = 10
+_MAX_UNEXPLAINED_RATIO = 0.8
 """A head start is taken where it leaves at most so much of the choices unexplained that joining leaves."""
-_BLOCKS = 10
+_BATCH_COUNT = 10
 
 
 @dataclass(frozen=True)
-class Choices:
+class CallOrderCounts:
     """Choices that servers made when people of several kinds waited."""
 
     kinds: tuple[str, ...]  # names
@@ -269,17 +276,19 @@ class Choices:
     in_turn: IntArray  # the same shape: how often the row was served while the column waited, but not as long
 
     @property
-    def ahead(self) -> BoolArray:
+    def has_priority(self) -> BoolArray:
         """Shape (kinds, kinds): whether the row is served first even where the column has waited longer."""
-        met = self.jumped + self.in_turn.T
-        return np.asarray((met >= FEWEST) & (self.jumped >= _AHEAD * met))
+        pair_counts = self.jumped + self.in_turn.T
+        return np.asarray(
+            (pair_counts >= MIN_SAMPLE_SIZE) & (self.jumped >= _PRIORITY_THRESHOLD * pair_counts)
+        )
 
-    def ranks(self) -> dict[str, int]:
+    def compute_ranks(self) -> dict[str, int]:
         """Priority of each kind, 1 first: one more than the number of kinds that go ahead of it."""
-        return {kind: 1 + int(self.ahead[:, number].sum()) for number, kind in enumerate(self.kinds)}
+        return {kind: 1 + int(self.has_priority[:, number].sum()) for number, kind in enumerate(self.kinds)}
 
 
-def choice_of_lines(steps: pl.DataFrame, group: str | None = None) -> Choices:
+def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrderCounts:
     """Whom servers took who serve several lines, when people waited in more than one.
 
     Parameters
@@ -292,10 +301,10 @@ def choice_of_lines(steps: pl.DataFrame, group: str | None = None) -> Choices:
         waited["server"].is_not_null() if group is None else waited["group"].eq_missing(group)
     ).to_numpy()
     also = waited.select((pl.col("line") == line).any().over("date", "server").alias(line) for line in lines)
-    return _choices(waited, "line", lines, [known & also[line].to_numpy() for line in lines])
+    return _count_call_order(waited, "line", lines, [known & also[line].to_numpy() for line in lines])
 
 
-def met_and_passed(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> tuple[IntArray, IntArray]:
+def count_overtaking(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> tuple[IntArray, IntArray]:
     """How often customers of two kinds waited together, and how often the later one was called first.
 
     Parameters
@@ -308,28 +317,28 @@ def met_and_passed(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> 
     """
     wait_s = (pl.col("started") - pl.col("arrived")).dt.total_milliseconds() / 1000
     called = tickets.filter("served").with_columns(wait_s=wait_s).filter(pl.col("wait_s").is_not_null())
-    choices = _choices(called, column, tuple(kinds))
-    passed = choices.jumped + choices.jumped.T
-    return passed + choices.in_turn + choices.in_turn.T, passed
+    choices = _count_call_order(called, column, tuple(kinds))
+    overtook = choices.jumped + choices.jumped.T
+    return overtook + choices.in_turn + choices.in_turn.T, overtook
 
 
-def called_out_of_turn(customers: pl.DataFrame) -> BoolArray:
+def flag_out_of_turn_calls(customers: pl.DataFrame) -> BoolArray:
     """Whether each was called while somebody in the same line had waited longer, shape (customers,).
 
     Parameters
     ----------
     customers : with ``arrived``, ``wait_s``, ``served``, ``date`` and ``line``.
     """
-    passed = np.zeros(customers.height, bool)
+    overtook = np.zeros(customers.height, bool)
     for name in customers["line"].unique():
         own = (customers["line"] == name).to_numpy()
-        line = _Line.of(customers.filter(own), "line", [name])
-        passed[own] = line.served & (line.first_since(0) < line.joined)
-    return passed
+        line = _WaitArrays.from_tickets(customers.filter(own), "line", [name])
+        overtook[own] = line.served & (line.find_earliest_join(0) < line.joined)
+    return overtook
 
 
 @dataclass(frozen=True)
-class Priorities:
+class PriorityFit:
     """Who is served before others who have waited longer."""
 
     of: str  # what decides, ``segment`` or ``need``
@@ -341,28 +350,30 @@ class Priorities:
         return self.ranks.get(name) if of == self.of else None
 
 
-IN_TURN = Priorities("segment", {}, frozenset())
+NO_PRIORITIES = PriorityFit("segment", {}, frozenset())
 """Nobody is served before others who have waited longer."""
 
 
-def priorities(steps: pl.DataFrame) -> Priorities:
+def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
     """Priorities told from whom servers took when several segments, or else needs, waited in a line."""
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
-    lines = parts_by(waited, "line")
+    lines = partition_by_size(waited, "line")
     for column in ("segment", "need"):
         kinds = tuple(steps[column].unique().sort().to_list())
-        choices = {line: _choices(part, column, kinds) for line, part in lines if len(kinds) > 1}
-        out_of_turn = {line: choice for line, choice in choices.items() if choice.ahead.any()}
+        choices = {line: _count_call_order(part, column, kinds) for line, part in lines if len(kinds) > 1}
+        out_of_turn = {line: choice for line, choice in choices.items() if choice.has_priority.any()}
         if out_of_turn:
             jumped, in_turn = (
                 np.sum([getattr(choice, name) for choice in out_of_turn.values()], axis=0)
                 for name in ("jumped", "in_turn")
             )
-            return Priorities(column, Choices(kinds, jumped, in_turn).ranks(), frozenset(out_of_turn))
-    return IN_TURN
+            return PriorityFit(
+                column, CallOrderCounts(kinds, jumped, in_turn).compute_ranks(), frozenset(out_of_turn)
+            )
+    return NO_PRIORITIES
 
 
-def head_starts(steps: pl.DataFrame) -> dict[str, Measured]:
+def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
     """By how many seconds segments count as having joined earlier than they did.
 
     Of every two people who waited in a line, one was taken first: the head start is the one that contradicts
@@ -374,71 +385,76 @@ def head_starts(steps: pl.DataFrame) -> dict[str, Measured]:
     """
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
     sizes = waited["segment"].value_counts().sort("count", "segment", descending=[True, False])
-    usual, *others = [str(name) for name in sizes["segment"]] or [""]
-    starts = {usual: Measured(0.0, 0.0, 0.0, 0)}
+    reference, *others = [str(name) for name in sizes["segment"]] or [""]
+    starts = {reference: IntervalEstimate(0.0, 0.0, 0.0, 0)}
     for segment in others:
         bounds = [
-            _bounds(part, segment, usual)
-            for _, part in waited.filter(pl.col("segment").is_in([segment, usual])).group_by("line")
+            _find_head_start_bounds(part, segment, reference)
+            for _, part in waited.filter(pl.col("segment").is_in([segment, reference])).group_by("line")
         ]
         above, below, above_day, below_day = (np.concatenate(parts) for parts in zip(*bounds, strict=True))
-        starts[segment] = _head_start(above, below, above_day, below_day)
+        starts[segment] = _estimate_head_start(above, below, above_day, below_day)
     least = min(starts.values(), key=lambda start: start.value)
     shifted = {
-        name: Measured(
+        name: IntervalEstimate(
             start.value - least.value, start.low - least.high, start.high - least.low, max(start.n, least.n)
         )
         for name, start in starts.items()
         if start is not least
     }
-    return {name: start for name, start in shifted.items() if start.value >= _SHORTEST_HEAD_START_S}
+    return {name: start for name, start in shifted.items() if start.value >= _MIN_HEAD_START_S}
 
 
-def _bounds(
-    waited: pl.DataFrame, segment: str, usual: str
+def _find_head_start_bounds(
+    waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
     """Head starts that choices in a line call for: more than the first, less than the second; with dates."""
-    line = _Line.of(waited, "segment", (segment, usual))
-    of_usual, of_segment = line.first_since(1), line.first_since(0)
-    took = line.served & (line.kind == 0) & (of_usual < line.gone)
-    left = line.served & (line.kind == 1) & (of_segment < line.gone)
-    above, below = (line.joined - of_usual)[took], (of_segment - line.joined)[left]
+    line = _WaitArrays.from_tickets(waited, "segment", (segment, reference))
+    reference_joined, segment_joined = line.find_earliest_join(1), line.find_earliest_join(0)
+    took = line.served & (line.kind == 0) & (reference_joined < line.left)
+    left = line.served & (line.kind == 1) & (segment_joined < line.left)
+    above, below = (line.joined - reference_joined)[took], (segment_joined - line.joined)[left]
     return above, below, line.day[took], line.day[left]
 
 
-def _head_start(above: FloatArray, below: FloatArray, above_day: IntArray, below_day: IntArray) -> Measured:
-    def unexplained(chosen: slice | BoolArray, others: slice | BoolArray) -> IntArray:
+def _estimate_head_start(
+    above: FloatArray, below: FloatArray, above_day: IntArray, below_day: IntArray
+) -> IntervalEstimate:
+    def count_violations(chosen: slice | BoolArray, others: slice | BoolArray) -> IntArray:
         more, less = np.sort(above[chosen]), np.sort(below[others])
-        above_it = more.size - np.searchsorted(more, _HEAD_STARTS_S)
-        return np.asarray(above_it + np.searchsorted(less, _HEAD_STARTS_S, side="right"))
+        above_it = more.size - np.searchsorted(more, _HEAD_START_GRID_S)
+        return np.asarray(above_it + np.searchsorted(less, _HEAD_START_GRID_S, side="right"))
 
-    def best(wrong: IntArray) -> float:
-        return float(np.median(_HEAD_STARTS_S[wrong == wrong.min()]))
+    def pick_best(violations: IntArray) -> float:
+        return float(np.median(_HEAD_START_GRID_S[violations == violations.min()]))
 
     n = above.size + below.size
-    wrong = unexplained(slice(None), slice(None))
-    if min(above.size, below.size) < FEWEST or wrong.min() > _EXPLAINS * wrong[_HEAD_STARTS_S == 0][0]:
-        return Measured(0.0, 0.0, 0.0, n)
+    violations = count_violations(slice(None), slice(None))
+    if (
+        min(above.size, below.size) < MIN_SAMPLE_SIZE
+        or violations.min() > _MAX_UNEXPLAINED_RATIO * violations[_HEAD_START_GRID_S == 0][0]
+    ):
+        return IntervalEstimate(0.0, 0.0, 0.0, n)
     parts = [
-        best(unexplained(above_day % _BLOCKS == block, below_day % _BLOCKS == block))
-        for block in range(_BLOCKS)
+        pick_best(count_violations(above_day % _BATCH_COUNT == block, below_day % _BATCH_COUNT == block))
+        for block in range(_BATCH_COUNT)
     ]
-    return Measured.about(best(wrong), float(np.std(parts, ddof=1)) / _BLOCKS**0.5, n)
+    return IntervalEstimate.about(pick_best(violations), float(np.std(parts, ddof=1)) / _BATCH_COUNT**0.5, n)
 
 
 @dataclass(frozen=True)
-class _Line:
+class _WaitArrays:
     """People who waited, as arrays."""
 
     # joined, gone: shape (people,), seconds
     joined: FloatArray
-    gone: FloatArray
+    left: FloatArray
     kind: IntArray  # shape (people,), number of the kind
     day: IntArray  # shape (people,), days since 1970
     served: BoolArray  # shape (people,), whether they waited and were served
 
     @classmethod
-    def of(cls, waited: pl.DataFrame, column: str, kinds: Sequence[str]) -> _Line:
+    def from_tickets(cls, waited: pl.DataFrame, column: str, kinds: Sequence[str]) -> _WaitArrays:
         joined = waited["arrived"].dt.epoch("ms").to_numpy() / 1000.0
         return cls(
             joined,
@@ -448,18 +464,18 @@ class _Line:
             (waited["served"] & (waited["wait_s"] > 0)).to_numpy(),
         )
 
-    def first_since(self, kind: int) -> FloatArray:
+    def find_earliest_join(self, kind: int) -> FloatArray:
         """Since when the first of a kind had waited as each person went; infinite where none was left."""
         own = np.flatnonzero(self.kind == kind)
         own = own[np.argsort(self.joined[own], kind="stable")]
         # The first in order of joining who is still there: where the running maximum of leaving passes now.
-        head = np.searchsorted(np.maximum.accumulate(self.gone[own]), self.gone, side="right")
+        head = np.searchsorted(np.maximum.accumulate(self.left[own]), self.left, side="right")
         return np.asarray(np.append(self.joined[own], np.inf)[head])
 
 
-def _choices(
+def _count_call_order(
     chosen: pl.DataFrame, column: str, kinds: tuple[str, ...], served_by: Sequence[BoolArray] | None = None
-) -> Choices:
+) -> CallOrderCounts:
     """Who was served while others, of another kind, waited.
 
     Parameters
@@ -468,10 +484,10 @@ def _choices(
     served_by : by kind, shape (rows,): whether whoever served the row also takes that kind; None: yes.
     """
     jumped, in_turn = (np.zeros((len(kinds), len(kinds)), np.int64) for _ in range(2))
-    line = _Line.of(chosen, column, kinds)
+    line = _WaitArrays.from_tickets(chosen, column, kinds)
     for number in range(len(kinds)):
-        since = line.first_since(number)
-        chosen_between = line.served & (since < line.gone) & (line.kind != number)
+        since = line.find_earliest_join(number)
+        chosen_between = line.served & (since < line.left) & (line.kind != number)
         if served_by is not None:
             chosen_between &= served_by[number]
         jumped[:, number] = np.bincount(
@@ -480,4 +496,4 @@ def _choices(
         in_turn[:, number] = np.bincount(
             line.kind[chosen_between & (since > line.joined)], minlength=len(kinds)
         )
-    return Choices(kinds, jumped, in_turn)
+    return CallOrderCounts(kinds, jumped, in_turn)

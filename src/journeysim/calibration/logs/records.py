@@ -18,17 +18,22 @@ from zoneinfo import ZoneInfo
 
 import polars as pl
 
-from journeysim.calibration.estimation.arrival_rates import FEWEST_ALIKE, ReturningDays, returning_days
+from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE, RecurringDays, find_recurring_days
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, assign_outcomes, read_outcome_text
-from journeysim.calibration.estimation.change_points import Change, changes_in, lasting_since, renamed_needs
+from journeysim.calibration.estimation.change_points import (
+    ChangePoint,
+    detect_changes,
+    detect_renamed_needs,
+    find_stable_period_start,
+)
 from journeysim.calibration.estimation.log_times import ROUNDING_S, find_time_step_s
 from journeysim.calibration.logs.ticket_rules import (
     ANY_NEED,
-    NIGHT_H,
-    Doubt,
-    doubt_about,
-    refuse_lost_rows,
-    tell_waits_and_services,
+    HALF_DAY_H,
+    ColumnAmbiguity,
+    add_wait_and_service_columns,
+    check_unusable_rows,
+    find_column_ambiguity,
 )
 from journeysim.errors import InputError, OpenQuestion, Problem, nearest
 from journeysim.examples import found_records
@@ -64,23 +69,23 @@ from journeysim.tables import (
 
 __all__ = ["Finding", "Log", "read_files", "read_log"]
 
-Rows = TypeVar("Rows")
+RowsT = TypeVar("RowsT")
 
-ODD_BELOW, ODD_ABOVE, SURGE_ABOVE = 0.6, 1.5, 2.5
+UNUSUAL_LOW_RATIO, UNUSUAL_HIGH_RATIO, SURGE_RATIO = 0.6, 1.5, 2.5
 """Arrivals of a day, or of a half hour, against the median of the same weekday, or half hour of the day."""
-_LISTED = 12
-_NAMES = ("need", "segment", "server", "id", "rating")
+_MAX_LISTED_DAYS = 12
+_TEXT_COLUMNS = ("need", "segment", "server", "id", "rating")
 TICKET_COLUMNS: Mapping[str, Any] = {
     **dict.fromkeys((*TIMES, "called"), pl.Datetime("us")),
-    **dict.fromkeys(_NAMES, pl.String),
+    **dict.fromkeys(_TEXT_COLUMNS, pl.String),
     "date": pl.Date,
     **dict.fromkeys(("wait_s", "service_s", "after_s"), pl.Float64),
     "served": pl.Boolean,
     "usual_day": pl.Boolean,
 }
 """Columns of `Log.tickets`."""
-WHICH_COLUMN = marked("say which column it is: --column {}=NAME")
-REST = "Other"
+COLUMN_HINT = marked("say which column it is: --column {}=NAME")
+OTHER_CATEGORY = "Other"
 """Needs or segments that are too rare to be told apart."""
 
 
@@ -111,14 +116,14 @@ class Log:
     reading: tuple[str, ...]
     quality: tuple[Finding, ...]
     names: tuple[str, ...] = ()
-    changes: tuple[Change, ...] = ()
-    returning: tuple[ReturningDays, ...] = ()
-    doubt: Doubt | None = None
+    changes: tuple[ChangePoint, ...] = ()
+    returning: tuple[RecurringDays, ...] = ()
+    doubt: ColumnAmbiguity | None = None
     place: str = ""
     renamed: Mapping[str, str] = field(default_factory=dict)
 
 
-class Asked(TypedDict, total=False):
+class LogReadOptions(TypedDict, total=False):
     """What people ask of records of any kind; see `read_log`."""
 
     columns: Mapping[str, str] | None
@@ -129,7 +134,7 @@ class Asked(TypedDict, total=False):
 
 
 @runtime_checkable
-class DataFrame(Protocol):
+class DataFrameLike(Protocol):
     """A table of polars or pandas."""
 
     @property
@@ -137,7 +142,7 @@ class DataFrame(Protocol):
 
 
 def read_log(
-    paths: str | Path | Iterable[str | Path] | DataFrame,
+    paths: str | Path | Iterable[str | Path] | DataFrameLike,
     *,
     columns: Mapping[str, str] | None = None,
     zone: str | None = None,
@@ -174,18 +179,22 @@ def read_log(
         raise InputError(
             [Problem("", 0, 0, f"columns.{key}", problem, "", nearest(key, known)) for key in unknown]
         )
-    last = day_named("until", until)
+    last = parse_date_argument("until", until)
     with TemporaryDirectory() as folder:
-        files = [in_a_file(paths, Path(folder))] if isinstance(paths, DataFrame) else files_named(paths)
+        files = (
+            [write_frame_to_file(paths, Path(folder))]
+            if isinstance(paths, DataFrameLike)
+            else to_paths(paths)
+        )
         rows = read_files(
             files, zone, lambda files, zone: read_tickets(files, columns or {}, zone=zone, order=date_order)
         )
-        log = _cleaned(rows, last, place, country)
+        log = _clean_tickets(rows, last, place, country)
         if {*(columns or ())} - {CASE_OUTCOME} or any(
             answered_columns(file.path.parent) for file in rows.sources.files
         ):
             return log
-        doubt = doubt_about(
+        ambiguity = find_column_ambiguity(
             rows,
             log.tickets,
             lambda columns: (
@@ -200,18 +209,18 @@ def read_log(
                 ).tickets
             ),
         )
-        refuse_lost_rows(rows, log.quality, doubt)
-        return replace(log, doubt=doubt)
+        check_unusable_rows(rows, log.quality, ambiguity)
+        return replace(log, doubt=ambiguity)
 
 
-def in_a_file(table: DataFrame, folder: Path) -> DataFile:
+def write_frame_to_file(table: DataFrameLike, folder: Path) -> DataFile:
     """A DataFrame as a file, which is what all readers of logs read."""
     path = folder / "DataFrame.parquet"
     as_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
     return DataFile(path, "DataFrame", is_text=False)
 
 
-def files_named(paths: str | Path | Iterable[str | Path] | DataFrame) -> list[Path]:
+def to_paths(paths: str | Path | Iterable[str | Path] | DataFrameLike) -> list[Path]:
     """One file or several, by their names."""
     several = [paths] if isinstance(paths, str | Path) else [] if hasattr(paths, "columns") else list(paths)
     if several and all(isinstance(path, str | Path) for path in several):
@@ -221,7 +230,7 @@ def files_named(paths: str | Path | Iterable[str | Path] | DataFrame) -> list[Pa
     raise InputError.at("", "the name of a log file is required", type_name, hint)
 
 
-def day_named(name: str, day: date | str | None) -> date | None:
+def parse_date_argument(name: str, day: date | str | None) -> date | None:
     """A date, perhaps written as 2027-03-31."""
     try:
         return date.fromisoformat(day) if isinstance(day, str) else day
@@ -230,8 +239,10 @@ def day_named(name: str, day: date | str | None) -> date | None:
 
 
 def read_files(
-    paths: Sequence[Path | DataFile], zone: str | None, read: Callable[[Sequence[DataFile], str | None], Rows]
-) -> Rows:
+    paths: Sequence[Path | DataFile],
+    zone: str | None,
+    read: Callable[[Sequence[DataFile], str | None], RowsT],
+) -> RowsT:
     """Read the files of a log by ``read``, which is called with them and the time zone.
 
     Raises
@@ -264,17 +275,17 @@ def read_files(
     try:
         rows = read(files, zone) if files else None
     except UnusableLog as error:
-        of_log = _problems_of(error)
+        log_problems = _list_log_problems(error)
         open_answers = {fault.answers for _, fault in error.faults}
         if problems or error.problems or len(open_answers) != 1 or open_answers == {()}:
-            raise InputError([*problems, *of_log]) from None
-        raise OpenQuestion(of_log, open_answers.pop()) from None
+            raise InputError([*problems, *log_problems]) from None
+        raise OpenQuestion(log_problems, open_answers.pop()) from None
     if problems or rows is None:
         raise InputError(problems or [Problem("", 0, 0, "", "a log is required")])
     return rows
 
 
-def _problems_of(error: UnusableLog) -> list[Problem]:
+def _list_log_problems(error: UnusableLog) -> list[Problem]:
     """Problems of a log, with hints that name options of the command line."""
     problems = []
     for file, fault in error.faults:
@@ -288,14 +299,14 @@ def _problems_of(error: UnusableLog) -> list[Problem]:
         elif isinstance(fault, NoDates):
             hint = "if another column has the date, add --column day=NAME"
         elif fault.key != "file" and not hint:
-            hint = filled(WHICH_COLUMN, fault.key)
+            hint = filled(COLUMN_HINT, fault.key)
         problems.append(
             Problem(file.shown, 0, 0, "" if fault.key == "file" else fault.key, problem, found, hint)
         )
     return [*problems, *error.problems]
 
 
-def of_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
+def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
     """Rows of one branch or office; see `rows_of_place`."""
     try:
         return rows_of_place(rows, place)
@@ -309,58 +320,65 @@ def of_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         raise OpenQuestion(problems, fault.answers) if fault.answers else InputError(problems) from None
 
 
-def _cleaned(
+def _clean_tickets(
     read: CleanRows,
     until: date | None,
     place: str | None,
     country: str,
 ) -> Log:
     """Tickets with waits and services, and every rule that found something."""
-    has = set(read.rows.columns)
+    log_columns = set(read.rows.columns)
     reading = list(read.reading)
-    own = of_place(read.rows, place)
+    place_rows = filter_place(read.rows, place)
     places = (
-        own["place"].cast(pl.String).str.strip_chars().drop_nulls().unique().to_list()
-        if "place" in own
+        place_rows["place"].cast(pl.String).str.strip_chars().drop_nulls().unique().to_list()
+        if "place" in place_rows
         else []
     )
-    called = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
-    own = with_missing(with_missing(own, pl.Datetime("us"), (*TIMES, "called")), pl.String, _NAMES)
-    rows = with_map_names(own.with_columns(map(_text, _NAMES)), "need", "segment")
+    place_name = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
+    place_rows = add_missing_columns(
+        add_missing_columns(place_rows, pl.Datetime("us"), (*TIMES, "called")), pl.String, _TEXT_COLUMNS
+    )
+    rows = normalise_names(place_rows.with_columns(map(_clean_text_column, _TEXT_COLUMNS)), "need", "segment")
     cleaning = Cleaning(rows, read.sources)
     cleaning.findings += read.findings
     if rows["need"].count():
-        cleaning.change("no need", pl.col("need").is_null(), filled("taken as {}", REST), need=pl.lit(REST))
+        cleaning.change(
+            "no need",
+            pl.col("need").is_null(),
+            filled("taken as {}", OTHER_CATEGORY),
+            need=pl.lit(OTHER_CATEGORY),
+        )
     for key in ("need", "segment"):
         pool_rare_names(cleaning, key)
     step_s = find_time_step_s(cleaning.rows["arrived"])
-    reading += _tell_fates(cleaning)
-    cleaning.rows = cleaning.rows.with_columns(date=business_date(cleaning.rows["arrived"]))
-    tell_waits_and_services(cleaning, has, max(step_s, ROUNDING_S))
+    reading += _classify_statuses(cleaning)
+    cleaning.rows = cleaning.rows.with_columns(date=compute_business_date(cleaning.rows["arrived"]))
+    add_wait_and_service_columns(cleaning, log_columns, max(step_s, ROUNDING_S))
     outcome = clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
     if step_s > 1:
         written = filled("whole minutes") if step_s == 60 else filled("steps of {} s", step_s)
         done = "kept, so waits and services are no more exact than that"
         cleaning.note(filled("times in {}", written), pl.col("arrived").is_not_null(), done)
-    if "wait" in has:
+    if "wait" in log_columns:
         differs = (pl.col("wait") - pl.col("wait_s")).abs() > 60
         cleaning.note("a recorded wait that its times contradict", differs, "computed from the times")
     rows = cleaning.rows.with_columns(
         pl.col("need").fill_null(ANY_NEED),
         called=pl.coalesce("called", "started"),
-        after_s=pl.col("after") if "after" in has else pl.lit(None, pl.Float64),
+        after_s=pl.col("after") if "after" in log_columns else pl.lit(None, pl.Float64),
     ).sort("arrived", maintain_order=True)
-    rows, cut = cut_off_after(rows, pl.col("date"), until)
-    reading += cut
-    if renamed := renamed_needs(rows):
+    rows, cutoff_notes = drop_later_rows(rows, pl.col("date"), until)
+    reading += cutoff_notes
+    if renamed := detect_renamed_needs(rows):
         rows = rows.with_columns(pl.col("need").replace(renamed))
         names = one_text([filled("{} is {} today", old, new) for old, new in renamed.items()])
         reading.append(filled("new names for the same services: {}", names))
-    changes = changes_in(rows)
-    returning = returning_days(dict(rows.group_by("date").len().iter_rows()), country)
-    same = [day for kind in returning for day in kind.dates]
-    since = lasting_since((change.since for change in changes), rows["date"])
-    days, findings = _odd_days(rows, since, same, country)
+    changes = detect_changes(rows)
+    recurring = find_recurring_days(dict(rows.group_by("date").len().iter_rows()), country)
+    recurring_dates = [day for kind in recurring for day in kind.dates]
+    since = find_stable_period_start((change.since for change in changes), rows["date"])
+    days, findings = _find_unusual_days(rows, since, recurring_dates, country)
     tickets = rows.with_columns(usual_day=~pl.col("date").is_in(days)).select(*TICKET_COLUMNS, *outcome)
     return Log(
         tickets,
@@ -368,13 +386,13 @@ def _cleaned(
         (*cleaning.findings, *findings),
         read.sources.names,
         changes,
-        returning,
-        place=called,
+        recurring,
+        place=place_name,
         renamed=renamed,
     )
 
 
-def cut_off_after(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple[pl.DataFrame, list[str]]:
+def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple[pl.DataFrame, list[str]]:
     """Return the rows up to a date, and a line that counts the later ones, if there are any.
 
     Raises
@@ -382,30 +400,30 @@ def cut_off_after(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple
     InputError
         All rows are later.
     """
-    kept = rows if until is None else rows.filter(day <= until)
-    if kept.height == rows.height:
+    retained = rows if until is None else rows.filter(day <= until)
+    if retained.height == rows.height:
         return rows, []
-    if kept.is_empty():
+    if retained.is_empty():
         hint = filled("the records begin on {}", rows.select(day.min()).item())
         raise InputError.at("--until", "a date within the log is required", str(until), hint)
-    return kept, [filled("up to {}: {:,} later rows are not used", until, rows.height - kept.height)]
+    return retained, [filled("up to {}: {:,} later rows are not used", until, rows.height - retained.height)]
 
 
 def clean_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> list[str]:
     """Clean the column of results (see `assign_outcomes`); return its name in a list, empty without one."""
     if CASE_OUTCOME not in cleaning.rows.columns:
         return []
-    cleaning.rows = with_map_names(cleaning.rows.with_columns(read_outcome_text()), CASE_OUTCOME)
+    cleaning.rows = normalise_names(cleaning.rows.with_columns(read_outcome_text()), CASE_OUTCOME)
     assign_outcomes(cleaning, case, order)
     return [CASE_OUTCOME]
 
 
-def with_missing(rows: pl.DataFrame, kind: Any, names: Iterable[str]) -> pl.DataFrame:
+def add_missing_columns(rows: pl.DataFrame, kind: Any, names: Iterable[str]) -> pl.DataFrame:
     """Rows with all columns of some names, empty where they had none."""
     return rows.with_columns(pl.lit(None, kind).alias(name) for name in names if name not in rows.columns)
 
 
-def with_map_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
+def normalise_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
     """Rows whose names in some columns are such as a map may have.
 
     Names that differ in capital or full-width letters, or in a full stop at the end, are one: the commonest.
@@ -413,16 +431,16 @@ def with_map_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
     changed = []
     for key in columns:
         written = rows[key].drop_nulls().value_counts().sort("count", key, descending=[True, False])[key]
-        names = {_plain(name): sanitise_name(name) for name in written.reverse()}
-        changed.append(pl.col(key).replace({name: names[_plain(name)] for name in written}))
+        names = {_fold_name(name): sanitise_name(name) for name in written.reverse()}
+        changed.append(pl.col(key).replace({name: names[_fold_name(name)] for name in written}))
     return rows.with_columns(changed)
 
 
-def _plain(name: str) -> str:
+def _fold_name(name: str) -> str:
     return unicodedata.normalize("NFKC", name).casefold().rstrip(". ")
 
 
-def _tell_fates(cleaning: Cleaning) -> list[str]:
+def _classify_statuses(cleaning: Cleaning) -> list[str]:
     """Add what became of each customer by his status, ``fate``; return a line that lists the statuses."""
     statuses = fates(cleaning.rows, cleaning.sources.folder)
     if statuses is None:
@@ -433,31 +451,31 @@ def _tell_fates(cleaning: Cleaning) -> list[str]:
     fate = status_of_each().replace_strict(statuses["outcome"], statuses["fate"], default=None)
     cleaning.rows = cleaning.rows.with_columns(fate=fate, outcome=status_of_each())
     listed = []
-    for status, count, fate, why, usual_s in statuses.iter_rows():
-        fate_text = filled("{} ({})", filled(fate), filled(why, usual_s)) if why else filled(fate)
+    for status, count, fate, reason, typical_s in statuses.iter_rows():
+        fate_text = filled("{} ({})", filled(fate), filled(reason, typical_s)) if reason else filled(fate)
         listed.append(filled("{} ({:,}) means {}", status, count, fate_text))
     return [filled("outcomes: {}", one_text(listed))]
 
 
-def pool_rare_names(cleaning: Cleaning, key: str, most: int = MAX_KINDS) -> None:
+def pool_rare_names(cleaning: Cleaning, key: str, max_names: int = MAX_KINDS) -> None:
     """Take names together that are too many for a map, the rarest."""
     counts = cleaning.rows[key].drop_nulls().value_counts()
     names = counts.sort("count", key, descending=[True, False])[key]
-    if len(names) > most:
-        rare = pl.col(key).is_in(names[most - 1 :].implode())
+    if len(names) > max_names:
+        rare = pl.col(key).is_in(names[max_names - 1 :].implode())
         rule = filled(
-            "a {} beyond the {} most frequent", key if key != "activity" else filled("step"), most - 1
+            "a {} beyond the {} most frequent", key if key != "activity" else filled("step"), max_names - 1
         )
-        cleaning.change(rule, rare, filled("taken as {}", REST), **{key: pl.lit(REST)})
+        cleaning.change(rule, rare, filled("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)})
 
 
-def _text(key: str) -> pl.Expr:
+def _clean_text_column(key: str) -> pl.Expr:
     """A column of names; null where it says that there is none."""
     text = pl.col(key).cast(pl.String).str.strip_chars()
     return pl.when(~text.str.to_lowercase().is_in(NOBODY)).then(text).alias(key)
 
 
-def business_date(arrived: pl.Series) -> pl.Series:
+def compute_business_date(arrived: pl.Series) -> pl.Series:
     """Date of the business day: where nights are busy and days are not, it ends in the quiet hours after."""
     import numpy as np
 
@@ -467,22 +485,22 @@ def business_date(arrived: pl.Series) -> pl.Series:
         return arrived.dt.date()
     first = int(np.argmax(quiet))
     length = int(np.argmin(np.append(quiet[first:], [False])))
-    ends_h = first + length // 2 if first < NIGHT_H else 0
+    ends_h = first + length // 2 if first < HALF_DAY_H else 0
     return arrived.dt.offset_by(f"-{ends_h}h").dt.date()
 
 
-def _odd_days(
-    rows: pl.DataFrame, since: date | None, returning: Collection[date], country: str
+def _find_unusual_days(
+    rows: pl.DataFrame, since: date | None, recurring: Collection[date], country: str
 ) -> tuple[list[date], list[Finding]]:
     """Dates unlike others of their weekday, or with a half hour unlike all others, and what is odd there.
 
     Parameters
     ----------
     since : from when on the branch was another; days before it are compared among themselves.
-    returning : dates that are a kind of their own, and not odd.
+    recurring : dates that are a kind of their own, and not odd.
     country : whose public holidays are called so; empty: none.
     """
-    arrivals, usual = pl.col("arrivals"), pl.col("usual")
+    arrivals, median = pl.col("arrivals"), pl.col("usual")
     weekday = pl.col("date").dt.weekday() + 7 * (pl.col("date") >= (since or date.min))
     counts = rows.group_by("date").len("arrivals").sort("date")
     counts = counts.with_columns(usual=arrivals.median().over(weekday), alike=pl.len().over(weekday))
@@ -492,41 +510,43 @@ def _odd_days(
     opened = {day.weekday() for day in dates if not is_working_weekend(country, day)}
     exchanged = [day for day in dates if day.weekday() not in opened] if opened else []
     worked = counts.filter(pl.col("date").is_in(exchanged))
-    odd = counts.filter(
-        (arrivals - usual).abs() > 4 * usual.sqrt(),
-        (arrivals < ODD_BELOW * usual) | (arrivals > ODD_ABOVE * usual),
-        pl.col("alike") >= FEWEST_ALIKE,
-        ~pl.col("date").is_in([*returning, *worked["date"]]),
+    unusual = counts.filter(
+        (arrivals - median).abs() > 4 * median.sqrt(),
+        (arrivals < UNUSUAL_LOW_RATIO * median) | (arrivals > UNUSUAL_HIGH_RATIO * median),
+        pl.col("alike") >= MIN_COMPARABLE,
+        ~pl.col("date").is_in([*recurring, *worked["date"]]),
     )
-    others = rows.filter(~pl.col("date").is_in([*odd["date"], *worked["date"], *returning]))
+    others = rows.filter(~pl.col("date").is_in([*unusual["date"], *worked["date"], *recurring]))
     half_hours = others.group_by("date", slot=pl.col("arrived").dt.truncate("30m")).len("arrivals")
     at = pl.col("slot").dt.time()
     half_hours = half_hours.with_columns(usual=arrivals.median().over(at), alike=pl.len().over(at))
     surges = half_hours.filter(
-        pl.col("alike") >= FEWEST_ALIKE,
-        arrivals > SURGE_ABOVE * usual,
-        arrivals > usual + 6 * usual.sqrt() + 10,
+        pl.col("alike") >= MIN_COMPARABLE,
+        arrivals > SURGE_RATIO * median,
+        arrivals > median + 6 * median.sqrt() + 10,
     )
     surges = surges.sort("slot").unique("date", keep="first", maintain_order=True)
     is_holiday, findings = pl.col("date").is_in(holidays), []
     day, moment = pl.col("date").dt.to_string("%Y-%m-%d"), pl.col("slot").dt.to_string("%Y-%m-%d %H:%M")
     for rule, days, written in (
-        (marked("a public holiday"), odd.filter(is_holiday), _named_holidays(holidays, country)),
+        (marked("a public holiday"), unusual.filter(is_holiday), _label_holidays(holidays, country)),
         (marked("a weekend day worked in exchange for a public holiday"), worked, day),
-        (marked("a day unlike others of its weekday"), odd.filter(~is_holiday), day),
+        (marked("a day unlike others of its weekday"), unusual.filter(~is_holiday), day),
         (marked("a day with a surge in half an hour"), surges, moment),
     ):
         if days.height:
-            against = pl.format("{} ({} against {})", written, "arrivals", usual.round().cast(pl.Int64))
-            example = ", ".join(days.head(_LISTED).select(written if days is worked else against).to_series())
-            if days.height > _LISTED:
-                example = filled("{} and {} more", example, days.height - _LISTED)
-            concerned = int(rows["date"].is_in(days["date"].implode()).sum())
-            findings.append(Finding(rule, concerned, marked("left out of the fit"), example))
-    return [*odd["date"], *worked["date"], *surges["date"]], findings
+            against = pl.format("{} ({} against {})", written, "arrivals", median.round().cast(pl.Int64))
+            example = ", ".join(
+                days.head(_MAX_LISTED_DAYS).select(written if days is worked else against).to_series()
+            )
+            if days.height > _MAX_LISTED_DAYS:
+                example = filled("{} and {} more", example, days.height - _MAX_LISTED_DAYS)
+            affected_rows = int(rows["date"].is_in(days["date"].implode()).sum())
+            findings.append(Finding(rule, affected_rows, marked("left out of the fit"), example))
+    return [*unusual["date"], *worked["date"], *surges["date"]], findings
 
 
-def _named_holidays(holidays: Sequence[date], country: str) -> pl.Expr:
+def _label_holidays(holidays: Sequence[date], country: str) -> pl.Expr:
     """Dates with what is celebrated: ``2026-10-01 National Day``."""
     names = {day: f"{day} {get_holiday_name(country, day)}".rstrip() for day in holidays}
     return pl.col("date").replace_strict(names, default="", return_dtype=pl.String)

@@ -16,11 +16,11 @@ from journeysim.calibration.estimation.presence import (
     DAY_S,
     STEP_S,
     Presence,
-    group_of_server,
-    in_cells,
-    mean_in_steps,
+    assign_server_groups,
+    average_over_steps,
+    count_covering_intervals,
 )
-from journeysim.calibration.logs.records import WHICH_COLUMN, read_files
+from journeysim.calibration.logs.records import COLUMN_HINT, read_files
 from journeysim.errors import InputError, show
 from journeysim.language import filled, in_a_row, marked, says
 from journeysim.tables import (
@@ -42,18 +42,18 @@ from journeysim.tables import (
 )
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
-ROSTER = Layout(
+ROSTER_LAYOUT = Layout(
     {**known_names("rosters"), **known_names("team column")},
     ("from", "to"),
     "from",
     marked("the time when somebody starts work"),
 )
-_COLUMNS = marked("a roster has columns date, person, from and to, or date, from and people")
+_COLUMNS_HINT = marked("a roster has columns date, person, from and to, or date, from and people")
 _PLAIN_HOUR = re.compile(r"([01]?\d|2[0-4])(:\d\d)?")
 
 
 @dataclass(frozen=True)
-class _Part:
+class _RosterPart:
     """The rows of a roster that belong to one person or one team."""
 
     names: tuple[str, ...]  # labels of the rows, of which one may name a server of the log
@@ -61,7 +61,7 @@ class _Part:
     people: FloatArray  # on duty, shape (dates, steps)
 
 
-def rostered(
+def read_roster_presence(
     path: Path,
     steps: pl.DataFrame,
     inferred: Presence,
@@ -75,7 +75,7 @@ def rostered(
     path : a table with a row for each shift (date, person, from, to) or for each change (date, from, people),
         or with times of day down and dates or weekdays across. People are called as in the log. A team column
         assigns rows to staff groups.
-    steps : see `as_steps`; they tell what each person takes.
+    steps : see `to_steps`; they tell what each person takes.
     inferred : told from the log; people without names are divided among the groups as it has them.
     groups : lines that each staff group serves.
     date_order : order of day, month and year where dates can be read in two ways.
@@ -87,7 +87,7 @@ def rostered(
         raise InputError.at("--roster", "the roster has nobody on the days of the log")
     group_of: Mapping[str, str] = {}
     if any(part.names for part in parts):
-        group_of = group_of_server(steps, {name: frozenset(lines) for name, lines in groups.items()})
+        group_of = assign_server_groups(steps, {name: frozenset(lines) for name, lines in groups.items()})
     teams = _match_teams(parts, group_of, list(groups))
     people = np.zeros(inferred.people.shape)
     unmatched = [team for team, own in teams.items() if not own]
@@ -96,7 +96,9 @@ def rostered(
         if part.team not in ignored:
             in_log = [group_of[name] for name in part.names if name in group_of]
             own = groups_of_team(part.team, groups) if part.team else []
-            people += _split(part.people, own or in_log[:1] or teams.get(part.team) or groups, inferred)
+            people += _allocate_to_groups(
+                part.people, own or in_log[:1] or teams.get(part.team) or groups, inferred
+            )
     notes += [
         filled("roster: team {} is counted under {}", team, in_a_row(own))
         for team, own in teams.items()
@@ -114,7 +116,7 @@ def rostered(
 
 
 def _match_teams(
-    parts: Sequence[_Part], group_of: Mapping[str, str], groups: Sequence[str]
+    parts: Sequence[_RosterPart], group_of: Mapping[str, str], groups: Sequence[str]
 ) -> dict[str, list[str]]:
     """Return each team's staff groups: by its name, else those in which the log shows its members."""
     members: dict[str, Counter[str]] = {}
@@ -131,22 +133,27 @@ def _match_teams(
 
 def _read_parts(
     path: Path, inferred: Presence, date_order: DateOrder | None
-) -> tuple[list[_Part], list[str]]:
+) -> tuple[list[_RosterPart], list[str]]:
     """Read a roster in any layout; also return notes on the cells that were not used."""
     opens_min = inferred.open_s // 60
     opening = [(opens_min, opens_min + inferred.people.shape[2] * STEP_S // 60)]
     try:
         read = read_files(
-            [path], None, lambda files, _: read_log_files(files, ROSTER, {}, zone=None, order=date_order)
+            [path],
+            None,
+            lambda files, _: read_log_files(files, ROSTER_LAYOUT, {}, zone=None, order=date_order),
         )
     except InputError as error:
         grid = _read_grid(path, error, opening)
         notes = [
-            filled("roster: {}", filled("{}: {}", filled(doubt), cells) if cells else filled(doubt))
-            for doubt, cells in grid.doubts
+            filled("roster: {}", filled("{}: {}", filled(warning), cells) if cells else filled(warning))
+            for warning, cells in grid.doubts
         ]
-        parts = [_Part(row.labels, row.team, _by_weekday(on_duty_of([row]), inferred)) for row in grid.people]
-        return parts or [_Part((), "", _by_weekday(grid.counts, inferred))], notes
+        parts = [
+            _RosterPart(row.labels, row.team, _expand_to_dates(on_duty_of([row]), inferred))
+            for row in grid.people
+        ]
+        return parts or [_RosterPart((), "", _expand_to_dates(grid.counts, inferred))], notes
     team = pl.col("team").cast(pl.String).str.strip_chars().forward_fill() if "team" in read.rows else None
     rows = read.rows.with_columns(team=pl.lit("") if team is None else team.fill_null(""))
     if "to" in rows.columns and (
@@ -156,7 +163,9 @@ def _read_parts(
     elif "people" in rows.columns:
         parts, used = _read_counts(path, rows, inferred)
     else:
-        raise InputError.at(str(path), "a column that says who works, or how many, is required", "", _COLUMNS)
+        raise InputError.at(
+            str(path), "a column that says who works, or how many, is required", "", _COLUMNS_HINT
+        )
     unused = filled("roster: {:,} rows without complete times or numbers are left out", rows.height - used)
     return parts, [unused] if used < rows.height else []
 
@@ -168,7 +177,7 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> Grid:
     ----------
     error : why the file is no table with a row for each shift; raised where it is not this one either.
     """
-    lacks_column = any(says(problem.hint, WHICH_COLUMN) for problem in error.problems)
+    lacks_column = any(says(problem.hint, COLUMN_HINT) for problem in error.problems)
     try:
         if path.is_file():
             return find_roster(read_sheets(path), lambda _: opening)
@@ -176,12 +185,12 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> Grid:
         if lacks_column and not isinstance(fault, NoCounts):
             raise InputError.at(str(path), *fault.parts) from None
     raise InputError(
-        replace(problem, hint=_COLUMNS) if says(problem.hint, WHICH_COLUMN) else problem
+        replace(problem, hint=_COLUMNS_HINT) if says(problem.hint, COLUMN_HINT) else problem
         for problem in error.problems
     ) from None
 
 
-def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_Part], int]:
+def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_RosterPart], int]:
     """Read rows that give a team's number of people from a moment on; also return how many were usable."""
     people = numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
@@ -190,10 +199,12 @@ def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[li
     changes: dict[str, dict[date, dict[int, float]]] = {}
     for team, moment, count in usable.iter_rows():
         changes.setdefault(team, {}).setdefault(moment.date(), {})[moment.hour * 60 + moment.minute] = count
-    return [_Part((), team, _by_weekday(own, inferred)) for team, own in changes.items()], usable.height
+    return [
+        _RosterPart((), team, _expand_to_dates(own, inferred)) for team, own in changes.items()
+    ], usable.height
 
 
-def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> tuple[list[_Part], int]:
+def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> tuple[list[_RosterPart], int]:
     """Read rows of one shift each, by person and team; also return how many were usable."""
     cells, columns = read.sources.tables[0].cells, read.sources.columns[0]
     written = cells.select(pl.col(columns["from"], columns["to"]).cast(pl.String).str.strip_chars()).rows()
@@ -212,8 +223,8 @@ def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> 
     span_s = inferred.open_s, inferred.open_s + steps * STEP_S
     parts = []
     for (name, team), own in shifts.items():
-        covered = in_cells(np.array(own, np.float64).T, (1, len(inferred.dates)), *span_s)
-        parts.append(_Part((name,), team, mean_in_steps(covered)[0, :, :steps]))
+        covered = count_covering_intervals(np.array(own, np.float64).T, (1, len(inferred.dates)), *span_s)
+        parts.append(_RosterPart((name,), team, average_over_steps(covered)[0, :, :steps]))
     return parts, usable.height
 
 
@@ -230,32 +241,33 @@ def _read_seconds(
     return start_s, end_s + DAY_S if end_s < start_s else end_s
 
 
-def _by_weekday(counts: Mapping[date, Mapping[int, float]], inferred: Presence) -> FloatArray:
+def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Presence) -> FloatArray:
     """People on each date and step: of the date itself, or of the last known one of the same weekday."""
 
-    def noted(day: date) -> Mapping[int, float]:
-        alike = [other for other in counts if other.weekday() == day.weekday()]
-        return counts[day if day in counts else max(alike)] if alike else {}
+    def get_day_counts(day: date) -> Mapping[int, float]:
+        same_weekday = [other for other in counts if other.weekday() == day.weekday()]
+        return counts[day if day in counts else max(same_weekday)] if same_weekday else {}
 
     total: FloatArray = np.zeros((len(inferred.dates), inferred.people.shape[2]))
     minutes = (inferred.open_s + np.arange(total.shape[1]) * STEP_S) // 60
     for number, day in enumerate(inferred.dates):
         # A night goes on as the next morning has it.
         morning = {
-            minute + MINUTES_PER_DAY: count for minute, count in noted(day + timedelta(days=1)).items()
+            minute + MINUTES_PER_DAY: count
+            for minute, count in get_day_counts(day + timedelta(days=1)).items()
         }
-        times, values = np.array([(-1, 0), *sorted({**noted(day), **morning}.items())]).T
+        times, values = np.array([(-1, 0), *sorted({**get_day_counts(day), **morning}.items())]).T
         total[number] = values[np.searchsorted(times, minutes, side="right") - 1]
     return total
 
 
-def _split(total: FloatArray, among: Collection[str], inferred: Presence) -> FloatArray:
+def _allocate_to_groups(total: FloatArray, among: Collection[str], inferred: Presence) -> FloatArray:
     """Divide people among some groups as the log has them; where it has nobody, as over all days."""
     chosen = np.array([group in among for group in inferred.groups])
     seen = inferred.people * chosen[:, None, None]
-    usual = seen.sum(axis=(1, 2)) if seen.any() else chosen
-    of_all = seen.sum(axis=0)
+    overall = seen.sum(axis=(1, 2)) if seen.any() else chosen
+    totals = seen.sum(axis=0)
     shares = np.where(
-        of_all > 0, seen / np.where(of_all > 0, of_all, 1), (usual / usual.sum())[:, None, None]
+        totals > 0, seen / np.where(totals > 0, totals, 1), (overall / overall.sum())[:, None, None]
     )
     return np.asarray(shares * total)

@@ -12,20 +12,20 @@ from xml.parsers import expat
 import polars as pl
 
 from journeysim.branch import STEPS_COLUMNS, is_booked_visit
-from journeysim.calibration.estimation.arrival_rates import FEWEST_ALIKE
+from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
-from journeysim.calibration.estimation.log_times import LONGEST_S
+from journeysim.calibration.estimation.log_times import MAX_DURATION_S
 from journeysim.calibration.logs.records import (
-    Asked,
     Log,
-    business_date,
+    LogReadOptions,
+    add_missing_columns,
     clean_outcomes,
-    cut_off_after,
-    of_place,
+    compute_business_date,
+    drop_later_rows,
+    filter_place,
+    normalise_names,
     pool_rare_names,
     read_files,
-    with_map_names,
-    with_missing,
 )
 from journeysim.errors import InputError, Problem, nearest
 from journeysim.language import filled, marked, system_reason
@@ -53,21 +53,21 @@ from journeysim.tables import (
     unguard_table,
 )
 
-_TIMES = ("queued", "start", "end", "left")
-STEPS = Layout(
+_TIME_COLUMNS = ("queued", "start", "end", "left")
+STEP_LAYOUT = Layout(
     known_names("steps"),
     ("queued", "start", "end"),
     "start",
     marked("the start of each step"),
     instead=("end",),
 )
-EVENTS = Layout(
-    {key: names for key, names in known_names("steps").items() if key not in _TIMES},
+EVENT_LAYOUT = Layout(
+    {key: names for key, names in known_names("steps").items() if key not in _TIME_COLUMNS},
     ("at",),
     "at",
     marked("the time of each event"),
 )
-_OF_TICKETS = {
+_TICKET_TO_STEP_COLUMNS = {
     "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
     "need": "activity",
 }  # fmt: skip
@@ -79,13 +79,13 @@ _XES_KEYS = {
     "lifecycle:transition": "lifecycle",
 }
 _MAX_ACTIVITIES = 499
-"""A map has at most 500 touchpoints, and `ENTRY` may be one of them."""
-_DEEPEST = 64
+"""A map has at most 500 touchpoints, and `ENTRY_TOUCHPOINT` may be one of them."""
+_MAX_XES_DEPTH = 64
 """Elements of an XES file inside each other; the standard's own examples have five."""
-_OPENING = ("schedule", "start", "complete")
+_OPENING_TRANSITIONS = ("schedule", "start", "complete")
 """Moments with which a step can begin, in the standard's words, the earliest first."""
-_ABORTING = ("withdraw", "ate_abort", "pi_abort")
-_MOMENT = pl.col("lifecycle").cast(pl.String).str.to_lowercase().fill_null("complete")
+_ABORTING_TRANSITIONS = ("withdraw", "ate_abort", "pi_abort")
+_TRANSITION = pl.col("lifecycle").cast(pl.String).str.to_lowercase().fill_null("complete")
 
 
 def read_step_log(
@@ -126,27 +126,33 @@ def read_step_log(
             raise InputError([Problem(str(path), 0, 0, "", problem) for path in others])
         read = _read_xes_files(events, zone, (columns or {}).get(CASE_OUTCOME))
     else:
-        own = {_OF_TICKETS.get(key, key): name for key, name in (columns or {}).items()}
-        read = read_files(paths, zone, lambda files, zone: _read_tables(files, own, zone, date_order))
-    cleaning = Cleaning(_of_branch(read.rows, place), read.sources)
+        step_columns = {_TICKET_TO_STEP_COLUMNS.get(key, key): name for key, name in (columns or {}).items()}
+        read = read_files(
+            paths, zone, lambda files, zone: _read_tables(files, step_columns, zone, date_order)
+        )
+    cleaning = Cleaning(_filter_branch(read.rows, place), read.sources)
     cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
-    undated = pl.all_horizontal(pl.col(key).is_null() for key in (*_TIMES, "at") if key in cleaning.rows)
+    undated = pl.all_horizontal(
+        pl.col(key).is_null() for key in (*_TIME_COLUMNS, "at") if key in cleaning.rows
+    )
     cleaning.leave_out(UNREAD, pl.col("unread") & undated)
     cleaning.note(UNREAD, pl.col("unread"), "not used")
     cleaning.leave_out("no time at all, as in totals, titles and empty rows", undated)
     if "start" not in cleaning.rows.columns:
         if "lifecycle" in cleaning.rows.columns:
-            is_used = _MOMENT.is_in([*_OPENING, *_ABORTING])
+            is_used = _TRANSITION.is_in([*_OPENING_TRANSITIONS, *_ABORTING_TRANSITIONS])
             cleaning.note("an event that neither starts nor ends a step", ~is_used, "its time is not used")
-        cleaning.rows = _paired(cleaning.rows)
+        cleaning.rows = _pair_events(cleaning.rows)
     elif {"activity", "end"} <= {*cleaning.rows.columns}:
-        never = (pl.col("start").is_null().all() & pl.col("end").is_not_null().all()).over("activity")
+        is_automatic = (pl.col("start").is_null().all() & pl.col("end").is_not_null().all()).over("activity")
         rule = "automatic steps, which have an end and no start"
-        cleaning.change(rule, never, "taken to last no time", start=pl.col("end"))
-    _clean(cleaning)
+        cleaning.change(rule, is_automatic, "taken to last no time", start=pl.col("end"))
+    _clean_steps(cleaning)
     if cleaning.rows.is_empty():
         raise InputError.at(str(paths[0]), "a table with at least one step is required")
-    cleaning.rows = with_map_names(cleaning.rows.with_columns(pl.col("activity").cast(pl.String)), "activity")
+    cleaning.rows = normalise_names(
+        cleaning.rows.with_columns(pl.col("activity").cast(pl.String)), "activity"
+    )
     pool_rare_names(cleaning, "activity", _MAX_ACTIVITIES)
     moment = pl.coalesce("start", "end", "left", "queued")
     outcome = clean_outcomes(cleaning, pl.col("case"), moment)
@@ -155,10 +161,10 @@ def read_step_log(
         has_ended = moment.max().over("case").dt.date() <= until
         cleaning.rows = cleaning.rows.with_columns(pl.when(has_ended).then(CASE_OUTCOME))
     steps = cleaning.rows.sort("case", "start", "end", maintain_order=True)
-    steps, cut = cut_off_after(steps, moment.dt.date(), until)
+    steps, cutoff_notes = drop_later_rows(steps, moment.dt.date(), until)
     texts = [pl.col(key).cast(pl.String) for key in ("case", "activity", "resource")]
-    named = steps.select(*texts, *_TIMES, "service_s", *outcome)
-    return CleanRows(named, (*read.reading, *cut), read.sources, tuple(cleaning.findings))
+    named = steps.select(*texts, *_TIME_COLUMNS, "service_s", *outcome)
+    return CleanRows(named, (*read.reading, *cutoff_notes), read.sources, tuple(cleaning.findings))
 
 
 def _read_tables(
@@ -166,36 +172,37 @@ def _read_tables(
 ) -> LogRows:
     """Read tables of steps, or else of events."""
     try:
-        return read_log_files(files, STEPS, columns, zone=zone, order=order)
+        return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
     except UnusableLog as error:
         if all(fault.key != "start" for _, fault in error.faults):
             raise
         try:
-            return read_log_files(files, EVENTS, columns, zone=zone, order=order)
+            return read_log_files(files, EVENT_LAYOUT, columns, zone=zone, order=order)
         except UnusableLog:
             raise error from None
 
 
-def _of_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
+def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
     """Rows of one branch, where the cases of each branch stay there."""
     if place is None and {"case", "place"} <= set(rows.columns):
         places = rows.group_by("case").agg(pl.col("place").drop_nulls().n_unique())["place"]
         if (places > 1).sum() > (1 - MOSTLY) * len(places):
             return rows
-    return of_place(rows, place)
+    return filter_place(rows, place)
 
 
-def _paired(events: pl.DataFrame) -> pl.DataFrame:
+def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
     """Steps of the moments that begin and end them."""
     if "lifecycle" not in events.columns:
         events = events.with_columns(lifecycle=pl.lit("complete"))
-    events = events.with_columns(moment=_MOMENT).sort("case", "at", maintain_order=True)
+    events = events.with_columns(moment=_TRANSITION).sort("case", "at", maintain_order=True)
     opening = pl.coalesce(
-        pl.when((pl.col("moment") == word).any().over("activity")).then(pl.lit(word)) for word in _OPENING
+        pl.when((pl.col("moment") == word).any().over("activity")).then(pl.lit(word))
+        for word in _OPENING_TRANSITIONS
     )
     begins = (pl.col("moment") == opening).cast(pl.Int32).cum_sum().over("case", "activity")
 
-    def at(*words: str) -> pl.Expr:
+    def select_times(*words: str) -> pl.Expr:
         return pl.col("at").filter(pl.col("moment").is_in(words))
 
     return (
@@ -207,31 +214,33 @@ def _paired(events: pl.DataFrame) -> pl.DataFrame:
             pl.col("resource").drop_nulls().last()
             if "resource" in events.columns
             else pl.lit(None, pl.String).alias("resource"),
-            queued=at("schedule").first(),
-            start=at("start").first(),
-            end=at("complete").last(),
-            left=at(*_ABORTING).last(),
+            queued=select_times("schedule").first(),
+            start=select_times("start").first(),
+            end=select_times("complete").last(),
+            left=select_times(*_ABORTING_TRANSITIONS).last(),
         )
     )
 
 
-def _clean(cleaning: Cleaning) -> None:
+def _clean_steps(cleaning: Cleaning) -> None:
     """Leave out what is no step, and use no duration that cannot be true."""
-    rows = with_missing(cleaning.rows, pl.String, ("case", "activity", "resource"))
-    cleaning.rows = with_missing(rows, pl.Datetime("us"), _TIMES)
-    cleaning.leave_out("a step that neither starts nor ends", pl.all_horizontal(pl.col(_TIMES).is_null()))
+    rows = add_missing_columns(cleaning.rows, pl.String, ("case", "activity", "resource"))
+    cleaning.rows = add_missing_columns(rows, pl.Datetime("us"), _TIME_COLUMNS)
+    cleaning.leave_out(
+        "a step that neither starts nor ends", pl.all_horizontal(pl.col(_TIME_COLUMNS).is_null())
+    )
     cleaning.leave_out("no case", pl.col("case").is_null())
     cleaning.leave_out("no activity", pl.col("activity").is_null())
-    again = ~pl.struct("case", "activity", "resource", "start", "end").is_first_distinct()
-    cleaning.leave_out("the same step a second time", again)
+    is_duplicate = ~pl.struct("case", "activity", "resource", "start", "end").is_first_distinct()
+    cleaning.leave_out("the same step a second time", is_duplicate)
     key = "start" if cleaning.rows["start"].is_not_null().any() else "end"
-    mend_week_years(cleaning, key, _TIMES)
+    mend_week_years(cleaning, key, _TIME_COLUMNS)
     leave_out_strays(cleaning, key)
     service = (pl.col("end") - pl.col("start")).dt.total_milliseconds() / 1000
     cleaning.rows = cleaning.rows.with_columns(service_s=service)
-    is_long = pl.col("service_s") > LONGEST_S
+    is_long = pl.col("service_s") > MAX_DURATION_S
     # A back office may work for days on a case: then many of its steps are long.
-    is_usual = (is_long.sum() >= FEWEST_ALIKE) & (is_long.mean() > 1 - MOSTLY)
+    is_usual = (is_long.sum() >= MIN_COMPARABLE) & (is_long.mean() > 1 - MOSTLY)
     for rule, bad in (
         ("ended before the start", pl.col("service_s") < 0),
         ("open for more than 4 hours, as if nobody had closed it", is_long & ~is_usual.over("activity")),
@@ -251,7 +260,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
     frames: list[pl.DataFrame] = []
     for number, path in enumerate(paths):
         try:
-            events = _Events(path, keys)
+            events = _XesParser(path, keys)
         except (OSError, ValueError, expat.ExpatError) as error:
             reason = system_reason(error) if isinstance(error, OSError) else error.args[0]
             problems.append(Problem(str(path), 0, 0, "", "the event log cannot be read", reason))
@@ -282,7 +291,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
     return LogRows(pl.concat(frames), reading, Sources(files, cells))
 
 
-class _Events:
+class _XesParser:
     """Events of an XES file (IEEE 1849-2016), each with its case.
 
     The parser expands no entity: a file that declares a document type is refused, and so is one that nests
@@ -294,51 +303,53 @@ class _Events:
             raise ValueError(filled("more than {} MB", MAX_FILE_BYTES // 1_000_000))
         self.rows: list[tuple[str | None, ...]] = []
         self._keys = keys
-        self._inside: list[str] = []
-        self._of_trace: dict[str, str | None] = {}
-        self._of_case: list[dict[str, str]] = []
+        self._open_elements: list[str] = []
+        self._trace_attributes: dict[str, str | None] = {}
+        self._trace_events: list[dict[str, str]] = []
         parser = expat.ParserCreate()
-        parser.StartDoctypeDeclHandler = self._refuse
-        parser.StartElementHandler = self._start
-        parser.EndElementHandler = self._end
+        parser.StartDoctypeDeclHandler = self._reject_doctype
+        parser.StartElementHandler = self._start_element
+        parser.EndElementHandler = self._end_element
         with path.open("rb") as stream:
             parser.ParseFile(stream)
 
-    def _refuse(self, *_: object) -> None:
+    def _reject_doctype(self, *_: object) -> None:
         raise ValueError(filled("it declares a document type, which no event log needs"))
 
-    def _start(self, name: str, attributes: dict[str, str]) -> None:
+    def _start_element(self, name: str, attributes: dict[str, str]) -> None:
         name = name.rpartition(":")[2]
-        parent = self._inside[-1] if self._inside else ""
-        self._inside.append(name)
-        if len(self._inside) > _DEEPEST:
-            raise ValueError(filled("elements nested more than {} deep", _DEEPEST))
+        parent = self._open_elements[-1] if self._open_elements else ""
+        self._open_elements.append(name)
+        if len(self._open_elements) > _MAX_XES_DEPTH:
+            raise ValueError(filled("elements nested more than {} deep", _MAX_XES_DEPTH))
         key, value = attributes.get("key", ""), attributes.get("value")
         if name == "trace":
-            self._of_trace, self._of_case = {}, []
+            self._trace_attributes, self._trace_events = {}, []
         elif name == "event":
-            self._of_case.append({})
+            self._trace_events.append({})
         elif parent == "event" and key in self._keys and value is not None:
-            self._of_case[-1][self._keys[key]] = value
+            self._trace_events[-1][self._keys[key]] = value
         elif parent == "trace" and key == "concept:name":
-            self._of_trace["case"] = value
+            self._trace_attributes["case"] = value
         elif parent == "trace" and self._keys.get(key) == CASE_OUTCOME:
-            self._of_trace[CASE_OUTCOME] = value
+            self._trace_attributes[CASE_OUTCOME] = value
 
-    def _end(self, name: str) -> None:
-        self._inside.pop()
-        if len(self.rows) + len(self._of_case) > MAX_ROWS:
+    def _end_element(self, name: str) -> None:
+        self._open_elements.pop()
+        if len(self.rows) + len(self._trace_events) > MAX_ROWS:
             raise ValueError(filled("more than {} events", MAX_ROWS))
         if name.endswith("trace"):
             # The name of a case may stand after its events.
             columns = ("case", *self._keys.values())
-            self.rows += [tuple(map({**event, **self._of_trace}.get, columns)) for event in self._of_case]
+            self.rows += [
+                tuple(map({**event, **self._trace_attributes}.get, columns)) for event in self._trace_events
+            ]
 
 
-ENTRY = "entry"
+ENTRY_TOUCHPOINT = "entry"
 """Touchpoint that takes no time, where cases that go different ways from the first step on all begin."""
-_TELLS = {"visit_id", "touchpoint", "joined_min", "started_min", "ended_min", "outcome"}
-_NAMES = (
+_EXPORT_SIGNATURE = {"visit_id", "touchpoint", "joined_min", "started_min", "ended_min", "outcome"}
+_TEXT_COLUMNS = (
     "option",
     "branch",
     "segment",
@@ -349,14 +360,14 @@ _NAMES = (
     "outcome",
     CASE_OUTCOME,
 )
-_MINUTES = ("joined_min", "started_min", "ended_min")
+_MINUTE_COLUMNS = ("joined_min", "started_min", "ended_min")
 
 
-def read_cases(paths: Sequence[Path], **asked: Unpack[Asked]) -> Log:
+def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) -> Log:
     """Read a log with one row a step as tickets, also one that journeysim exported; see `read_step_log`."""
-    if are_own_steps(paths):
-        outcome = (asked.get("columns") or {}).get(CASE_OUTCOME)
-        tickets = read_own_steps(paths, asked.get("place"), asked.get("until"), outcome)
+    if is_exported_step_log(paths):
+        outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
+        tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
         reading = [filled("steps that journeysim exported; of several options, the first")]
         booked = is_booked_visit(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
         if booked:
@@ -364,27 +375,31 @@ def read_cases(paths: Sequence[Path], **asked: Unpack[Asked]) -> Log:
                 filled("{:,} customers had an appointment; the map treats them like all others", booked)
             )
         return Log(tickets, tuple(reading), ())
-    log = read_step_log(paths, **asked)
-    return Log(steps_of_cases(log.rows), log.reading, log.findings, log.sources.names)
+    log = read_step_log(paths, **read_options)
+    return Log(case_steps_to_tickets(log.rows), log.reading, log.findings, log.sources.names)
 
 
-def are_own_steps(paths: Sequence[Path]) -> bool:
+def is_exported_step_log(paths: Sequence[Path]) -> bool:
     """Whether files are tables of steps that journeysim wrote."""
     try:
-        return bool(paths) and all({*_columns_of(path)} >= _TELLS for path in paths)
+        return bool(paths) and all({*_read_column_names(path)} >= _EXPORT_SIGNATURE for path in paths)
     except (OSError, ValueError, DataFault):
         return False
 
 
-def _columns_of(path: Path) -> list[str]:
+def _read_column_names(path: Path) -> list[str]:
     """Names of the columns of a table that is not read yet."""
-    return parquet_columns(path) if path.suffix.lower() == ".parquet" else re.split("[,;]", _head(path))
+    return (
+        parquet_columns(path)
+        if path.suffix.lower() == ".parquet"
+        else re.split("[,;]", _read_first_line(path))
+    )
 
 
 def read_own_steps(
     paths: Sequence[Path], place: str | None = None, until: date | None = None, outcome: str | None = None
 ) -> pl.DataFrame:
-    """Steps that journeysim exported, as tickets; see `steps_of_visits`.
+    """Steps that journeysim exported, as tickets; see `exported_steps_to_tickets`.
 
     Parameters
     ----------
@@ -409,10 +424,10 @@ def read_own_steps(
         steps = steps.filter(pl.col("date") <= until)
     if steps.is_empty():
         raise InputError.at(str(paths[0]), "a table with at least one step is required")
-    return steps_of_visits(of_place(steps.rename({"branch": "place"}, strict=False), place))
+    return exported_steps_to_tickets(filter_place(steps.rename({"branch": "place"}, strict=False), place))
 
 
-def _head(path: Path) -> str:
+def _read_first_line(path: Path) -> str:
     """First line of a CSV file, of Excel's too."""
     with path.open(encoding="utf-8") as stream:
         return stream.readline(10_000).strip()
@@ -424,11 +439,11 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
     types = {
         **dict.fromkeys(STEPS_COLUMNS, pl.Int64),
         **dict.fromkeys(ids, pl.String),
-        **dict.fromkeys(_NAMES, pl.String),
-        **dict.fromkeys(_MINUTES, pl.Float64),
+        **dict.fromkeys(_TEXT_COLUMNS, pl.String),
+        **dict.fromkeys(_MINUTE_COLUMNS, pl.Float64),
         "date": pl.Date,
     }
-    separator = ";" if ";" in _head(path) else ","
+    separator = ";" if ";" in _read_first_line(path) else ","
     try:
         steps = pl.read_csv(path, separator=separator, decimal_comma=separator == ";", schema_overrides=types)
         # Excel would round long numbers, so for it they are texts such as ="1234567890123456".
@@ -440,7 +455,7 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
     return unguard_table(steps)
 
 
-def steps_of_visits(steps: pl.DataFrame) -> pl.DataFrame:
+def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     """Steps of the first option as tickets; see `fit_branch` for the columns.
 
     Each replication is a history of its own. They are put one after the other, whole weeks apart, so that
@@ -453,24 +468,24 @@ def steps_of_visits(steps: pl.DataFrame) -> pl.DataFrame:
     steps = steps.with_columns(date=pl.col("date") + pl.duration(weeks=weeks * history))
     number = pl.struct("replication", "visit_id", "date").rank("dense")
 
-    def moment(minutes: str) -> pl.Expr:
+    def to_timestamp(minutes: str) -> pl.Expr:
         return pl.col("date").cast(pl.Datetime("us")) + pl.duration(microseconds=pl.col(minutes) * 60e6)
 
     served = pl.col("started_min").is_not_null()
-    gave_up = pl.col("outcome") == "reneged"
+    reneged = pl.col("outcome") == "reneged"
     return (
         steps.with_columns(
             visit=number,
             last_date=pl.col("date").max().over("replication"),
             case=pl.struct("replication", "case_id").rank("dense"),
-            came=moment("joined_min").first().over("replication", "visit_id", "date"),
+            came=to_timestamp("joined_min").first().over("replication", "visit_id", "date"),
         )
         .select(
             "date", "last_date", "need", "segment", "step", "visit", "case", "came", f"^{CASE_OUTCOME}$",
-            arrived=moment("joined_min"),
-            started=moment("started_min"),
-            ended=pl.when(served).then(moment("ended_min")),
-            left=pl.when(gave_up).then(moment("ended_min")),
+            arrived=to_timestamp("joined_min"),
+            started=to_timestamp("started_min"),
+            ended=pl.when(served).then(to_timestamp("ended_min")),
+            left=pl.when(reneged).then(to_timestamp("ended_min")),
             server=pl.concat_str("staff_group", "server", separator=" "),
             id=pl.col("visit_id").cast(pl.String),
             place="touchpoint",
@@ -481,7 +496,7 @@ def steps_of_visits(steps: pl.DataFrame) -> pl.DataFrame:
             served=served,
             seen="queue_length_seen",
             turned=pl.when(pl.col("outcome").is_in(["balked", "rejected"])).then("outcome"),
-            wait_s=pl.when(served | gave_up).then(
+            wait_s=pl.when(served | reneged).then(
                 60 * (pl.coalesce("started_min", "ended_min") - pl.col("joined_min"))
             ),
             service_s=pl.when(served).then(60 * (pl.col("ended_min") - pl.col("started_min"))),
@@ -491,12 +506,12 @@ def steps_of_visits(steps: pl.DataFrame) -> pl.DataFrame:
     )  # fmt: skip
 
 
-def steps_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
+def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     """Steps of cases as tickets; see `fit_branch` for the columns.
 
     What happens to a case on one day is a visit. Where the log does not say when a step was ready to be
     taken, nobody knows how long it waited, nor for whom: its touchpoint has no line. Cases that begin in
-    several ways all come to `ENTRY` first.
+    several ways all come to `ENTRY_TOUCHPOINT` first.
 
     Parameters
     ----------
@@ -505,7 +520,7 @@ def steps_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
     begun = pl.coalesce("start", "left", "end")
     table = (
         steps.with_columns(arrived=pl.coalesce("queued", begun), started=begun)
-        .with_columns(date=pl.col("arrived").map_batches(business_date, pl.Date))
+        .with_columns(date=pl.col("arrived").map_batches(compute_business_date, pl.Date))
         .sort("case", "arrived", "started")
         .with_columns(
             step=pl.int_range(1, pl.len() + 1).over("case", "date"),
@@ -540,10 +555,12 @@ def steps_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
     first = tickets.filter("begins")
     if first["place"].n_unique() == 1:
         return tickets
-    tickets = tickets.with_columns(pl.col("place").replace(ENTRY, ENTRY.capitalize()))  # a real activity
+    tickets = tickets.with_columns(
+        pl.col("place").replace(ENTRY_TOUCHPOINT, ENTRY_TOUCHPOINT.capitalize())
+    )  # a real activity
     entry = first.with_columns(
         step=pl.lit(0, pl.Int64),
-        place=pl.lit(ENTRY),
+        place=pl.lit(ENTRY_TOUCHPOINT),
         line=pl.lit(None, pl.String),
         server=pl.lit(None, pl.String),
         started="arrived",

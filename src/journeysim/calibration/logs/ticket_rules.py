@@ -13,8 +13,8 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.calibration.estimation.log_times import GOLDEN, LONGEST_S, ROUNDING_S
-from journeysim.calibration.estimation.skills import lines_by_need
+from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S, ROUNDING_S
+from journeysim.calibration.estimation.skills import infer_lines_by_need
 from journeysim.errors import InputError, OpenQuestion, Problem
 from journeysim.language import filled, in_a_row, marked
 from journeysim.tables import (
@@ -29,108 +29,112 @@ from journeysim.tables import (
     read_by_numbers,
 )
 
-MOST_OVERLAPS = 0.2
+MAX_OVERLAP_SHARE = 0.2
 """Share of services from which on a server is taken to serve several at a time."""
 ANY_NEED = "any"
 """The need of a log that names none."""
-NIGHT_H = 12
-_AT_ONCE_S = 120
+HALF_DAY_H = 12
+_MAX_RECALL_GAP_S = 120
 """Time after which somebody who is called again counts as a new customer."""
-_REAL_S = 10
+_MIN_MEDIAN_SERVICE_S = 10
 """Services are real where half of them take longer; shorter ones are the rounding of two equal times."""
-_RESET, _FEWEST_ALIKE = 0.1, 3
+_RESET_SHARE_THRESHOLD, _MIN_RESET_COUNT = 0.1, 3
 """Share and number of those who gave up from which on it is no chance that they left at one time."""
-_NO_LENGTH, _NEVER = pl.lit(None, pl.Float64), pl.lit(None, pl.Datetime("us"))
+_NULL_DURATION, _NULL_TIME = pl.lit(None, pl.Float64), pl.lit(None, pl.Datetime("us"))
 
 
-def tell_waits_and_services(cleaning: Cleaning, has: set[str], slack_s: int) -> None:
+def add_wait_and_service_columns(cleaning: Cleaning, log_columns: set[str], slack_s: int) -> None:
     """Add ``served``, ``wait_s`` and ``service_s`` to the rows of a log.
 
     Parameters
     ----------
     cleaning : its rows, with ``fate``.
-    has : columns that the log has by itself.
+    log_columns : columns that the log has by itself.
     slack_s : seconds by which its clocks may be wrong.
     """
     last = pl.col("arrived").dt.date() == pl.col("arrived").dt.date().max()
     rule = "still waiting or being served when the log was written"
     cleaning.leave_out(rule, last & (pl.col("fate") == STILL_THERE), "outcome")
-    _tell_ends(cleaning, has)
-    _doubt_resets(cleaning)
-    _mend_midnight(cleaning)
-    _join_waits(cleaning)
-    _send_on(cleaning)
-    _compute_durations(cleaning, has)
-    if "started" in has or "left" in has:
-        _tell_turns(cleaning, slack_s)
-    _doubt_waits(cleaning, slack_s)
+    _infer_served_and_left(cleaning, log_columns)
+    _discard_reset_times(cleaning)
+    _fix_midnight_rollover(cleaning)
+    _merge_repeated_calls(cleaning)
+    _fix_transfer_arrivals(cleaning)
+    _compute_durations(cleaning, log_columns)
+    if "started" in log_columns or "left" in log_columns:
+        _impute_renege_times(cleaning, slack_s)
+    _clean_waits(cleaning, slack_s)
     called, gone = pl.col("started").is_not_null(), pl.col("fate") == NEVER_CAME
-    if "came" in has:
-        _take_as_given_up(cleaning, slack_s, "a call without a start", called & ~pl.col("came"))
+    if "came" in log_columns:
+        _mark_as_reneged(cleaning, slack_s, "a call without a start", called & ~pl.col("came"))
     words = cleaning.rows.filter(called, gone)["outcome"].cast(pl.String).unique().sort()
     if len(words):
-        _take_as_given_up(
+        _mark_as_reneged(
             cleaning, slack_s, filled("a service that ended as {}", ", ".join(words)), called & gone
         )
-    _doubt_services(cleaning, slack_s, has)
+    _clean_services(cleaning, slack_s, log_columns)
 
 
-def _tell_ends(cleaning: Cleaning, has: set[str]) -> None:
+def _infer_served_and_left(cleaning: Cleaning, log_columns: set[str]) -> None:
     """Tell whom somebody served, and when the others left."""
     gone = pl.col("started").is_null() & pl.col("ended").is_not_null()
-    if "started" in has:
+    if "started" in log_columns:
         # Call centres write one end for all calls.
-        gave_up = gone & (
+        reneged = gone & (
             pl.col("server").is_null()
             | pl.col("fate").is_in([NEVER_CAME, NEVER_CALLED]).fill_null(value=False)
         )
         cleaning.rows = cleaning.rows.with_columns(
-            left=pl.when(gave_up & pl.col("left").is_null()).then("ended").otherwise("left"),
-            ended=pl.when(gave_up).then(None).otherwise("ended"),
+            left=pl.when(reneged & pl.col("left").is_null()).then("ended").otherwise("left"),
+            ended=pl.when(reneged).then(None).otherwise("ended"),
         )
         served = pl.col("started").is_not_null() | pl.col("ended").is_not_null()
-        if "service" in has:
+        if "service" in log_columns:
             served |= (pl.col("service") > 0).fill_null(value=False)
-        if "answered" in has:
+        if "answered" in log_columns:
             served |= pl.col("answered").fill_null(value=False)
-    elif "ended" in has or "server" in has:
+    elif "ended" in log_columns or "server" in log_columns:
         served = pl.col("ended").is_not_null() | pl.col("server").is_not_null()
     else:
         served = pl.lit(None, pl.Boolean)
     # Who was served left as well: when the service ended, where nothing else tells.
     both = pl.col("started").is_not_null() & pl.col("left").is_not_null()
-    end = pl.col("ended") if "ended" in has else pl.when(both).then("left").otherwise("ended")
+    end = pl.col("ended") if "ended" in log_columns else pl.when(both).then("left").otherwise("ended")
     cleaning.rows = cleaning.rows.with_columns(
         served=served, ended=end, left=pl.when(both).then(None).otherwise("left")
     )
 
 
-def _doubt_resets(cleaning: Cleaning) -> None:
+def _discard_reset_times(cleaning: Cleaning) -> None:
     """Take nobody's word for when people left who were all closed at one time of the day, as by a reset."""
     gone = ~pl.col("served") & pl.col("left").is_not_null()
-    alike = pl.len().over(pl.when(gone).then(pl.col("left").dt.time()))
-    is_reset = gone & (alike >= _FEWEST_ALIKE) & (alike > _RESET * gone.sum())
+    same_time_count = pl.len().over(pl.when(gone).then(pl.col("left").dt.time()))
+    is_reset = (
+        gone & (same_time_count >= _MIN_RESET_COUNT) & (same_time_count > _RESET_SHARE_THRESHOLD * gone.sum())
+    )
     rule = "never served, and closed at the same time of day as many others"
-    cleaning.change(rule, is_reset, "not used", left=_NEVER)
+    cleaning.change(rule, is_reset, "not used", left=_NULL_TIME)
 
 
-def _mend_midnight(cleaning: Cleaning) -> None:
+def _fix_midnight_rollover(cleaning: Cleaning) -> None:
     """Add a day to times that stand half a day before the one they follow."""
     for key, before in (("started", "arrived"), ("left", "arrived"), ("ended", "started")):
-        back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -NIGHT_H
+        back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -HALF_DAY_H
         near = (pl.col(key) - pl.col(before)).dt.total_hours() > -24
         rule = filled("{} with the date of {}, though midnight had passed", key, before)
         cleaning.change(rule, back & near, "a day added", **{key: pl.col(key) + pl.duration(days=1)})
 
 
-def _join_waits(cleaning: Cleaning) -> None:
+def _merge_repeated_calls(cleaning: Cleaning) -> None:
     """Let tickets that nobody answered, and that were called again at once, wait until the last call."""
-    in_vain = pl.col("fate").is_in([NEVER_CAME, CALLED_AGAIN]) | ~pl.col("served")
+    unanswered = pl.col("fate").is_in([NEVER_CAME, CALLED_AGAIN]) | ~pl.col("served")
     end = pl.coalesce("ended", "left", "started", "arrived")
     following = pl.col("arrived").shift(-1).over("id", order_by=["arrived", end])
-    apart_s = (following - end).dt.total_seconds()
-    again = pl.col("id").is_not_null() & in_vain & apart_s.is_between(-LONGEST_S, _AT_ONCE_S)
-    rows = cleaning.rows.with_columns(again=again.fill_null(value=False))
+    gap_s = (following - end).dt.total_seconds()
+    is_recalled = (
+        pl.col("id").is_not_null() & unanswered & gap_s.is_between(-MAX_DURATION_S, _MAX_RECALL_GAP_S)
+    )
+    rows = cleaning.rows.with_columns(again=is_recalled.fill_null(value=False))
     if not rows["again"].any():
         return
     # The rows of one wait: each but the last is followed by another call.
@@ -143,20 +147,20 @@ def _join_waits(cleaning: Cleaning) -> None:
     cleaning.leave_out("a call that nobody answered, before a later call of the same ticket", pl.col("again"))
 
 
-def _send_on(cleaning: Cleaning) -> None:
+def _fix_transfer_arrivals(cleaning: Cleaning) -> None:
     """Let tickets that were sent on come to the next counter when the service before it had ended."""
     if not cleaning.rows.drop_nulls("id").select("id", "arrived").is_duplicated().any():
         return
     called = pl.col("started").fill_null(pl.col("arrived") + pl.duration(days=1))
     before = pl.col("ended").shift(1).over("id", "arrived", order_by=called)
-    sent_on = pl.col("id").is_not_null() & (pl.col("started").fill_null(before) >= before)
+    is_transferred = pl.col("id").is_not_null() & (pl.col("started").fill_null(before) >= before)
     rule = "a ticket that was sent on to another service"
     cleaning.change(
-        rule, sent_on, "counted as arriving there when the service before had ended", arrived=before
+        rule, is_transferred, "counted as arriving there when the service before had ended", arrived=before
     )
 
 
-def _compute_durations(cleaning: Cleaning, has: set[str]) -> None:
+def _compute_durations(cleaning: Cleaning, log_columns: set[str]) -> None:
     """Compute waits and services in seconds, without the hour by which clocks change."""
 
     def length_s(start: str, end: str) -> pl.Expr:
@@ -168,24 +172,24 @@ def _compute_durations(cleaning: Cleaning, has: set[str]) -> None:
     )
     rule, done = "clocks changed between two times", "the hour taken out"
     for length, start, end in (("wait_s", "arrived", "started"), ("service_s", "started", "ended")):
-        if {f"{start}_ahead_s", f"{end}_ahead_s"} <= has:
+        if {f"{start}_ahead_s", f"{end}_ahead_s"} <= log_columns:
             change = pl.col(f"{end}_ahead_s") - pl.col(f"{start}_ahead_s")
             cleaning.change(rule, change != 0, done, **{length: pl.col(length) - change})
         else:
             # Summer time ends on a Sunday in autumn, when an hour comes twice.
             night = (pl.col(start).dt.weekday() == 7) & (pl.col(start).dt.hour() < 4)
             night &= pl.col(start).dt.month().is_in([3, 4, 10, 11])
-            again = night & pl.col(length).is_between(-3600, -ROUNDING_S, closed="left")
-            cleaning.change(rule, again, "an hour added", **{length: pl.col(length) + 3600})
+            is_repeated_hour = night & pl.col(length).is_between(-3600, -ROUNDING_S, closed="left")
+            cleaning.change(rule, is_repeated_hour, "an hour added", **{length: pl.col(length) + 3600})
 
 
-def _tell_turns(cleaning: Cleaning, slack_s: int) -> None:
+def _impute_renege_times(cleaning: Cleaning, slack_s: int) -> None:
     """Tell by when customers whom nobody called had gone: when somebody behind them was called."""
     gone = ~pl.col("served") & pl.col("left").is_null()
     if not cleaning.rows.select(gone.any()).item():
         return
     rows = cleaning.rows.with_columns(pl.col("need").fill_null(ANY_NEED))
-    lines = pl.Series("line", rows["need"].replace_strict(lines_by_need(rows)))
+    lines = pl.Series("line", rows["need"].replace_strict(infer_lines_by_need(rows)))
     later = pl.col("started").reverse().cum_min().forward_fill().shift(1).reverse()
     turn = later.over("date", lines, order_by="arrived")
     # After the last of them, when the last service of the day had ended.
@@ -196,29 +200,29 @@ def _tell_turns(cleaning: Cleaning, slack_s: int) -> None:
     )
     rule, known = "neither called nor seen to leave", pl.col("turn_s").is_not_null()
     cleaning.note(rule, gone & ~known, "counted as given up, at an unknown time")
-    waited = _evenly_until(pl.col("turn_s"), slack_s)
+    waited = _impute_uniform_waits(pl.col("turn_s"), slack_s)
     done = "counted as given up before somebody behind them was called"
-    by_then = _after(pl.col("turn_s"))
-    cleaning.change(rule, gone & known, done, wait_s=waited, left=_after(waited), called=by_then)
+    by_then = _add_to_arrival(pl.col("turn_s"))
+    cleaning.change(rule, gone & known, done, wait_s=waited, left=_add_to_arrival(waited), called=by_then)
 
 
-def _evenly_until(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
+def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
     """Waits of customers who had gone by their turn, in seconds; null where it came at once.
 
     They are spread evenly up to it: among people more patient than that, each moment is as likely as any
     other.
     """
-    evenly = (pl.int_range(pl.len()) + 1) * GOLDEN % 1
+    evenly = (pl.int_range(pl.len()) + 1) * GOLDEN_RATIO_CONJUGATE % 1
     return pl.when(turn_s > slack_s).then((turn_s * evenly).round())
 
 
-def _after(wait_s: pl.Expr) -> pl.Expr:
+def _add_to_arrival(wait_s: pl.Expr) -> pl.Expr:
     """Time at which customers left who had waited so long."""
     return pl.col("arrived") + pl.duration(milliseconds=wait_s * 1000)
 
 
-def _doubt_lengths(
-    cleaning: Cleaning, column: str, slack_s: int, rules: tuple[str, str, str], done: str, doubtful: str
+def _clean_durations(
+    cleaning: Cleaning, column: str, slack_s: int, rules: tuple[str, str, str], done: str, suspect_column: str
 ) -> None:
     """Take small negative lengths for 0, and use no others, nor those that are too long.
 
@@ -226,131 +230,133 @@ def _doubt_lengths(
     ----------
     rules : what is wrong with small negative ones, with others, and with long ones.
     done : what was done about long ones.
-    doubtful : the column that is another if there are many.
+    suspect_column : the column that is another if there are many.
     """
-    length, small, nothing = (
+    length, small, discard = (
         pl.col(column),
         pl.col(column).is_between(-slack_s, 0, "left"),
-        {column: _NO_LENGTH},
+        {column: _NULL_DURATION},
     )
     cleaning.change(filled(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
-    cleaning.change(rules[1], length < 0, "length not used", doubtful, **nothing)
-    cleaning.change(rules[2], length > LONGEST_S, done, doubtful, **nothing)
+    cleaning.change(rules[1], length < 0, "length not used", suspect_column, **discard)
+    cleaning.change(rules[2], length > MAX_DURATION_S, done, suspect_column, **discard)
 
 
-def _doubt_waits(cleaning: Cleaning, slack_s: int) -> None:
+def _clean_waits(cleaning: Cleaning, slack_s: int) -> None:
     """Use no wait that cannot have been as it is written."""
     rules = (
         marked("called up to {} s before arriving, as clocks round"),
         marked("called before arriving"),
         marked("waits of more than 4 hours"),
     )
-    _doubt_lengths(cleaning, "wait_s", slack_s, rules, marked("waits not used"), "started")
+    _clean_durations(cleaning, "wait_s", slack_s, rules, marked("waits not used"), "started")
     cleaning.rows = cleaning.rows.with_columns(wait_s=pl.when(~pl.col("stuck")).then("wait_s"))
 
 
-def _doubt_services(cleaning: Cleaning, slack_s: int, has: set[str]) -> None:
+def _clean_services(cleaning: Cleaning, slack_s: int, log_columns: set[str]) -> None:
     """Use no service that cannot have taken place as it is written."""
     rules = (
         marked("ended up to {} s before the start, as clocks round"),
         marked("ended before the start"),
         marked("open for more than 4 hours, as if nobody had closed it"),
     )
-    _doubt_lengths(cleaning, "service_s", slack_s, rules, marked("service times not used"), "ended")
-    if "ended" in has:
+    _clean_durations(cleaning, "service_s", slack_s, rules, marked("service times not used"), "ended")
+    if "ended" in log_columns:
         without = pl.col("started").is_not_null() & pl.col("ended").is_null()
         cleaning.note("no end", without, "service times not used")
     known = cleaning.rows["service_s"].drop_nulls()
     if slack_s == ROUNDING_S and (known == 0).any():
-        usual_s = known.filter(known > 0).median()
-        if usual_s is not None and float(usual_s) >= _REAL_S:  # type: ignore[arg-type]
-            _take_as_given_up(cleaning, slack_s, "a service of 0 s", pl.col("service_s") == 0)
+        median_s = known.filter(known > 0).median()
+        if median_s is not None and float(median_s) >= _MIN_MEDIAN_SERVICE_S:  # type: ignore[arg-type]
+            _mark_as_reneged(cleaning, slack_s, "a service of 0 s", pl.col("service_s") == 0)
         else:
-            at_once = pl.col("service_s") == 0
-            cleaning.change("services of 0 s", at_once, "service times not used", service_s=_NO_LENGTH)
-    _doubt_overlaps(cleaning, slack_s)
+            is_instant = pl.col("service_s") == 0
+            cleaning.change("services of 0 s", is_instant, "service times not used", service_s=_NULL_DURATION)
+    _discard_overlaps(cleaning, slack_s)
 
 
-def _take_as_given_up(cleaning: Cleaning, slack_s: int, what: str, which: pl.Expr) -> None:
+def _mark_as_reneged(cleaning: Cleaning, slack_s: int, what: str, which: pl.Expr) -> None:
     """Take some services for customers who had gone when they were called."""
-    waited = _evenly_until(pl.col("wait_s"), slack_s)
+    waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
     cleaning.change(
         filled("called, but nobody came ({})", filled(what)),
         which,
         "counted as given up some time before the call",
         served=pl.lit(value=False),
         called=pl.col("started"),
-        left=_after(waited),
-        started=_NEVER,
-        ended=_NEVER,
+        left=_add_to_arrival(waited),
+        started=_NULL_TIME,
+        ended=_NULL_TIME,
         wait_s=waited,
-        service_s=_NO_LENGTH,
+        service_s=_NULL_DURATION,
     )
 
 
-def _doubt_overlaps(cleaning: Cleaning, slack_s: int) -> None:
+def _discard_overlaps(cleaning: Cleaning, slack_s: int) -> None:
     """Use no service that its server was still at when the next one began."""
     rows = cleaning.rows.with_columns(place=pl.int_range(pl.len()))
     # Who was called before arriving was called at another time.
-    sure = (pl.col("started") - pl.col("arrived")).dt.total_seconds() >= -slack_s
-    known = rows.filter(sure, pl.col("server").is_not_null(), pl.col("service_s").is_not_null())
+    is_reliable = (pl.col("started") - pl.col("arrived")).dt.total_seconds() >= -slack_s
+    known = rows.filter(is_reliable, pl.col("server").is_not_null(), pl.col("service_s").is_not_null())
     ordered = known.select("place", "server", "started", "ended").sort("server", "started", "place")
     following = pl.col("started").shift(-1).over("server")
     late = (pl.col("ended") - following).dt.total_seconds() > slack_s
     places = ordered.filter(late)["place"]
     if not len(places):
         return
-    again = pl.int_range(pl.len()).is_in(places.implode())
-    if len(places) > MOST_OVERLAPS * known.height:
+    overlaps = pl.int_range(pl.len()).is_in(places.implode())
+    if len(places) > MAX_OVERLAP_SHARE * known.height:
         cleaning.note(
-            "a server with several customers at the same time", again, "kept, as if the server were a team"
+            "a server with several customers at the same time", overlaps, "kept, as if the server were a team"
         )
         return
     rule = "not yet ended when the same server began the next"
-    cleaning.change(rule, again, "service times not used", service_s=_NO_LENGTH)
+    cleaning.change(rule, overlaps, "service times not used", service_s=_NULL_DURATION)
 
 
 # -- columns in doubt ------------------------------------------------------------------------------------
 
-_MOST_LOST, _FEWEST = 0.3, 50
+_MAX_UNUSABLE_SHARE, _MIN_ROWS = 0.3, 50
 """Share of the rows of which one rule can use no time, from which on the column is in doubt; and their least
 number."""
-_APART, _APART_S, _GAVE_UP_APART, _DAYS_APART = 0.12, 10.0, 0.02, 0.03
+_MEAN_TOLERANCE, _MEAN_TOLERANCE_S, _ABANDONMENT_TOLERANCE, _DAY_COUNT_TOLERANCE = 0.12, 10.0, 0.02, 0.03
 """By how much two readings differ in a mean, in shares who gave up and in days, if one of them is wrong."""
-_LOOKED_AT = 20_000
-_TOLD_BY = {"started": ("started", "called", "wait"), "ended": ("ended", "service", "total")}
+_SAMPLE_ROWS = 20_000
+_SOURCE_COLUMNS = {"started": ("started", "called", "wait"), "ended": ("ended", "service", "total")}
 """Columns that tell when services began and ended, the likeliest first."""
-_WRITTEN = marked("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
+_SUMMARY_TEMPLATE = marked("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
 
 
 @dataclass(frozen=True)
-class Measures:
+class LogSummary:
     """What a map is made of: mean wait and service in seconds, share who gave up, and days."""
 
     wait_s: float
     service_s: float
-    gave_up: float
+    abandonment_rate: float
     days: float
 
     @classmethod
-    def of(cls, tickets: pl.DataFrame) -> Measures:
+    def from_tickets(cls, tickets: pl.DataFrame) -> LogSummary:
         """Measures of a log's tickets; NaN where a log tells no lengths."""
         served = tickets.filter("served")
         wait_s, service_s = served.select(pl.col("wait_s", "service_s").mean().fill_null(math.nan)).row(0)
         return cls(wait_s, service_s, 1 - served.height / tickets.height, tickets["date"].n_unique())
 
-    def contradict(self, other: Measures) -> bool:
+    def contradicts(self, other: LogSummary) -> bool:
         """Whether no branch has both."""
         means = ((self.wait_s, other.wait_s), (self.service_s, other.service_s))
         return (
-            any(abs(one - two) > max(_APART * min(one, two), _APART_S) for one, two in means)
-            or abs(self.gave_up - other.gave_up) > _GAVE_UP_APART
-            or abs(self.days - other.days) > max(_DAYS_APART * self.days, 0.5)
+            any(
+                abs(one - two) > max(_MEAN_TOLERANCE * min(one, two), _MEAN_TOLERANCE_S) for one, two in means
+            )
+            or abs(self.abandonment_rate - other.abandonment_rate) > _ABANDONMENT_TOLERANCE
+            or abs(self.days - other.days) > max(_DAY_COUNT_TOLERANCE * self.days, 0.5)
         )
 
 
 @dataclass(frozen=True)
-class Doubt:
+class ColumnAmbiguity:
     """Another meaning that the columns of a log may have."""
 
     # taken, rather: how they were read, and how the numbers would read them, a sentence each
@@ -371,10 +377,10 @@ class Doubt:
     def question(self) -> OpenQuestion:
         """The same as a question, for somebody who can answer it."""
         problem = Problem(self.file, 0, 0, "", "which meaning of the columns is right?")
-        return KeptQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
+        return ColumnQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
 
 
-class KeptQuestion(OpenQuestion):
+class ColumnQuestion(OpenQuestion):
     """A question whose answer is kept in a folder of records; ``sentences`` say what each answer means."""
 
     def __init__(
@@ -388,53 +394,55 @@ class KeptQuestion(OpenQuestion):
         self.sentences, self.folder = sentences, folder
 
 
-def doubt_about(
-    read: CleanRows, tickets: pl.DataFrame, again: Callable[[Mapping[str, str]], pl.DataFrame]
-) -> Doubt | None:
+def find_column_ambiguity(
+    read: CleanRows, tickets: pl.DataFrame, reread: Callable[[Mapping[str, str]], pl.DataFrame]
+) -> ColumnAmbiguity | None:
     """Compare how a log was read with what its numbers say; None where they agree, or do not tell.
 
     Parameters
     ----------
     tickets : as they were read.
-    again : reads them with other columns, by their meaning.
+    reread : reads them with other columns, by their meaning.
     """
     if read.joined or tickets.is_empty():
         return None
     number = int(read.rows["file"].mode()[0])
-    second = read_by_numbers(read.sources.tables[number].cells.head(_LOOKED_AT))
+    inferred = read_by_numbers(read.sources.tables[number].cells.head(_SAMPLE_ROWS))
     names = read.sources.columns[number]
-    if second is None or not second.is_sure or second.agrees_with(names):
+    if inferred is None or not inferred.is_sure or inferred.agrees_with(names):
         return None
     # Waits end at the call where a log has calls, too.
     columns = {
         "called" if key == "started" and "called" in names else key: name
-        for key, name in second.columns.items()
+        for key, name in inferred.columns.items()
     }
-    taken, rather = Measures.of(tickets), Measures.of(again(columns))
-    if not taken.contradict(rather):
+    current, alternative = LogSummary.from_tickets(tickets), LogSummary.from_tickets(reread(columns))
+    if not current.contradicts(alternative):
         return None
     names = {key: name for key, name in names.items() if key in (*TIMES, "called")}
     answers = tuple(
         tuple(part for key, name in of.items() for part in ("--column", f"{key}={name}"))
         for of in (names, columns)
     )
-    return Doubt(
-        _said(names, taken),
-        _said(columns, rather),
+    return ColumnAmbiguity(
+        _describe_reading(names, current),
+        _describe_reading(columns, alternative),
         answers if set(answers[0]) != set(answers[1]) else (),
         read.sources.files[number].shown,
         read.sources.files[number].path.parent,
     )
 
 
-def _said(columns: Mapping[str, str], measures: Measures) -> str:
+def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
     """A reading in a sentence."""
     listed = in_a_row([f"{key} = {name}" for key, name in columns.items()])
-    wait_min, service_min = measures.wait_s / 60, measures.service_s / 60
-    return filled(_WRITTEN, listed, wait_min, service_min, measures.gave_up, measures.days)
+    wait_min, service_min = summary.wait_s / 60, summary.service_s / 60
+    return filled(_SUMMARY_TEMPLATE, listed, wait_min, service_min, summary.abandonment_rate, summary.days)
 
 
-def refuse_lost_rows(read: CleanRows, findings: Sequence[Finding], doubt: Doubt | None) -> None:
+def check_unusable_rows(
+    read: CleanRows, findings: Sequence[Finding], ambiguity: ColumnAmbiguity | None
+) -> None:
     """Refuse a reading whose numbers contradict it in a third of the rows: a column means something else.
 
     Raises
@@ -444,15 +452,17 @@ def refuse_lost_rows(read: CleanRows, findings: Sequence[Finding], doubt: Doubt 
     """
     rows = read.rows.height
     for finding in findings:
-        if not finding.column or finding.rows <= _MOST_LOST * rows or rows < _FEWEST:
+        if not finding.column or finding.rows <= _MAX_UNUSABLE_SHARE * rows or rows < _MIN_ROWS:
             continue
-        meanings = _TOLD_BY.get(finding.column, (finding.column,))
+        meanings = _SOURCE_COLUMNS.get(finding.column, (finding.column,))
         name = next((of[key] for of in read.sources.columns for key in meanings if key in of), "")
         problem = filled(
             "{:,} of {:,} rows contradict this column: {}", finding.rows, rows, filled(finding.rule)
         )
         hint = filled("say which column it is: --column {}=NAME; if it is this one, name it", finding.column)
         problems = [Problem(read.sources.files[0].shown, 0, 0, finding.column, problem, name, hint)]
-        if doubt is None or not doubt.answers:
+        if ambiguity is None or not ambiguity.answers:
             raise InputError(problems)
-        raise KeptQuestion(problems, doubt.answers[::-1], (doubt.rather, doubt.taken), doubt.folder)
+        raise ColumnQuestion(
+            problems, ambiguity.answers[::-1], (ambiguity.rather, ambiguity.taken), ambiguity.folder
+        )

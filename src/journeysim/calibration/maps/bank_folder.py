@@ -24,26 +24,26 @@ from journeysim.journey import PositiveDuration, StrictModel, convert_validation
 from journeysim.language import filled, in_a_row, marked
 from journeysim.tables import OWN_NAMES, branch_key
 
-RECORDS, MADE, SETTINGS = "records", "made", "bank.yaml"
-_OWN_FILES = (SETTINGS, OWN_NAMES, "behaviour.yaml")
+RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
+_RESERVED_FILES = (SETTINGS_FILE, OWN_NAMES, "behaviour.yaml")
 """YAML files in a bank's folder that the program reads or writes; in lower case, as branch keys are."""
 _WINDOWS_DEVICE = re.compile(r"con|prn|aux|nul|(com|lpt)[0-9¹²³]")
 """Names that Windows reserves for devices, with any extension."""
-_LONGEST_STEM_BYTES = 120
+_MAX_STEM_BYTES = 120
 """File systems allow 255 bytes, and the program's own files add suffixes to the stem."""
 
 
-def is_bank(folder: Path) -> bool:
+def is_bank_folder(folder: Path) -> bool:
     """Whether a folder is that of a bank."""
-    return (folder / RECORDS).is_dir()
+    return (folder / RECORDS_DIR).is_dir()
 
 
-def folder_for(path: Path) -> Path:
+def get_generated_folder(path: Path) -> Path:
     """Where the program keeps its own files of a map: beside it, in a bank's folder apart."""
-    return path.parent / MADE if is_bank(path.parent) else path.parent
+    return path.parent / GENERATED_DIR if is_bank_folder(path.parent) else path.parent
 
 
-def map_of(bank: Path, branch: str) -> Path:
+def get_map_path(bank: Path, branch: str) -> Path:
     """Return the path of a branch's map, which is none of the program's own files on any system.
 
     A name that cannot be used as it is gets a suffix after two hyphens, which `branch_key` never produces.
@@ -51,17 +51,17 @@ def map_of(bank: Path, branch: str) -> Path:
     """
     key = branch_key(branch)
     plain = bank / f"{key}.yaml"
-    if len(key.encode()) > _LONGEST_STEM_BYTES:
-        start = key.encode()[:_LONGEST_STEM_BYTES].decode(errors="ignore").rstrip("-")
+    if len(key.encode()) > _MAX_STEM_BYTES:
+        start = key.encode()[:_MAX_STEM_BYTES].decode(errors="ignore").rstrip("-")
         safe = f"{start}--{zlib.crc32(key.encode()):08x}"
-    elif not key or plain.name in _OWN_FILES or _WINDOWS_DEVICE.fullmatch(key):
+    elif not key or plain.name in _RESERVED_FILES or _WINDOWS_DEVICE.fullmatch(key):
         safe = f"{key or 'unnamed'}--branch"
     else:
         return plain
-    return plain if _holds_map(plain) else bank / f"{safe}.yaml"
+    return plain if _is_map_file(plain) else bank / f"{safe}.yaml"
 
 
-def _holds_map(path: Path) -> bool:
+def _is_map_file(path: Path) -> bool:
     """Return whether a file is a journey map, valid or not."""
     try:
         return path.is_file() and re.search(rb"(?m)^touchpoints *:", path.read_bytes()) is not None
@@ -69,7 +69,7 @@ def _holds_map(path: Path) -> bool:
         return False
 
 
-def exports_in(bank: Path) -> list[Path]:
+def list_exports(bank: Path) -> list[Path]:
     """Files in the records of a bank, at any depth.
 
     Raises
@@ -77,11 +77,11 @@ def exports_in(bank: Path) -> list[Path]:
     InputError
         There are none.
     """
-    found = sorted((bank / RECORDS).rglob("*"))
-    files = [path for path in found if path.is_file() and path.name[0] not in ".~" and path.name != OWN_NAMES]
+    paths = sorted((bank / RECORDS_DIR).rglob("*"))
+    files = [path for path in paths if path.is_file() and path.name[0] not in ".~" and path.name != OWN_NAMES]
     if not files:
         hint = "put the exports of the ticket machines or the phone system there"
-        raise InputError.at(str(bank / RECORDS), "records are required", filled("an empty folder"), hint)
+        raise InputError.at(str(bank / RECORDS_DIR), "records are required", filled("an empty folder"), hint)
     return files
 
 
@@ -108,7 +108,7 @@ class BankSettings(StrictModel):
     )
 
 
-def settings_of(bank: Path) -> BankSettings:
+def load_bank_settings(bank: Path) -> BankSettings:
     """What ``bank.yaml`` says.
 
     Raises
@@ -116,8 +116,8 @@ def settings_of(bank: Path) -> BankSettings:
     InputError
         It is wrong.
     """
-    path = bank / SETTINGS
-    if not path.is_file() or not path.read_bytes().strip() or _holds_map(path):
+    path = bank / SETTINGS_FILE
+    if not path.is_file() or not path.read_bytes().strip() or _is_map_file(path):
         return BankSettings()
     document = read_document(path)
     try:
@@ -126,22 +126,22 @@ def settings_of(bank: Path) -> BankSettings:
         raise InputError(convert_validation_error(error, document, BankSettings)) from None
 
 
-def unknown_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
+def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
     """Wages of staff groups that no map has, with those that some have, by file."""
-    unknown = [name for name in settings_of(bank).wages if name not in groups]
+    unknown = [name for name in load_bank_settings(bank).wages if name not in groups]
     text = marked("no map has the staff group {} that has a wage there; they have {}")
-    return {SETTINGS: filled(text, unknown[0], in_a_row(sorted(groups)))} if unknown and groups else {}
+    return {SETTINGS_FILE: filled(text, unknown[0], in_a_row(sorted(groups)))} if unknown and groups else {}
 
 
-def left_over(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
+def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
     """Maps that were made before anybody said that the branch had moved, with what to do, by file."""
-    now = {map_of(bank, new): map_of(bank, old) for new, old in former.items()}
+    replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
     text = marked("the branch now has the map {}: copy there what you typed here, then delete this one")
-    return {path.name: filled(text, other.name) for path, other in now.items() if path.is_file()}
+    return {path.name: filled(text, other.name) for path, other in replacements.items() if path.is_file()}
 
 
 @contextlib.contextmanager
-def alone_in(bank: Path) -> Iterator[None]:
+def lock_bank_folder(bank: Path) -> Iterator[None]:
     """Keep others from making the maps of a bank meanwhile.
 
     Raises
@@ -149,31 +149,33 @@ def alone_in(bank: Path) -> Iterator[None]:
     InputError
         Somebody else is at it.
     """
-    make_folder(bank / MADE)
+    make_folder(bank / GENERATED_DIR)
     # Earlier versions left a file "in-use" behind, which means nothing.
-    at_work, by = bank / MADE / "at-work", bank / MADE / "at-work-by.txt"
-    lock = SoftFileLock(at_work, timeout=0)
+    lock_path, owner_path = bank / GENERATED_DIR / "at-work", bank / GENERATED_DIR / "at-work-by.txt"
+    lock = SoftFileLock(lock_path, timeout=0)
     try:
         lock.acquire()
     except Timeout:
-        who = filled("somebody else")
+        owner = filled("somebody else")
         with contextlib.suppress(OSError):
-            who = by.read_text(encoding="utf-8").strip() or who
-        problem = filled("{} is renewing these maps right now, so nothing was changed", who)
-        hint = filled("try again in a few minutes; if nobody is working on them any more, delete {}", at_work)
+            owner = owner_path.read_text(encoding="utf-8").strip() or owner
+        problem = filled("{} is renewing these maps right now, so nothing was changed", owner)
+        hint = filled(
+            "try again in a few minutes; if nobody is working on them any more, delete {}", lock_path
+        )
         raise InputError.at(str(bank), problem, "", hint) from None
     except OSError as error:
-        raise cannot_write(at_work, error) from error
+        raise cannot_write(lock_path, error) from error
     try:
-        write_whole(by, _who_and_where().encode(errors="replace"))
+        write_whole(owner_path, _describe_lock_owner().encode(errors="replace"))
         yield
     finally:
         with contextlib.suppress(OSError):
-            by.unlink()
+            owner_path.unlink()
         lock.release()
 
 
-def _who_and_where() -> str:
+def _describe_lock_owner() -> str:
     """Who runs the program, and on which machine."""
     try:
         user = getpass.getuser()

@@ -26,56 +26,56 @@ from journeysim.language import (
     written_language,
 )
 
-_PLAIN = re.compile(r"[^\W\d_]([\w -]*\w)?")
-LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_PLAIN_KEY = re.compile(r"[^\W\d_]([\w -]*\w)?")
+YAML_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 @dataclass(frozen=True)
-class Entry:
+class MapEntry:
     """A key of a map with all that is written at it."""
 
-    written: str = ""  # the key as the text has it
+    key_text: str = ""  # the key as the text has it
     above: Sequence[str] = ()  # lines of comments before it, indented as from the key
     value: str = ""  # text beside the key; empty where a block follows
     comment: str = ""  # at the end of the line, with the spaces before it
     below: Sequence[str] = ()  # further lines of the value, indented as from the key
     data: Any = ""  # the value, whose scalars are texts; only of what was read
     # of a mapping with a key a line. One in braces is a single value.
-    entries: Mapping[str, Entry] = field(default_factory=dict)
+    entries: Mapping[str, MapEntry] = field(default_factory=dict)
     end: Sequence[str] = ()  # comments behind the entries, indented as these are; only of what is written
 
-    def lines(self, indent: str = "") -> Iterator[str]:
+    def format_lines(self, indent: str = "") -> Iterator[str]:
         """Its text."""
         value = f" {self.value}" if self.value else ""
-        own = [*self.above, f"{self.written}:{value}{self.comment}", *self.below]
+        own = [*self.above, f"{self.key_text}:{value}{self.comment}", *self.below]
         yield from (f"{indent}{line}" if line else "" for line in own)
         for entry in self.entries.values():
-            yield from entry.lines(f"{indent}  ")
+            yield from entry.format_lines(f"{indent}  ")
         yield from (f"{indent}  {line}" for line in self.end)
 
 
-def read_entries(text: str) -> Entry:
+def parse_entries(text: str) -> MapEntry:
     """A map by its keys, from text that was read strictly before; ``below`` are the comments at its end."""
     lines = text.splitlines()
-    root: Any = yaml.compose(text, Loader=LOADER)
-    entries, end = _entries(root, lines, -1)
-    return Entry(entries=entries, data=data_of(root), below=lines[end + 1 :])
+    root: Any = yaml.compose(text, Loader=YAML_LOADER)
+    entries, end = _parse_mapping(root, lines, -1)
+    return MapEntry(entries=entries, data=node_to_data(root), below=lines[end + 1 :])
 
 
-def _entries(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[dict[str, Entry], int]:
+def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[dict[str, MapEntry], int]:
     """Entries of a mapping with a key a line, and the line on which they end; ``end``: of what is before."""
     entries = {}
     for key, value in node.value:
         at, column = key.start_mark.line, key.start_mark.column
-        above = [_from_column(line, column) for line in lines[end + 1 : at]]
-        entry = Entry(lines[at][column : key.end_mark.column], above, data=data_of(value))
+        above = [_dedent(line, column) for line in lines[end + 1 : at]]
+        entry = MapEntry(lines[at][column : key.end_mark.column], above, data=node_to_data(value))
         rest = lines[at][key.end_mark.column :].partition(":")[2].rstrip()
         if isinstance(value, yaml.MappingNode) and not value.flow_style:
-            inner, end = _entries(value, lines, at)
+            inner, end = _parse_mapping(value, lines, at)
             entries[key.value] = replace(entry, comment=rest, entries=inner)
             continue
-        end, last_column = _end(value)
-        below = [_from_column(line, column) for line in lines[at + 1 : end + 1]]
+        end, last_column = _find_node_end(value)
+        below = [_dedent(line, column) for line in lines[at + 1 : end + 1]]
         if value.start_mark.line > at:
             entries[key.value] = replace(entry, comment=rest, below=below)
         elif below:
@@ -86,60 +86,60 @@ def _entries(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[di
     return entries, end
 
 
-def _from_column(line: str, column: int) -> str:
+def _dedent(line: str, column: int) -> str:
     """A line without the indentation of its key."""
     return line[:column].lstrip() + line[column:].rstrip()
 
 
-def _end(node: Any) -> tuple[int, int]:
+def _find_node_end(node: Any) -> tuple[int, int]:
     """Line and column at which a value ends; the end mark of a block comes after the comments behind it."""
     if isinstance(node, yaml.ScalarNode) and node.style in ("|", ">"):
         return max(node.end_mark.line - 1, node.start_mark.line), 0
     if isinstance(node, yaml.ScalarNode) or node.flow_style or not node.value:
         return node.end_mark.line, node.end_mark.column
     last = node.value[-1]
-    return _end(last[1] if isinstance(last, tuple) else last)
+    return _find_node_end(last[1] if isinstance(last, tuple) else last)
 
 
-def data_of(node: yaml.Node) -> Any:
+def node_to_data(node: yaml.Node) -> Any:
     """Plain data of a part of a map; its scalars are texts."""
     if isinstance(node, yaml.MappingNode):
-        return {key.value: data_of(value) for key, value in node.value}
-    return [data_of(item) for item in node.value] if isinstance(node, yaml.SequenceNode) else node.value
+        return {key.value: node_to_data(value) for key, value in node.value}
+    return [node_to_data(item) for item in node.value] if isinstance(node, yaml.SequenceNode) else node.value
 
 
-def entry(
+def make_entry(
     key: str,
     value: str = "",
-    aside: str = "",
-    entries: Iterable[Entry] = (),
+    note: str = "",
+    entries: Iterable[MapEntry] = (),
     *,
     above: Sequence[str] = (),
     below: Sequence[str] = (),
     end: Sequence[str] = (),
-) -> Entry:
-    """A key to be written, with a comment ``aside`` on its line; see `Entry`."""
-    comment = f"    # {aside}" if aside else ""
-    return Entry(
-        key, above, value, comment, below, entries={inner.written: inner for inner in entries}, end=end
+) -> MapEntry:
+    """A key to be written, with a comment ``note`` on its line; see `MapEntry`."""
+    comment = f"    # {note}" if note else ""
+    return MapEntry(
+        key, above, value, comment, below, entries={inner.key_text: inner for inner in entries}, end=end
     )
 
 
-def map_text(entries: Iterable[Entry], end: Iterable[str] = ()) -> str:
+def format_map(entries: Iterable[MapEntry], end: Iterable[str] = ()) -> str:
     """Text of a map with these entries, and comments at its end."""
-    return "\n".join([*(line for one in entries for line in one.lines()), *end, ""])
+    return "\n".join([*(line for one in entries for line in one.format_lines()), *end, ""])
 
 
 # -- names -----------------------------------------------------------------------------------------------
 
-Names = Mapping[str, Mapping[str, str]]
+NameChanges = Mapping[str, Mapping[str, str]]
 """New names by old ones, for sections of a map."""
-_Both = tuple[Mapping[str, Any], Mapping[str, Any]]
+_SectionPair = tuple[Mapping[str, Any], Mapping[str, Any]]
 """A section of the new map, and of the one before."""
 
-NAMED = ("queues", "segments", "touchpoints", "needs", "staff")
+NAMED_SECTIONS = ("queues", "segments", "touchpoints", "needs", "staff")
 """Sections whose keys are names; those to which others refer come first."""
-_SECTIONS = {
+_SECTION_BY_COLUMN = {
     "need": "needs",
     "segment": "segments",
     "place": "touchpoints",
@@ -147,8 +147,8 @@ _SECTIONS = {
     "group": "staff",
 }
 """Columns of steps that hold names, and the section of a map that has them."""
-_NAMES: dict[tuple[str, ...], str] = {
-    **{(section,): section for section in NAMED},
+_SECTION_BY_PATH: dict[tuple[str, ...], str] = {
+    **{(section,): section for section in NAMED_SECTIONS},
     ("recorded", "staff"): "staff",
     ("from_log", "service"): "touchpoints",
     ("by_need",): "needs",
@@ -166,78 +166,78 @@ _NAMES: dict[tuple[str, ...], str] = {
 """Ends of paths at which names stand, as keys or values, and the section that has them."""
 
 
-def renamed(text: str, names: Names) -> str:
+def rename_in_map(text: str, names: NameChanges) -> str:
     """A map in which things are called otherwise, wherever it names them."""
     if not any(names.values()):
         return text
-    root = yaml.compose(text, Loader=LOADER)
+    root = yaml.compose(text, Loader=YAML_LOADER)
     assert root is not None
-    for node, section in sorted(names_in(root), key=lambda named: -named[0].start_mark.index):
+    for node, section in sorted(find_name_nodes(root), key=lambda named: -named[0].start_mark.index):
         if name := names.get(section, {}).get(node.value):
-            text = text[: node.start_mark.index] + as_key(name) + text[node.end_mark.index :]
+            text = text[: node.start_mark.index] + format_yaml_key(name) + text[node.end_mark.index :]
     return text
 
 
-def as_key(name: str) -> str:
+def format_yaml_key(name: str) -> str:
     """A name as YAML reads it back."""
-    is_plain = _PLAIN.fullmatch(name) and name.lower() not in ("true", "false", "null")
+    is_plain = _PLAIN_KEY.fullmatch(name) and name.lower() not in ("true", "false", "null")
     return name if is_plain else json.dumps(name, ensure_ascii=False)
 
 
-def names_in(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
+def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
     """Names in a map, each with the section that has it."""
-    section = _NAMES.get(path[-2:]) or _NAMES.get(path[-1:])
+    section = _SECTION_BY_PATH.get(path[-2:]) or _SECTION_BY_PATH.get(path[-1:])
     if isinstance(node, yaml.MappingNode):
         for key, value in node.value:
             if section:
                 yield key, section
-            yield from names_in(value, (*path, key.value))
+            yield from find_name_nodes(value, (*path, key.value))
     elif isinstance(node, yaml.SequenceNode):
         for item in node.value:
-            yield from names_in(item, path)
+            yield from find_name_nodes(item, path)
     elif isinstance(node, yaml.ScalarNode) and section:
         yield node, section
 
 
-def section_of(text: str, name: str) -> dict[str, Any]:
+def parse_section(text: str, name: str) -> dict[str, Any]:
     """A section of a map, such as ``needs``; empty where it has none."""
-    root = yaml.compose(text, Loader=LOADER)
+    root = yaml.compose(text, Loader=YAML_LOADER)
     assert root is not None
-    section = data_of(root).get(name)
+    section = node_to_data(root).get(name)
     return section if isinstance(section, dict) else {}
 
 
-def names_before(before: str, now: str) -> Names:
+def match_previous_names(before: str, now: str) -> NameChanges:
     """What a map before called the places, lines and groups of a new one.
 
     A fit names them after the need that is commonest, which may be another one every month.
     """
     needs, places, lines, groups = (
-        (section_of(now, name), section_of(before, name))
+        (parse_section(now, name), parse_section(before, name))
         for name in ("needs", "touchpoints", "queues", "staff")
     )
 
-    def of_both(section: _Both, key: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    def pair_values(section: _SectionPair, key: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
         new, old = section
         for name in new:
-            if (called := names.get(name, name)) in old:
-                yield new[name].get(key), old[called].get(key)
+            if (mapped_name := names.get(name, name)) in old:
+                yield new[name].get(key), old[mapped_name].get(key)
 
-    place_names = _other_names(of_both(needs, "start", {}), places)
-    line_names = _other_names(of_both(places, "queue", place_names), lines)
-    group_names = _other_names(
+    place_names = _match_names(pair_values(needs, "start", {}), places)
+    line_names = _match_names(pair_values(places, "queue", place_names), lines)
+    group_names = _match_names(
         (
             (group, old)
             for group, new in groups[0].items()
             for old, was in groups[1].items()
-            if {line_names.get(line, line) for line in lines_of(new)} == {*lines_of(was)}
+            if {line_names.get(line, line) for line in get_served_lines(new)} == {*get_served_lines(was)}
         ),
         groups,
     )
     return {"touchpoints": place_names, "queues": line_names, "staff": group_names}
 
 
-def _other_names(pairs: Iterable[tuple[str, str]], section: _Both) -> dict[str, str]:
+def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dict[str, str]:
     """Old names by new ones, of what has only the one now and had only the other before."""
     result: dict[str, str] = {}
     now, before = section
@@ -248,54 +248,54 @@ def _other_names(pairs: Iterable[tuple[str, str]], section: _Both) -> dict[str, 
     return result
 
 
-def names_by_people(written: str, typed: str) -> Names:
+def detect_user_renames(generated: str, edited: str) -> NameChanges:
     """Names that people gave to what the program had written, by its own."""
     names: dict[str, dict[str, str]] = {}
-    for section in NAMED:
-        of_section = _renamed_by_people(section_of(written, section), section_of(typed, section))
-        if of_section:
-            names[section] = of_section
-            written = renamed(written, {section: of_section})
+    for section in NAMED_SECTIONS:
+        renames = _detect_section_renames(parse_section(generated, section), parse_section(edited, section))
+        if renames:
+            names[section] = renames
+            generated = rename_in_map(generated, {section: renames})
     return names
 
 
-def in_words_of_map(rows: pl.DataFrame, names: Names) -> pl.DataFrame:
+def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
     """Records with the names that a map has for what is in them."""
     return rows.with_columns(
         pl.col(column).replace(dict(names[section]))
-        for column, section in _SECTIONS.items()
+        for column, section in _SECTION_BY_COLUMN.items()
         if column in rows.columns and names.get(section)
     )
 
 
-def _renamed_by_people(written: Mapping[str, Any], typed: Mapping[str, Any]) -> dict[str, str]:
+def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, Any]) -> dict[str, str]:
     """New names in the place of old ones, with much the same under them."""
-    old, new = list(written), list(typed)
+    old, new = list(generated), list(edited)
     return {
         before: after
         for what, i, j, k, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
         if what == "replace" and j - i == end - k
         for before, after in zip(old[i:j], new[k:end], strict=True)
-        if before not in new and after not in old and are_alike(written[before], typed[after])
+        if before not in new and after not in old and is_similar(generated[before], edited[after])
     }
 
 
-def are_alike(one: Any, other: Any) -> bool:
+def is_similar(one: Any, other: Any) -> bool:
     """Whether half of the values are the same."""
-    values, others = Counter(scalars(one)), Counter(scalars(other))
+    values, others = Counter(iter_scalars(one)), Counter(iter_scalars(other))
     return 2 * (values & others).total() >= values.total()
 
 
-def scalars(data: Any) -> Iterator[str]:
+def iter_scalars(data: Any) -> Iterator[str]:
     """All single values in plain data."""
     if isinstance(data, dict | list):
         for inner in data.values() if isinstance(data, dict) else data:
-            yield from scalars(inner)
+            yield from iter_scalars(inner)
     else:
         yield data
 
 
-def lines_of(group: Mapping[str, Any]) -> Sequence[str]:
+def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
     """Lines that a staff group of a map serves."""
     lines = group.get("serves", ())
     return [lines] if isinstance(lines, str) else lines
@@ -304,81 +304,94 @@ def lines_of(group: Mapping[str, Any]) -> Sequence[str]:
 # -- names of our own ------------------------------------------------------------------------------------
 
 T = TypeVar("T")
-_WHOLE = (
+_GENERATED_NAMES = (
     marked("customer"), marked("any"), marked("Other"), marked("line"), marked("counter"), marked("entry"),
     marked("people"), marked("all lines"), marked("general"),
 )  # fmt: skip
 """Names of segments, needs, lines, touchpoints and groups that no record has."""
-_ENDINGS = {" line": marked("{} line"), " counters": marked("{} counters")}
-_SLOWER = marked("slower {}")
+_SUFFIX_TEMPLATES = {" line": marked("{} line"), " counters": marked("{} counters")}
+_SLOWER_TEMPLATE = marked("slower {}")
 
 
-def language_of(log: Log, earlier: Path) -> Language:
+def detect_map_language(log: Log, existing_map: Path) -> Language:
     """Language of a map to be made of a log: that of the map in its place, else that of the records."""
-    held = [name for name in ("need", "place") if name in log.tickets.columns]
-    names = [name for column in held for name in log.tickets[column].unique() if name not in (None, *_WHOLE)]
-    return language_by_names(earlier, names, log.names)
+    columns = [name for name in ("need", "place") if name in log.tickets.columns]
+    names = [
+        name
+        for column in columns
+        for name in log.tickets[column].unique()
+        if name not in (None, *_GENERATED_NAMES)
+    ]
+    return detect_language_from_names(existing_map, names, log.names)
 
 
-def language_by_names(earlier: Path, *names: Sequence[str]) -> Language:
+def detect_language_from_names(existing_map: Path, *names: Sequence[str]) -> Language:
     """Language of the map in the place of a new one, else that of names in the records."""
-    if not earlier.is_file():
+    if not existing_map.is_file():
         return language_of_records(*names)
-    return "zh" if written_language(earlier.read_text(encoding="utf-8", errors="replace")) == "zh" else "en"
+    return (
+        "zh" if written_language(existing_map.read_text(encoding="utf-8", errors="replace")) == "zh" else "en"
+    )
 
 
-_OF_CALLS = re.compile(
+_CALL_CENTRE_WORDS = re.compile(
     r"(?i)\b(ringing|ring time|talk time|talking|billsec|hang ?up|hung up|ivr|acd|csq|acw|caller)\b"
     "|振铃|通话|接通|接听|来电|呼入|挂断|坐席|座席|话后|话务"
 )
 """What stands in names of columns and files of a call centre alone."""
 
 
-def in_words_for(log: Log, language: Language) -> Language:
+def choose_channel_wording(log: Log, language: Language) -> Language:
     """A language in the words for how those in a log waited: on the phone, or with a ticket."""
-    spoken = LanguageOfMap(language)
-    spoken.waiting = "phone" if any(map(_OF_CALLS.search, log.names)) else "ticket"
-    return cast(Language, spoken)
+    variant = LanguageOfMap(language)
+    variant.waiting = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
+    return cast(Language, variant)
 
 
-def named_in(language: Language, fit: BranchFit) -> BranchFit:
+def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
     """The same with names of its own in another language; those of the records stay."""
     if language == "en":
         return fit
     _ = translations(language).gettext
 
-    def translated(name: str) -> str:
-        if name in _WHOLE:
+    def translate_name(name: str) -> str:
+        if name in _GENERATED_NAMES:
             return _(name)
-        for ending, sentence in _ENDINGS.items():
+        for ending, sentence in _SUFFIX_TEMPLATES.items():
             if name.endswith(ending):
-                return _(sentence).format(translated(name.removesuffix(ending)))
+                return _(sentence).format(translate_name(name.removesuffix(ending)))
         return name
 
-    def group_name(group: str) -> str:
+    def translate_group(group: str) -> str:
         if group in fit.time_factor:
-            return _(_SLOWER).format(group_name(group.removeprefix("slower ")))
-        return functools.reduce(_("{} and {}").format, map(translated, group.split(" and ")))
+            return _(_SLOWER_TEMPLATE).format(translate_group(group.removeprefix("slower ")))
+        return functools.reduce(_("{} and {}").format, map(translate_name, group.split(" and ")))
 
-    groups = {group: group_name(group) for group in fit.groups}
+    groups = {group: translate_group(group) for group in fit.groups}
     names = {*fit.segments, *fit.start, *fit.places, *fit.lines}
-    return _renamed(fit, {name: translated(name) for name in names} | groups)
+    return _rename_recursively(fit, {name: translate_name(name) for name in names} | groups)
 
 
-def _renamed(value: T, names: Mapping[str, str]) -> T:
+def _rename_recursively(value: T, names: Mapping[str, str]) -> T:
     """Anything with other names, at any depth."""
     changed: Any = value
     match changed:
         case str():
             changed = names.get(changed, changed)
         case dict():
-            changed = {_renamed(key, names): _renamed(inner, names) for key, inner in changed.items()}
+            changed = {
+                _rename_recursively(key, names): _rename_recursively(inner, names)
+                for key, inner in changed.items()
+            }
         case tuple() | frozenset():
-            changed = type(changed)(_renamed(inner, names) for inner in changed)
+            changed = type(changed)(_rename_recursively(inner, names) for inner in changed)
         case pl.DataFrame():
-            held = [name for name in _SECTIONS if name in changed.columns]
-            changed = changed.with_columns(pl.col(held).replace(names))
+            columns = [name for name in _SECTION_BY_COLUMN if name in changed.columns]
+            changed = changed.with_columns(pl.col(columns).replace(names))
         case _ if is_dataclass(changed) and not isinstance(changed, type):
-            inner = {field.name: _renamed(getattr(changed, field.name), names) for field in fields(changed)}
+            inner = {
+                field.name: _rename_recursively(getattr(changed, field.name), names)
+                for field in fields(changed)
+            }
             changed = replace(changed, **inner)
     return cast(T, changed)

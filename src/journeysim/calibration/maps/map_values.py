@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from journeysim.calibration.estimation.likelihoods import Fitted, Measured
+from journeysim.calibration.estimation.likelihoods import DistributionFit, IntervalEstimate
 from journeysim.calibration.estimation.presence import DAY_S
 from journeysim.language import _
 
@@ -16,12 +16,12 @@ def format_assumption(sentence: str) -> str:
     return f"{_('ASSUMED')}: {sentence}"
 
 
-def format_interval(measured: Measured, form: str) -> str:
+def format_interval(measured: IntervalEstimate, form: str) -> str:
     """Format a confidence interval, with ``form`` as the format specification of both ends."""
     return _("{} to {}").format(f"{measured.low:{form}}", f"{measured.high:{form}}")
 
 
-def format_intervals(fitted: Fitted) -> str:
+def format_intervals(fitted: DistributionFit) -> str:
     """Format the confidence intervals of a distribution's mean and shape."""
     mean = _("mean {} to {}").format(format_duration(fitted.mean_s.low), format_duration(fitted.mean_s.high))
     if fitted.shape is None:
@@ -37,7 +37,7 @@ def join_clauses(*clauses: str) -> str:
     return _("; ").join(clauses)
 
 
-def rounded_shares(shares: Sequence[float]) -> list[float]:
+def round_shares(shares: Sequence[float]) -> list[float]:
     """Shares with few decimals that still sum to 1: the largest takes what rounding left."""
     result = np.round(shares, 4)
     result[result.argmax()] += 1 - result.sum()
@@ -51,7 +51,7 @@ def format_duration(seconds: float) -> str:
     return f"{seconds / 60:.4g} min" if seconds < DAY_S else f"{seconds / DAY_S:.4g} days"
 
 
-def format_distribution(fitted: Fitted) -> str:
+def format_distribution(fitted: DistributionFit) -> str:
     """Format a distribution as a key with its value."""
     mean = format_duration(fitted.mean_s.value)
     if fitted.family == "constant":

@@ -14,41 +14,41 @@ from typing import Any
 
 import yaml
 
-from journeysim.calibration.maps.bank_folder import SETTINGS, folder_for
+from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder
 from journeysim.calibration.maps.map_entries import (
-    LOADER,
-    NAMED,
-    Entry,
-    Names,
-    are_alike,
-    as_key,
-    data_of,
-    lines_of,
-    map_text,
-    names_before,
-    names_by_people,
-    names_in,
-    read_entries,
-    renamed,
-    section_of,
+    NAMED_SECTIONS,
+    YAML_LOADER,
+    MapEntry,
+    NameChanges,
+    detect_user_renames,
+    find_name_nodes,
+    format_map,
+    format_yaml_key,
+    get_served_lines,
+    is_similar,
+    match_previous_names,
+    node_to_data,
+    parse_entries,
+    parse_section,
+    rename_in_map,
 )
-from journeysim.calibration.maps.map_values import rounded_shares
+from journeysim.calibration.maps.map_values import round_shares
 from journeysim.journey import get_nested, read_document
 
-_WHOLE = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
+_ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
 """Mappings whose keys go together: days that share a week, or a family with its numbers."""
-_ROSTER = ("count", "shifts")
+_ROSTER_KEYS = ("count", "shifts")
 """Keys of a staff group that say who is there."""
-_WAGE = "cost_per_hour"
+_WAGE_KEY = "cost_per_hour"
 """Key of a staff group that no records know."""
-_LONGEST = 60
+_MAX_VALUE_CHARS = 60
 """Characters of a value in an answer."""
-_NOBODY = ("count", "share")
+_ZEROED_KEYS = ("count", "share")
 """Of a group or need that the records no longer have, in which somebody typed something else."""
 
 
 @dataclass
-class Renewal:
+class MapMerge:
     """A map made again, and what became of its parts, by path."""
 
     text: str = ""  # of the map
@@ -65,59 +65,70 @@ class Renewal:
     names: dict[str, Mapping[str, str]] = field(default_factory=dict)
 
 
-def renewed_map(
-    written: str | None,
-    typed: str,
-    recorded: str,
+def merge_map(
+    base_text: str | None,
+    edited_text: str,
+    fitted_text: str,
     *,
-    new_needs: Mapping[str, str] | None = None,
+    renamed_needs: Mapping[str, str] | None = None,
     wages: Mapping[str, float] | None = None,
-) -> Renewal:
+) -> MapMerge:
     """Renew a map and keep what people typed into it.
 
     Parameters
     ----------
-    written : what the program wrote last; None: nobody knows. Then only what no fit writes is people's.
-    typed : the map as it is.
-    recorded : the map that follows from the records alone.
-    new_needs : see `Log.renamed`.
-    wages : see `with_wages`.
+    base_text : what the program wrote last; None: nobody knows. Then only what no fit writes is people's.
+    edited_text : the map as it is.
+    fitted_text : the map that follows from the records alone.
+    renamed_needs : see `Log.renamed`.
+    wages : see `add_wages`.
     """
-    typed = renamed(typed, {"needs": new_needs or {}})
-    written = None if written is None else renamed(written, {"needs": new_needs or {}})
-    renewal = Renewal(is_known=written is not None)
-    if written is None and not section_of(typed, "needs").keys() & section_of(recorded, "needs").keys():
+    edited_text = rename_in_map(edited_text, {"needs": renamed_needs or {}})
+    base_text = None if base_text is None else rename_in_map(base_text, {"needs": renamed_needs or {}})
+    merge = MapMerge(is_known=base_text is not None)
+    if (
+        base_text is None
+        and not parse_section(edited_text, "needs").keys() & parse_section(fitted_text, "needs").keys()
+    ):
         # A map of something else.
-        renewal.text = renewal.written = recorded
-        renewal.renewed = [*read_entries(typed).entries]
-        return renewal
-    before = names_before(written or typed, recorded)
-    renewal.written = renamed(recorded, before)
-    by_people = {} if written is None else names_by_people(written, typed)
-    renewal.written = with_wages(renewal.written, wages or {}, by_people.get("staff", {}))
-    renewal.kept = [f"{section}.{name}" for section in by_people for name in by_people[section].values()]
-    renewal.names = {
-        section: {**by_people.get(section, {})}
-        | {new: by_people.get(section, {}).get(old, old) for new, old in before.get(section, {}).items()}
-        for section in NAMED
+        merge.text = merge.written = fitted_text
+        merge.renewed = [*parse_entries(edited_text).entries]
+        return merge
+    before = match_previous_names(base_text or edited_text, fitted_text)
+    merge.written = rename_in_map(fitted_text, before)
+    user_renames = {} if base_text is None else detect_user_renames(base_text, edited_text)
+    merge.written = add_wages(merge.written, wages or {}, user_renames.get("staff", {}))
+    merge.kept = [f"{section}.{name}" for section in user_renames for name in user_renames[section].values()]
+    merge.names = {
+        section: {**user_renames.get(section, {})}
+        | {new: user_renames.get(section, {}).get(old, old) for new, old in before.get(section, {}).items()}
+        for section in NAMED_SECTIONS
     }
     # Somebody may have renamed a thing in its own section alone.
-    mine, now = (read_entries(renamed(text, by_people)) for text in (typed, renewal.written))
-    was = _as_if_written(mine, now) if written is None else read_entries(renamed(written, by_people))
-    was = _with_trust_of(mine, was)
-    mine = _with_own_comments(mine, was, frozenset((*_comment_lines(was), *_comment_lines(now))))
-    taken_out = was.data.get("needs", {}).keys() - mine.data.get("needs", {}).keys()
-    if taken_out:
-        now = _with_fewer_customers(_without_needs(now, frozenset(taken_out)), taken_out)
-    entries = _merged(was, mine, _with_one_roster(was, mine, now), (), renewal)
+    edited, fitted = (
+        parse_entries(rename_in_map(text, user_renames)) for text in (edited_text, merge.written)
+    )
+    base = (
+        _infer_merge_base(edited, fitted)
+        if base_text is None
+        else parse_entries(rename_in_map(base_text, user_renames))
+    )
+    base = _copy_trust(edited, base)
+    edited = _drop_generated_comments(
+        edited, base, frozenset((*_iter_comment_lines(base), *_iter_comment_lines(fitted)))
+    )
+    removed_needs = base.data.get("needs", {}).keys() - edited.data.get("needs", {}).keys()
+    if removed_needs:
+        fitted = _scale_down_arrivals(_drop_needs(fitted, frozenset(removed_needs)), removed_needs)
+    entries = _merge_mapping(base, edited, _keep_edited_rosters(base, edited, fitted), (), merge)
     for section in ("segments", "needs"):
         if section in entries:
-            entries[section] = _with_full_shares(entries[section], section, renewal.kept)
-    renewal.text = map_text(_with_all_named(entries, mine).values(), mine.below)
-    return renewal
+            entries[section] = _normalise_shares(entries[section], section, merge.kept)
+    merge.text = format_map(_restore_referenced(entries, edited).values(), edited.below)
+    return merge
 
 
-def with_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | None = None) -> str:
+def add_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | None = None) -> str:
     """A map with what people cost an hour in a whole bank.
 
     Parameters
@@ -127,190 +138,207 @@ def with_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] |
     """
     if not wages:
         return text
-    root, groups = read_entries(text), {}
+    root, groups = parse_entries(text), {}
     for name, group in root.entries["staff"].entries.items():
         wage = wages.get((names or {}).get(name, name), wages.get(name))
-        cost = {} if wage is None else {_WAGE: Entry(_WAGE, (), f"{wage:g}", f"    # {SETTINGS}")}
+        cost = (
+            {}
+            if wage is None
+            else {_WAGE_KEY: MapEntry(_WAGE_KEY, (), f"{wage:g}", f"    # {SETTINGS_FILE}")}
+        )
         groups[name] = replace(group, entries={**group.entries, **cost})
     staff = replace(root.entries["staff"], entries=groups)
-    return map_text({**root.entries, "staff": staff}.values(), root.below)
+    return format_map({**root.entries, "staff": staff}.values(), root.below)
 
 
-def _with_all_named(entries: dict[str, Entry], mine: Entry) -> dict[str, Entry]:
+def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[str, MapEntry]:
     """The same with what the records no longer have, where something that people typed needs it."""
-    root = yaml.compose(map_text(entries.values()), Loader=LOADER)
+    root = yaml.compose(format_map(entries.values()), Loader=YAML_LOADER)
     assert root is not None
-    needed = [(section, node.value) for node, section in names_in(root)]
-    served = {name for group in data_of(root).get("staff", {}).values() for name in lines_of(group)}
+    needed = [(section, node.value) for node, section in find_name_nodes(root)]
+    served = {
+        name for group in node_to_data(root).get("staff", {}).values() for name in get_served_lines(group)
+    }
     needed += [
         ("staff", name)
-        for name, group in mine.data.get("staff", {}).items()
-        if {*lines_of(group)} & (data_of(root).get("queues", {}).keys() - served)
+        for name, group in edited.data.get("staff", {}).items()
+        if {*get_served_lines(group)} & (node_to_data(root).get("queues", {}).keys() - served)
     ]
-    lacking = {
-        section: {name: _of_nobody(part := mine.entries[section].entries[name], part)}
+    missing = {
+        section: {name: _zero_obsolete_entry(part := edited.entries[section].entries[name], part)}
         for section, name in needed
         if section in entries and name not in entries[section].entries
-        if section in mine.entries and name in mine.entries[section].entries
+        if section in edited.entries and name in edited.entries[section].entries
     }
-    if not lacking:
+    if not missing:
         return entries
-    again = {
-        section: replace(own, entries={**own.entries, **lacking.get(section, {})})
+    restored = {
+        section: replace(own, entries={**own.entries, **missing.get(section, {})})
         for section, own in entries.items()
     }
-    return _with_all_named(again, mine)
+    return _restore_referenced(restored, edited)
 
 
-def _with_trust_of(mine: Entry, was: Entry) -> Entry:
+def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
     """What the program had written, if the trust in the map was its own whoever typed it."""
-    entries = {key: entry for key, entry in was.entries.items() if key != "trust"}
-    if "trust" in mine.entries:
-        above = was.entries.get("trust", Entry()).above
-        entries["trust"] = replace(mine.entries["trust"], above=above)
-    return replace(was, entries=entries)
+    entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
+    if "trust" in edited.entries:
+        above = base.entries.get("trust", MapEntry()).above
+        entries["trust"] = replace(edited.entries["trust"], above=above)
+    return replace(base, entries=entries)
 
 
-def beside(path: Path, what: str) -> Path:
+def get_companion_path(path: Path, suffix: str) -> Path:
     """Another map of the same branch, such as what the program wrote last (``fitted``)."""
-    return folder_for(path) / f"{path.stem}-{what}{path.suffix}"
+    return get_generated_folder(path) / f"{path.stem}-{suffix}{path.suffix}"
 
 
-def written_last(path: Path) -> str | None:
+def read_last_fitted_map(path: Path) -> str | None:
     """What the last fit wrote into a map; None where nobody knows.
 
     It lies beside the map, or beside the one of which this is a copy, as the data files do that both name.
     """
     if not path.is_file():
         return None
-    typed = path.read_text(encoding="utf-8-sig")
+    edited_text = path.read_text(encoding="utf-8-sig")
     log = get_nested(read_document(path).data, ("recorded", "arrivals", "from_log", "file"))
     of_original = path.parent / f"{str(log).removesuffix('-arrivals.csv')}-fitted{path.suffix}"
-    for file in (beside(path, "fitted"), of_original):
-        if file.is_file() and _is_last(written := file.read_text(encoding="utf-8"), typed):
+    for file in (get_companion_path(path, "fitted"), of_original):
+        if file.is_file() and _is_merge_base(written := file.read_text(encoding="utf-8"), edited_text):
             return written
     return None
 
 
-def names_in_map(path: Path, new_needs: Mapping[str, str]) -> Names:
-    """What a map calls otherwise than the records, by their names; ``new_needs``: see `Log.renamed`."""
+def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChanges:
+    """What a map calls otherwise than the records, by their names; ``renamed_needs``: see `Log.renamed`."""
     if not path.is_file():
         return {}
-    written, typed = written_last(path), path.read_text(encoding="utf-8-sig")
-    names = {} if written is None else names_by_people(written, typed)
-    needs, known = names.get("needs", {}), section_of(typed, "needs")
-    former = {new: name for old, new in new_needs.items() if (name := needs.get(old, old)) in known}
+    written, edited_text = read_last_fitted_map(path), path.read_text(encoding="utf-8-sig")
+    names = {} if written is None else detect_user_renames(written, edited_text)
+    needs, known = names.get("needs", {}), parse_section(edited_text, "needs")
+    former = {new: name for old, new in renamed_needs.items() if (name := needs.get(old, old)) in known}
     return {**names, "needs": {**needs, **former}}
 
 
-def _is_last(written: str, typed: str) -> bool:
+def _is_merge_base(base_text: str, edited_text: str) -> bool:
     """Whether a map comes from this text: half of its measured numbers are still there."""
-    measured = [entry.data for entry in _leaves(read_entries(written)) if _is_measured(entry)]
-    return are_alike(measured, read_entries(typed).data)
+    measured = [entry.data for entry in _iter_leaves(parse_entries(base_text)) if _is_measured(entry)]
+    return is_similar(measured, parse_entries(edited_text).data)
 
 
-def _leaves(entry: Entry) -> Iterator[Entry]:
+def _iter_leaves(entry: MapEntry) -> Iterator[MapEntry]:
     for inner in entry.entries.values():
-        yield from _leaves(inner) if inner.entries else (inner,)
+        yield from _iter_leaves(inner) if inner.entries else (inner,)
 
 
-def _is_measured(entry: Entry) -> bool:
+def _is_measured(entry: MapEntry) -> bool:
     """Whether a comment says from how many customers a value comes, or how sure it is."""
     return any(letter.isdigit() for letter in entry.comment)
 
 
-def _as_if_written(mine: Entry, now: Entry) -> Entry:
+def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
     """What the program had written, if all that a fit writes was its own."""
-    sections = {name: section.entries for name, section in mine.entries.items() if name in NAMED}
-    fitted = {
-        name: {key for key, entry in entries.items() if any(map(_is_measured, _leaves(entry)))}
+    sections = {name: section.entries for name, section in edited.entries.items() if name in NAMED_SECTIONS}
+    fitted_names = {
+        name: {key for key, entry in entries.items() if any(map(_is_measured, _iter_leaves(entry)))}
         for name, entries in sections.items()
     }
     places = sections.get("touchpoints", {})
-    lines = {places[key].data.get("queue") for key in fitted.get("touchpoints", ())}
-    fitted["queues"] = lines
-    fitted["staff"] = {
-        key for key, group in sections.get("staff", {}).items() if {*lines_of(group.data)} <= lines
+    lines = {places[key].data.get("queue") for key in fitted_names.get("touchpoints", ())}
+    fitted_names["queues"] = lines
+    fitted_names["staff"] = {
+        key for key, group in sections.get("staff", {}).items() if {*get_served_lines(group.data)} <= lines
     }
 
-    def shared(entry: Entry, other: Entry | None, path: tuple[str, ...]) -> Entry | None:
-        if other is None or path[-1:] == (_WAGE,):
-            return entry if len(path) == 2 and path[1] in fitted.get(path[0], ()) else None
-        if path and path[-1] in {*_WHOLE, "by_need", "by_segment"}:
+    def intersect(entry: MapEntry, other: MapEntry | None, path: tuple[str, ...]) -> MapEntry | None:
+        if other is None or path[-1:] == (_WAGE_KEY,):
+            return entry if len(path) == 2 and path[1] in fitted_names.get(path[0], ()) else None
+        if path and path[-1] in {*_ATOMIC_KEYS, "by_need", "by_segment"}:
             return entry
         parts = {
-            key: shared(part, other.entries.get(key), (*path, key)) for key, part in entry.entries.items()
+            key: intersect(part, other.entries.get(key), (*path, key)) for key, part in entry.entries.items()
         }
         return replace(entry, entries={key: part for key, part in parts.items() if part is not None})
 
-    return shared(mine, now, ()) or mine
+    return intersect(edited, fitted, ()) or edited
 
 
-def _with_one_roster(was: Entry, mine: Entry, now: Entry) -> Entry:
+def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> MapEntry:
     """What the records say, with the rosters that people typed in another form: nobody counts twice."""
-    staff, of_mine, of_was = (entry.entries.get("staff", Entry()) for entry in (now, mine, was))
+    staff, edited_staff, base_staff = (
+        entry.entries.get("staff", MapEntry()) for entry in (fitted, edited, base)
+    )
     groups = dict(staff.entries)
-    for name in staff.entries.keys() & of_mine.entries.keys():
-        typed, written, new = (
-            {key: entry for key, entry in of.entries.get(name, Entry()).entries.items() if key in _ROSTER}
-            for of in (of_mine, of_was, staff)
+    for name in staff.entries.keys() & edited_staff.entries.keys():
+        edited_roster, base_roster, fitted_roster = (
+            {
+                key: entry
+                for key, entry in of.entries.get(name, MapEntry()).entries.items()
+                if key in _ROSTER_KEYS
+            }
+            for of in (edited_staff, base_staff, staff)
         )
-        is_typed = {key: entry.data for key, entry in typed.items()} != {
-            key: entry.data for key, entry in written.items()
+        is_edited = {key: entry.data for key, entry in edited_roster.items()} != {
+            key: entry.data for key, entry in base_roster.items()
         }
-        if is_typed and typed and typed.keys() != new.keys():
-            rest = {key: entry for key, entry in groups[name].entries.items() if key not in _ROSTER}
-            groups[name] = replace(groups[name], entries=typed | rest)
-    return replace(now, entries={**now.entries, "staff": replace(staff, entries=groups)}) if groups else now
+        if is_edited and edited_roster and edited_roster.keys() != fitted_roster.keys():
+            rest = {key: entry for key, entry in groups[name].entries.items() if key not in _ROSTER_KEYS}
+            groups[name] = replace(groups[name], entries=edited_roster | rest)
+    return (
+        replace(fitted, entries={**fitted.entries, "staff": replace(staff, entries=groups)})
+        if groups
+        else fitted
+    )
 
 
-def _comment_lines(entry: Entry) -> Iterator[str]:
+def _iter_comment_lines(entry: MapEntry) -> Iterator[str]:
     for inner in entry.entries.values():
         yield from filter(None, inner.above)
-        yield from _comment_lines(inner)
+        yield from _iter_comment_lines(inner)
 
 
-def _with_own_comments(mine: Entry, was: Entry, of_program: frozenset[str]) -> Entry:
+def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozenset[str]) -> MapEntry:
     """The same without the program's comments above what people typed between them and their key."""
     entries = {
-        key: _with_own_comments(entry, was.entries[key], of_program)
-        if key in was.entries
-        else replace(entry, above=[line for line in entry.above if line not in of_program])
-        for key, entry in mine.entries.items()
+        key: _drop_generated_comments(entry, base.entries[key], generated)
+        if key in base.entries
+        else replace(entry, above=[line for line in entry.above if line not in generated])
+        for key, entry in edited.entries.items()
     }
-    return replace(mine, entries=entries)
+    return replace(edited, entries=entries)
 
 
-def _without_needs(entry: Entry, needs: frozenset[str]) -> Entry:
-    """The same without what it says of some needs; they themselves are left to `_merged`."""
+def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
+    """The same without what it says of some needs; they themselves are left to `_merge_mapping`."""
     return replace(
         entry,
         entries={
             key: replace(
-                inner := _without_needs(value, needs),
+                inner := _drop_needs(value, needs),
                 entries={name: part for name, part in inner.entries.items() if name not in needs},
             )
             if key == "by_need"
-            else _without_needs(value, needs)
+            else _drop_needs(value, needs)
             for key, value in entry.entries.items()
         },
     )
 
 
-def _with_fewer_customers(root: Entry, needs: Iterable[str]) -> Entry:
+def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
     """A usual day without those who came for some needs."""
 
-    def share(need: str) -> float:
+    def get_share(need: str) -> float:
         of_need = root.data["needs"].get(need, {}).get("share", 0)
         if not isinstance(of_need, dict):
             return float(of_need)
         return sum(float(root.data["segments"][name]["share"]) * float(of_need[name]) for name in of_need)
 
-    left = 1 - sum(map(share, needs))
+    remaining = 1 - sum(map(get_share, needs))
     arrivals = root.entries["arrivals"]
     rates = {
         key: replace(
-            entry, value=re.sub(r"(?<=: )[\d.]+", lambda rate: f"{float(rate[0]) * left:.1f}", entry.value)
+            entry,
+            value=re.sub(r"(?<=: )[\d.]+", lambda rate: f"{float(rate[0]) * remaining:.1f}", entry.value),
         )
         for key, entry in arrivals.entries["per_hour"].entries.items()
     }
@@ -319,31 +347,34 @@ def _with_fewer_customers(root: Entry, needs: Iterable[str]) -> Entry:
     return replace(root, entries={**root.entries, "arrivals": arrivals})
 
 
-def _with_full_shares(section: Entry, name: str, kept: Sequence[str]) -> Entry:
+def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str]) -> MapEntry:
     """Shares that sum to 1: those that nobody typed fill what the others leave."""
     shares = {
         key: entry.entries["share"].data if "share" in entry.entries else entry.data.get("share")
         for key, entry in section.entries.items()
     }
-    free = [key for key in shares if not {f"{name}.{key}", f"{name}.{key}.share"} & {*kept}]
+    free = [key for key in shares if not {f"{name}.{key}", f"{name}.{key}.share"} & {*edited_paths}]
     if None in shares.values() or not free:
         return section
     segments = dict.fromkeys(key for share in shares.values() if isinstance(share, dict) for key in share)
-    filled = {key: dict[str, float]() for key in free}
+    new_shares = {key: dict[str, float]() for key in free}
     for segment in segments or [""]:
-        now = {
+        current = {
             key: float(share.get(segment, 0) if isinstance(share, dict) else share)
             for key, share in shares.items()
         }
-        total, left = sum(now[key] for key in free), 1 - sum(now[key] for key in now if key not in free)
-        if abs(total - left) < 1e-6:
+        total, remaining = (
+            sum(current[key] for key in free),
+            1 - sum(current[key] for key in current if key not in free),
+        )
+        if abs(total - remaining) < 1e-6:
             return section
-        scaled = [now[key] / total if total else 1 / len(free) for key in free]
-        for key, share in zip(free, rounded_shares(scaled), strict=True):
-            filled[key][segment] = max(left, 0) * share
+        scaled = [current[key] / total if total else 1 / len(free) for key in free]
+        for key, share in zip(free, round_shares(scaled), strict=True):
+            new_shares[key][segment] = max(remaining, 0) * share
     entries = dict(section.entries)
-    for key, by_segment in filled.items():
-        parts = ", ".join(f"{as_key(segment)}: {share:.6g}" for segment, share in by_segment.items())
+    for key, by_segment in new_shares.items():
+        parts = ", ".join(f"{format_yaml_key(segment)}: {share:.6g}" for segment, share in by_segment.items())
         entry = entries[key]
         written = replace(
             entry.entries["share"], value=f"{{{parts}}}" if segments else f"{by_segment['']:.6g}"
@@ -352,92 +383,101 @@ def _with_full_shares(section: Entry, name: str, kept: Sequence[str]) -> Entry:
     return replace(section, entries=entries)
 
 
-def _merged(was: Entry, mine: Entry, now: Entry, path: tuple[str, ...], renewal: Renewal) -> dict[str, Entry]:
+def _merge_mapping(
+    base: MapEntry, edited: MapEntry, fitted: MapEntry, path: tuple[str, ...], merge: MapMerge
+) -> dict[str, MapEntry]:
     """Entries of a mapping; what is new stands behind the one that the records have before it."""
-    new: dict[str, dict[str, Entry]] = {}
+    new: dict[str, dict[str, MapEntry]] = {}
     before = ""
-    for key, entry in now.entries.items():
-        if key in mine.entries:
+    for key, entry in fitted.entries.items():
+        if key in edited.entries:
             before = key
-        elif key in was.entries:
-            renewal.left_out.append(".".join((*path, key)))
+        elif key in base.entries:
+            merge.left_out.append(".".join((*path, key)))
         else:
             new.setdefault(before, {})[key] = entry
     result = new.get("", {})
-    for key, entry in mine.entries.items():
-        stays = _entry(was.entries.get(key), entry, now.entries.get(key), (*path, key), renewal)
-        result |= ({} if stays is None else {key: stays}) | new.get(key, {})
+    for key, entry in edited.entries.items():
+        merged = _merge_entry(base.entries.get(key), entry, fitted.entries.get(key), (*path, key), merge)
+        result |= ({} if merged is None else {key: merged}) | new.get(key, {})
     return result
 
 
-def _entry(
-    was: Entry | None, mine: Entry, now: Entry | None, path: tuple[str, ...], renewal: Renewal
-) -> Entry | None:
+def _merge_entry(
+    base: MapEntry | None, edited: MapEntry, fitted: MapEntry | None, path: tuple[str, ...], merge: MapMerge
+) -> MapEntry | None:
     """What becomes of an entry of a map; None: it goes."""
     where = ".".join(path)
-    is_named = len(path) == 2 and path[0] in NAMED
-    is_typed = was is None or was.data != mine.data
-    if now is None:
-        if was is not None and is_named:
-            renewal.gone.append(where)
-        if not is_typed:
+    is_named = len(path) == 2 and path[0] in NAMED_SECTIONS
+    is_edited = base is None or base.data != edited.data
+    if fitted is None:
+        if base is not None and is_named:
+            merge.gone.append(where)
+        if not is_edited:
             return None
-        renewal.kept.append(where)
-        return _of_nobody(was, mine) if was is not None and is_named else mine
-    if mine.entries and now.entries and (was is None or was.entries):
-        goes_together = path[-1] in _WHOLE or path[-2:-1] in (("by_need",), ("by_segment",))
-        if not (is_typed and goes_together and was and was.entries.keys() != now.entries.keys()):
-            if was and path[-1] == "by_need":
-                was, now = _with_same_rest(mine, was), _with_same_rest(mine, now)
-            entries = _merged(was or Entry(), mine, now, path, renewal)
-            return replace(mine, entries=entries, **_comments(was, mine, now))
-    if not is_typed:
-        if now.data != mine.data:
-            renewal.renewed.append(where)
-        return replace(now, **_comments(was, mine, now))
-    renewal.kept.append(where)
-    if path[0] != "recorded" and now.data not in (mine.data, was and was.data):
-        renewal.apart.append((where, _short(mine), _short(now)))
-    return replace(mine, **_comments(was, mine, now))
+        merge.kept.append(where)
+        return _zero_obsolete_entry(base, edited) if base is not None and is_named else edited
+    if edited.entries and fitted.entries and (base is None or base.entries):
+        is_atomic = path[-1] in _ATOMIC_KEYS or path[-2:-1] in (("by_need",), ("by_segment",))
+        if not (is_edited and is_atomic and base and base.entries.keys() != fitted.entries.keys()):
+            if base and path[-1] == "by_need":
+                base, fitted = _align_other_key(edited, base), _align_other_key(edited, fitted)
+            entries = _merge_mapping(base or MapEntry(), edited, fitted, path, merge)
+            return replace(edited, entries=entries, **_merge_comments(base, edited, fitted))
+    if not is_edited:
+        if fitted.data != edited.data:
+            merge.renewed.append(where)
+        return replace(fitted, **_merge_comments(base, edited, fitted))
+    merge.kept.append(where)
+    if path[0] != "recorded" and fitted.data not in (edited.data, base and base.data):
+        merge.apart.append((where, _abbreviate(edited), _abbreviate(fitted)))
+    return replace(edited, **_merge_comments(base, edited, fitted))
 
 
-def _with_same_rest(mine: Entry, now: Entry) -> Entry:
+def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
     """Services by need with the names that a map has: ``other`` is the rarest need, which may change."""
-    came, went = now.entries.keys() - mine.entries.keys(), mine.entries.keys() - now.entries.keys()
-    rest = [side.entries["other"].comment for side in (mine, now) if "other" in side.entries]
-    if (len(came), len(went), len(rest)) != (1, 1, 2) or not all(rest):
-        return now
-    (new,), (old,) = came, went
+    added, removed = (
+        fitted.entries.keys() - edited.entries.keys(),
+        edited.entries.keys() - fitted.entries.keys(),
+    )
+    rest = [side.entries["other"].comment for side in (edited, fitted) if "other" in side.entries]
+    if (len(added), len(removed), len(rest)) != (1, 1, 2) or not all(rest):
+        return fitted
+    (new,), (old,) = added, removed
     entries = {
-        new: ("other", replace(now.entries[new], written="other", comment=f"    # {new}")),
-        "other": (old, replace(now.entries["other"], written=mine.entries[old].written, comment="")),
+        new: ("other", replace(fitted.entries[new], key_text="other", comment=f"    # {new}")),
+        "other": (old, replace(fitted.entries["other"], key_text=edited.entries[old].key_text, comment="")),
     }
-    return replace(now, entries=dict(entries.get(key, (key, entry)) for key, entry in now.entries.items()))
+    return replace(
+        fitted, entries=dict(entries.get(key, (key, entry)) for key, entry in fitted.entries.items())
+    )
 
 
-def _of_nobody(was: Entry, mine: Entry) -> Entry:
+def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
     """A group or need that the records no longer have, with what people typed into it."""
     zero = {
-        key: Entry(entry.written, entry.above, "0", data="0")
-        for key, entry in mine.entries.items()
-        if key in _NOBODY and key in was.entries and entry.data == was.entries[key].data
+        key: MapEntry(entry.key_text, entry.above, "0", data="0")
+        for key, entry in edited.entries.items()
+        if key in _ZEROED_KEYS and key in base.entries and entry.data == base.entries[key].data
     }
-    return replace(mine, entries={**mine.entries, **zero}, data={**mine.data, **dict.fromkeys(zero, "0")})
+    return replace(
+        edited, entries={**edited.entries, **zero}, data={**edited.data, **dict.fromkeys(zero, "0")}
+    )
 
 
-def _comments(was: Entry | None, mine: Entry, now: Entry) -> dict[str, Any]:
+def _merge_comments(base: MapEntry | None, edited: MapEntry, fitted: MapEntry) -> dict[str, Any]:
     """Comments at an entry: those of people, and the program's renewed."""
-    if was is None:
-        return {"above": mine.above, "comment": mine.comment}
-    own = [line for line in mine.above if line and line not in was.above]
+    if base is None:
+        return {"above": edited.above, "comment": edited.comment}
+    own = [line for line in edited.above if line and line not in base.above]
     return {
-        "above": [*now.above, *own],
-        "comment": now.comment if was.comment.strip() == mine.comment.strip() else mine.comment,
+        "above": [*fitted.above, *own],
+        "comment": fitted.comment if base.comment.strip() == edited.comment.strip() else edited.comment,
     }
 
 
-def _short(entry: Entry) -> str:
+def _abbreviate(entry: MapEntry) -> str:
     """A value on one line, or its beginning."""
-    lines = (line.strip() for inner in entry.entries.values() for line in inner.lines())
+    lines = (line.strip() for inner in entry.entries.values() for line in inner.format_lines())
     text = " ".join([entry.value, *map(str.strip, entry.below), *lines]).strip()
-    return text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
+    return text if len(text) <= _MAX_VALUE_CHARS else f"{text[:_MAX_VALUE_CHARS]}…"

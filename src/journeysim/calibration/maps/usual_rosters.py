@@ -19,27 +19,27 @@ from journeysim.journey import Span, format_weekdays_key, group_weekdays
 from journeysim.language import _
 from journeysim.units import IntArray, show_end, show_time
 
-_DIFFERS = 0.35
+_MIN_HEADCOUNT_DIFFERENCE = 0.35
 """People by which the mean roster of a weekday differs where it gets a line of its own."""
-_FEW_ABSENCES = 5
+_MAX_ABSENCE_PERIODS = 5
 """Stretches of dates on which people are absent; where fewer came more often, nobody was."""
-_LONGEST_BREAK = 4
-_LONGEST_SHIFT = 20
-_WITHOUT_BREAK = 12
+_MAX_BREAK_SLOTS = 4
+_MAX_SHIFT_SLOTS = 20
+_MAX_SLOTS_WITHOUT_BREAK = 12
 """Half hours, as are all lengths here."""
 
 
 @dataclass(frozen=True)
-class _Shift:
-    """People who work the same half hours; ``length`` and ``away`` are those of their breaks, 0 for none."""
+class _InferredShift:
+    """People who work the same half hours; ``break_length`` and ``break_window`` are those of their breaks, 0 for none."""
 
     people: int
     span: Span
-    length: int = 0
-    away: Span = (0, 0)
+    break_length: int = 0
+    break_window: Span = (0, 0)
 
 
-def usual_rosters(
+def build_typical_rosters(
     presence: Presence, groups: Mapping[str, Sequence[str]], hours: Mapping[int, Span]
 ) -> dict[str, dict[str, str]]:
     """The usual roster of each staff group, as a map writes it.
@@ -57,34 +57,36 @@ def usual_rosters(
     lines = [*groups.values()]
     counts: dict[tuple[int, ...], tuple[int, IntArray]] = {}
     for (opened, shut), weekdays in group_weekdays(hours).items():
-        for alike in _staffed_alike(presence, weekdays):
-            chosen = [day for day in presence.dates if day.weekday() in alike] or presence.dates
+        for similar_days in _group_weekdays_by_staffing(presence, weekdays):
+            chosen = [day for day in presence.dates if day.weekday() in similar_days] or presence.dates
             first = (opened * 60 - presence.open_s) // HALF_HOUR_S
             typical = presence.typical(chosen, lines)[:, first : first + (shut - opened) // 30]
-            counts[tuple(alike)] = opened, everybody_served(typical, lines)
+            counts[tuple(similar_days)] = opened, ensure_lines_staffed(typical, lines)
     rosters: dict[str, dict[str, str]] = {}
     for number, name in enumerate(groups):
-        key, value = _written({alike: (opened, of_all[number]) for alike, (opened, of_all) in counts.items()})
+        key, value = _format_roster(
+            {similar_days: (opened, of_all[number]) for similar_days, (opened, of_all) in counts.items()}
+        )
         rosters[name] = {key: value}
-        if key == "shifts" and (absent := _absences(presence, number, counts)):
+        if key == "shifts" and (absent := _format_absences(presence, number, counts)):
             rosters[name]["absent"] = absent
     return rosters
 
 
-def _absences(presence: Presence, group: int, alike: Iterable[tuple[int, ...]]) -> str:
+def _format_absences(presence: Presence, group: int, similar_days: Iterable[tuple[int, ...]]) -> str:
     """How many fewer people of a group than usual came on a few dates, by date; empty for none."""
     # Who was there for two hours was not all day at lunch.
     people = np.sort(presence.people[group], axis=1)[:, ::-1][:, : 7200 // STEP_S][:, -1].round()
     missing = {
-        day: int(np.median(people[[other.weekday() in weekdays for other in presence.dates]]) - there)
-        for day, there in zip(presence.dates, people, strict=True)
-        for weekdays in alike
+        day: int(np.median(people[[other.weekday() in weekdays for other in presence.dates]]) - present)
+        for day, present in zip(presence.dates, people, strict=True)
+        for weekdays in similar_days
         if day.weekday() in weekdays
     }
     stretches = [
         (number, [*days]) for number, days in groupby(missing, key=missing.__getitem__) if number > 0
     ]
-    if len(stretches) > _FEW_ABSENCES:
+    if len(stretches) > _MAX_ABSENCE_PERIODS:
         return ""
     # A line each, so that those which people add stay when the map is made again.
     return "".join(
@@ -92,19 +94,21 @@ def _absences(presence: Presence, group: int, alike: Iterable[tuple[int, ...]]) 
     )
 
 
-def _written(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
+def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
     """Key and value of a group's roster, from when the doors open and its counts by half hour."""
     worked: dict[tuple[str, str], list[int]] = {}
-    for alike, (opened, counts) in by_weekday.items():
-        for shift in as_shifts(counts):
+    for similar_days, (opened, counts) in by_weekday.items():
+        for shift in infer_shifts(counts):
             is_whole = shift.span == (0, counts.size)
             start, end = (opened + 30 * at for at in shift.span)
             text = "" if is_whole else f", hours: {show_time(start)}-{show_end(end)}"
-            if shift.length:
-                first, last = (opened + 30 * at for at in shift.away)
-                text += f", break: {30 * shift.length} min, between: {show_time(first)}-{show_end(last)}"
+            if shift.break_length:
+                first, last = (opened + 30 * at for at in shift.break_window)
+                text += (
+                    f", break: {30 * shift.break_length} min, between: {show_time(first)}-{show_end(last)}"
+                )
             name = _("full day") if is_whole else _("part of the day")
-            worked.setdefault((name, f"{{people: {shift.people}, on: %s{text}}}"), []).extend(alike)
+            worked.setdefault((name, f"{{people: {shift.people}, on: %s{text}}}"), []).extend(similar_days)
     value, names = "", Counter[str]()
     for (name, text), weekdays in worked.items():
         names[name] += 1
@@ -114,40 +118,42 @@ def _written(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tupl
     return ("shifts", value) if value else ("count", " 0")
 
 
-def as_shifts(counts: IntArray) -> list[_Shift]:
+def infer_shifts(counts: IntArray) -> list[_InferredShift]:
     """The fewest shifts that give these counts by half hour, or nearly do.
 
     Fewer people in the middle of the day are at their breaks, if these come to no more than two hours each.
     Else whoever comes and goes works a shift for each time.
     """
     before, after = np.maximum.accumulate(counts), np.maximum.accumulate(counts[::-1])[::-1]
-    there = np.minimum(before, after)
-    missing = there - counts
+    present = np.minimum(before, after)
+    missing = present - counts
     if missing.any():
         first, last = np.flatnonzero(missing)[[0, -1]] + (0, 1)
-        whole = [*_stacked(there)]
-        eating = [
+        whole = [*_stack_shifts(present)]
+        with_break = [
             shift
             for shift in whole
             if shift.span[0] < first
             and last < shift.span[1]
-            and shift.span[1] - shift.span[0] > _WITHOUT_BREAK
+            and shift.span[1] - shift.span[0] > _MAX_SLOTS_WITHOUT_BREAK
         ]
-        people = sum(shift.people for shift in eating)
-        length = max(math.ceil(missing.sum() / people - 0.5), 1) if people else _LONGEST_BREAK + 1
+        people = sum(shift.people for shift in with_break)
+        length = max(math.ceil(missing.sum() / people - 0.5), 1) if people else _MAX_BREAK_SLOTS + 1
         # Breaks must end before the first of these shifts does.
-        latest = min((shift.span[1] for shift in eating), default=0) - 1
-        if length <= min(_LONGEST_BREAK, latest - first):
-            at_once = int(missing.max())
-            last = max(last, min(first + length * -(-people // at_once), latest))
+        latest = min((shift.span[1] for shift in with_break), default=0) - 1
+        if length <= min(_MAX_BREAK_SLOTS, latest - first):
+            max_on_break = int(missing.max())
+            last = max(last, min(first + length * -(-people // max_on_break), latest))
             return [
-                replace(shift, length=length, away=(int(first), int(last))) if shift in eating else shift
+                replace(shift, break_length=length, break_window=(int(first), int(last)))
+                if shift in with_break
+                else shift
                 for shift in whole
             ]
-    return [*_stacked(counts)]
+    return [*_stack_shifts(counts)]
 
 
-def _stacked(counts: IntArray) -> Iterator[_Shift]:
+def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
     """Shifts that give these counts: the second person works while there are two or more."""
     spans = Counter[Span]()
     for number in range(1, int(counts.max(initial=0)) + 1):
@@ -155,29 +161,29 @@ def _stacked(counts: IntArray) -> Iterator[_Shift]:
             if is_there:
                 half_hours = [at for at, _ in run]
                 # Nobody works longer than ten hours.
-                parts = -(-len(half_hours) // _LONGEST_SHIFT)
+                parts = -(-len(half_hours) // _MAX_SHIFT_SLOTS)
                 edges = [half_hours[0] + len(half_hours) * part // parts for part in range(parts + 1)]
                 spans.update(pairwise(edges))
-    return (_Shift(people, span) for span, people in sorted(spans.items()))
+    return (_InferredShift(people, span) for span, people in sorted(spans.items()))
 
 
-def _staffed_alike(presence: Presence, weekdays: Sequence[int]) -> Iterable[list[int]]:
+def _group_weekdays_by_staffing(presence: Presence, weekdays: Sequence[int]) -> Iterable[list[int]]:
     """Weekdays of the same hours, those whose staff clearly differs apart."""
     on_duty = presence.people.sum(axis=0).mean(axis=1)
     weekday_of = np.array([day.weekday() for day in presence.dates])
-    of_these = on_duty[np.isin(weekday_of, weekdays)]
-    mean = of_these.mean() if of_these.size else 0.0
-    alike: list[int] = []
-    apart: list[int] = []
+    headcounts = on_duty[np.isin(weekday_of, weekdays)]
+    mean = headcounts.mean() if headcounts.size else 0.0
+    similar_days: list[int] = []
+    distinct_days: list[int] = []
     for weekday in weekdays:
         own = on_duty[weekday_of == weekday]
         error = own.std(ddof=1) / np.sqrt(own.size) if own.size > 1 else np.inf
-        differs = own.size > 0 and abs(own.mean() - mean) > max(_DIFFERS, 3 * error)
-        (apart if differs else alike).append(weekday)
-    return [*([alike] if alike else []), *([weekday] for weekday in apart)]
+        differs = own.size > 0 and abs(own.mean() - mean) > max(_MIN_HEADCOUNT_DIFFERENCE, 3 * error)
+        (distinct_days if differs else similar_days).append(weekday)
+    return [*([similar_days] if similar_days else []), *([weekday] for weekday in distinct_days)]
 
 
-def everybody_served(counts: IntArray, lines: Sequence[Sequence[str]]) -> IntArray:
+def ensure_lines_staffed(counts: IntArray, lines: Sequence[Sequence[str]]) -> IntArray:
     """A roster in which every line has somebody at any time, with as few changes as that takes.
 
     Where rounding left a line without anybody, one of the largest group is counted with a group that serves

@@ -15,30 +15,48 @@ from typing import Any, TypeVar
 import polars as pl
 from pydantic import TypeAdapter, ValidationError
 
-from journeysim.calibration.branch_from_log import maps_from_log, read_for_map
-from journeysim.calibration.estimation.change_points import Change, Changed, lasting_since
-from journeysim.calibration.estimation.fit import as_visits
-from journeysim.calibration.logs.records import Asked, read_files, with_missing
-from journeysim.calibration.maps.bank_folder import (
-    MADE,
-    RECORDS,
-    BankSettings,
-    alone_in,
-    exports_in,
-    left_over,
-    map_of,
-    settings_of,
-    unknown_wages,
+from journeysim.calibration.branch_from_log import maps_from_log, read_records_for_map
+from journeysim.calibration.estimation.change_points import (
+    ChangePoint,
+    ChangePointKind,
+    find_stable_period_start,
 )
-from journeysim.calibration.maps.merge_edits import Renewal
-from journeysim.calibration.monitoring.attribution import Cost, Diagnosis, diagnosed
-from journeysim.calibration.monitoring.month_causes import Kind, Month, in_minutes
-from journeysim.calibration.monitoring.other_branches import Heir, beside_others, heirs, month_of
-from journeysim.calibration.monitoring.realised_effects import Outcome, done_options, outcomes_of
+from journeysim.calibration.estimation.fit import to_visits
+from journeysim.calibration.logs.records import LogReadOptions, add_missing_columns, read_files
+from journeysim.calibration.maps.bank_folder import (
+    GENERATED_DIR,
+    RECORDS_DIR,
+    BankSettings,
+    find_obsolete_maps,
+    find_unmatched_wages,
+    get_map_path,
+    list_exports,
+    load_bank_settings,
+    lock_bank_folder,
+)
+from journeysim.calibration.maps.merge_edits import MapMerge
+from journeysim.calibration.monitoring.attribution import CauseImpact, Diagnosis, diagnose_month
+from journeysim.calibration.monitoring.month_causes import CauseKind, ReviewMonth, to_minute_columns
+from journeysim.calibration.monitoring.other_branches import (
+    CustomerMigration,
+    compare_with_peers,
+    detect_migrations,
+    find_review_month,
+)
+from journeysim.calibration.monitoring.realised_effects import (
+    ImplementedChange,
+    evaluate_changes,
+    find_implemented_options,
+)
 from journeysim.calibration.validation.backtest import Replay
-from journeysim.calibration.validation.log_kinds import LAYOUTS, LogKind, Records
-from journeysim.calibration.validation.prediction import AnyVerdict, fitted_days, judged, tried_on
-from journeysim.calibration.validation.ratings import satisfying
+from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS, CleanedRecords, LogKind
+from journeysim.calibration.validation.prediction import (
+    AnyVerdict,
+    build_verdict,
+    get_fitted_days,
+    validate_map,
+)
+from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, nearest
 from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
@@ -48,7 +66,7 @@ from journeysim.scenario import to_yaml
 from journeysim.tables import OWN_NAMES, BranchRows, DateOrder, Finding, rows_by_branch
 
 T = TypeVar("T")
-_REPLICATIONS = 5
+_VALIDATION_REPLICATIONS = 5
 """Of the days on which a map is tried: there are as many maps as branches."""
 
 
@@ -58,18 +76,18 @@ class BranchFigures:
 
     customers: int = 0  # who came
     served: int = 0  # after a known wait
-    waited_min: float = 0.0  # sum of these waits
-    in_time: int = 0  # served within the target
-    gone: int = 0  # who gave up
+    total_wait_min: float = 0.0  # sum of these waits
+    within_target: int = 0  # served within the target
+    abandoned: int = 0  # who gave up
     rated: int = 0
     satisfied: int = 0  # of those who rated
 
     @classmethod
-    def of(cls, customers: pl.DataFrame, month: Month | None) -> BranchFigures:
-        """Add up some customers, see `as_visits`, who came in a month."""
+    def from_visits(cls, customers: pl.DataFrame, month: ReviewMonth | None) -> BranchFigures:
+        """Add up some customers, see `to_visits`, who came in a month."""
         if month is None:
             return cls()
-        satisfies = satisfying(customers["rating"])
+        satisfies = classify_ratings(customers["rating"])
         own = customers.filter(pl.col("date").is_between(month.first, month.last))
         wait = pl.col("wait_s").filter(served=True) / 60
         rating = pl.col("rating").replace_strict(satisfies, default=None, return_dtype=pl.Boolean)
@@ -77,18 +95,18 @@ class BranchFigures:
             **own.select(
                 customers=pl.len(),
                 served=wait.count(),
-                waited_min=wait.sum(),
-                in_time=(wait <= month.target_min).sum(),
-                gone=(~pl.col("served")).sum(),
+                total_wait_min=wait.sum(),
+                within_target=(wait <= month.target_min).sum(),
+                abandoned=(~pl.col("served")).sum(),
                 rated=rating.count(),
                 satisfied=rating.sum(),
             ).row(0, named=True)
         )
 
     @property
-    def known(self) -> int:
+    def with_known_outcome(self) -> int:
         """Customers of whom is known what they got; none where the records have no waits."""
-        return self.served + self.gone if self.served else 0
+        return self.served + self.abandoned if self.served else 0
 
     def __add__(self, other: BranchFigures) -> BranchFigures:
         return BranchFigures(*(one + two for one, two in zip(astuple(self), astuple(other), strict=True)))
@@ -100,42 +118,44 @@ class BranchMonth:
 
     name: str  # as the records have it
     path: Path  # its map
-    came: Mapping[date, int] = field(default_factory=dict)  # customers by date
+    arrivals: Mapping[date, int] = field(default_factory=dict)  # customers by date
     figures: BranchFigures = BranchFigures()  # of the month
-    figures_before: BranchFigures = BranchFigures()  # of the month before
+    previous_figures: BranchFigures = BranchFigures()  # of the month before
     diagnosis: Diagnosis | None = None  # why it got worse or better; None where there are too few days
     # first and last of the days from which its map is made; None where none could be made
     dates: tuple[date, date] | None = None
     trust: Trust | None = None  # how far the map can be trusted
     # verdict on the map before, by the days that it had not seen; None where there are none
-    again: AnyVerdict | None = None
-    changes: tuple[Change, ...] = ()  # what is other in it than a few weeks ago
-    renewal: Renewal | None = None  # what became of the map before; None where there was none
+    verdict: AnyVerdict | None = None
+    changes: tuple[ChangePoint, ...] = ()  # what is other in it than a few weeks ago
+    merge: MapMerge | None = None  # what became of the map before; None where there was none
     problem: str = ""  # why its map stays as it is; empty where it was made
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
     quality: tuple[Finding, ...] = ()  # rules that changed or left out rows of its records
 
 
-def read_branch(path: Path, files: Sequence[Path], how: Asked, language: Language | None) -> Records | str:
+def read_branch_records(
+    path: Path, files: Sequence[Path], read_options: LogReadOptions, language: Language | None
+) -> CleanedRecords | str:
     """Read a branch's records once for all that is made of them; or say why they cannot be read."""
     try:
-        return replace(read_for_map(path, files, language, **how), sources=(RECORDS,))
+        return replace(read_records_for_map(path, files, language, **read_options), sources=(RECORDS_DIR,))
     except InputError as error:
         return error.problems[0].sentence
 
 
-def customers_by_date(records: Records) -> dict[date, int]:
+def count_customers_by_date(records: CleanedRecords) -> dict[date, int]:
     """Who came on all days, odd ones as well."""
     tickets = records.log.tickets
-    came = tickets.filter("begins") if "begins" in tickets.columns else tickets
-    return dict(came.group_by("date").len().sort("date").iter_rows())
+    arrivals = tickets.filter("begins") if "begins" in tickets.columns else tickets
+    return dict(arrivals.group_by("date").len().sort("date").iter_rows())
 
 
-def month_of_branch(
+def review_branch_month(
     name: str,
     path: Path,
-    records: Records,
-    months: tuple[Month | None, Month | None],
+    records: CleanedRecords,
+    months: tuple[ReviewMonth | None, ReviewMonth | None],
     since: date,
     language: Language | None,
 ) -> BranchMonth:
@@ -146,45 +166,51 @@ def month_of_branch(
     months : the one before, and this one; None where the records have too few days for one.
     since : day from which on the branch is as the last change left it that was told in a month before.
     """
-    customers = with_missing(as_visits(records.log.tickets), pl.String, ("rating",))
+    customers = add_missing_columns(to_visits(records.log.tickets), pl.String, ("rating",))
     if not records.log.tickets["wait_s"].count():
         customers = customers.with_columns(wait_s=pl.lit(None, pl.Float64))  # unknown ones add up to 0
     changes = records.log.changes
-    before, figures = (BranchFigures.of(customers, month) for month in months)
+    before, figures = (BranchFigures.from_visits(customers, month) for month in months)
     diagnosis = None
     if records.kind is LogKind.TICKETS:
-        hours = [change for change in changes if change.what in (Changed.OPENING, Changed.CLOSING)]
+        hours = [
+            change for change in changes if change.what in (ChangePointKind.OPENING, ChangePointKind.CLOSING)
+        ]
         if months[1] is not None:
-            diagnosis = diagnosed(in_minutes(records.log.tickets), months[1], hours, since)
+            diagnosis = diagnose_month(to_minute_columns(records.log.tickets), months[1], hours, since)
         begins = [
             since,
             *(change.since for change in changes),
-            *(diagnosis.lasting_since if diagnosis else ()),
+            *(diagnosis.ongoing_cause_dates if diagnosis else ()),
         ]
-        is_as_today = pl.col("date") >= (lasting_since(begins, records.rows["date"]) or date.min)
-        records = replace(records, rows=records.rows.filter(is_as_today))
-    branch = BranchMonth(name, path, customers_by_date(records), figures, before, diagnosis, changes=changes)
-    again, tested = _tested(path, records)
+        is_current = pl.col("date") >= (find_stable_period_start(begins, records.rows["date"]) or date.min)
+        records = replace(records, rows=records.rows.filter(is_current))
+    branch = BranchMonth(
+        name, path, count_customers_by_date(records), figures, before, diagnosis, changes=changes
+    )
+    verdict, tested = _validate_existing_map(path, records)
     try:
-        made = maps_from_log(records, path, name=name, language=language, tested=tested)
+        maps = maps_from_log(records, path, name=name, language=language, tested=tested)
     except InputError as error:
-        return replace(branch, again=again, problem=error.problems[0].sentence)
-    dates = made.fit.dates[0], made.fit.dates[-1]
+        return replace(branch, verdict=verdict, problem=error.problems[0].sentence)
+    dates = maps.fit.dates[0], maps.fit.dates[-1]
     outside = Finding(
-        marked("an arrival outside the map's hours"), made.fit.days.outside, marked("left out"), ""
+        marked("an arrival outside the map's hours"), maps.fit.days.outside, marked("left out"), ""
     )
     return replace(
         branch,
         dates=dates,
-        trust=made.trust,
-        again=again,
-        renewal=made.renewal,
-        limitations=tuple(made.fit.limitations),
-        quality=(*made.quality, *([outside] if outside.rows else [])),
+        trust=maps.trust,
+        verdict=verdict,
+        merge=maps.renewal,
+        limitations=tuple(maps.fit.limitations),
+        quality=(*maps.quality, *([outside] if outside.rows else [])),
     )
 
 
-def _tested(path: Path, records: Records) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
+def _validate_existing_map(
+    path: Path, records: CleanedRecords
+) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
     """Judge a map by days later than those from which it was made, and tell how far the next can be trusted.
 
     None: nothing is known of the one or the other. A map of the same days is as it was judged; one that has
@@ -192,38 +218,38 @@ def _tested(path: Path, records: Records) -> tuple[AnyVerdict | None, AnyVerdict
     """
     try:
         journey = load_journey(path)
-        fitted = fitted_days(journey)
+        fitted = get_fitted_days(journey)
         if not fitted:
             return None, None
         if set(fitted) == set(records.rows.filter("usual_day")["date"]):
             return None, journey.trust
-        replay = Replay(first=fitted[-1] + timedelta(1), replications=_REPLICATIONS)
-        again = judged(tried_on(records, journey, replay, fitted[-1]))
+        replay = Replay(first=fitted[-1] + timedelta(1), replications=_VALIDATION_REPLICATIONS)
+        verdict = build_verdict(validate_map(records, journey, replay, fitted[-1]))
     except InputError:
         return None, None
-    is_as_before = (records.rows["date"] < again.test.dates[0]).any()
-    return again, again if is_as_before and again.fits(again=True) is not None else None
+    has_earlier_days = (records.rows["date"] < verdict.test.dates[0]).any()
+    return verdict, verdict if has_earlier_days and verdict.fits(again=True) is not None else None
 
 
 # -- all branches -----------------------------------------------------------------------------------------
 
-_TOLD_FOR = timedelta(weeks=6)
+_REPORTING_WINDOW = timedelta(weeks=6)
 """So long a change is news: it is told from two weeks on, and once a month."""
 
-_TOLD_AS = {
-    Kind.PEOPLE: (Changed.PEOPLE,),
-    Kind.CUSTOMERS: (Changed.SHARE,),
-    Kind.HOURS: (Changed.OPENING, Changed.CLOSING),
+_CHANGES_BY_CAUSE = {
+    CauseKind.PEOPLE: (ChangePointKind.PEOPLE,),
+    CauseKind.CUSTOMERS: (ChangePointKind.SHARE,),
+    CauseKind.HOURS: (ChangePointKind.OPENING, ChangePointKind.CLOSING),
 }
 """Changes that need no sentence where they are why a branch got worse or better."""
 
 
 @dataclass(frozen=True)
-class Told:
+class FlaggedBranch:
     """A branch that got worse or better, and the main reason."""
 
     branch: BranchMonth
-    cost: Cost
+    impact: CauseImpact
 
 
 @dataclass(frozen=True)
@@ -232,40 +258,41 @@ class BankMonth:
 
     folder: Path
     branches: tuple[BranchMonth, ...]  # by name
-    outcomes: tuple[Outcome, ...] = ()  # of what was done in them
+    evaluations: tuple[ImplementedChange, ...] = ()  # of what was done in them
     # what is wrong with questions about them that cannot be asked, by file
     problems: Mapping[str, str] = field(default_factory=dict)
     # of the last weeks on which more or fewer came to most branches than usual: by how much
-    days: Mapping[date, float] = field(default_factory=dict)
+    unusual_days: Mapping[date, float] = field(default_factory=dict)
     # since when more or fewer come to most branches; None: as many as before
-    everywhere: Change | None = None
-    month: Month | None = None  # None where no calendar month has enough recorded days
-    month_before: Month | None = None  # None where there are none before it
+    bank_wide_change: ChangePoint | None = None
+    month: ReviewMonth | None = None  # None where no calendar month has enough recorded days
+    previous_month: ReviewMonth | None = None  # None where there are none before it
     settings: BankSettings = field(default_factory=BankSettings)
-    heirs: tuple[Heir, ...] = ()  # branches to which the customers of closed ones go
+    migrations: tuple[CustomerMigration, ...] = ()  # branches to which the customers of closed ones go
 
     @property
-    def told(self) -> list[Told]:
+    def flagged_branches(self) -> list[FlaggedBranch]:
         """Branches that got worse, or if none did, better: first those that still are, by customers."""
         for sign in (1, -1):
-            told = [
-                Told(branch, cost)
+            flagged = [
+                FlaggedBranch(branch, impact)
                 for branch in self.branches
-                if branch.diagnosis is not None and (cost := branch.diagnosis.main_cost(sign)) is not None
+                if branch.diagnosis is not None
+                and (impact := branch.diagnosis.find_main_impact(sign)) is not None
             ]
-            if told:
-                return sorted(told, key=lambda one: (one.cost.is_over, -abs(one.cost.a_day)))
+            if flagged:
+                return sorted(flagged, key=lambda one: (one.impact.is_over, -abs(one.impact.lost_per_day)))
         return []
 
 
-def month_of_bank(
+def review_bank_month(
     folder: str | Path,
     *,
     columns: Mapping[str, str] | None = None,
     zone: str | None = None,
     date_order: DateOrder | None = None,
     language: Language | None = None,
-    say: Callable[[str], None] = lambda _: None,
+    on_status: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] = lambda _done, _all: None,
 ) -> BankMonth:
     """Make the map of every branch from the exports in a bank's folder; what people typed stays.
@@ -275,7 +302,7 @@ def month_of_bank(
     folder : with the exports in ``records/``.
     columns, zone, date_order : see `read_log`.
     language : of new maps; None: that of the records.
-    say : told what is being done.
+    on_status : told what is being done.
     progress : told with how many of how many branches that is done.
 
     Raises
@@ -284,118 +311,145 @@ def month_of_bank(
         There are no exports, some cannot be read, or somebody else is making the maps.
     """
     folder = Path(folder)
-    with alone_in(folder), TemporaryDirectory() as workplace:
-        settings = settings_of(folder)
+    with lock_bank_folder(folder), TemporaryDirectory() as temp_dir:
+        settings = load_bank_settings(folder)
         # The name that the map of a branch keeps, by the name in records since it moved.
         former = {new: old for old, new in settings.moved.items()}
         tables = read_files(
-            exports_in(folder),
+            list_exports(folder),
             zone,
-            lambda files, _: rows_by_branch(files, LAYOUTS, columns or {}, folder / RECORDS, former),
+            lambda files, _: rows_by_branch(files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former),
         )
         # What somebody named holds for the branches that have it.
-        lacking = [
+        missing = [
             name for name in (columns or {}).values() if not any(of.have(name) for of in tables.values())
         ]
-        if lacking:
+        if missing:
             known = [name for of in tables.values() for table in of.tables for name in table.columns]
             problem = "no export has such a column"
-            raise InputError.at("--column", problem, lacking[0], nearest(lacking[0], [*dict.fromkeys(known)]))
+            raise InputError.at("--column", problem, missing[0], nearest(missing[0], [*dict.fromkeys(known)]))
         with pool_for(None) as pool:
 
-            def finished(futures: Mapping[str, Future[T]]) -> dict[str, T]:
+            def collect_results(futures: Mapping[str, Future[T]]) -> dict[str, T]:
                 for done, _ in enumerate(as_completed(futures.values()), 1):
                     progress(done, len(futures))
                 return {name: future.result() for name, future in futures.items()}
 
-            say(filled("reading the records"))
+            on_status(filled("reading the records"))
             progress(0, len(tables))
-            read = {}
+            read_futures = {}
             for number, (name, rows) in enumerate(sorted(tables.items())):
                 own = {key: column for key, column in (columns or {}).items() if rows.have(column)}
-                how = Asked(columns=own, zone=zone, date_order=date_order)
-                files = _written(rows, Path(workplace), number)
-                read[name] = pool.executor.submit(read_branch, map_of(folder, name), files, how, language)
-            records = finished(read)
-            readable = {name: of for name, of in records.items() if isinstance(of, Records)}
-            came = {name: customers_by_date(of) for name, of in readable.items()}
-            month = month_of(came, settings.target_wait)
-            before = None if month is None else month_of(came, settings.target_wait, before=month.first)
-            told = {} if month is None else told_since(folder, month.first)
-            say(filled("making the maps"))
-            made = {}
+                read_options = LogReadOptions(columns=own, zone=zone, date_order=date_order)
+                files = _write_branch_records(rows, Path(temp_dir), number)
+                read_futures[name] = pool.executor.submit(
+                    read_branch_records, get_map_path(folder, name), files, read_options, language
+                )
+            records = collect_results(read_futures)
+            readable = {name: of for name, of in records.items() if isinstance(of, CleanedRecords)}
+            arrivals = {name: count_customers_by_date(of) for name, of in readable.items()}
+            month = find_review_month(arrivals, settings.target_wait)
+            before = (
+                None
+                if month is None
+                else find_review_month(arrivals, settings.target_wait, before=month.first)
+            )
+            change_dates = {} if month is None else load_change_dates(folder, month.first)
+            on_status(filled("making the maps"))
+            review_futures = {}
             for name, of in readable.items():
-                months, since = (before, month), told.get(name, date.min)
-                branch = (name, map_of(folder, name), of, months, since, language)
-                made[name] = pool.executor.submit(month_of_branch, *branch)
-            branches = [*finished(made).values()]
+                months, since = (before, month), change_dates.get(name, date.min)
+                branch = (name, get_map_path(folder, name), of, months, since, language)
+                review_futures[name] = pool.executor.submit(review_branch_month, *branch)
+            branches = [*collect_results(review_futures).values()]
             branches += [
-                BranchMonth(name, map_of(folder, name), problem=of)
+                BranchMonth(name, get_map_path(folder, name), problem=of)
                 for name, of in records.items()
                 if isinstance(of, str)
             ]
             branches = [replace(one, quality=(*tables[one.name].findings, *one.quality)) for one in branches]
-            outcomes, problems = _outcomes(folder, branches, readable, pool.executor)
-        month_of_all = BankMonth(
+            evaluations, problems = _evaluate_implemented_options(folder, branches, readable, pool.executor)
+        bank_month = BankMonth(
             folder,
             tuple(sorted(branches, key=lambda branch: branch.name)),
-            tuple(outcomes),
-            problems | left_over(folder, former),
+            tuple(evaluations),
+            problems | find_obsolete_maps(folder, former),
             month=month,
-            month_before=before,
+            previous_month=before,
             settings=settings,
-            heirs=tuple(heirs(came)),
+            migrations=tuple(detect_migrations(arrivals)),
         )
-        return _with_news(month_of_all)
+        return _add_recent_changes(bank_month)
 
 
-def _outcomes(
-    folder: Path, branches: Sequence[BranchMonth], records: Mapping[str, Records], executor: Executor
-) -> tuple[list[Outcome], dict[str, str]]:
+def _evaluate_implemented_options(
+    folder: Path, branches: Sequence[BranchMonth], records: Mapping[str, CleanedRecords], executor: Executor
+) -> tuple[list[ImplementedChange], dict[str, str]]:
     """What came of options that were done, and what is wrong with questions that cannot be asked, by file."""
     maps = {branch.path for branch in branches if branch.path.is_file()}
-    done_in, problems = done_options(folder, maps)
+    implemented, problems = find_implemented_options(folder, maps)
     groups = {name for path in maps for name in read_document(path).data.get("staff", ())}
-    problems |= unknown_wages(folder, groups)
-    busy = sum((Counter(branch.came) for branch in branches if branch.path not in done_in), Counter[date]())
+    problems |= find_unmatched_wages(folder, groups)
+    control_arrivals = sum(
+        (Counter(branch.arrivals) for branch in branches if branch.path not in implemented), Counter[date]()
+    )
     futures = {
         branch.name: executor.submit(
-            outcomes_of, branch.name, branch.path, records[branch.name], done_in[branch.path], busy
+            evaluate_changes,
+            branch.name,
+            branch.path,
+            records[branch.name],
+            implemented[branch.path],
+            control_arrivals,
         )
         for branch in branches
-        if branch.path in done_in and branch.name in records
+        if branch.path in implemented and branch.name in records
     }
-    outcomes = list[Outcome]()
+    evaluations = list[ImplementedChange]()
     for name, future in futures.items():
         try:
-            outcomes += future.result()
+            evaluations += future.result()
         except InputError as error:  # days before lack what a change of today names
             problems[name] = error.problems[0].sentence
-    return outcomes, problems
+    return evaluations, problems
 
 
-def _with_news(month: BankMonth) -> BankMonth:
+def _add_recent_changes(month: BankMonth) -> BankMonth:
     """The month with what only a look at all branches tells, and no changes of long ago."""
-    came = {branch.name: branch.came for branch in month.branches if branch.came}
-    beside = beside_others(came, {branch.name: branch.changes for branch in month.branches})
-    since = max((day for by_date in came.values() for day in by_date), default=date.max) - _TOLD_FOR
-    told = {one.branch.name: _TOLD_AS.get(one.cost.cause.kind, ()) for one in month.told}
-    told |= {heir.branch: (*told.get(heir.branch, ()), Changed.SHARE) for heir in month.heirs}
+    arrivals = {branch.name: branch.arrivals for branch in month.branches if branch.arrivals}
+    comparison = compare_with_peers(arrivals, {branch.name: branch.changes for branch in month.branches})
+    since = (
+        max((day for by_date in arrivals.values() for day in by_date), default=date.max) - _REPORTING_WINDOW
+    )
+    reported = {
+        one.branch.name: _CHANGES_BY_CAUSE.get(one.impact.cause.kind, ()) for one in month.flagged_branches
+    }
+    reported |= {
+        migration.branch: (*reported.get(migration.branch, ()), ChangePointKind.SHARE)
+        for migration in month.migrations
+    }
     branches = []
     for branch in month.branches:
-        changes = [*branch.changes, *([beside.alone[branch.name]] if branch.name in beside.alone else [])]
-        news = [
+        changes = [
+            *branch.changes,
+            *([comparison.branch_changes[branch.name]] if branch.name in comparison.branch_changes else []),
+        ]
+        recent = [
             change
             for change in changes
-            if change.since > since and change.what not in told.get(branch.name, ())
+            if change.since > since and change.what not in reported.get(branch.name, ())
         ]
-        branches.append(replace(branch, changes=tuple(news)))
-    everywhere = beside.everywhere if beside.everywhere and beside.everywhere.since > since else None
-    days = {day: by for day, by in beside.days.items() if day > since}
-    return replace(month, branches=tuple(branches), days=days, everywhere=everywhere)
+        branches.append(replace(branch, changes=tuple(recent)))
+    bank_wide = (
+        comparison.bank_wide_change
+        if comparison.bank_wide_change and comparison.bank_wide_change.since > since
+        else None
+    )
+    days = {day: by for day, by in comparison.unusual_days.items() if day > since}
+    return replace(month, branches=tuple(branches), unusual_days=days, bank_wide_change=bank_wide)
 
 
-def _written(branch: BranchRows, folder: Path, number: int) -> list[Path]:
+def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list[Path]:
     """The records of one branch as files of their own, in a folder with the names of their columns."""
     own = folder / str(number)
     own.mkdir()
@@ -409,12 +463,12 @@ def _written(branch: BranchRows, folder: Path, number: int) -> list[Path]:
 
 # -- what was said of a month, for whoever was not there --------------------------------------------------
 
-_SINCE = "since"
+_SINCE_KEY = "since"
 """Key under which the file has, by first day of a month, since when branches are another."""
 
 
 @dataclass(frozen=True)
-class ToldEffect:
+class EffectSummary:
     """What a change did to the customers served in time, in a hundred."""
 
     name: str
@@ -427,7 +481,7 @@ class ToldEffect:
 
 
 @dataclass(frozen=True)
-class ToldSection:
+class SummarySection:
     """Sentences of one kind, such as ``changed``, with their heading."""
 
     kind: str
@@ -436,7 +490,7 @@ class ToldSection:
 
 
 @dataclass(frozen=True)
-class ToldFigures:
+class SummaryTable:
     """What the customers of each branch got, in cells."""
 
     title: str
@@ -445,48 +499,48 @@ class ToldFigures:
 
 
 @dataclass(frozen=True)
-class ToldMonth:
+class MonthSummary:
     """A month in one language."""
 
     bank: str
     summary: str  # how many branches got worse, and which
-    effects: tuple[ToldEffect, ...]  # of what was done
-    sections: tuple[ToldSection, ...]  # the most urgent first
+    effects: tuple[EffectSummary, ...]  # of what was done
+    sections: tuple[SummarySection, ...]  # the most urgent first
     # why they did, and whom to call; empty where an earlier version told the month, as is what follows
     reasons: tuple[str, ...] = ()
-    figures: ToldFigures | None = None
+    figures: SummaryTable | None = None
 
 
-def keep_month(month: BankMonth, told: Callable[[], ToldMonth]) -> None:
-    """Keep what ``told`` says of a month, in every language, in place of the month before.
+def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummary]) -> None:
+    """Keep what ``build_summary`` says of a month, in every language, in place of the month before.
 
     Since when each branch is another is kept for all months, as the next one is held to the days since then.
     """
     texts: dict[str, Any] = {}
     for language in LANGUAGES:
         with speaking(language):
-            texts[language] = asdict(told())
-    since = _kept(month.folder).get(_SINCE, {})
+            texts[language] = asdict(build_summary())
+    since = _read_month_file(month.folder).get(_SINCE_KEY, {})
     if month.month is not None:
         lasting = {
             branch.name: max(days).isoformat()
             for branch in month.branches
-            if branch.diagnosis is not None and (days := branch.diagnosis.lasting_since)
+            if branch.diagnosis is not None and (days := branch.diagnosis.ongoing_cause_dates)
         }
         since = {**since, month.month.first.isoformat(): lasting}
-    write_json(_file(month.folder), {**texts, _SINCE: since})
+    write_json(_get_month_path(month.folder), {**texts, _SINCE_KEY: since})
 
 
-def told_since(bank: Path, before: date) -> dict[str, date]:
+def load_change_dates(bank: Path, before: date) -> dict[str, date]:
     """Since when branches are as the last change left them that was told before a month, by name."""
     since: dict[str, date] = {}
-    for first, branches in sorted(_kept(bank).get(_SINCE, {}).items()):
+    for first, branches in sorted(_read_month_file(bank).get(_SINCE_KEY, {}).items()):
         if date.fromisoformat(first) < before:
             since |= {name: date.fromisoformat(day) for name, day in branches.items()}
     return since
 
 
-def kept_month(bank: Path) -> ToldMonth:
+def load_month_summary(bank: Path) -> MonthSummary:
     """What was said of the last month, in the language that is spoken.
 
     Raises
@@ -495,16 +549,16 @@ def kept_month(bank: Path) -> ToldMonth:
         Nothing was, or the file cannot be read.
     """
     try:
-        return TypeAdapter(ToldMonth).validate_python(_kept(bank)[spoken_language()])
+        return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[spoken_language()])
     except (KeyError, ValidationError):
         problem = "there is no month to report on yet"
         raise InputError.at(str(bank), problem, "", "first use journeysim fit on this folder") from None
 
 
-def kept_changes(bank: Path) -> tuple[str, ...]:
+def load_change_messages(bank: Path) -> tuple[str, ...]:
     """What the last month said of changes in the branches; nothing where none was made."""
     try:
-        month = kept_month(bank)
+        month = load_month_summary(bank)
     except InputError:
         return ()
     return (
@@ -513,14 +567,14 @@ def kept_changes(bank: Path) -> tuple[str, ...]:
     )
 
 
-def _kept(bank: Path) -> dict[str, Any]:
+def _read_month_file(bank: Path) -> dict[str, Any]:
     """The file of the last month; empty where there is none that can be read."""
     try:
-        kept = json.loads(_file(bank).read_text(encoding="utf-8"))
+        saved = json.loads(_get_month_path(bank).read_text(encoding="utf-8"))
     except (OSError, ValueError):
         return {}
-    return kept if isinstance(kept, dict) else {}
+    return saved if isinstance(saved, dict) else {}
 
 
-def _file(bank: Path) -> Path:
-    return bank / MADE / "month.json"
+def _get_month_path(bank: Path) -> Path:
+    return bank / GENERATED_DIR / "month.json"

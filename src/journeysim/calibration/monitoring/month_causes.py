@@ -12,52 +12,52 @@ from enum import Enum
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.change_points import ENOUGH_DAYS, Change
+from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS, ChangePoint
 from journeysim.journey import merge_overlapping_sets
 from journeysim.units import BoolArray, FloatArray
 
-FEWEST_DAYS = 5
+MIN_REPORTED_DAYS = 5
 """Days that something has to last before it is told."""
-ODD = math.log(1.25)
+UNUSUAL_DAY_THRESHOLD = math.log(1.25)
 """By so much more or fewer come to most branches on a day that is compared with no other."""
-_COMPARED = timedelta(weeks=13)
+_BASELINE_PERIOD = timedelta(weeks=13)
 """So long before a month days are compared with it: what was earlier is another season."""
-_FEWEST_A_DAY = 5
+_MIN_DAILY_CUSTOMERS = 5
 """Customers of a day that counts as one."""
-_FULL = 0.6
+_FULL_DAY_RATIO = 0.6
 """Customers over those of the busiest weekday, from which on a weekday is no short one, as Saturdays are."""
 
 
 @dataclass(frozen=True)
-class Month:
+class ReviewMonth:
     """A month in which branches are held to the days before."""
 
     first: date
     last: date
     target_min: float = 10.0  # within which customers are served in time
     # how many more came to most branches on a day than on such weekdays before, as a logarithm
-    busy: Mapping[date, float] = field(default_factory=dict)
-    branches: int = 1  # that tell it
+    log_demand: Mapping[date, float] = field(default_factory=dict)
+    branch_count: int = 1  # that tell it
 
 
 @dataclass(frozen=True)
-class InTime:
+class ServiceLevelGap:
     """Customers served in time on some days, beside what the days before let expect."""
 
-    came: float = 0.0  # customers a day
+    arrivals_per_day: float = 0.0  # customers a day
     share: float = 0.0  # served in time
     expected: float = 0.0  # the same, by the days before
     error: float = 0.0  # standard error of ``lost``
-    clear: float = 0.0  # standard errors by which it is worse
+    z_score: float = 0.0  # standard errors by which it is worse
 
     @property
-    def lost(self) -> float:
+    def lost_per_day(self) -> float:
         """Customers a day who would have been served in time before, and are not."""
-        return self.came * (self.expected - self.share)
+        return self.arrivals_per_day * (self.expected - self.share)
 
 
-def in_minutes(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Tickets as `BranchDays` takes them: who waited until he was called, in vain or not.
+def to_minute_columns(tickets: pl.DataFrame) -> pl.DataFrame:
+    """Tickets as `BranchHistory` takes them: who waited until he was called, in vain or not.
 
     Parameters
     ----------
@@ -75,28 +75,28 @@ def in_minutes(tickets: pl.DataFrame) -> pl.DataFrame:
     ).filter(pl.col("wait") >= 0, pl.col("served").is_not_null())
 
 
-class BranchDays:
+class BranchHistory:
     """Days of a branch up to the end of a month, with those customers who tell something, as arrays by date.
 
     Parameters
     ----------
-    tickets : see `in_minutes`.
+    tickets : see `to_minute_columns`.
     since : day from which on the branch is as the last change left it that was told.
     """
 
-    def __init__(self, tickets: pl.DataFrame, month: Month, since: date = date.min) -> None:
-        begin = month.first - _COMPARED
-        as_it_is = tickets.filter(pl.col("date").is_between(since, month.first, closed="left"))
-        if as_it_is["date"].n_unique() >= ENOUGH_DAYS:
+    def __init__(self, tickets: pl.DataFrame, month: ReviewMonth, since: date = date.min) -> None:
+        begin = month.first - _BASELINE_PERIOD
+        since_last_change = tickets.filter(pl.col("date").is_between(since, month.first, closed="left"))
+        if since_last_change["date"].n_unique() >= MIN_STABLE_DAYS:
             begin = max(begin, since)
         self.month, self.tickets = month, tickets.filter(pl.col("date").is_between(begin, month.last))
-        in_time = pl.col("served") & (pl.col("wait") <= month.target_min)
-        days = self.tickets.group_by("date").agg(came=pl.len().cast(pl.Float64), in_time=in_time.mean())
-        days = days.filter(pl.col("came") >= _FEWEST_A_DAY).sort("date")
+        within_target = pl.col("served") & (pl.col("wait") <= month.target_min)
+        days = self.tickets.group_by("date").agg(came=pl.len().cast(pl.Float64), in_time=within_target.mean())
+        days = days.filter(pl.col("came") >= _MIN_DAILY_CUSTOMERS).sort("date")
         self.dates: list[date] = days["date"].to_list()
-        busy = pl.Series([month.busy.get(day, 0.0) for day in self.dates], dtype=pl.Float64)
+        busy = pl.Series([month.log_demand.get(day, 0.0) for day in self.dates], dtype=pl.Float64)
         usual, before, weekday = (
-            pl.col("busy").abs() < ODD,
+            pl.col("busy").abs() < UNUSUAL_DAY_THRESHOLD,
             pl.col("date") < month.first,
             pl.col("date").dt.weekday(),
         )
@@ -105,93 +105,97 @@ class BranchDays:
         expected = pl.when(known.count().over(weekday) >= 2).then(known.mean().over(weekday) + pl.col("busy"))
         of_weekday = pl.col("came").mean().over(weekday)
         days = days.with_columns(busy=busy).with_columns(
-            expected=expected, full=of_weekday >= _FULL * of_weekday.max()
+            expected=expected, full=of_weekday >= _FULL_DAY_RATIO * of_weekday.max()
         )
-        self.came, self._share, self.expected, self._full = (
+        self.arrivals, self._service_level, self.log_expected, self._is_full_day = (
             days[name].to_numpy() for name in ("came", "in_time", "expected", "full")
         )
         usual &= pl.col("expected").is_not_null()
-        self.before, self.now = (
+        self.in_baseline, self.in_month = (
             days.select(usual & side).to_series().to_numpy() for side in (before, ~before)
         )
         self.full_weekdays = {day.weekday() for day in days.filter("full")["date"]}
-        if self.is_known:
-            self._foretell()
+        if self.has_enough_days:
+            self._fit_baseline()
 
     @property
-    def is_known(self) -> bool:
+    def has_enough_days(self) -> bool:
         """Whether there are enough days on both sides."""
-        return bool(self.before.sum() >= ENOUGH_DAYS and self.now.sum() >= FEWEST_DAYS)
+        return bool(self.in_baseline.sum() >= MIN_STABLE_DAYS and self.in_month.sum() >= MIN_REPORTED_DAYS)
 
-    def _foretell(self) -> None:
+    def _fit_baseline(self) -> None:
         """Foretell the share served in time by how many are expected, from the days before."""
-        full, before = self._full, self.before
-        level = np.log(self.came[before & full]).mean()
+        full, before = self._is_full_day, self.in_baseline
+        level = np.log(self.arrivals[before & full]).mean()
         columns = [np.ones(full.size), *([1.0 - full] if (before & ~full).sum() >= 2 else [])]
 
-        def by(came: FloatArray) -> FloatArray:
-            return np.stack([np.where(full, came - level, 0.0), *columns], 1)
+        def design_matrix(arrivals: FloatArray) -> FloatArray:
+            return np.stack([np.where(full, arrivals - level, 0.0), *columns], 1)
 
-        weight = np.sqrt(self.came[before])
-        known = by(np.log(self.came))[before] * weight[:, None]
-        effects = np.linalg.lstsq(known, self._share[before] * weight, rcond=None)[0]
-        self._apart = self._share - np.clip(by(self.expected) @ effects, 0, 1)
-        squares = np.average(self._apart[before] ** 2, weights=self.came[before]) * before.sum()
-        self._spread = math.sqrt(float(squares) / (int(before.sum()) - known.shape[1]))
+        weight = np.sqrt(self.arrivals[before])
+        known = design_matrix(np.log(self.arrivals))[before] * weight[:, None]
+        effects = np.linalg.lstsq(known, self._service_level[before] * weight, rcond=None)[0]
+        self._residuals = self._service_level - np.clip(design_matrix(self.log_expected) @ effects, 0, 1)
+        squares = np.average(self._residuals[before] ** 2, weights=self.arrivals[before]) * before.sum()
+        self._residual_sd = math.sqrt(float(squares) / (int(before.sum()) - known.shape[1]))
 
-    def between(self, since: date, until: date) -> BoolArray:
+    def select_days(self, since: date, until: date) -> BoolArray:
         """Which days lie between two."""
         return np.array([since <= day <= until for day in self.dates], dtype=np.bool_)
 
-    def in_time(self, since: date, until: date) -> InTime:
+    def compare_service_level(self, since: date, until: date) -> ServiceLevelGap:
         """Customers served in time on the days of the month between two."""
-        days = self.now & self.between(since, until)
+        days = self.in_month & self.select_days(since, until)
         if not days.any():
-            return InTime()
-        came, before = self.came[days], int(self.before.sum())
-        apart, share = (float(np.average(of[days], weights=came)) for of in (self._apart, self._share))
-        alike = came.sum() ** 2 / (came**2).sum()  # so many days of one size tell as much
-        error = self._spread * math.sqrt(1 / alike + 1 / before)
-        clear = clearness(-apart / error, before - 3) if error else 0.0
-        return InTime(float(came.mean()), share, share - apart, error * float(came.mean()), clear)
+            return ServiceLevelGap()
+        arrivals, before = self.arrivals[days], int(self.in_baseline.sum())
+        residual, share = (
+            float(np.average(of[days], weights=arrivals)) for of in (self._residuals, self._service_level)
+        )
+        effective_days = arrivals.sum() ** 2 / (arrivals**2).sum()  # so many days of one size tell as much
+        error = self._residual_sd * math.sqrt(1 / effective_days + 1 / before)
+        significance = t_to_z_score(-residual / error, before - 3) if error else 0.0
+        return ServiceLevelGap(
+            float(arrivals.mean()), share, share - residual, error * float(arrivals.mean()), significance
+        )
 
 
-def clearness(errors: float, free: int) -> float:
+def t_to_z_score(t_value: float, dof: int) -> float:
     """Standard errors that are as rare as some where the error itself comes from a few days.
 
     Parameters
     ----------
-    free : degrees of freedom of Student's t.
+    dof : degrees of freedom of Student's t.
     """
     from scipy.special import ndtri, stdtr
 
-    as_rare = float(ndtri(max(stdtr(max(free, 1), -abs(errors)), 1e-300)))
-    return math.copysign(as_rare, errors)
+    z_score = float(ndtri(max(stdtr(max(dof, 1), -abs(t_value)), 1e-300)))
+    return math.copysign(z_score, t_value)
 
 
 # -- causes ----------------------------------------------------------------------------------------------
 
-_STANDS_IN = 0.05
+_SKILL_SHARE_THRESHOLD = 0.05
 """Share of somebody's customers from which on he serves a need as others do."""
-_FEWEST_SERVED = 3
+_MIN_SERVED_ON_DUTY = 3
 """Customers whom somebody served on a day on which he was on duty."""
-_SHRUNK = 10
+_PRIOR_SERVICES = 10
 """Services at the usual pace that count as seen of everybody, so that few make nobody quick or slow."""
-_KNOWN = 100
+_MIN_EXPERIENCED_SERVICES = 100
 """Services before the month from which on somebody is no new colleague."""
-_FEWEST_SERVICES = 60
+_MIN_PACE_SERVICES = 60
 """Services that tell a pace."""
-_OTHER_PACE = math.log(1.12)
-_CLEAR_PACE = 5.0
+_MIN_PACE_CHANGE = math.log(1.12)
+_PACE_Z_THRESHOLD = 5.0
 """Least change of somebody's pace, and its standard errors, from which on it counts: people are many."""
-_OTHER_CUSTOMERS = math.log(1.06)
-_CLEAR_CUSTOMERS, _CLEAR_SINCE = 3.2, 4.0
+_MIN_DEMAND_CHANGE = math.log(1.06)
+_DEMAND_Z_THRESHOLD, _PARTIAL_MONTH_Z_THRESHOLD = 3.2, 4.0
 """Likewise of the customers of the whole month, and of those since one of its days."""
-_REPLACES = timedelta(weeks=2)
+_REPLACEMENT_WINDOW = timedelta(weeks=2)
 """So long after somebody has left a new colleague takes his place."""
 
 
-class Kind(Enum):
+class CauseKind(Enum):
     """What a cause is about; ``UNKNOWN``: the records do not say."""
 
     PEOPLE = "people"
@@ -205,34 +209,34 @@ class Kind(Enum):
 class Cause:
     """Something that is other on some days."""
 
-    kind: Kind
+    kind: CauseKind
     since: date
     until: date
     size: float = 0.0  # people more than before; length of services, or customers, over those before, less 1
     error: float = 0.0  # standard error of ``size``
-    clear: float = 0.0  # by how much it is no chance
-    who: tuple[str, ...] = ()  # as the records have them
+    significance: float = 0.0  # by how much it is no chance
+    servers: tuple[str, ...] = ()  # as the records have them
     is_new: bool = False  # whether they came in the month
     pool: int | None = None  # place of the pool whose people it is about; None: all of them
-    apart: Mapping[date, int] = field(default_factory=dict)  # people more than usual, by date
+    headcount_change: Mapping[date, int] = field(default_factory=dict)  # people more than usual, by date
     pace_before: float = 0.0  # logarithm
-    hours: Change | None = None  # of ``HOURS``, which
+    hours: ChangePoint | None = None  # of ``HOURS``, which
 
 
-def pools_of(branch: BranchDays) -> list[Pool]:
+def find_server_pools(branch: BranchHistory) -> list[ServerPool]:
     """Who stands in for whom, those with most customers first."""
     tickets = branch.tickets
     served = tickets.filter("served", pl.col("server").is_not_null())
     share = pl.col("len") / pl.col("len").sum().over("server")
-    takes = served.group_by("server", "need").len().filter(share >= _STANDS_IN)
+    takes = served.group_by("server", "need").len().filter(share >= _SKILL_SHARE_THRESHOLD)
     alone, together = ([need] for need in tickets["need"].unique()), takes.group_by("server").agg("need")
     pools = merge_overlapping_sets(map(frozenset, [*alone, *together["need"]]))
     customers = [tickets.filter(pl.col("need").is_in(needs)) for needs in pools]
     in_order = sorted(customers, key=lambda own: (-own.height, own["need"].min()))
-    return [_pool(branch, own, number) for number, own in enumerate(in_order)]
+    return [_build_server_pool(branch, own, number) for number, own in enumerate(in_order)]
 
 
-def _other_people(branch: BranchDays, tickets: pl.DataFrame, pool: int) -> Iterator[Cause]:
+def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> Iterator[Cause]:
     """The longest time into the month with fewer people than on such weekdays before, and with more.
 
     Parameters
@@ -240,39 +244,43 @@ def _other_people(branch: BranchDays, tickets: pl.DataFrame, pool: int) -> Itera
     tickets, pool : of one pool, and its place.
     """
     served = tickets.filter("served", pl.col("server").is_not_null()).group_by("date", "server").len()
-    there = dict(served.filter(pl.col("len") >= _FEWEST_SERVED).group_by("date").agg("server").iter_rows())
+    there = dict(
+        served.filter(pl.col("len") >= _MIN_SERVED_ON_DUTY).group_by("date").agg("server").iter_rows()
+    )
     present = {day: frozenset(there.get(day, ())) for day in branch.dates}
     before = [day for day in branch.dates if day < branch.month.first]
-    usual = {
+    typical = {
         weekday: float(np.median([len(present[day]) for day in before if day.weekday() == weekday]))
         for weekday, count in Counter(day.weekday() for day in before).items()
         if count >= 2
     }
-    days = [day for day in branch.dates if day.weekday() in usual]
+    days = [day for day in branch.dates if day.weekday() in typical]
     for sign in (-1, 1):
-        apart = [math.floor(sign * (len(present[day]) - usual[day.weekday()])) for day in days]
-        begin, end, clear = _longest(apart, sum(day < branch.month.first for day in days))
-        if end - begin < FEWEST_DAYS or clear < FEWEST_DAYS / 2:
+        deviations = [math.floor(sign * (len(present[day]) - typical[day.weekday()])) for day in days]
+        begin, end, significance = _find_strongest_run(
+            deviations, sum(day < branch.month.first for day in days)
+        )
+        if end - begin < MIN_REPORTED_DAYS or significance < MIN_REPORTED_DAYS / 2:
             continue
-        by_date = {day: by for day, by in zip(days[begin:end], apart[begin:end], strict=True) if by > 0}
+        by_date = {day: by for day, by in zip(days[begin:end], deviations[begin:end], strict=True) if by > 0}
         size = float(np.mean([*by_date.values()]))
         earlier = [day for day in branch.dates if day < days[begin]]
         yield Cause(
-            Kind.PEOPLE,
+            CauseKind.PEOPLE,
             days[begin],
             days[end - 1],
             sign * size,
-            clear=clear,
-            who=tuple(_who_changed(present, earlier, [*by_date], sign)[: round(size)]),
+            significance=significance,
+            servers=tuple(_find_changed_servers(present, earlier, [*by_date], sign)[: round(size)]),
             pool=pool,
-            apart={day: sign * by for day, by in by_date.items()},
+            headcount_change={day: sign * by for day, by in by_date.items()},
         )
 
 
-def _longest(apart: Sequence[int], first: int) -> tuple[int, int, float]:
+def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int, float]:
     """Where people were apart most of the time, up to ``first`` or later; and how clearly."""
     best, total, begin = (0, 0, 0.0), 0.0, 0
-    for at, by in enumerate(apart):
+    for at, by in enumerate(deviations):
         if total < 0:
             total, begin = 0.0, at
         total += by - 0.5
@@ -281,25 +289,27 @@ def _longest(apart: Sequence[int], first: int) -> tuple[int, int, float]:
     return best
 
 
-def _who_changed(
+def _find_changed_servers(
     present: Mapping[date, frozenset[str]], earlier: Sequence[date], days: Sequence[date], sign: int
 ) -> list[str]:
     """Who is hardly there any more on some days, of those who were on such weekdays; or who is new."""
 
-    def usually(name: str) -> float:
-        alike = ([name in present[day] for day in earlier if day.weekday() == one.weekday()] for one in days)
-        return math.fsum(sum(there) / len(there) for there in alike if there)
+    def count_expected_days(name: str) -> float:
+        attendance = (
+            [name in present[day] for day in earlier if day.weekday() == one.weekday()] for one in days
+        )
+        return math.fsum(sum(there) / len(there) for there in attendance if there)
 
     names = set[str]().union(*present.values())
     there = {name: float(sum(name in present[day] for day in days)) for name in names}
-    usual = {name: usually(name) for name in names}
-    more, less = (usual, there) if sign < 0 else (there, usual)
+    expected = {name: count_expected_days(name) for name in names}
+    more, less = (expected, there) if sign < 0 else (there, expected)
     changed = [name for name in names if more[name] >= len(days) / 2 and less[name] < more[name] / 5]
     return sorted(changed, key=lambda name: (less[name] - more[name], name))
 
 
 @dataclass(frozen=True)
-class Pool:
+class ServerPool:
     """Customers served by people who stand in for each other."""
 
     tickets: pl.DataFrame
@@ -310,7 +320,7 @@ class Pool:
     causes: tuple[Cause, ...]  # who is missing or new, slower or quicker than before
 
 
-def _pool(branch: BranchDays, tickets: pl.DataFrame, pool: int) -> Pool:
+def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> ServerPool:
     """A pool with everybody's pace in the month and before, and whose has changed.
 
     A new colleague is held to whom he replaces, where one alone has left.
@@ -329,71 +339,78 @@ def _pool(branch: BranchDays, tickets: pl.DataFrame, pool: int) -> Pool:
     by_server = services.filter(before).group_by("server").agg(pl.col("work").mean(), pl.len())
     earlier = {name: (mean, n) for name, mean, n in by_server.iter_rows()}
     last_seen = dict(services.group_by("server").agg(pl.col("date").max()).iter_rows())
-    now: dict[str, float] = {}
-    causes = [*_other_people(branch, tickets, pool)]
+    current_pace: dict[str, float] = {}
+    causes = [*_detect_headcount_causes(branch, tickets, pool)]
     for (name,), own in services.filter(~before).partition_by("server", as_dict=True).items():
         work, dates = own["work"].to_numpy(), own["date"].to_list()
-        now[name] = float(work.sum()) / (work.size + _SHRUNK)
+        current_pace[name] = float(work.sum()) / (work.size + _PRIOR_SERVICES)
         mean, n = earlier.get(name, (0.0, 0))
-        is_new = n < _KNOWN
+        is_new = n < _MIN_EXPERIENCED_SERVICES
         if is_new:
-            left = [
+            departed = [
                 pace
                 for other, pace in earlier.items()
-                if pace[1] >= _KNOWN and timedelta() < dates[0] - last_seen[other] < _REPLACES
+                if pace[1] >= _MIN_EXPERIENCED_SERVICES
+                and timedelta() < dates[0] - last_seen[other] < _REPLACEMENT_WINDOW
             ]
-            mean, error = (left[0][0], spread / math.sqrt(left[0][1])) if len(left) == 1 else (0.0, 0.08)
+            mean, error = (
+                (departed[0][0], spread / math.sqrt(departed[0][1])) if len(departed) == 1 else (0.0, 0.08)
+            )
         else:
             error = spread / math.sqrt(n)
         begins = [0] if is_new else [at for at in range(work.size) if at == 0 or dates[at] != dates[at - 1]]
-        parts = [(dates[at], work[at:] - mean) for at in begins if work.size - at >= _FEWEST_SERVICES]
+        parts = [(dates[at], work[at:] - mean) for at in begins if work.size - at >= _MIN_PACE_SERVICES]
         if not parts:
             continue
         since, part = max(parts, key=lambda of_part: abs(of_part[1].sum()) / math.sqrt(of_part[1].size))
-        by = float(part.mean())
-        by_chance = math.hypot(spread / math.sqrt(part.size), 0.0 if is_new else error)
-        if abs(by) > _OTHER_PACE and abs(by) > _CLEAR_PACE * by_chance:
-            now[name] = mean + by
+        shift = float(part.mean())
+        sampling_error = math.hypot(spread / math.sqrt(part.size), 0.0 if is_new else error)
+        if abs(shift) > _MIN_PACE_CHANGE and abs(shift) > _PACE_Z_THRESHOLD * sampling_error:
+            current_pace[name] = mean + shift
             causes.append(
                 Cause(
-                    Kind.PACE,
+                    CauseKind.PACE,
                     since,
                     branch.dates[-1],
-                    math.expm1(by),
-                    math.hypot(by_chance, error),
-                    abs(by) / by_chance,
+                    math.expm1(shift),
+                    math.hypot(sampling_error, error),
+                    abs(shift) / sampling_error,
                     (name,),
                     is_new,
                     pool,
                     pace_before=mean,
                 )
             )
-    return Pool(
+    return ServerPool(
         tickets,
-        now,
-        {name: mean * n / (n + _SHRUNK) for name, (mean, n) in earlier.items()},
+        current_pace,
+        {name: mean * n / (n + _PRIOR_SERVICES) for name, (mean, n) in earlier.items()},
         tuple(causes),
     )
 
 
-def other_customers(branch: BranchDays) -> Iterator[Cause]:
+def detect_demand_cause(branch: BranchHistory) -> Iterator[Cause]:
     """More or fewer customers than weekday and other branches let expect, since the day that fits best."""
-    beyond: FloatArray = np.log(branch.came) - branch.expected
-    before, now = branch.before, np.flatnonzero(branch.now)
-    weight = np.minimum(branch.came / branch.came[before].mean(), 1.0)  # days with few customers tell less
+    excess: FloatArray = np.log(branch.arrivals) - branch.log_expected
+    before, month_days = branch.in_baseline, np.flatnonzero(branch.in_month)
+    weight = np.minimum(
+        branch.arrivals / branch.arrivals[before].mean(), 1.0
+    )  # days with few customers tell less
     days = int(before.sum())
     weekdays = len({day.weekday() for day, is_before in zip(branch.dates, before, strict=True) if is_before})
-    variance = float(np.average(beyond[before] ** 2, weights=weight[before])) * days / (days - weekdays)
+    variance = float(np.average(excess[before] ** 2, weights=weight[before])) * days / (days - weekdays)
     # What the other branches let expect has its luck as well.
-    variance *= 1 + math.pi / 2 / branch.month.branches
+    variance *= 1 + math.pi / 2 / branch.month.branch_count
     causes = []
-    for at in range(now.size - FEWEST_DAYS + 1):
-        later = now[at:]
-        size = float(np.average(beyond[later], weights=weight[later]))
+    for at in range(month_days.size - MIN_REPORTED_DAYS + 1):
+        later = month_days[at:]
+        size = float(np.average(excess[later], weights=weight[later]))
         error = math.sqrt(variance * (1 / weight[later].sum() + 1 / days))
-        clear = abs(clearness(size / error, days - weekdays)) if error else 0.0
-        if abs(size) > _OTHER_CUSTOMERS and clear > (_CLEAR_SINCE if at else _CLEAR_CUSTOMERS):
+        significance = abs(t_to_z_score(size / error, days - weekdays)) if error else 0.0
+        if abs(size) > _MIN_DEMAND_CHANGE and significance > (
+            _PARTIAL_MONTH_Z_THRESHOLD if at else _DEMAND_Z_THRESHOLD
+        ):
             since, until = branch.dates[later[0]], branch.dates[-1]
-            causes.append(Cause(Kind.CUSTOMERS, since, until, math.expm1(size), error, clear))
+            causes.append(Cause(CauseKind.CUSTOMERS, since, until, math.expm1(size), error, significance))
     if causes:
         yield max(causes, key=lambda cause: abs(math.log1p(cause.size)) / cause.error)

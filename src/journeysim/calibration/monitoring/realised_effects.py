@@ -29,14 +29,14 @@ from journeysim.branch import (
     plan_day,
     simulate_replication,
 )
-from journeysim.calibration.estimation.change_points import ENOUGH_DAYS
+from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS
 from journeysim.calibration.estimation.fit import fit_branch
-from journeysim.calibration.maps.bank_folder import SETTINGS, folder_for, is_bank
+from journeysim.calibration.maps.bank_folder import SETTINGS_FILE, get_generated_folder, is_bank_folder
 from journeysim.calibration.maps.fitted_map import write_map
-from journeysim.calibration.maps.map_entries import named_in, renamed
-from journeysim.calibration.maps.merge_edits import renewed_map, written_last
-from journeysim.calibration.validation.backtest import recorded_arrivals
-from journeysim.calibration.validation.log_kinds import Records
+from journeysim.calibration.maps.map_entries import rename_in_map, translate_fit_names
+from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_map
+from journeysim.calibration.validation.backtest import build_recorded_arrivals
+from journeysim.calibration.validation.log_kinds import CleanedRecords
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_json
 from journeysim.journey import (
@@ -58,7 +58,7 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 
 @dataclass(frozen=True)
-class Promise:
+class OptionForecast:
     """What a run promised of an option."""
 
     option: str
@@ -78,7 +78,7 @@ class Promise:
         """What the option was to do."""
         return self.share - self.today
 
-    def worth(self, *changes: float) -> tuple[float, float, float] | None:
+    def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
         """Low end, mean and high end of what changes in who is served in time are worth over three years.
 
         Customers bring as much for each of them as the question had reckoned. None without a market, or where
@@ -86,28 +86,34 @@ class Promise:
         """
         if not self.earned or abs(self.change) < LEAST_SHARE:
             return None
-        worth = np.outer(changes, self.earned) / self.change - self.spent
-        low, high = InWorlds(worth.ravel()).percentiles
-        return low, float(worth.mean()), high
+        npv = np.outer(changes, self.earned) / self.change - self.spent
+        low, high = InWorlds(npv.ravel()).percentiles
+        return low, float(npv.mean()), high
 
 
-def _file(question: Path) -> Path:
-    return folder_for(question) / f"{question.stem}-promised.json"
+def _get_forecast_path(question: Path) -> Path:
+    return get_generated_folder(question) / f"{question.stem}-promised.json"
 
 
-def keep_promises(run: Run, question: Path) -> None:
+def save_forecasts(run: Run, question: Path) -> None:
     """Keep what a run says of a question in a bank's folder, but not of options that are done."""
-    if not is_bank(question.parent):
+    if not is_bank_folder(question.parent):
         return
-    promised = {promise.option: promise for promise in promises_of(question)}
-    done = {option.name for option in run.scenario.options if option.since is not None}
-    promised |= {promise.option: promise for promise in _promises(run) if promise.option not in done}
-    if promised:
-        make_folder(_file(question).parent)
-        write_json(_file(question), {"promises": [asdict(promise) for promise in promised.values()]})
+    forecasts = {forecast.option: forecast for forecast in load_forecasts(question)}
+    implemented = {option.name for option in run.scenario.options if option.since is not None}
+    forecasts |= {
+        forecast.option: forecast
+        for forecast in _extract_forecasts(run)
+        if forecast.option not in implemented
+    }
+    if forecasts:
+        make_folder(_get_forecast_path(question).parent)
+        write_json(
+            _get_forecast_path(question), {"promises": [asdict(forecast) for forecast in forecasts.values()]}
+        )
 
 
-def _promises(run: Run) -> Iterator[Promise]:
+def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
     """What a run says of each option but the baseline."""
     shares = {
         option.name: option.metrics[IN_TIME].mean for option in run.options if IN_TIME in option.metrics
@@ -124,16 +130,16 @@ def _promises(run: Run) -> Iterator[Promise]:
                 * float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
             )
             earned = (adviser.in_worlds(option, WORTH).gains + spent).tolist()
-        yield Promise(
+        yield OptionForecast(
             option.name, today, shares[option.name], cost, adviser.span, adviser.currency, earned, spent
         )
 
 
-def promises_of(question: Path) -> list[Promise]:
+def load_forecasts(question: Path) -> list[OptionForecast]:
     """What runs promised of a question's options; none where nobody asked, or the file is broken."""
     try:
-        document = json.loads(_file(question).read_text(encoding="utf-8"))
-        return [Promise(**promise) for promise in document["promises"]]
+        document = json.loads(_get_forecast_path(question).read_text(encoding="utf-8"))
+        return [OptionForecast(**forecast) for forecast in document["promises"]]
     except (OSError, ValueError, KeyError, TypeError):
         return []
 
@@ -142,33 +148,35 @@ def promises_of(question: Path) -> list[Promise]:
 
 
 @dataclass(frozen=True)
-class Outcome:
+class ImplementedChange:
     """Options of a branch that were done, and what came of them."""
 
     branch: str  # its name; empty as long as only their question was read
     options: tuple[str, ...]  # their names; several that began together have one effect
     since: date  # when they began
     target_wait_min: float  # within which customers are to be served
-    effect: Effect | None  # None where it is too early to tell
-    promised: tuple[Promise, ...]  # what runs had said of each; none where nobody asked
+    effect: RealisedEffect | None  # None where it is too early to tell
+    forecasts: tuple[OptionForecast, ...]  # what runs had said of each; none where nobody asked
     # since then; 0 where it is too early to tell, or others may come than before
-    customers_a_day: float = 0.0
+    customers_per_day: float = 0.0
     changes: Mapping[str, Any] = field(default_factory=dict)  # what the options set, by path
 
 
-def done_options(folder: Path, maps: Collection[Path]) -> tuple[dict[Path, list[Outcome]], dict[str, str]]:
+def find_implemented_options(
+    folder: Path, maps: Collection[Path]
+) -> tuple[dict[Path, list[ImplementedChange]], dict[str, str]]:
     """Options with a ``since`` in the questions beside some maps.
 
     Returns
     -------
     The options by the map that they change, and what is wrong with questions that cannot be asked, by file.
     """
-    done, problems = dict[Path, list[Outcome]](), dict[str, str]()
-    for question in sorted({*folder.glob("*.yaml")}.difference(maps, [folder / SETTINGS])):
+    implemented, problems = dict[Path, list[ImplementedChange]](), dict[str, str]()
+    for question in sorted({*folder.glob("*.yaml")}.difference(maps, [folder / SETTINGS_FILE])):
         try:
             document = read_document(question).data
             map_name = str(document.get("journey") if isinstance(document, dict) else None)
-            if map_name == ALL_BRANCHES and _is_done(document):
+            if map_name == ALL_BRANCHES and _has_implemented_option(document):
                 problems[question.name] = filled(
                     "`since` is for changes in one branch: write it into a question about that branch"
                 )
@@ -179,96 +187,100 @@ def done_options(folder: Path, maps: Collection[Path]) -> tuple[dict[Path, list[
         except InputError as error:
             problems[question.name] = error.problems[0].sentence
             continue
-        promises = promises_of(question)
+        forecasts = load_forecasts(question)
         options = [
-            Outcome(
+            ImplementedChange(
                 "",
                 (option.name,),
                 option.since,
                 scenario.target_wait_min,
                 None,
-                tuple(promise for promise in promises if promise.option == option.name),
+                tuple(forecast for forecast in forecasts if forecast.option == option.name),
                 changes=document["options"][option.name].get("set", {}),
             )
             for option in scenario.options
             if option.since is not None
         ]
         if options:
-            done.setdefault(journey, []).extend(options)
-    return done, problems
+            implemented.setdefault(journey, []).extend(options)
+    return implemented, problems
 
 
-def _is_done(question: Mapping[str, Any]) -> bool:
+def _has_implemented_option(question: Mapping[str, Any]) -> bool:
     """Whether an option has a ``since``, in a question that nobody has checked."""
     options = question.get("options")
     return isinstance(options, dict) and any("since" in (option or ()) for option in options.values())
 
 
-def outcomes_of(
+def evaluate_changes(
     name: str,
     journey: Path,
-    records: Records,
-    options: Sequence[Outcome],
-    busy: Mapping[date, int],
-) -> list[Outcome]:
-    """Estimate what came of the options of a branch, see `done_options`; those that began together as one."""
+    records: CleanedRecords,
+    options: Sequence[ImplementedChange],
+    control_arrivals: Mapping[date, int],
+) -> list[ImplementedChange]:
+    """Estimate what came of the options of a branch, see `find_implemented_options`; those that began together as one."""
     # What happened on odd days happened as well.
     rows = records.rows.with_columns(usual_day=pl.lit(value=True))
     days = sorted({option.since for option in options})
-    outcomes = []
+    evaluations = []
     for begin, since, end in zip([date.min, *days], days, [*days[1:], date.max], strict=False):
         together = [option for option in options if option.since == since]
         parts = [
             rows.filter(pl.col("date").is_between(*span, closed="left"))
             for span in ((begin, since), (since, end))
         ]
-        effect, a_day = None, 0.0
-        if all(part["date"].n_unique() >= ENOUGH_DAYS for part in parts):
-            with TemporaryDirectory() as workplace:
+        effect, per_day = None, 0.0
+        if all(part["date"].n_unique() >= MIN_STABLE_DAYS for part in parts):
+            with TemporaryDirectory() as temp_dir:
                 before, now = (
-                    _map_of_days(part, journey, Path(workplace) / f"{number}.yaml")
+                    _fit_period_map(part, journey, Path(temp_dir) / f"{number}.yaml")
                     for number, part in enumerate(parts)
                 )
                 changes = {path: value for option in together for path, value in option.changes.items()}
-                effect = effect_of_change(now, before, changes, together[0].target_wait_min, busy)
+                effect = estimate_realised_effect(
+                    now, before, changes, together[0].target_wait_min, control_arrivals
+                )
                 if not any(path.startswith(("hours", "arrivals")) for path in changes):
-                    a_day = parts[1].height / parts[1]["date"].n_unique()
-        names, promised = (
+                    per_day = parts[1].height / parts[1]["date"].n_unique()
+        names, forecasts = (
             tuple(chain.from_iterable(getattr(option, what) for option in together))
-            for what in ("options", "promised")
+            for what in ("options", "forecasts")
         )
-        outcomes.append(Outcome(name, names, since, together[0].target_wait_min, effect, promised, a_day))
-    return outcomes
+        evaluations.append(
+            ImplementedChange(name, names, since, together[0].target_wait_min, effect, forecasts, per_day)
+        )
+    return evaluations
 
 
-def _map_of_days(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
+def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
     """A map of some days, with the names that the branch's map has."""
     language = load_journey(journey).spoken()
-    fit = named_in(language, fit_branch(rows))
+    fit = translate_fit_names(language, fit_branch(rows))
     write_map(path, fit, [], recorded=(fit.steps, fit.presence), language=language)
     written = path.read_text(encoding="utf-8")
-    names = renewed_map(written_last(journey), journey.read_text(encoding="utf-8-sig"), written).names
-    path.write_text(renamed(written, names), encoding="utf-8")
+    names = merge_map(read_last_fitted_map(journey), journey.read_text(encoding="utf-8-sig"), written).names
+    path.write_text(rename_in_map(written, names), encoding="utf-8")
     return load_journey(path)
 
 
 # -- what a change really did ----------------------------------------------------------------------------
 
-_MONTHS = 24
+_COUNTERFACTUAL_REPLICATIONS = 24
 """Simulated months without the change: each has its own luck."""
-_FEW = 4
+_BIAS_REPLICATIONS = 4
 """Simulations that say how far the model is off."""
 _STEP_MIN = 5
-_SHORTER_MIN = 90
+_SHORT_DAY_MARGIN_MIN = 90
 """By so much the first customer of a day comes later, or the last one earlier, if it is a short one."""
 
 
 @dataclass(frozen=True)
-class Effect:
+class RealisedEffect:
     """Share served in time, recorded and as it would have been without a change."""
 
     recorded: float
-    without: float
+    counterfactual: float
     # low, high: ends of the interval that holds the true effect, recorded less without, 19 times in 20
     low: float
     high: float
@@ -276,46 +288,57 @@ class Effect:
     @property
     def change(self) -> float:
         """What the change did."""
-        return self.recorded - self.without
+        return self.recorded - self.counterfactual
 
 
-def effect_of_change(
+def estimate_realised_effect(
     now: Journey,
     before: Journey,
     changes: Mapping[str, Any],
     target_wait_min: float,
-    busy: Mapping[date, float] | None = None,
-) -> Effect:
+    control_arrivals: Mapping[date, float] | None = None,
+) -> RealisedEffect:
     """Estimate what a change did.
 
     Parameters
     ----------
     now, before : maps made from the days since the change and from those before it, with the same names.
     changes : what the option sets, by path.
-    busy : customers by date of branches that changed nothing.
+    control_arrivals : customers by date of branches that changed nothing.
     """
-    since, days = (_Days.of(journey, target_wait_min) for journey in (now, before))
-    recorded, off, of_days = since.recorded_share, 0.0, 1.0
+    period_after, period_before = (
+        _ReplayPeriod.from_journey(journey, target_wait_min) for journey in (now, before)
+    )
+    recorded, bias, inflation = period_after.recorded_service_level, 0.0, 1.0
     if {split_path(path)[0] for path in changes} == {"staff"}:
         # The longer people had to wait, the more is known of their patience.
-        known = before if days.recorded_share < recorded else now
+        known = before if period_before.recorded_service_level < recorded else now
         model = now.model_copy(update={"segments": known.segments})
-        month = replace(since, rosters=_without_added(since, before, changes))
-        without = [month.share(model, number) for number in range(_MONTHS)]
+        month = replace(period_after, rosters=_remove_added_staff(period_after, before, changes))
+        counterfactual = [
+            month.simulate_service_level(model, number) for number in range(_COUNTERFACTUAL_REPLICATIONS)
+        ]
         # How far these days are off when they are simulated as they were, they may be without the change.
-        off = recorded - since.mean_share(now)
+        bias = recorded - period_after.estimate_service_level(now)
     else:
-        model, months = _as_before(now, since, before, days, changes, busy or {})
-        less = days.recorded_share - days.mean_share(before)
-        without = [month.share(model, number) + less for number, month in enumerate(months)]
+        model, months = _build_counterfactual(
+            now, period_after, before, period_before, changes, control_arrivals or {}
+        )
+        correction = period_before.recorded_service_level - period_before.estimate_service_level(before)
+        counterfactual = [
+            month.simulate_service_level(model, number) + correction for number, month in enumerate(months)
+        ]
         # All months are made of the same few days before the change, which had their luck as well.
-        of_days = math.sqrt(1 + since.count / days.count)
-    mean, spread = float(np.mean(without)), math.hypot(2 * of_days * float(np.std(without, ddof=1)), off)
-    return Effect(recorded, mean, recorded - mean - spread, recorded - mean + spread)
+        inflation = math.sqrt(1 + period_after.day_count / period_before.day_count)
+    mean, spread = (
+        float(np.mean(counterfactual)),
+        math.hypot(2 * inflation * float(np.std(counterfactual, ddof=1)), bias),
+    )
+    return RealisedEffect(recorded, mean, recorded - mean - spread, recorded - mean + spread)
 
 
 @dataclass(frozen=True)
-class _Days:
+class _ReplayPeriod:
     """Days that happened, or might have."""
 
     # with ``date``, ``minute``, ``segment``, ``need``, ``wait_min`` and ``outcome``, and by touchpoint
@@ -325,33 +348,33 @@ class _Days:
     target_min: float  # within which customers are to be served
 
     @classmethod
-    def of(cls, journey: Journey, target_min: float) -> _Days:
+    def from_journey(cls, journey: Journey, target_min: float) -> _ReplayPeriod:
         """The recorded days of a map."""
         recorded = build_journey(use_recorded_days(journey.document))
-        came = recorded.arrivals.recorded
-        assert came is not None
-        assert came.segment is not None
-        assert came.need is not None
+        arrivals = recorded.arrivals.recorded
+        assert arrivals is not None
+        assert arrivals.segment is not None
+        assert arrivals.need is not None
         table = pl.DataFrame(
             {
-                "date": np.array(came.dates, dtype="datetime64[D]")[came.day],
-                "minute": came.minute,
-                "segment": np.array(list(journey.segments))[came.segment],
-                "need": np.array(list(journey.needs))[came.need],
-                "wait_min": came.observed_wait_min,
-                "outcome": came.observed_outcome,
-                **came.service,
+                "date": np.array(arrivals.dates, dtype="datetime64[D]")[arrivals.day],
+                "minute": arrivals.minute,
+                "segment": np.array(list(journey.segments))[arrivals.segment],
+                "need": np.array(list(journey.needs))[arrivals.need],
+                "wait_min": arrivals.observed_wait_min,
+                "outcome": arrivals.observed_outcome,
+                **arrivals.service,
             }
         )
-        return cls(table, _rosters_on(recorded, came.dates), target_min)
+        return cls(table, _plan_rosters(recorded, arrivals.dates), target_min)
 
     @property
-    def count(self) -> int:
+    def day_count(self) -> int:
         """How many there are."""
         return self.customers["date"].n_unique()
 
     @property
-    def whole(self) -> _Days:
+    def full_days(self) -> _ReplayPeriod:
         """The days without short ones, such as New Year's Eve, into which no customers of a whole day fit.
 
         They begin later or end earlier than others of their weekday.
@@ -359,89 +382,99 @@ class _Days:
         ends = self.customers.group_by("date").agg(first=pl.col("minute").min(), last=pl.col("minute").max())
         weekday = pl.col("date").dt.weekday()
         opens, closes = (pl.col(name).median().over(weekday) for name in ("first", "last"))
-        whole = ends.filter(pl.col("first") < opens + _SHORTER_MIN, pl.col("last") > closes - _SHORTER_MIN)
+        whole = ends.filter(
+            pl.col("first") < opens + _SHORT_DAY_MARGIN_MIN, pl.col("last") > closes - _SHORT_DAY_MARGIN_MIN
+        )
         return replace(
             self, customers=self.customers.join(whole, on="date", how="semi", maintain_order="left")
         )
 
     @property
-    def recorded_share(self) -> float:
+    def recorded_service_level(self) -> float:
         """Share who were served in time, of all whose wait was noted."""
         noted = self.customers.filter(pl.col("wait_min").is_not_nan())
-        in_time = (pl.col("outcome") == "served") & (pl.col("wait_min") <= self.target_min)
-        return float(noted.select(in_time.mean()).item())
+        within_target = (pl.col("outcome") == "served") & (pl.col("wait_min") <= self.target_min)
+        return float(noted.select(within_target.mean()).item())
 
-    def share(self, journey: Journey, number: int) -> float:
+    def simulate_service_level(self, journey: Journey, replication: int) -> float:
         """Share served in time on these days by a map, simulated once."""
         dates = self.customers["date"].unique().sort().to_list()
         service = {
             name: self.customers[name].to_numpy() for name in journey.touchpoints if name in self.customers
         }
-        arrivals = replace(recorded_arrivals(journey, self.customers, dates), service=service)
+        arrivals = replace(build_recorded_arrivals(journey, self.customers, dates), service=service)
         replay = build_replay_journey(journey, arrivals, self.rosters)
         result = simulate_replication(
             replay,
             list_open_days(replay, dates[0]),
             seed=1,
-            replication=number,
+            replication=replication,
             target_wait_min=self.target_min,
         )
         return next(each.value for each in result.metrics if (each.scope, each.metric) == ("all", IN_TIME))
 
-    def mean_share(self, journey: Journey) -> float:
+    def estimate_service_level(self, journey: Journey) -> float:
         """The same, the mean of a few."""
-        return float(np.mean([self.share(journey, number) for number in range(_FEW)]))
+        return float(
+            np.mean([self.simulate_service_level(journey, number) for number in range(_BIAS_REPLICATIONS)])
+        )
 
 
-def _rosters_on(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, StepFunction]]:
+def _plan_rosters(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, StepFunction]]:
     """Who is on duty on some dates, by group."""
 
-    def steps(counts: ServerSchedule) -> StepFunction:
+    def to_steps(counts: ServerSchedule) -> StepFunction:
         return tuple(
             (tick // to_ticks(1), count) for tick, count in zip(counts.ticks, counts.counts, strict=True)
         )
 
     plans = {day: plan for day in dates if (plan := plan_day(journey, day)) is not None}
     return {
-        name: {day: steps(plan.paid_rosters[number]) for day, plan in plans.items()}
+        name: {day: to_steps(plan.paid_rosters[number]) for day, plan in plans.items()}
         for number, name in enumerate(journey.staff)
     }
 
 
-def _without_added(
-    since: _Days, before: Journey, changes: Mapping[str, Any]
+def _remove_added_staff(
+    period_after: _ReplayPeriod, before: Journey, changes: Mapping[str, Any]
 ) -> dict[str, dict[date, StepFunction]]:
     """Who was on duty, less the people whom a change adds to a usual day."""
     usual = build_journey(use_typical_days(before.document))
-    dates = since.customers["date"].unique().to_list()
-    there, with_change = _rosters_on(usual, dates), _rosters_on(usual.patched(changes), dates)
+    dates = period_after.customers["date"].unique().to_list()
+    baseline, with_change = _plan_rosters(usual, dates), _plan_rosters(usual.patched(changes), dates)
 
-    def without(group: str, day: date, minute: int) -> float:
+    def count_without_change(group: str, day: date, minute: int) -> float:
         now, was, with_more = (
             get_step_value(rosters[group].get(day, ()), minute)
-            for rosters in (since.rosters, there, with_change)
+            for rosters in (period_after.rosters, baseline, with_change)
         )
         return max(now - (with_more - was), 0)
 
     minutes = range(0, MINUTES_PER_DAY, _STEP_MIN)
     return {
-        group: {day: tuple((minute, without(group, day, minute)) for minute in minutes) for day in by_date}
-        for group, by_date in since.rosters.items()
+        group: {
+            day: tuple((minute, count_without_change(group, day, minute)) for minute in minutes)
+            for day in by_date
+        }
+        for group, by_date in period_after.rosters.items()
     }
 
 
-def _as_before(
+def _build_counterfactual(
     now: Journey,
-    since: _Days,
+    period_after: _ReplayPeriod,
     before: Journey,
-    days: _Days,
+    period_before: _ReplayPeriod,
     changes: Mapping[str, Any],
-    busy: Mapping[date, float],
-) -> tuple[Journey, Iterator[_Days]]:
+    control_arrivals: Mapping[date, float],
+) -> tuple[Journey, Iterator[_ReplayPeriod]]:
     """Months without a change of anything but people, and the map by which they are simulated."""
-    whole, sections = days.whole, {split_path(path)[0] for path in changes}
+    whole, sections = period_before.full_days, {split_path(path)[0] for path in changes}
     needs = {split_path(path)[1] for path in changes if path.startswith("needs.") and "hours" not in sections}
-    months = (_month_as_before(since, whole, needs, busy, number) for number in range(_MONTHS))
+    months = (
+        _resample_month(period_after, whole, needs, control_arrivals, number)
+        for number in range(_COUNTERFACTUAL_REPLICATIONS)
+    )
     if not needs and "touchpoints" in sections:
         return before, months
     services = {
@@ -451,42 +484,53 @@ def _as_before(
     return before.model_copy(update={"touchpoints": services}), months
 
 
-def _month_as_before(
-    since: _Days, days: _Days, needs: set[str], busy: Mapping[date, float], number: int
-) -> _Days:
+def _resample_month(
+    period_after: _ReplayPeriod,
+    period_before: _ReplayPeriod,
+    needs: set[str],
+    control_arrivals: Mapping[date, float],
+    replication: int,
+) -> _ReplayPeriod:
     """The dates since a change with customers, or those for some needs, of like days before it."""
-    is_touched = pl.col("need").is_in(needs) if needs else pl.lit(value=True)
-    touched, rest = (days.customers.filter(which) for which in (is_touched, ~is_touched))
-    as_they_came = since.customers.filter(~is_touched)
-    past = {day: part for (day,), part in touched.group_by("date", maintain_order=True)}
-    level = dict(busy)
+    is_affected = pl.col("need").is_in(needs) if needs else pl.lit(value=True)
+    affected, rest = (period_before.customers.filter(which) for which in (is_affected, ~is_affected))
+    unaffected = period_after.customers.filter(~is_affected)
+    past = {day: part for (day,), part in affected.group_by("date", maintain_order=True)}
+    level = dict(control_arrivals)
     if needs:
         # The branch's own other customers tell how busy a day was.
-        per_other = touched.height / max(rest.height, 1)
+        per_other = affected.height / max(rest.height, 1)
         level = {day: float(part.height) for day, part in past.items()}
-        level |= {day: count * per_other for day, count in as_they_came.group_by("date").len().iter_rows()}
-    rosters: dict[str, dict[date, StepFunction]] = {name: {} for name in days.rosters}
-    parts = [as_they_came]
-    dates = since.customers["date"].unique().sort().to_list()
-    for day, places in zip(dates, _luck(number, "days", 2 * len(dates)).reshape(-1, 2), strict=True):
-        alike = [other for other in past if other.weekday() == day.weekday()]
-        if not alike:
+        level |= {day: count * per_other for day, count in unaffected.group_by("date").len().iter_rows()}
+    rosters: dict[str, dict[date, StepFunction]] = {name: {} for name in period_before.rosters}
+    parts = [unaffected]
+    dates = period_after.customers["date"].unique().sort().to_list()
+    for day, places in zip(
+        dates, _draw_uniforms(replication, "days", 2 * len(dates)).reshape(-1, 2), strict=True
+    ):
+        same_weekday = [other for other in past if other.weekday() == day.weekday()]
+        if not same_weekday:
             continue
-        like, more = (alike[int(place * len(alike))] for place in places)
-        factor = level[day] / level[like] if day in level and level.get(like) else 1.0
-        shares = [(like, factor), (more, (factor - 1) * past[like].height / past[more].height)]
+        donor, extra_donor = (same_weekday[int(place * len(same_weekday))] for place in places)
+        factor = level[day] / level[donor] if day in level and level.get(donor) else 1.0
+        shares = [
+            (donor, factor),
+            (extra_donor, (factor - 1) * past[donor].height / past[extra_donor].height),
+        ]
         for turn, (other, share) in enumerate(shares):
-            chance = _luck(number, f"customers of {day}, {turn}", past[other].height)
+            chance = _draw_uniforms(replication, f"customers of {day}, {turn}", past[other].height)
             parts.append(past[other].filter(pl.Series(chance < share)).with_columns(date=pl.lit(day)))
-        for name, by_date in days.rosters.items():
+        for name, by_date in period_before.rosters.items():
             # People whom the change did not touch are those who were there.
-            rosters[name][day] = since.rosters[name][day] if needs else by_date[like]
+            rosters[name][day] = period_after.rosters[name][day] if needs else by_date[donor]
     customers = pl.concat(parts, how="diagonal").filter(pl.col("date").is_in([*next(iter(rosters.values()))]))
-    return replace(days, customers=customers.sort("date", "minute", maintain_order=True), rosters=rosters)
+    return replace(
+        period_before, customers=customers.sort("date", "minute", maintain_order=True), rosters=rosters
+    )
 
 
-def _luck(number: int, what: str, size: int) -> FloatArray:
+def _draw_uniforms(replication: int, stream: str, size: int) -> FloatArray:
     """Numbers between 0 and 1 for a month."""
-    return RandomStreams(1, number).uniforms(
-        what, DrawId.of(np.arange(size), 0, np.zeros(size, dtype=np.int64))
+    return RandomStreams(1, replication).uniforms(
+        stream, DrawId.of(np.arange(size), 0, np.zeros(size, dtype=np.int64))
     )

@@ -20,7 +20,12 @@ from typing import Any, TypeVar
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.retention.life_tables import TITLE_ROWS, LifeTable, parse_number, read_life_tables
+from journeysim.calibration.retention.life_tables import (
+    MAX_HEADER_ROWS,
+    LifeTable,
+    parse_number,
+    read_life_tables,
+)
 from journeysim.calibration.retention.tenure_fit import RetentionFit, fit_retention
 from journeysim.errors import InputError, Problem, refuse, show
 from journeysim.files import write_whole
@@ -53,20 +58,20 @@ from journeysim.tables import (
 )
 from journeysim.units import FloatArray
 
-_TOTALS = ("total", "sum", "gesamt", "合计")
-_SHARE = re.compile("(?i)rate|quote|share|percent|%|率")
-_MOST_LOST = 0.2
+_TOTAL_LABELS = ("total", "sum", "gesamt", "合计")
+_RATE_HEADING = re.compile("(?i)rate|quote|share|percent|%|率")
+_MAX_MONTHLY_CHURN = 0.2
 """Share of its customers that no bank loses in a month; larger numbers are percentages."""
-_CLOSE = 0.005
+_BALANCE_TOLERANCE = 0.005
 """Part of the customers by which the counts of a month may miss each other without a word."""
-_COUNTS = ("start", "end", "closed", "opened", "satisfied", "promoter_score")
+_NUMERIC_COLUMNS = ("start", "end", "closed", "opened", "satisfied", "promoter_score")
 """Columns of a table by month that hold numbers."""
-_Z = 1.96
-Share = TypeVar("Share", float, FloatArray)
+_Z_95 = 1.96
+ShareT = TypeVar("ShareT", float, FloatArray)
 
 
 @dataclass(frozen=True)
-class OwnConstant:
+class FittedParameter:
     """A constant of a behaviour, from the bank's own counts."""
 
     path: str  # such as ``leaving.per_year``
@@ -91,7 +96,7 @@ class CustomerFit(Mapping[str, Any]):
     base : the preset or file that has all other parameters.
     """
 
-    found: tuple[OwnConstant, ...]
+    found: tuple[FittedParameter, ...]
     notes: tuple[str, ...]
     survival: pl.DataFrame | None = None
     base: str = DEFAULT_PRESET
@@ -99,27 +104,27 @@ class CustomerFit(Mapping[str, Any]):
     @property
     def parameters(self) -> dict[str, float]:
         """The estimates by their paths in the behaviour, such as ``leaving.spread``."""
-        return {constant.path: constant.value for constant in self.found}
+        return {parameter.path: parameter.value for parameter in self.found}
 
     @property
     def is_poor(self) -> bool:
         """Whether the fitted survival misses a cohort's by over 2 points, and by more than chance would."""
         return self.survival is not None and bool(self.survival["is_poor"].any())
 
-    def _as_behaviour(self) -> dict[str, Any]:
+    def _to_behaviour(self) -> dict[str, Any]:
         return {"file" if is_file_name(self.base) else "preset": self.base, "set": self.parameters}
 
     def __getitem__(self, key: str) -> Any:
-        return self._as_behaviour()[key]
+        return self._to_behaviour()[key]
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._as_behaviour())
+        return iter(self._to_behaviour())
 
     def __len__(self) -> int:
-        return len(self._as_behaviour())
+        return len(self._to_behaviour())
 
     def __repr__(self) -> str:
-        return "\n".join(map(translated, (*(constant.sentence for constant in self.found), *self.notes)))
+        return "\n".join(map(translated, (*(parameter.sentence for parameter in self.found), *self.notes)))
 
 
 def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:
@@ -157,16 +162,16 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
     given = [paths] if is_one or not isinstance(paths, Iterable) else list(paths)
     if not given:
         raise InputError.at("paths", "a file or a DataFrame is required")
-    by_month, tables, files = dict[str, OwnConstant](), list[LifeTable](), list[str]()
+    by_month, tables, files = dict[str, FittedParameter](), list[LifeTable](), list[str]()
     notes, problems = list[str](), list[Problem]()
     for source in given:
-        name = " ".join(Path(_describe(source)).name.split())
+        name = " ".join(Path(_describe_source(source)).name.split())
         try:
-            found, life_tables = _read_source(source, name, notes)
+            estimates, life_tables = _read_source(source, name, notes)
         except DataFault as fault:
-            problems.append(Problem(_describe(source), 0, 0, "", *fault.parts))
+            problems.append(Problem(_describe_source(source), 0, 0, "", *fault.parts))
             continue
-        by_month |= {constant.path: constant for constant in found}
+        by_month |= {parameter.path: parameter for parameter in estimates}
         tables += life_tables
         files += [name] if life_tables else []
     if not by_month and not problems and not any(table.lost.any() for table in tables):
@@ -175,52 +180,52 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
             "one row per month, with the customers at its start and end and the accounts closed; a cohort "
             "table; or one row per customer, with tenure_months and churned"
         )
-        problems.append(Problem(_describe(given[0]), 0, 0, "", problem, "", hint))
+        problems.append(Problem(_describe_source(given[0]), 0, 0, "", problem, "", hint))
     refuse(problems)
     base = str(Path(behaviour).resolve() if is_file_name(str(behaviour)) else behaviour)
     if not any(table.lost.any() for table in tables):
         return CustomerFit(tuple(by_month.values()), tuple(notes), None, base)
     fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.leaving))
     survival = fit.compare_survival()
-    by_tenure = {constant.path: constant for constant in _describe_fit(fit, ", ".join(files))}
-    notes += _judge_fit(fit, survival)
+    by_tenure = {parameter.path: parameter for parameter in _describe_fit(fit, ", ".join(files))}
+    notes += _assess_fit(fit, survival)
     # Months count today's churn, whereas cohorts only imply it.
     return CustomerFit(tuple((by_tenure | by_month).values()), tuple(notes), survival, base)
 
 
-def _describe(source: Any) -> str:
+def _describe_source(source: Any) -> str:
     """Return a file's path, or the type of anything else, for messages."""
     return str(source) if isinstance(source, str | os.PathLike) else type(source).__name__
 
 
-def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[OwnConstant], list[LifeTable]]:
+def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedParameter], list[LifeTable]]:
     """Return the estimates from the tables by month in a file or a DataFrame, and its life tables."""
-    found, tables, unknown = list[OwnConstant](), list[LifeTable](), []
+    estimates, tables, unrecognised = list[FittedParameter](), list[LifeTable](), []
     sheets = [
         sheet for sheet in _read_cells(source) if any(cell is not None for row in sheet for cell in row)
     ]
     for sheet in sheets:
         if (life_tables := read_life_tables(sheet, name, notes)) is not None:
             tables += [table for table in life_tables if table.lost.size]
-        elif (head := _head_by_month(sheet)) is not None:
-            found += _of_months(_months(sheet, head), name, notes)
+        elif (header := _find_monthly_header(sheet)) is not None:
+            estimates += _estimate_from_months(_read_monthly_table(sheet, header), name, notes)
         else:
-            unknown.append(next(row for row in sheet if any(cell is not None for cell in row)))
-    if unknown and len(unknown) == len(sheets):
-        headings = ", ".join(str(cell or "").lower() for cell in unknown[0])
+            unrecognised.append(next(row for row in sheet if any(cell is not None for cell in row)))
+    if unrecognised and len(unrecognised) == len(sheets):
+        headings = ", ".join(str(cell or "").lower() for cell in unrecognised[0])
         hint = (
             "headings such as month, customers_start, closed; for cohorts, year (from 0) and a column for "
             "each cohort; for one row per customer, tenure_months and churned"
         )
         raise DataFault("file", "a column with the month is required", headings, hint)
-    return found, tables
+    return estimates, tables
 
 
 def _read_cells(source: Any) -> list[Sheet]:
     """Return the sheets of a file, or a DataFrame as one sheet."""
     if hasattr(source, "columns"):
         table = as_polars(source).fill_nan(None)
-        return [[list(table.columns), *([_as_cell(value) for value in row] for row in table.iter_rows())]]
+        return [[list(table.columns), *([_to_cell(value) for value in row] for row in table.iter_rows())]]
     if not isinstance(source, str | os.PathLike):
         raise DataFault("file", "a file or a DataFrame is required")
     if not Path(source).is_file():
@@ -228,15 +233,15 @@ def _read_cells(source: Any) -> list[Sheet]:
     return list(read_sheets(Path(source)).values())
 
 
-def _as_cell(value: object) -> Cell:
+def _to_cell(value: object) -> Cell:
     if isinstance(value, int | float | Decimal):
         return float(value)
     return value if value is None or isinstance(value, date) else str(value)
 
 
-def _columns_by_month(head: Sequence[Cell]) -> dict[str, int]:
+def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
     """Places of the columns of a table by month, told by their headings."""
-    headings = [plain_name(str(cell or "")) for cell in head]
+    headings = [plain_name(str(cell or "")) for cell in header]
     at: dict[str, int] = {}
     for name, words in known_names("customers").items():
         free = [number for number in range(len(headings)) if number not in at.values()]
@@ -247,59 +252,59 @@ def _columns_by_month(head: Sequence[Cell]) -> dict[str, int]:
     return at
 
 
-def _head_by_month(sheet: Sheet) -> int | None:
+def _find_monthly_header(sheet: Sheet) -> int | None:
     """Place of the row with the headings of a table by month; None where there is none."""
-    columns = [_columns_by_month(row) for row in sheet[:TITLE_ROWS]]
+    columns = [_find_monthly_columns(row) for row in sheet[:MAX_HEADER_ROWS]]
     heads = [at for at, names in enumerate(columns) if "month" in names]
     return max(heads, key=lambda at: len(columns[at]), default=None)
 
 
-def _months(sheet: Sheet, head: int) -> pl.DataFrame:
-    """A table by month: ``month``, ``segment`` and `_COUNTS` of each row, null where it says nothing.
+def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
+    """A table by month: ``month``, ``segment`` and `_NUMERIC_COLUMNS` of each row, null where it says nothing.
 
     Where a column has the share of customers who left in place of their number, ``churn`` has it as well.
     """
-    at, rows = _columns_by_month(sheet[head]), []
-    month_at = place_of_month([row[at["month"]] for row in sheet[head + 1 :] if at["month"] < len(row)])
-    for number, row in enumerate(sheet[head + 1 :], start=head + 2):
+    at, rows = _find_monthly_columns(sheet[header]), []
+    month_at = place_of_month([row[at["month"]] for row in sheet[header + 1 :] if at["month"] < len(row)])
+    for number, row in enumerate(sheet[header + 1 :], start=header + 2):
         cells = {name: row[place] if place < len(row) else None for name, place in at.items()}
         month = month_meant(cells["month"], month_at)
         if all(cell is None for cell in row) or (
-            month is None and str(cells["month"] or "").lower().startswith(_TOTALS)
+            month is None and str(cells["month"] or "").lower().startswith(_TOTAL_LABELS)
         ):
             continue
         if month is None:
             shown = filled("nothing") if cells["month"] is None else show(cells["month"])
             problem = filled("row {}: a month is required", number)
             raise DataFault("file", problem, shown, "for example 2027-01")
-        counts = {name: parse_number(cells.get(name)) for name in _COUNTS}
+        counts = {name: parse_number(cells.get(name)) for name in _NUMERIC_COLUMNS}
         if wrong := [name for name, value in counts.items() if value is None]:
             raise DataFault("file", filled("row {}: a number is required", number), show(cells[wrong[0]]))
         rows.append((month, str(cells.get("segment") or ""), *counts.values()))
-    schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_COUNTS, pl.Float64)}
-    months = pl.DataFrame(rows, schema, orient="row").with_columns(pl.col(_COUNTS).fill_nan(None))
+    schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_NUMERIC_COLUMNS, pl.Float64)}
+    months = pl.DataFrame(rows, schema, orient="row").with_columns(pl.col(_NUMERIC_COLUMNS).fill_nan(None))
     lost = months["closed"].drop_nulls()
-    is_share = "closed" in at and _SHARE.search(str(sheet[head][at["closed"]]))
+    is_share = "closed" in at and _RATE_HEADING.search(str(sheet[header][at["closed"]]))
     if not is_share and (lost % 1 == 0).all():
         return months.with_columns(churn=pl.lit(None, pl.Float64))
-    share = pl.col("closed") / (100 if (lost > _MOST_LOST).any() else 1)
+    share = pl.col("closed") / (100 if (lost > _MAX_MONTHLY_CHURN).any() else 1)
     return months.with_columns(
         churn=pl.when(pl.col("start").is_null()).then(share), closed=share * pl.col("start")
     )
 
 
-def _of_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[OwnConstant]:
-    """Constants of a table by month, see `_months`; whatever is odd in it is added to ``notes``."""
+def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[FittedParameter]:
+    """Constants of a table by month, see `_read_monthly_table`; whatever is odd in it is added to ``notes``."""
     months = months.sort(pl.int_range(pl.len()).min().over("segment"), "month", maintain_order=True)
-    again = months.filter(pl.struct("segment", "month").is_duplicated())
-    if again.height:
+    duplicates = months.filter(pl.struct("segment", "month").is_duplicated())
+    if duplicates.height:
         hint = "write one row per month, or add a column with the segment"
-        month, segment = again.row(0)[:2]
+        month, segment = duplicates.row(0)[:2]
         raise DataFault("file", "the same month twice", f"{month:%Y-%m} {segment}".strip(), hint)
-    counts = _counts(months, notes)
+    counts = _reconcile_counts(months, notes)
     by_month = counts.group_by("month").agg(pl.col("start", "closed").sum()).sort("month")
     if by_month.height:
-        yield _yearly_loss(by_month, file)
+        yield _estimate_annual_churn(by_month, file)
     lost = pl.col("closed").sum() / pl.col("start").sum()
     segments = counts.filter(pl.col("segment") != "").group_by("segment", maintain_order=True).agg(lost)
     if segments.height > 1:
@@ -307,12 +312,12 @@ def _of_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[Ow
             "Per year, by segment: {}. A behaviour has one rate for all segments. To give each its own, set "
             "market.churn_per_year in the scenario."
         )
-        rates = [f"{segment} {_yearly(share):.1%}" for segment, share in segments.iter_rows()]
+        rates = [f"{segment} {_annualise(share):.1%}" for segment, share in segments.iter_rows()]
         notes.append(filled(sentence, ", ".join(rates)))
-    yield from _means(months, file)
+    yield from _estimate_monthly_means(months, file)
 
 
-def _counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
+def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
     """Months of which the customers at the start and the accounts closed are known, or follow from others."""
     before = pl.col("month", "end").shift(1).over("segment").name.prefix("last_")
     follows = (pl.col("month") - pl.col("last_month")).dt.total_days() <= 31
@@ -321,7 +326,7 @@ def _counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
     left = pl.col("start") + pl.col("opened") - pl.col("end")
     counts = counts.with_columns(
         closed=pl.coalesce("closed", left),
-        differs=(left - pl.col("closed")).abs() > _CLOSE * pl.col("start"),
+        differs=(left - pl.col("closed")).abs() > _BALANCE_TOLERANCE * pl.col("start"),
     ).drop_nulls("closed")
     is_known = (pl.col("start") > 0) & pl.col("closed").is_between(0, pl.col("start"))
     counts = counts.with_columns(
@@ -344,22 +349,22 @@ def _counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
     return counts.filter("known")
 
 
-def _yearly(monthly: Share) -> Share:
+def _annualise(monthly: ShareT) -> ShareT:
     """Share lost in a year at a constant share a month."""
     return 1 - (1 - monthly) ** MONTHS_PER_YEAR
 
 
-def _yearly_loss(by_month: pl.DataFrame, file: str) -> OwnConstant:
+def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter:
     """Share lost in a year, by the customers at the ``start`` of each month and the accounts ``closed``."""
     start, lost = (by_month[name].to_numpy() for name in ("start", "closed"))
     monthly = ratio_of_means(lost, start)
     # Few months may lie closer together than chance alone would have them.
-    by_chance = _Z * math.sqrt(max(float(lost.sum()), 1.0)) / float(start.sum())
-    half = max(by_chance, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
-    share, low, high = (_yearly(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
-    counted = filled("{:.0f} accounts closed in {}", lost.sum(), _span(by_month["month"]))
+    poisson_half_width = _Z_95 * math.sqrt(max(float(lost.sum()), 1.0)) / float(start.sum())
+    half = max(poisson_half_width, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
+    share, low, high = (_annualise(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
+    counted = filled("{:.0f} accounts closed in {}", lost.sum(), _format_month_range(by_month["month"]))
     sentence = marked("{:.1%} of the customers leave in a year (95% interval {:.1%} to {:.1%}): {}.")
-    return OwnConstant(
+    return FittedParameter(
         "leaving.per_year",
         round(min(share, 0.9999), 4),
         f"{file}: {counted}, n = {start.sum():.0f} customer-months; 95% interval {low:.4f} to {high:.4f}",
@@ -367,14 +372,14 @@ def _yearly_loss(by_month: pl.DataFrame, file: str) -> OwnConstant:
     )
 
 
-def _span(months: pl.Series) -> str:
+def _format_month_range(months: pl.Series) -> str:
     """Say how many months, and which."""
     if len(months) == 1:
         return f"{months[0]:%Y-%m}"
     return filled("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
 
 
-def _means(months: pl.DataFrame, file: str) -> Iterator[OwnConstant]:
+def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedParameter]:
     """Yearly loss by monthly shares, satisfied share and promoter score: means over the months with them."""
     meanings = {
         "churn": ("leaving.per_year", marked("{:.1%} of the customers leave in a year")),
@@ -389,24 +394,27 @@ def _means(months: pl.DataFrame, file: str) -> Iterator[OwnConstant]:
             continue
         values = known[name].to_numpy()
         values = values / 100 if np.abs(values).max() > 1 else values
-        least = -1.0 if name == "promoter_score" else 0.0
+        lower_bound = -1.0 if name == "promoter_score" else 0.0
         if np.abs(values).max() > 1 or (name == "satisfied" and values.min() < 0):
             problem = filled("{}: a share or a percentage is required", name)
             raise DataFault("file", problem, f"{values.min():g}")
-        mean, span = estimate(_yearly(values) if name == "churn" else values), _span(known["month"])
+        mean, span = (
+            estimate(_annualise(values) if name == "churn" else values),
+            _format_month_range(known["month"]),
+        )
         sentence, interval = filled(meaning, mean.mean * (100 if name == "promoter_score" else 1)), ""
         if not math.isnan(mean.low):
-            low, high = max(mean.low, least), min(mean.high, 1.0)
+            low, high = max(mean.low, lower_bound), min(mean.high, 1.0)
             if name == "promoter_score":
                 sentence = filled("{} (95% interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high)
             else:
                 sentence = filled("{} (95% interval {:.1%} to {:.1%})", sentence, low, high)
             interval = f"; 95% interval {low:.3f} to {high:.3f}"
         source = f"{file}: mean of {span}{interval}"
-        yield OwnConstant(path, round(mean.mean, 3), source, filled("{}: mean of {}.", sentence, span))
+        yield FittedParameter(path, round(mean.mean, 3), source, filled("{}: mean of {}.", sentence, span))
 
 
-def _describe_fit(fit: RetentionFit, files: str) -> Iterator[OwnConstant]:
+def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
     """Yield the parameters that a fit to life tables has estimated, with their confidence intervals."""
     names = ", ".join(table.name for table in fit.tables)
     months = max(table.end.max() for table in fit.tables)
@@ -423,7 +431,7 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[OwnConstant]:
         "{:.1%} of all customers leave in a year, if equally many have joined in each of the last {} years "
         "({})."
     )
-    yield OwnConstant(
+    yield FittedParameter(
         "leaving.per_year",
         round(min(curve.annual_churn, 0.9999), 4),
         f"{source}; {interval}; assumption: as many joined in each year",
@@ -435,7 +443,7 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[OwnConstant]:
             "As a newcomer, the same customer is {:.2f} times as likely to switch as later ({})."
         )
         text = filled(sentence, curve.newcomer, interval)
-        yield OwnConstant("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
+        yield FittedParameter("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
     if fit.has_spread:
         bounds, spread = fit.compute_interval(lambda curve: curve.variance), math.sqrt(curve.variance)
         interval = describe_interval(bounds and (math.sqrt(bounds[0]), math.sqrt(bounds[1])))
@@ -444,10 +452,10 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[OwnConstant]:
             "alike ({})."
         )
         text = filled(sentence, spread, interval)
-        yield OwnConstant("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
+        yield FittedParameter("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
 
 
-def _judge_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
+def _assess_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
     """Yield sentences on how well the fitted survival matches the observed one."""
     by_gap = survival.with_columns(gap=(pl.col("observed") - pl.col("fitted")).abs()).sort("is_poor", "gap")
     worst = by_gap.row(-1, named=True)
@@ -466,7 +474,7 @@ def _judge_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
         )
 
 
-_NEW_FILE = f"""\
+_NEW_FILE_HEADER = f"""\
 # What your bank's own counts say. All else is the preset's: `journeysim assumptions` lists it.
 behaviour: {CALIBRATED_PRESET_LABEL}
 preset: {DEFAULT_PRESET}
@@ -483,10 +491,10 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     InputError
         The file that is there is no behaviour, or none that can be added to; it stays as it is.
     """
-    text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE
+    text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
     try:
-        for constant in fit.found:
-            text = _with_constant(text, constant)
+        for parameter in fit.found:
+            text = _set_parameter(text, parameter)
         load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
         hint = "write each constant on its own line, or name another file"
@@ -495,11 +503,11 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     return load_behaviour_document(read_document(path), path)
 
 
-def _with_constant(text: str, constant: OwnConstant) -> str:
+def _set_parameter(text: str, parameter: FittedParameter) -> str:
     """The text of a behaviour with a constant in the place of what it had, or added to its section."""
     document, lines = parse_document(text, "behaviour"), text.splitlines()
-    section, key = constant.path.split(".")
-    line = f"{f'  {key}: {constant.value:g}':<33} # {constant.source}"
+    section, key = parameter.path.split(".")
+    line = f"{f'  {key}: {parameter.value:g}':<33} # {parameter.source}"
     if (section, key) in document.marks:
         lines[document.where((section, key)).line - 1] = line
     elif (section,) in document.marks:
@@ -515,16 +523,20 @@ def customers_text(
     """The results in sentences, where they are written, and what is still assumed."""
     with speaking(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
-        assumed = [constant.path for constant in listed if "assumption" in constant.source]
-        in_leaving = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
-        still = filled("{} of its {} constants are still assumptions", len(assumed), len(listed))
-        still = filled("{}; under leaving: {}", still, ", ".join(in_leaving)) if in_leaving else still
+        assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
+        churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
+        assumed_note = filled("{} of its {} constants are still assumptions", len(assumed), len(listed))
+        assumed_note = (
+            filled("{}; under leaving: {}", assumed_note, ", ".join(churn_assumed))
+            if churn_assumed
+            else assumed_note
+        )
         lines = [
-            *(constant.sentence for constant in fit.found),
+            *(parameter.sentence for parameter in fit.found),
             *fit.notes,
             "",
             filled("Wrote {}. To use it, write `behaviour: {}` into a scenario.", path, path.name),
-            filled("{}.", still),
+            filled("{}.", assumed_note),
             filled("`journeysim assumptions {}` lists them all.", path),
         ]
         return "\n".join(translated(line) for line in lines)

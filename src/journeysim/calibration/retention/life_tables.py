@@ -14,24 +14,28 @@ from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import NOBODY, Cell, DataFault, Sheet, cell_text
 from journeysim.units import BoolArray, FloatArray
 
-TITLE_ROWS = 20
+MAX_HEADER_ROWS = 20
 """Rows among which the header of a table is looked for."""
 
-_PERIODS = re.compile(r"(?i)(years?|months?|tenure)(\b|_)|(第几|开户|在网|在行|入行)?(年[数限]?|月数?)$")
-_BY_MONTH = re.compile(r"(?i)month|月|\b\d{4}-\d\d\b")
-_TENURE = re.compile(r"(?i)tenure|duration|lifetime|months|years|days|dauer|在网|时长|年限|[年月天]数|户龄")
-_ENTRY = re.compile(r"(?i)entry")
-_CHURNED = re.compile(r"(?i)churn|exit|left|closed|attrit|event|lost|cancel|kündig|流失|销户")
-_STATUS = re.compile(r"(?i)status|状态")
-_UNITS = {"month|monat|月": 1.0, "year|jahr|年": 12.0, "day|tage|天": 12 / 365.25}
+_PERIOD_HEADING = re.compile(
+    r"(?i)(years?|months?|tenure)(\b|_)|(第几|开户|在网|在行|入行)?(年[数限]?|月数?)$"
+)
+_MONTH_HEADING = re.compile(r"(?i)month|月|\b\d{4}-\d\d\b")
+_TENURE_HEADING = re.compile(
+    r"(?i)tenure|duration|lifetime|months|years|days|dauer|在网|时长|年限|[年月天]数|户龄"
+)
+_ENTRY_HEADING = re.compile(r"(?i)entry")
+_CHURN_HEADING = re.compile(r"(?i)churn|exit|left|closed|attrit|event|lost|cancel|kündig|流失|销户")
+_STATUS_HEADING = re.compile(r"(?i)status|状态")
+_MONTHS_PER_UNIT = {"month|monat|月": 1.0, "year|jahr|年": 12.0, "day|tage|天": 12 / 365.25}
 _YES = frozenset({"1", "true", "yes", "y", "ja", "是"})
 _NO = frozenset({"0", "false", "no", "n", "nein", "否"})
-_GONE = re.compile(r"churned|closed|left|lost|exited|cancell?ed|attrited.*|已?流失|已?销户")
-_STILL_THERE = re.compile(r"active|open|stayed|retained|existing.*|未流失|未销户|正常|在网")
-_MOST_YEARS = 15
+_CHURNED_STATUS = re.compile(r"churned|closed|left|lost|exited|cancell?ed|attrited.*|已?流失|已?销户")
+_ACTIVE_STATUS = re.compile(r"active|open|stayed|retained|existing.*|未流失|未销户|正常|在网")
+_MAX_UNITLESS_YEARS = 15
 """Tenures without a unit are read as years if none is larger than this, and otherwise as months."""
-_LONGEST_MONTHS = 120 * MONTHS_PER_YEAR
-_WHOLE_COHORT = (1.0, 100.0)
+_MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
+_FULL_SHARE_VALUES = (1.0, 100.0)
 """First value of a table of shares; anything else counts customers."""
 
 
@@ -72,10 +76,10 @@ def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable
         The sheet is of one of these kinds, but has an impossible value.
     """
     filled_rows = [row for row in rows if any(cell is not None for cell in row)]
-    for at in range(min(TITLE_ROWS, len(rows))):
+    for at in range(min(MAX_HEADER_ROWS, len(rows))):
         if (columns := _find_customer_columns(rows, at)) is not None:
             return [_read_customers(rows, at, columns, file, notes)]
-    cohorts = next(filter(None, (_find_cohorts(filled_rows[at:]) for at in range(TITLE_ROWS))), None)
+    cohorts = next(filter(None, (_find_cohorts(filled_rows[at:]) for at in range(MAX_HEADER_ROWS))), None)
     return None if cohorts is None else _read_cohorts(cohorts, file)
 
 
@@ -97,19 +101,22 @@ def _find_cohorts(rows: Sheet) -> Sheet | None:
     if len(rows) < 2 or not rows[0]:
         return None
     first = [row[0] for row in rows[1:] if row]
-    if isinstance(rows[0][0], str) and _PERIODS.match(rows[0][0]) and first == list(range(len(first))):
+    if isinstance(rows[0][0], str) and _PERIOD_HEADING.match(rows[0][0]) and first == list(range(len(first))):
         return rows if len(first) > 1 else None
-    since = [_parse_period(cell) for cell in rows[0][1:]]
-    since = [0.0, *since[1:]] if since[:1] == [None] else since
-    wide = len(since) + 1
-    if len(since) < 3 or since != list(range(len(since))):
+    periods = [_parse_period(cell) for cell in rows[0][1:]]
+    periods = [0.0, *periods[1:]] if periods[:1] == [None] else periods
+    width = len(periods) + 1
+    if len(periods) < 3 or periods != list(range(len(periods))):
         return None
-    padded = ([*row, *[None] * wide][:wide] for row in rows[1:])
+    padded = ([*row, *[None] * width][:width] for row in rows[1:])
     cohorts = [row for row in padded if row[1] is not None and parse_number(row[1]) is not None]
-    by_month = _BY_MONTH.search(" ".join(map(str, (*rows[0], first[0]))))
+    by_month = _MONTH_HEADING.search(" ".join(map(str, (*rows[0], first[0]))))
     groups = [row[0] for row in cohorts]
-    table = [[row[at] for row in cohorts] for at in range(1, wide)]
-    return [["month" if by_month else "year", *groups], *([since[at], *row] for at, row in enumerate(table))]
+    table = [[row[at] for row in cohorts] for at in range(1, width)]
+    return [
+        ["month" if by_month else "year", *groups],
+        *([periods[at], *row] for at, row in enumerate(table)),
+    ]
 
 
 def _parse_period(cell: Cell) -> float | None:
@@ -122,24 +129,26 @@ def _parse_period(cell: Cell) -> float | None:
 
 def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
     """Return a life table for each column; a blank cell is a period that the cohort has not reached."""
-    period = 1 if _BY_MONTH.search(str(rows[0][0])) else MONTHS_PER_YEAR
+    period = 1 if _MONTH_HEADING.search(str(rows[0][0])) else MONTHS_PER_YEAR
     tables = []
     for at, heading in enumerate(rows[0][1:], start=1):
-        left = np.array([parse_number(row[at] if at < len(row) else None) for row in rows[1:]], np.float64)
-        if np.isnan(left[1:]).all():
+        survivors = np.array(
+            [parse_number(row[at] if at < len(row) else None) for row in rows[1:]], np.float64
+        )
+        if np.isnan(survivors[1:]).all():
             continue
-        if np.nanmax(left[1:]) <= 1 < left[0] and (left[1:] % 1 > 0).any():
-            left[1:] *= left[0]  # shares of the cohort's size
-        lost = -np.diff(left)
-        if (lost < 0).any() or (left < 0).any() or not left[0] > 0:
+        if np.nanmax(survivors[1:]) <= 1 < survivors[0] and (survivors[1:] % 1 > 0).any():
+            survivors[1:] *= survivors[0]  # shares of the cohort's size
+        lost = -np.diff(survivors)
+        if (lost < 0).any() or (survivors < 0).any() or not survivors[0] > 0:
             hint = "each column says how many of one group are still customers"
             found = filled("a number larger than the one above it")
             raise DataFault("file", "a cohort cannot grow", found, hint)
-        has_counts = left[0] not in _WHOLE_COHORT
-        size = 1.0 if has_counts else 100 / left[0]
+        has_counts = survivors[0] not in _FULL_SHARE_VALUES
+        size = 1.0 if has_counts else 100 / survivors[0]
         name = cell_text(heading) or file
         tables.append(
-            LifeTable.from_periods(name, period, size * left[:-1], size * lost, has_counts=has_counts)
+            LifeTable.from_periods(name, period, size * survivors[:-1], size * lost, has_counts=has_counts)
         )
     return tables
 
@@ -147,30 +156,41 @@ def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
 def _parse_churned(cell: Cell) -> bool | None:
     """Return whether a cell says that the customer has left; None if it says neither."""
     text = (f"{cell:g}" if isinstance(cell, float) else str(cell)).strip().lower()
-    if text in _YES or _GONE.fullmatch(text):
+    if text in _YES or _CHURNED_STATUS.fullmatch(text):
         return True
-    return False if text in _NO or _STILL_THERE.fullmatch(text) else None
+    return False if text in _NO or _ACTIVE_STATUS.fullmatch(text) else None
 
 
 def _find_customer_columns(rows: Sheet, header: int) -> tuple[int, int] | None:
     """Return the columns with the tenure and with whether a customer left; None if there are none."""
     headings = [cell if isinstance(cell, str) else "" for cell in rows[header]]
 
-    def cells(at: int) -> list[Cell]:
+    def sample_cells(at: int) -> list[Cell]:
         return [row[at] for row in rows[header + 1 : header + 201] if at < len(row) and row[at] is not None]
 
     def is_flag(at: int) -> bool:
         # A status of 1 could mean either, so a status must be in words.
         known = [
             _parse_churned(cell) is not None
-            and bool(_CHURNED.search(headings[at]) or str(cell).lower() not in _YES | _NO | {"0.0", "1.0"})
-            for cell in cells(at)
+            and bool(
+                _CHURN_HEADING.search(headings[at]) or str(cell).lower() not in _YES | _NO | {"0.0", "1.0"}
+            )
+            for cell in sample_cells(at)
         ]
         return sum(known) > len(known) / 2
 
-    flags = [at for names in (_CHURNED, _STATUS) for at, text in enumerate(headings) if names.search(text)]
+    flags = [
+        at
+        for names in (_CHURN_HEADING, _STATUS_HEADING)
+        for at, text in enumerate(headings)
+        if names.search(text)
+    ]
     tenures = sorted(
-        (at for at, text in enumerate(headings) if _TENURE.search(text) and not _ENTRY.match(text)),
+        (
+            at
+            for at, text in enumerate(headings)
+            if _TENURE_HEADING.search(text) and not _ENTRY_HEADING.match(text)
+        ),
         key=lambda at: not re.search("(?i)tenure|duration|在网", headings[at]),
     )
     # `Run.customers` has a column "left", with a month, before "churned".
@@ -185,7 +205,7 @@ def _read_customers(
 ) -> LifeTable:
     """Return the life table of one row per customer, with delayed entry if there is a column ``entry``."""
     headings = [str(cell or "") for cell in rows[header]]
-    entry_at = next((at for at, text in enumerate(headings) if _ENTRY.fullmatch(text)), None)
+    entry_at = next((at for at, text in enumerate(headings) if _ENTRY_HEADING.fullmatch(text)), None)
     values, blank = [], 0
     for number, row in enumerate(rows[header + 1 :], start=header + 2):
         cells = [row[at] if at is not None and at < len(row) else None for at in (*columns, entry_at)]
@@ -197,15 +217,15 @@ def _read_customers(
                 raise DataFault(
                     "file", filled("row {}: a tenure of 0 or more is required", number), show(cell)
                 )
-        if (has_left := _parse_churned(cells[1])) is None:
+        if (has_churned := _parse_churned(cells[1])) is None:
             problem = filled("row {}: whether the customer left is required", number)
             raise DataFault("file", problem, show(cells[1]), "write 1 or 0, or yes or no")
-        values.append((cells[0], has_left, cells[2] or 0.0))
+        values.append((cells[0], has_churned, cells[2] or 0.0))
     if blank:
         notes.append(filled("{}: {:,} rows without a tenure or a status are left out.", file, blank))
     tenure, churned, entry = np.array(values, dtype=np.float64).reshape(-1, 3).T
     unit = _find_unit(headings[columns[0]], tenure, file, notes)
-    if unit * tenure.max(initial=0.0) > _LONGEST_MONTHS:
+    if unit * tenure.max(initial=0.0) > _MAX_TENURE_MONTHS:
         hint = "name the column tenure_days, tenure_months or tenure_years"
         raise DataFault("file", "a tenure of at most 120 years is required", f"{tenure.max():g}", hint)
     return _tabulate(file, unit, tenure, churned > 0, entry)
@@ -213,10 +233,10 @@ def _read_customers(
 
 def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) -> float:
     """Return the months in one unit of tenure; a guess is added to ``notes``."""
-    for words, months in _UNITS.items():
+    for words, months in _MONTHS_PER_UNIT.items():
         if re.search(words, heading, re.IGNORECASE):
             return months
-    is_years = tenure.max(initial=0.0) <= _MOST_YEARS
+    is_years = tenure.max(initial=0.0) <= _MAX_UNITLESS_YEARS
     sentence = (
         marked("{}: the column {} is read as years. If it counts months, name it tenure_months.")
         if is_years

@@ -12,12 +12,12 @@ from journeysim.calibration.retention.life_tables import LifeTable
 from journeysim.market import MAX_SPREAD, TenureCurve
 from journeysim.units import FloatArray
 
-POOR_FIT = 0.02
+POOR_FIT_THRESHOLD = 0.02
 """Gap between the fitted and the observed survival from which a fit is poor, unless chance explains it."""
-_STANDARD_ERRORS = 3.0
-_Z = 1.96
-_STEP = 1e-5
-_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0, MAX_SPREAD**2)])
+_Z_THRESHOLD = 3.0
+_Z_95 = 1.96
+_DIFFERENCE_STEP = 1e-5
+_PARAMETER_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0, MAX_SPREAD**2)])
 """Of the parameters: the logarithms of the level and of the newcomer factor, and the variance."""
 
 
@@ -27,7 +27,7 @@ class RetentionFit:
 
     tables: Sequence[LifeTable]
     shape: TenureCurve  # has what is not fitted
-    parameters: FloatArray  # the first one, two or three of `_BOUNDS`
+    parameters: FloatArray  # the first one, two or three of `_PARAMETER_BOUNDS`
 
     @property
     def curve(self) -> TenureCurve:
@@ -53,13 +53,13 @@ class RetentionFit:
         slopes = self._differentiate(lambda curve: _predict_churn(curve, self.tables))
         information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
         gradient = self._differentiate(quantity)
-        half = _Z * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
+        half = _Z_95 * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
         return max(quantity(self.curve) - half, 0.0), quantity(self.curve) + half
 
     def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
-        moved = self.parameters + _STEP * np.eye(self.parameters.size)
-        values = np.array([quantity(_make_curve(self.shape, each)) for each in moved])
-        return np.asarray((values - quantity(self.curve)) / _STEP)
+        perturbed = self.parameters + _DIFFERENCE_STEP * np.eye(self.parameters.size)
+        values = np.array([quantity(_make_curve(self.shape, each)) for each in perturbed])
+        return np.asarray((values - quantity(self.curve)) / _DIFFERENCE_STEP)
 
     def compare_survival(self) -> pl.DataFrame:
         """Return ``cohort``, ``tenure_months``, ``observed`` and ``fitted`` survival, and ``is_poor``."""
@@ -69,7 +69,7 @@ class RetentionFit:
             observed, fitted = np.cumprod(1 - table.lost / table.at_risk), np.cumprod(1 - churn)
             # Greenwood's formula under the fitted curve
             error = fitted * np.sqrt(np.cumsum(churn / ((1 - churn) * table.at_risk))) * table.has_counts
-            is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT, _STANDARD_ERRORS * error)
+            is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT_THRESHOLD, _Z_THRESHOLD * error)
             columns = {"tenure_months": table.end.astype(np.int64), "observed": observed, "fitted": fitted}
             frames.append(pl.DataFrame({"cohort": table.name, **columns, "is_poor": is_poor}))
         return pl.concat(frames)
@@ -92,16 +92,16 @@ def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionF
         for name in ("at_risk", "lost", "start", "end")
     )
     has_both = start.min() < shape.newcomer_months < end.max()
-    count = min(np.unique(end).size, len(_BOUNDS)) if has_both else 1
+    count = min(np.unique(end).size, len(_PARAMETER_BOUNDS)) if has_both else 1
 
     def deviance(parameters: FloatArray) -> float:
         churn = _predict_churn(_make_curve(shape, parameters), tables)
         return -float(lost @ np.log(churn) + (at_risk - lost) @ np.log1p(-churn)) / float(lost.sum())
 
-    level = np.clip(np.log(12 * lost.sum() / (at_risk @ (end - start))), *_BOUNDS[0])
+    level = np.clip(np.log(12 * lost.sum() / (at_risk @ (end - start))), *_PARAMETER_BOUNDS[0])
     # The likelihood has a ridge along which a higher level makes up for a wider spread.
     starts = ([level, 0.0, 0.0], [level + 1, 0.0, 2.0])
-    bounds = [(low, high) for low, high in _BOUNDS[:count]]
+    bounds = [(low, high) for low, high in _PARAMETER_BOUNDS[:count]]
     results = [
         minimize(deviance, each[:count], method="L-BFGS-B", jac="3-point", bounds=bounds, tol=1e-13)
         for each in starts

@@ -18,20 +18,24 @@ import numpy as np
 import polars as pl
 
 from journeysim.branch import erlang_a, list_open_days, plan_day, simulate_replication
-from journeysim.calibration.estimation.change_points import Change
-from journeysim.calibration.estimation.fit import with_segments
+from journeysim.calibration.estimation.change_points import ChangePoint
+from journeysim.calibration.estimation.fit import impute_segments
 from journeysim.calibration.estimation.presence import (
     STEP_S,
     Presence,
     Rule,
-    numbers_of,
-    on_duty,
-    waits_when_free,
-    whole_numbers,
+    encode_as_index,
+    infer_presence,
+    measure_idle_server_waits,
+    round_headcounts,
 )
-from journeysim.calibration.estimation.skills import called_out_of_turn, servers_apart, slower_apart
-from journeysim.calibration.logs.records import REST
-from journeysim.calibration.logs.roster_files import rostered
+from journeysim.calibration.estimation.skills import (
+    compare_server_speeds,
+    flag_out_of_turn_calls,
+    split_off_slow_servers,
+)
+from journeysim.calibration.logs.records import OTHER_CATEGORY
+from journeysim.calibration.logs.roster_files import read_roster_presence
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.journey import (
     Journey,
@@ -47,11 +51,11 @@ from journeysim.units import FloatArray, IntArray, to_ticks
 
 CUSTOMERS, WAIT_S, GAVE_UP = range(3)
 """First index of sums."""
-_PASSED = 3
+_OUT_OF_TURN = 3
 """Likewise, where it is counted, who was called before others who had waited longer."""
-HOURS = 24
+HOURS_PER_DAY = 24
 
-_MONTH = 31
+_MONTH_DAYS = 31
 
 
 @dataclass(frozen=True)
@@ -74,7 +78,7 @@ class BackTest:
     of_displays : whether the number waiting was observed, not single waits.
     notes : what was left out, and why.
     seen : days among them from which the map was made.
-    free_ratio : mean wait of who came while somebody was free over that of all others; see `WaitsWhenFree`.
+    free_ratio : mean wait of who came while somebody was free over that of all others; see `IdleServerWaits`.
     usual : what was other than on the map's usual day; None where nobody knows.
     out_of_turn : share who were called before others who had waited longer: observed, then simulated.
     changes : hours that are no longer those of the map.
@@ -96,9 +100,9 @@ class BackTest:
     of_displays: bool = False
     seen: int = 0
     free_ratio: float = 0.0
-    usual: AgainstUsualDay | None = None
+    usual: TypicalDayDeviation | None = None
     out_of_turn: tuple[float, float] = (0.0, 0.0)
-    changes: tuple[Change, ...] = ()
+    changes: tuple[ChangePoint, ...] = ()
     roster_notes: tuple[str, ...] = ()
 
 
@@ -109,7 +113,7 @@ class Replay:
     Parameters
     ----------
     first : first day to predict; None: that of the last calendar month, or of the last fifth of the cases.
-    roster : who worked when, in place of what the log tells; see `rostered`.
+    roster : who worked when, in place of what the log tells; see `read_roster_presence`.
     replications : of the map as it is; a quarter as many are made with services as long as in the log.
     progress : told how many of how many replications are done.
     date_order : order of day, month and year in the roster, where dates can be read in two ways.
@@ -126,17 +130,17 @@ class Replay:
 
 
 @dataclass(frozen=True)
-class Counters:
+class CounterSetup:
     """Where customers of a map wait for people, and how long they then take."""
 
-    line_of: Mapping[str, str]  # queue by need
+    line_by_need: Mapping[str, str]  # queue by need
     # mean time that a customer occupies somebody, by segment and need
     busy_s: Mapping[tuple[str, str], float]
     service_s: Mapping[tuple[str, str], float]  # the same without work after the customer has gone
     groups: Mapping[str, frozenset[str]]  # queues that each staff group serves
 
     @classmethod
-    def of(cls, journey: Journey) -> Counters:
+    def from_journey(cls, journey: Journey) -> CounterSetup:
         """A need's counter is the touchpoint with a queue at which people spend most time on it."""
         groups = {
             name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
@@ -183,78 +187,82 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
     InputError
         The log has no such days, or names needs or segments that the map does not have.
     """
-    counters = Counters.of(journey)
-    known, notes = known_tickets(journey, tickets.filter("usual_day"), counters)
-    test, earlier = last_month(known, replay.first)
+    counters = CounterSetup.from_journey(journey)
+    known, notes = match_tickets_to_map(journey, tickets.filter("usual_day"), counters)
+    test, earlier = split_test_period(known, replay.first)
     begin = min(test["date"].to_list())
-    odd = tickets.filter(pl.col("date") >= begin, ~pl.col("usual_day"))["date"].unique().sort().to_list()
-    if odd:
-        notes = (filled("{} days unlike others ({})", len(odd), ", ".join(map(str, odd))), *notes)
+    unusual = tickets.filter(pl.col("date") >= begin, ~pl.col("usual_day"))["date"].unique().sort().to_list()
+    if unusual:
+        notes = (filled("{} days unlike others ({})", len(unusual), ", ".join(map(str, unusual))), *notes)
     dates, month = (tuple(part["date"].unique().sort().to_list()) for part in (test, earlier))
-    needs, (open_s, close_s) = tuple(journey.needs), hours_of(test)
-    presence = on_duty(_with_slower_apart(journey, test), counters.groups, open_s, close_s)
+    needs, (open_s, close_s) = tuple(journey.needs), get_opening_span(test)
+    presence = infer_presence(_assign_slow_groups(journey, test), counters.groups, open_s, close_s)
     if replay.roster is not None:
-        presence = rostered(replay.roster, test, presence, counters.groups, replay.date_order)
-    recorded = ReplayedDays(journey, recorded_arrivals(journey, test, dates), presence, replay)
+        presence = read_roster_presence(replay.roster, test, presence, counters.groups, replay.date_order)
+    replayer = DayReplayer(journey, build_recorded_arrivals(journey, test, dates), presence, replay)
 
-    def waits(steps: pl.DataFrame) -> FloatArray:
-        return sums(_customers(steps, counters), dates, needs)
+    def measure_waits(steps: pl.DataFrame) -> FloatArray:
+        return aggregate_waits(_extract_customers(steps, counters), dates, needs)
 
-    expected = _of_kinds(test, counters.service_s)
+    expected = _look_up_by_kind(test, counters.service_s)
     timed = test["service_s"].is_not_null().to_numpy()
     level = float(test["service_s"].to_numpy()[timed].sum() / expected[timed].sum()) if timed.any() else 1.0
-    simulated = recorded.simulated(waits)
+    simulated = replayer.simulate(measure_waits)
     waited = test.filter(pl.col("wait_s").is_not_null())
-    observed = sums(waited.with_columns(passed=pl.Series(called_out_of_turn(waited))), dates, needs)
-    when_free = waits_when_free(test, counters.groups, open_s, close_s)
-    at_own_level = recorded.simulated(waits, level) if replay.rivals else simulated
+    observed = aggregate_waits(
+        waited.with_columns(passed=pl.Series(flag_out_of_turn_calls(waited))), dates, needs
+    )
+    idle_waits = measure_idle_server_waits(test, counters.groups, open_s, close_s)
+    at_own_level = replayer.simulate(measure_waits, level) if replay.rivals else simulated
     return BackTest(
         dates=dates,
         needs=needs,
-        came=sums(test.with_columns(wait_s=pl.lit(0.0)), dates, needs)[CUSTOMERS],
-        observed=observed[:_PASSED],
-        simulated=simulated[:_PASSED],
-        erlang=erlang_by_hour(test, dates, needs, presence, counters, simulated)
+        came=aggregate_waits(test.with_columns(wait_s=pl.lit(0.0)), dates, needs)[CUSTOMERS],
+        observed=observed[:_OUT_OF_TURN],
+        simulated=simulated[:_OUT_OF_TURN],
+        erlang=compute_hourly_erlang_a(test, dates, needs, presence, counters, simulated)
         if replay.rivals
-        else np.full((3, len(dates), HOURS), np.nan),
-        before=None if earlier.is_empty() else sums(earlier, month, needs).sum(axis=(1, 3)),
-        free=when_free.share,
+        else np.full((3, len(dates), HOURS_PER_DAY), np.nan),
+        before=None if earlier.is_empty() else aggregate_waits(earlier, month, needs).sum(axis=(1, 3)),
+        free=idle_waits.share,
         service_level=level,
-        at_own_level=at_own_level[:_PASSED],
+        at_own_level=at_own_level[:_OUT_OF_TURN],
         gives_up=bool(observed[GAVE_UP].sum() > 0),
         notes=notes,
         roster_notes=presence.notes,
-        free_ratio=when_free.ratio,
-        usual=against_usual_day(journey, test, presence, counters.busy_s),
-        out_of_turn=(_share_who_passed(observed), _share_who_passed(simulated)),
+        free_ratio=idle_waits.ratio,
+        usual=compare_with_typical_day(journey, test, presence, counters.busy_s),
+        out_of_turn=(_compute_out_of_turn_share(observed), _compute_out_of_turn_share(simulated)),
     )
 
 
-def _share_who_passed(measured: FloatArray) -> float:
-    return float(measured[_PASSED].sum() / max(measured[CUSTOMERS].sum(), 1.0))
+def _compute_out_of_turn_share(measured: FloatArray) -> float:
+    return float(measured[_OUT_OF_TURN].sum() / max(measured[CUSTOMERS].sum(), 1.0))
 
 
-def _with_slower_apart(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
+def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
     """Tickets with the ``group`` of people who take longer, where the map has such groups."""
     slower = {name: group for name, group in journey.staff.items() if group.time_factor > 1}
-    servers = servers_apart(tickets) if slower else None
+    servers = compare_server_speeds(tickets) if slower else None
     if servers is None or not servers.slower:
         return tickets
-    like = {frozenset(group.serves): name for name, group in slower.items()}
+    slow_groups = {frozenset(group.serves): name for name, group in slower.items()}
     usual = {
         name: tuple(group.serves)
         for name, group in journey.staff.items()
         if group.kind == "person" and name not in slower
     }
-    apart, new = slower_apart(tickets.with_columns(group=pl.lit(None, pl.String)), usual, servers.slower)
-    of_map = {name: like.get(frozenset(usual[group]), group) for name, group in new.items()}
-    return apart.with_columns(pl.col("group").replace(of_map))
+    regrouped, new = split_off_slow_servers(
+        tickets.with_columns(group=pl.lit(None, pl.String)), usual, servers.slower
+    )
+    of_map = {name: slow_groups.get(frozenset(usual[group]), group) for name, group in new.items()}
+    return regrouped.with_columns(pl.col("group").replace(of_map))
 
 
-def last_month(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
+def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
     """Rows from a date on, by default the first of the last calendar month, and those of the month before.
 
-    People validate month by month, so it is never more than one; `days_set_aside` judges a new map by more.
+    People validate month by month, so it is never more than one; `select_holdout_days` judges a new map by more.
     """
     last = max(known["date"].to_list(), default=None)
     if last is None or (first is not None and last < first):
@@ -267,17 +275,17 @@ def last_month(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, p
     begin = last.replace(day=1) if first is None else first
     return (
         known.filter(pl.col("date") >= begin),
-        known.filter(pl.col("date").is_between(begin - timedelta(days=_MONTH), begin, closed="left")),
+        known.filter(pl.col("date").is_between(begin - timedelta(days=_MONTH_DAYS), begin, closed="left")),
     )
 
 
-def hours_of(known: pl.DataFrame) -> tuple[int, int]:
-    """First opening and last closing of some dates, seconds after midnight; see `known_tickets`."""
+def get_opening_span(known: pl.DataFrame) -> tuple[int, int]:
+    """First opening and last closing of some dates, seconds after midnight; see `match_tickets_to_map`."""
     return 60 * min(known["opens"].to_list()), 60 * max(known["closes"].to_list())
 
 
 @dataclass(frozen=True)
-class ReplayedDays:
+class DayReplayer:
     """Recorded days to be simulated again."""
 
     journey: Journey
@@ -286,7 +294,7 @@ class ReplayedDays:
     presence: Presence
     replay: Replay
 
-    def simulated(
+    def simulate(
         self, measure: Callable[[pl.DataFrame], FloatArray], service_factor: float | None = None
     ) -> FloatArray:
         """Mean over replications of what is measured in the table of steps.
@@ -299,7 +307,7 @@ class ReplayedDays:
         counts += [max(counts[0] // 4, 1)] if replay.rivals else []
         done, count = (0, counts[0]) if service_factor is None else counts
         journey = build_replay_journey(
-            self.journey, self.arrivals, _rosters(self.presence), service_factor or 1.0
+            self.journey, self.arrivals, _build_rosters(self.presence), service_factor or 1.0
         )
         days, measured = list_open_days(journey, self.arrivals.dates[0]), []
         for number in range(count):
@@ -318,7 +326,7 @@ def rule_of(map_text: str) -> Rule:
     return next((rule for rule in Rule if f'"{rule.value}"' in map_text), Rule.WAITING)
 
 
-def last_day_of(map_text: str) -> date | None:
+def parse_last_fitted_day(map_text: str) -> date | None:
     """Last day from which a map was made, as its comments say; None of other maps."""
     if match := re.search(r" 至 (\d{4}-\d\d-\d\d)。$", map_text, re.MULTILINE):
         return date.fromisoformat(match[1])
@@ -326,7 +334,7 @@ def last_day_of(map_text: str) -> date | None:
     return datetime.strptime(f"{match[1]} Z", "%d %B %Y %z").date() if match else None
 
 
-def sums(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
     """Customers, seconds waited, who gave up and who passed others, by date, hour of arrival and need.
 
     Parameters
@@ -335,8 +343,10 @@ def sums(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -
         Without ``passed`` the last sum is left out.
     """
     known = customers.filter(pl.col("wait_s").is_not_null())
-    places = known.select(numbers_of("date", dates), pl.col("hour") % HOURS, numbers_of("need", needs))
-    shape = (len(dates), HOURS, len(needs))
+    places = known.select(
+        encode_as_index("date", dates), pl.col("hour") % HOURS_PER_DAY, encode_as_index("need", needs)
+    )
+    shape = (len(dates), HOURS_PER_DAY, len(needs))
     cell = np.ravel_multi_index(places.to_numpy().T, shape)
     added = known.select(
         pl.lit(1.0).alias("count"), "wait_s", gave_up=1.0 - pl.col("served").cast(pl.Float64)
@@ -346,16 +356,16 @@ def sums(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -
     return np.stack([np.bincount(cell, weight, math.prod(shape)).reshape(shape) for weight in weights])
 
 
-def known_tickets(
-    journey: Journey, tickets: pl.DataFrame, counters: Counters
+def match_tickets_to_map(
+    journey: Journey, tickets: pl.DataFrame, counters: CounterSetup
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Tickets of `known_customers`, with the ``line`` in which they waited."""
-    known, notes = known_customers(journey, tickets)
-    line = pl.col("need").replace_strict(dict(counters.line_of), return_dtype=pl.String)
+    """Tickets of `match_customers_to_map`, with the ``line`` in which they waited."""
+    known, notes = match_customers_to_map(journey, tickets)
+    line = pl.col("need").replace_strict(dict(counters.line_by_need), return_dtype=pl.String)
     return known.with_columns(line=line), notes
 
 
-def known_customers(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
+def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
     """Tickets that the map knows, with ``minute``, ``hour``, ``opens`` and ``closes``; what was left out."""
     problems, notes = [], []
     for column, names in (("need", [*journey.needs]), ("segment", [*journey.segments])):
@@ -363,9 +373,9 @@ def known_customers(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFra
             tickets = tickets.with_columns(pl.lit(names[0]).alias(column))
             continue
         if column == "segment" and tickets[column].count() > 0:
-            tickets = with_segments(tickets)
+            tickets = impute_segments(tickets)
         is_known = pl.col(column).is_in(names)
-        if rest := [name for name in in_every_language(REST) if name in names]:
+        if rest := [name for name in in_every_language(OTHER_CATEGORY) if name in names]:
             rare = pl.when(~is_known).then(pl.lit(rest[0])).otherwise(column).alias(column)
             tickets = tickets.with_columns(rare)
         known, others = tickets.filter(is_known), tickets.filter(~is_known)
@@ -395,32 +405,34 @@ def known_customers(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFra
     return known, tuple(notes)
 
 
-def recorded_arrivals(journey: Journey, customers: pl.DataFrame, dates: Sequence[date]) -> RecordedArrivals:
+def build_recorded_arrivals(
+    journey: Journey, customers: pl.DataFrame, dates: Sequence[date]
+) -> RecordedArrivals:
     """Customers whom the map knows, as its engine takes them."""
     names = {"date": dates, "segment": [*journey.segments], "need": [*journey.needs]}
     day, segment, need = (
-        customers.select(numbers_of(column, of_column).fill_null(0)).to_series().to_numpy()
+        customers.select(encode_as_index(column, of_column).fill_null(0)).to_series().to_numpy()
         for column, of_column in names.items()
     )
     return RecordedArrivals(tuple(dates), day, customers["minute"].to_numpy(), segment, need, None, None)
 
 
-def _rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
+def _build_rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
     """Whole numbers of people by group and date, a step wherever they change."""
 
-    def steps(counts: IntArray) -> StepFunction:
+    def to_steps(counts: IntArray) -> StepFunction:
         changes = np.flatnonzero(np.append(True, np.diff(counts) != 0))
         return tuple(((presence.open_s + int(at) * STEP_S) // 60, int(counts[at])) for at in changes)
 
     return {
-        group: {day: steps(counts) for day, counts in zip(presence.dates, of_group, strict=True)}
-        for group, of_group in zip(presence.groups, whole_numbers(presence.people), strict=True)
+        group: {day: to_steps(counts) for day, counts in zip(presence.dates, of_group, strict=True)}
+        for group, of_group in zip(presence.groups, round_headcounts(presence.people), strict=True)
     }
 
 
-def _customers(steps: pl.DataFrame, counters: Counters) -> pl.DataFrame:
-    """Simulated customers in the lines where those of the log waited, as `sums` takes them."""
-    lines = sorted(set(counters.line_of.values()))
+def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFrame:
+    """Simulated customers in the lines where those of the log waited, as `aggregate_waits` takes them."""
+    lines = sorted(set(counters.line_by_need.values()))
     waited = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
     seconds = pl.duration(milliseconds=(pl.col("joined_min") * 60_000).cast(pl.Int64))
     customers = steps.filter(pl.col("queue").cast(pl.String).is_in(lines)).select(
@@ -432,10 +444,10 @@ def _customers(steps: pl.DataFrame, counters: Counters) -> pl.DataFrame:
         wait_s=60 * waited,
         served=pl.col("started_min").is_not_null(),
     )
-    return customers.with_columns(passed=pl.Series(called_out_of_turn(customers)))
+    return customers.with_columns(passed=pl.Series(flag_out_of_turn_calls(customers)))
 
 
-def _of_kinds(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
+def _look_up_by_kind(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
     """Value of each ticket by its segment and need."""
     rows = [(segment, need, number) for (segment, need), number in value.items()]
     table = pl.DataFrame(rows, schema=["segment", "need", "value"], orient="row")
@@ -443,12 +455,12 @@ def _of_kinds(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> 
     return np.asarray(known["value"].to_numpy(), np.float64)
 
 
-def erlang_by_hour(
+def compute_hourly_erlang_a(
     test: pl.DataFrame,
     dates: Sequence[date],
     needs: Sequence[str],
     presence: Presence,
-    counters: Counters,
+    counters: CounterSetup,
     simulated: FloatArray,
 ) -> FloatArray:
     """Sums by date and hour as a stationary Erlang A has them, with the inputs of the simulation.
@@ -457,28 +469,36 @@ def erlang_by_hour(
     numbers about it are weighted. Mean patience is time waited over the number who gave up, as the map has
     them.
     """
-    work = test.with_columns(wait_s=pl.Series(_of_kinds(test, counters.busy_s)), served=pl.lit(value=True))
-    of_needs = sums(work, dates, needs)
+    work = test.with_columns(
+        wait_s=pl.Series(_look_up_by_kind(test, counters.busy_s)), served=pl.lit(value=True)
+    )
+    of_needs = aggregate_waits(work, dates, needs)
     patience_min = float(simulated[WAIT_S].sum() / max(simulated[GAVE_UP].sum(), 1.0)) / 60
-    hour = (presence.open_s + STEP_S * np.arange(presence.people.shape[2])) // 3600 % HOURS
-    steps = np.maximum(np.bincount(hour, minlength=HOURS), 1)
-    totals = np.zeros((3, len(dates), HOURS))
+    hour = (presence.open_s + STEP_S * np.arange(presence.people.shape[2])) // 3600 % HOURS_PER_DAY
+    steps = np.maximum(np.bincount(hour, minlength=HOURS_PER_DAY), 1)
+    totals = np.zeros((3, len(dates), HOURS_PER_DAY))
     for pool in merge_overlapping_sets(counters.groups.values()):
-        own = [counters.line_of[need] in pool for need in needs]
+        own = [counters.line_by_need[need] in pool for need in needs]
         count, busy_s, _ = of_needs[..., own].sum(axis=3)
         serving = [bool(counters.groups[group] & pool) for group in presence.groups]
-        people = np.stack([np.bincount(hour, day, HOURS) for day in presence.people[serving].sum(axis=0)])
+        people = np.stack(
+            [np.bincount(hour, day, HOURS_PER_DAY) for day in presence.people[serving].sum(axis=0)]
+        )
         for day, at in np.argwhere(count > 0):
             mean_s = busy_s[day, at] / count[day, at]
             on_duty_then = float(people[day, at] / steps[at])
-            totals[:, day, at] += count[day, at] * _erlang(count[day, at], mean_s, on_duty_then, patience_min)
+            totals[:, day, at] += count[day, at] * _erlang_a_per_customer(
+                count[day, at], mean_s, on_duty_then, patience_min
+            )
     return totals
 
 
-def _erlang(per_hour: float, service_s: float, people: float, patience_min: float) -> FloatArray:
+def _erlang_a_per_customer(
+    per_hour: float, service_s: float, mean_servers: float, patience_min: float
+) -> FloatArray:
     """1, mean wait in seconds and share who give up."""
-    low = max(math.floor(people), 1)
-    above = min(max(people - low, 0.0), 1.0)
+    low = max(math.floor(mean_servers), 1)
+    above = min(max(mean_servers - low, 0.0), 1.0)
     measures = np.zeros(3)
     for servers, weight in ((low, 1 - above), (low + 1, above)):
         if weight > 0:
@@ -490,17 +510,17 @@ def _erlang(per_hour: float, service_s: float, people: float, patience_min: floa
 # -- what was unusual ------------------------------------------------------------------------------------
 
 _QUARTER_MIN = 15
-_CLEAR = 0.03
+_MIN_REPORTED_CHANGE = 0.03
 """Change of the work or of the people from which on it is told."""
-_BURSTS = 0.2
+_OVERDISPERSION_THRESHOLD = 0.2
 """Excess of the variance over that of chance from which on it is told."""
-_LIKE_WORK = 6
+_OVERDISPERSION_DIVISOR = 6
 """So many times less than more work does such an excess lengthen waits, by Kingman's (1961) formula, where
 services have a cv of 0.8 and people serve for three quarters of their time."""
 
 
 @dataclass(frozen=True)
-class AgainstUsualDay:
+class TypicalDayDeviation:
     """Recorded days over what a map expects of them, less 1."""
 
     customers: float  # how many came
@@ -518,15 +538,20 @@ class AgainstUsualDay:
         ]
         phrases = {filled(more if by > 0 else less, abs(by)): abs(by) for by, more, less in changes}
         bursts = filled("customers who came in bursts")
-        phrases[bursts] = self.bursts / _LIKE_WORK if self.bursts > _BURSTS else 0.0
+        phrases[bursts] = (
+            self.bursts / _OVERDISPERSION_DIVISOR if self.bursts > _OVERDISPERSION_THRESHOLD else 0.0
+        )
         return tuple(
-            sorted((text for text in phrases if phrases[text] > _CLEAR), key=lambda text: -phrases[text])
+            sorted(
+                (text for text in phrases if phrases[text] > _MIN_REPORTED_CHANGE),
+                key=lambda text: -phrases[text],
+            )
         )
 
 
-def against_usual_day(
+def compare_with_typical_day(
     journey: Journey, customers: pl.DataFrame, presence: Presence, busy_s: Mapping[tuple[str, str], float]
-) -> AgainstUsualDay:
+) -> TypicalDayDeviation:
     """Hold recorded days to the rates, shares and rosters of a map.
 
     Parameters
@@ -536,16 +561,18 @@ def against_usual_day(
     busy_s : how long a customer occupies somebody, by segment and need.
     """
     minutes = dict(customers.group_by("date").agg("minute").iter_rows())
-    came = expected = present = rostered = beyond_chance = 0.0
+    arrivals = expected = present = rostered = squared_deviations = 0.0
     for number, day in enumerate(presence.dates):
         if (plan := plan_day(journey, day)) is None or day not in minutes:
             continue
         quarters = np.arange(plan.opens, plan.closes, to_ticks(_QUARTER_MIN))
         counts = np.histogram(minutes[day], np.append(quarters, plan.closes) / to_ticks(1))[0]
         rates = plan.get_rate(quarters) * _QUARTER_MIN / 60
-        usual = rates * counts.sum() / max(rates.sum(), 1e-9)
-        beyond_chance += float(((counts - usual) ** 2).sum()) * counts.size / max(counts.size - 1, 1)
-        came, expected = came + float(counts.sum()), expected + float(rates.sum())
+        expected_counts = rates * counts.sum() / max(rates.sum(), 1e-9)
+        squared_deviations += (
+            float(((counts - expected_counts) ** 2).sum()) * counts.size / max(counts.size - 1, 1)
+        )
+        arrivals, expected = arrivals + float(counts.sum()), expected + float(rates.sum())
         start = to_ticks(1) / 60 * (presence.open_s + STEP_S * np.arange(presence.people.shape[2]))
         is_open = (start >= plan.opens) & (start < plan.closes)
         present += float(presence.people[:, number, is_open].sum()) * STEP_S / 60
@@ -556,15 +583,15 @@ def against_usual_day(
         (segment, need): (journey.segments[segment].share or 0.0) * journey.needs[need].share_for(segment)
         for segment, need in busy_s
     }
-    usual_work = sum(share * busy_s[kind] for kind, share in shares.items())
-    return AgainstUsualDay(
-        customers=_change(came, expected),
-        work=_change(work, usual_work),
-        people=_change(present, rostered),
-        bursts=_change(beyond_chance, came) if expected else 0.0,
+    typical_work = sum(share * busy_s[kind] for kind, share in shares.items())
+    return TypicalDayDeviation(
+        customers=_compute_relative_change(arrivals, expected),
+        work=_compute_relative_change(work, typical_work),
+        people=_compute_relative_change(present, rostered),
+        bursts=_compute_relative_change(squared_deviations, arrivals) if expected else 0.0,
     )
 
 
-def _change(value: float, usual: float) -> float:
+def _compute_relative_change(value: float, baseline: float) -> float:
     """Value over the usual one, less 1; 0 where the map says nothing."""
-    return value / usual - 1 if usual > 0 else 0.0
+    return value / baseline - 1 if baseline > 0 else 0.0

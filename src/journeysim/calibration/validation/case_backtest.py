@@ -17,19 +17,25 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.fit import as_steps
-from journeysim.calibration.estimation.presence import on_duty, waits_when_free
-from journeysim.calibration.estimation.service_times import parts_by
-from journeysim.calibration.logs.roster_files import rostered
-from journeysim.calibration.logs.step_logs import ENTRY, steps_of_visits
+from journeysim.calibration.estimation.fit import to_steps
+from journeysim.calibration.estimation.presence import infer_presence, measure_idle_server_waits
+from journeysim.calibration.estimation.service_times import partition_by_size
+from journeysim.calibration.logs.roster_files import read_roster_presence
+from journeysim.calibration.logs.step_logs import ENTRY_TOUCHPOINT, exported_steps_to_tickets
 from journeysim.calibration.validation.backtest import (
+    DayReplayer,
     Replay,
-    ReplayedDays,
-    hours_of,
-    known_customers,
-    recorded_arrivals,
+    build_recorded_arrivals,
+    get_opening_span,
+    match_customers_to_map,
 )
-from journeysim.calibration.validation.judgement import MOST_OFF, Standing, by_row, ratio_over_days, trust_in
+from journeysim.calibration.validation.judgement import (
+    MAX_RELATIVE_ERROR,
+    ValidityScope,
+    by_row,
+    classify_trust,
+    jackknife_relative_error,
+)
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
 from journeysim.language import and_listed, filled, in_every_language, marked
@@ -38,7 +44,7 @@ from journeysim.units import FloatArray
 
 COUNT, TOTAL = range(2)
 """First index of sums: of what a mean is taken, and what is added up."""
-MEASURES = {
+CASE_MEASURES = {
     "activities": marked("activities per case"),
     "repeats": marked("of these, repeats"),
     "activity_min": marked("minutes per activity"),
@@ -47,9 +53,9 @@ MEASURES = {
     "wait_min": marked("minutes of waiting per activity"),
 }
 """Measures that are compared, by their names in `CaseVerdict.document`, in words."""
-_HELD_OUT = 0.2
+_HOLDOUT_SHARE = 0.2
 """Share of the cases that are simulated where no date is given: the last ones."""
-_FEWEST = 0.005
+_MIN_ACTIVITY_SHARE = 0.005
 """Share of all activities below which one is not shown by itself."""
 
 
@@ -62,7 +68,7 @@ class CaseTest:
     dates : on which the cases began.
     activities : names, the most frequent first.
     observed, simulated : shape (2, dates, measures and activities): `COUNT` and `TOTAL` of each of
-        `MEASURES`, then cases and how often each activity was done; simulated: means over replications.
+        `CASE_MEASURES`, then cases and how often each activity was done; simulated: means over replications.
     before : the same, of the cases before; shape (2, earlier dates, measures and activities).
     notes : what was left out, and why.
     free_ratio, seen, roster_notes : see `BackTest`.
@@ -84,13 +90,13 @@ class CaseTest:
         return int(self.observed[COUNT, :, 0].sum())
 
 
-def case_test(journey: Journey, steps: pl.DataFrame, replay: Replay) -> CaseTest:
+def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> CaseTest:
     """Simulate the cases of a log that began from a date on, and hold them to what happened."""
-    steps = as_steps(steps)
-    _refuse_others(journey, steps)
-    known, notes = known_customers(journey, steps.filter("begins"))
+    steps = to_steps(steps)
+    _check_activities(journey, steps)
+    known, notes = match_customers_to_map(journey, steps.filter("begins"))
     began = known["date"].sort().to_list()
-    first = replay.first or (began[int((1 - _HELD_OUT) * len(began))] if began else date.max)
+    first = replay.first or (began[int((1 - _HOLDOUT_SHARE) * len(began))] if began else date.max)
     dates, earlier = (
         tuple(known.filter(chosen)["date"].unique().sort().to_list())
         for chosen in (pl.col("date") >= first, pl.col("date") < first)
@@ -105,41 +111,49 @@ def case_test(journey: Journey, steps: pl.DataFrame, replay: Replay) -> CaseTest
         name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
     }
     # Where people wait for staff, earlier cases that still go on keep it busy.
-    played = known if groups else known.filter(pl.col("date") >= first)
-    worked = steps.filter(pl.col("date") >= played["date"].min())
-    presence = on_duty(worked, groups, *hours_of(known))
+    replayed_cases = known if groups else known.filter(pl.col("date") >= first)
+    worked = steps.filter(pl.col("date") >= replayed_cases["date"].min())
+    presence = infer_presence(worked, groups, *get_opening_span(known))
     if replay.roster is not None:
-        presence = rostered(replay.roster, worked, presence, groups, replay.date_order)
-    arrivals = recorded_arrivals(journey, played, worked["date"].unique().sort().to_list())
-    recorded = ReplayedDays(journey, arrivals, presence, replay)
-    done = steps.filter("served", ~pl.col("place").is_in(in_every_language(ENTRY)))
-    activities = tuple(name for name, part in parts_by(done, "place") if part.height >= _FEWEST * done.height)
+        presence = read_roster_presence(replay.roster, worked, presence, groups, replay.date_order)
+    arrivals = build_recorded_arrivals(journey, replayed_cases, worked["date"].unique().sort().to_list())
+    replayer = DayReplayer(journey, arrivals, presence, replay)
+    done = steps.filter("served", ~pl.col("place").is_in(in_every_language(ENTRY_TOUCHPOINT)))
+    activities = tuple(
+        name
+        for name, part in partition_by_size(done, "place")
+        if part.height >= _MIN_ACTIVITY_SHARE * done.height
+    )
 
-    def measured(simulated: pl.DataFrame) -> FloatArray:
+    def measure_cases(simulated: pl.DataFrame) -> FloatArray:
         table = simulated.with_columns(option=pl.lit(""), replication=pl.lit(0))
-        return sums_of_cases(steps_of_visits(table), dates, activities)
+        return aggregate_cases(exported_steps_to_tickets(table), dates, activities)
 
     return CaseTest(
         dates=dates,
         activities=activities,
-        observed=sums_of_cases(steps, dates, activities),
-        simulated=recorded.simulated(measured),
-        before=_as_long_before(steps, dates, activities),
+        observed=aggregate_cases(steps, dates, activities),
+        simulated=replayer.simulate(measure_cases),
+        before=_aggregate_previous_period(steps, dates, activities),
         notes=notes,
         roster_notes=presence.notes,
-        free_ratio=waits_when_free(worked, groups, *hours_of(known)).ratio if groups else 0.0,
+        free_ratio=measure_idle_server_waits(worked, groups, *get_opening_span(known)).ratio
+        if groups
+        else 0.0,
     )
 
 
-def _as_long_before(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
+def _aggregate_previous_period(
+    steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]
+) -> FloatArray:
     """Sums of cases that began as long before as the test lasts, as if the log had ended when it begins."""
-    whole = max(steps["date"].to_list()) - dates[0] + timedelta(days=1)
+    period = max(steps["date"].to_list()) - dates[0] + timedelta(days=1)
     earlier = steps.filter(pl.col("date") < dates[0])
-    began = earlier.filter("begins", pl.col("date").is_between(dates[0] - whole, dates[-1] - whole))
-    return sums_of_cases(earlier, began["date"].unique().sort().to_list(), activities)
+    began = earlier.filter("begins", pl.col("date").is_between(dates[0] - period, dates[-1] - period))
+    return aggregate_cases(earlier, began["date"].unique().sort().to_list(), activities)
 
 
-def _refuse_others(journey: Journey, steps: pl.DataFrame) -> None:
+def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
     """Refuse a log of which half the steps are at no touchpoint of the map."""
     is_known = steps["place"].is_in(list(journey.touchpoints))
     if is_known.sum() < steps.height / 2:
@@ -152,17 +166,17 @@ def _refuse_others(journey: Journey, steps: pl.DataFrame) -> None:
         raise InputError.at(filled("the log"), problem, examples, hint)
 
 
-def sums_of_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
+def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
     """Sums over the cases that began on some dates, by date; see `CaseTest`."""
-    done = steps.filter(pl.col("served"), ~pl.col("place").is_in(in_every_language(ENTRY)))
+    done = steps.filter(pl.col("served"), ~pl.col("place").is_in(in_every_language(ENTRY_TOUCHPOINT)))
     days, cases = pl.col("date"), pl.lit(1)
-    through = pl.coalesce("ended", "started").max() - pl.col("started").min()
+    throughput_time = pl.coalesce("ended", "started").max() - pl.col("started").min()
     measures = {
         "activities": (cases, pl.len()),
         "repeats": (cases, pl.len() - pl.col("place").n_unique()),
         "activity_min": (pl.col("service_s").count(), pl.col("service_s").sum() / 60),
         "delay_days": (days.n_unique() - 1, (days.max() - days.min()).dt.total_days()),
-        "through_days": (cases, through.dt.total_seconds() / 86_400),
+        "through_days": (cases, throughput_time.dt.total_seconds() / 86_400),
         "wait_min": (pl.col("wait_s").count(), pl.col("wait_s").sum() / 60),
     }
     pairs = [*measures.values(), *((cases, (pl.col("place") == name).sum()) for name in activities)]
@@ -180,26 +194,28 @@ def sums_of_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequen
 
 # -- what is said of it ----------------------------------------------------------------------------------
 
-_REASONS = {
+_REASON_TEMPLATES = {
     "activities": marked("{:+.0%} in activities"),
     "repeats": marked("{:+.0%} in repeats"),
     "delay_days": marked("{:+.0%} in delays"),
     "through_days": marked("{:+.0%} in total time"),
     "wait_min": marked("{:+.0%} in waits for staff"),
 }
-_SENTENCES = {
-    Standing.WORK_AND_TIME: marked("The map is fit for what-ifs on the work and the time that cases take."),
-    Standing.NEITHER: marked(
+_VERDICT_TEMPLATES = {
+    ValidityScope.WORK_AND_TIME: marked(
+        "The map is fit for what-ifs on the work and the time that cases take."
+    ),
+    ValidityScope.NEITHER: marked(
         "The map is not fit for what-ifs, neither on the work nor on the time that cases take, because {}."
     ),
-    Standing.WORK: marked(
+    ValidityScope.WORK: marked(
         "The map is fit for what-ifs on the work that cases take, but not on the time, because {}."
     ),
-    Standing.TIME: marked(
+    ValidityScope.TIME: marked(
         "The map is fit for what-ifs on the time that cases take, but not on the work, because {}."
     ),
 }
-_WORK = frozenset({"activities", "repeats"})
+_WORK_MEASURES = frozenset({"activities", "repeats"})
 
 
 @dataclass(frozen=True)
@@ -214,71 +230,75 @@ class CaseVerdict:
 
     def off_by(self, row: int) -> Estimate:
         """Simulated over observed, less 1, of a measure or activity, with its 95% interval over days."""
-        return ratio_over_days(self.test.simulated[:, :, row], self.test.observed[:, :, row])
+        return jackknife_relative_error(self.test.simulated[:, :, row], self.test.observed[:, :, row])
 
     @cached_property
     def measures(self) -> dict[str, int]:
         """Measures that the log tells, by their names in `document`, with their rows in sums."""
         has_values = self.test.observed.sum(axis=1).all(axis=0)
-        return {name: row for row, name in enumerate(MEASURES) if has_values[row]}
+        return {name: row for row, name in enumerate(CASE_MEASURES) if has_values[row]}
 
     @property
     def names(self) -> tuple[str, ...]:
         """Of the rows of sums, in words."""
-        measures = map(filled, MEASURES.values())
+        measures = map(filled, CASE_MEASURES.values())
         return (*measures, *(filled("{}, times per case", name) for name in self.test.activities))
 
     @cached_property
-    def _far_off(self) -> dict[str, Estimate]:
+    def _large_errors(self) -> dict[str, Estimate]:
         """By how much measures are off that decide and are off by more than a tenth: work, then time."""
-        off = {name: self.off_by(self.measures[name]) for name in _REASONS if name in self.measures}
-        return {name: by for name, by in off.items() if abs(by.mean) > MOST_OFF}
+        errors = {
+            name: self.off_by(self.measures[name]) for name in _REASON_TEMPLATES if name in self.measures
+        }
+        return {name: error for name, error in errors.items() if abs(error.mean) > MAX_RELATIVE_ERROR}
 
     @property
-    def standing(self) -> Standing:
+    def standing(self) -> ValidityScope:
         """Questions for which the map can be trusted."""
-        if _WORK.isdisjoint(self._far_off):
-            return Standing.WORK if self._far_off else Standing.WORK_AND_TIME
-        return Standing.TIME if _WORK.issuperset(self._far_off) else Standing.NEITHER
+        if _WORK_MEASURES.isdisjoint(self._large_errors):
+            return ValidityScope.WORK if self._large_errors else ValidityScope.WORK_AND_TIME
+        return ValidityScope.TIME if _WORK_MEASURES.issuperset(self._large_errors) else ValidityScope.NEITHER
 
     def fits(self, *, again: bool = False) -> bool | None:  # noqa: ARG002 - no case foretells the next ones
         """Whether the map is fit for all what-ifs; None: the days do not tell."""
-        return None if self._far_off and self._may_be_chance else not self._far_off
+        return None if self._large_errors and self._is_inconclusive else not self._large_errors
 
     @property
-    def _may_be_chance(self) -> bool:
+    def _is_inconclusive(self) -> bool:
         """Whether the days are too few to tell that anything is off."""
-        return all(estimate.low < 0 < estimate.high for estimate in self._far_off.values())
+        return all(estimate.low < 0 < estimate.high for estimate in self._large_errors.values())
 
     @property
     def trust(self) -> Trust:
         """How far the map can be trusted."""
-        return trust_in(self.fits(), self.test.free_ratio, math.nan)
+        return classify_trust(self.fits(), self.test.free_ratio, math.nan)
 
     @property
     def sentence(self) -> str:
         """The answer."""
-        against = and_listed([filled(_REASONS[name], by.mean) for name, by in self._far_off.items()])
-        reasons = filled("simulated cases differ by {}", against)
-        if self._may_be_chance:
+        differences = and_listed(
+            [filled(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
+        )
+        reasons = filled("simulated cases differ by {}", differences)
+        if self._is_inconclusive:
             reasons = filled("{}; with only {} days, that may be chance", reasons, len(self.test.dates))
-        return filled(_SENTENCES[self.standing], reasons)
+        return filled(_VERDICT_TEMPLATES[self.standing], reasons)
 
     @property
     def advice(self) -> str:
         """The one thing to change."""
-        if self.standing is Standing.WORK:
-            row = self.measures[next(iter(self._far_off))]
+        if self.standing is ValidityScope.WORK:
+            row = self.measures[next(iter(self._large_errors))]
         else:
-            times = [sums[TOTAL, :, len(MEASURES) :].sum(axis=0) for sums in self._sums.values()]
-            row = len(MEASURES) + int(np.abs(times[1] - times[0]).argmax())
-            if not self._far_off and abs(self.off_by(row).mean) <= MOST_OFF:
+            times = [sums[TOTAL, :, len(CASE_MEASURES) :].sum(axis=0) for sums in self._sums.values()]
+            row = len(CASE_MEASURES) + int(np.abs(times[1] - times[0]).argmax())
+            if not self._large_errors and abs(self.off_by(row).mean) <= MAX_RELATIVE_ERROR:
                 return filled("Nothing needs to change.")
-        happened, simulated, before = self._means(row).values()
+        observed, simulated, before = self._compute_means(row).values()
         sentence = filled(
-            "First look at {}: {:.2f} in the records, {:.2f} simulated", self.names[row], happened, simulated
+            "First look at {}: {:.2f} in the records, {:.2f} simulated", self.names[row], observed, simulated
         )
-        if abs(before - simulated) < abs(before - happened):
+        if abs(before - simulated) < abs(before - observed):
             return filled(
                 "{}. Before these days it was {:.2f}: the work has changed, so make the map again.",
                 sentence,
@@ -290,7 +310,7 @@ class CaseVerdict:
     def _sums(self) -> dict[str, FloatArray]:
         return {name: getattr(self.test, name) for name in ("observed", "simulated", "before")}
 
-    def _means(self, row: int) -> dict[str, float]:
+    def _compute_means(self, row: int) -> dict[str, float]:
         """A measure or activity as it happened, was simulated, and was before."""
         return {name: float(by_row(sums.sum(axis=1), TOTAL)[row]) for name, sums in self._sums.items()}
 
@@ -305,15 +325,16 @@ class CaseVerdict:
             "until": str(test.dates[-1]),
             "days": len(test.dates),
             "cases": test.cases,
-            **{name: self._row(row) for name, row in self.measures.items()},
+            **{name: self._build_row(row) for name, row in self.measures.items()},
             "advice": self.advice,
             "notes": list(test.notes),
             "by_activity": [
-                {"activity": name} | self._row(row) for row, name in enumerate(test.activities, len(MEASURES))
+                {"activity": name} | self._build_row(row)
+                for row, name in enumerate(test.activities, len(CASE_MEASURES))
             ],
         }
 
-    def _row(self, row: int) -> dict[str, Any]:
-        off = self.off_by(row)
-        row_of_numbers = self._means(row) | {"off_by": off.mean, "low": off.low, "high": off.high}
-        return {name: number_or_none(value) for name, value in row_of_numbers.items()}
+    def _build_row(self, row: int) -> dict[str, Any]:
+        error = self.off_by(row)
+        values = self._compute_means(row) | {"off_by": error.mean, "low": error.low, "high": error.high}
+        return {name: number_or_none(value) for name, value in values.items()}

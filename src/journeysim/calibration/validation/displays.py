@@ -10,35 +10,40 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 
-from journeysim.calibration.estimation.arrival_rates import arrivals_by_day, within_hours
-from journeysim.calibration.estimation.fit import CUSTOMER, BranchFit, Place, shares_of
-from journeysim.calibration.estimation.likelihoods import FEWEST, Fitted, Measured, share
-from journeysim.calibration.estimation.presence import STEP_S, Presence, numbers_of
-from journeysim.calibration.estimation.routes import Route
-from journeysim.calibration.estimation.service_times import ANY, Service, parts_by
-from journeysim.calibration.estimation.skills import IN_TURN
+from journeysim.calibration.estimation.arrival_rates import filter_opening_hours, fit_arrivals
+from journeysim.calibration.estimation.fit import DEFAULT_SEGMENT, BranchFit, TouchpointFit, estimate_shares
+from journeysim.calibration.estimation.likelihoods import (
+    MIN_SAMPLE_SIZE,
+    DistributionFit,
+    IntervalEstimate,
+    estimate_share,
+)
+from journeysim.calibration.estimation.presence import STEP_S, Presence, encode_as_index
+from journeysim.calibration.estimation.routes import RoutingFit
+from journeysim.calibration.estimation.service_times import ANY, ServiceFit, partition_by_size
+from journeysim.calibration.estimation.skills import NO_PRIORITIES
 from journeysim.calibration.logs.records import (
     TICKET_COLUMNS,
-    cut_off_after,
-    of_place,
+    add_missing_columns,
+    drop_later_rows,
+    filter_place,
+    normalise_names,
     read_files,
-    with_map_names,
-    with_missing,
 )
 from journeysim.calibration.validation.backtest import (
     CUSTOMERS,
-    HOURS,
+    HOURS_PER_DAY,
     WAIT_S,
     BackTest,
-    Counters,
+    CounterSetup,
+    DayReplayer,
     Replay,
-    ReplayedDays,
-    erlang_by_hour,
-    hours_of,
-    known_tickets,
-    last_month,
-    recorded_arrivals,
-    sums,
+    aggregate_waits,
+    build_recorded_arrivals,
+    compute_hourly_erlang_a,
+    get_opening_span,
+    match_tickets_to_map,
+    split_test_period,
 )
 from journeysim.errors import InputError
 from journeysim.journey import Journey
@@ -56,8 +61,10 @@ from journeysim.tables import (
 )
 from journeysim.units import FloatArray
 
-DISPLAYS = Layout(known_names("displays"), ("at",), "at", marked("the time at which the display was read"))
-_NUMBERS = ("waiting", "counters_open", "ticket")
+DISPLAY_LAYOUT = Layout(
+    known_names("displays"), ("at",), "at", marked("the time at which the display was read")
+)
+_NUMERIC_COLUMNS = ("waiting", "counters_open", "ticket")
 
 
 def read_snapshots(
@@ -75,13 +82,13 @@ def read_snapshots(
     ----------
     paths : CSV, Excel or Parquet files with one row a queue and reading.
     columns : names of the files' columns by what they mean: ``at``, ``place``, ``queue``, ``waiting``,
-        ``counters_open`` and ``ticket``.
+        ``build_counter_presence`` and ``ticket``.
     zone, date_order, until, place : see `read_log`.
 
     Returns
     -------
     One row a reading of a queue, by queue and time, with ``at`` (local time), ``date``, ``place``, ``queue``
-    (text; "any" where the files name none), ``waiting`` (people), ``counters_open`` and ``ticket``, the one
+    (text; "any" where the files name none), ``waiting`` (people), ``build_counter_presence`` and ``ticket``, the one
     called last (whole numbers, null where unknown).
 
     Raises
@@ -92,14 +99,14 @@ def read_snapshots(
     read = read_files(
         paths,
         zone,
-        lambda files, zone: read_log_files(files, DISPLAYS, columns or {}, zone=zone, order=date_order),
+        lambda files, zone: read_log_files(files, DISPLAY_LAYOUT, columns or {}, zone=zone, order=date_order),
     )
     names = ("place", "queue")
-    rows = with_missing(read.rows, pl.String, (*names, *_NUMBERS)).with_columns(
+    rows = add_missing_columns(read.rows, pl.String, (*names, *_NUMERIC_COLUMNS)).with_columns(
         pl.col(names).cast(pl.String).fill_null("any"),
-        pl.col(_NUMBERS).cast(pl.Float64, strict=False).cast(pl.Int64, strict=False),
+        pl.col(_NUMERIC_COLUMNS).cast(pl.Float64, strict=False).cast(pl.Int64, strict=False),
     )
-    cleaning = Cleaning(with_map_names(rows, "queue"), read.sources)
+    cleaning = Cleaning(normalise_names(rows, "queue"), read.sources)
     cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
     cleaning.leave_out(UNREAD, pl.col("unread") & pl.col("at").is_null())
     cleaning.leave_out("no time", pl.col("at").is_null())
@@ -107,19 +114,21 @@ def read_snapshots(
     leave_out_strays(cleaning, "at")
     cleaning.leave_out("no number of people waiting", pl.col("waiting").is_null())
     cleaning.leave_out("a negative number of people waiting", pl.col("waiting") < 0)
-    again = ~pl.struct("place", "queue", "at").is_first_distinct()
-    cleaning.leave_out("the same queue read twice at the same time", again)
-    cleaning.rows, cut = cut_off_after(
-        of_place(cleaning.rows, place).with_columns(date=pl.col("at").dt.date()), pl.col("date"), until
+    is_duplicate = ~pl.struct("place", "queue", "at").is_first_distinct()
+    cleaning.leave_out("the same queue read twice at the same time", is_duplicate)
+    cleaning.rows, cutoff_notes = drop_later_rows(
+        filter_place(cleaning.rows, place).with_columns(date=pl.col("at").dt.date()), pl.col("date"), until
     )
     _note_unused_readings(cleaning)
-    shown = cleaning.rows.select("at", "date", "place", "queue", *_NUMBERS).sort("place", "queue", "at")
-    return CleanRows(shown, (*read.reading, *cut), read.sources, tuple(cleaning.findings))
+    snapshots = cleaning.rows.select("at", "date", "place", "queue", *_NUMERIC_COLUMNS).sort(
+        "place", "queue", "at"
+    )
+    return CleanRows(snapshots, (*read.reading, *cutoff_notes), read.sources, tuple(cleaning.findings))
 
 
 def _note_unused_readings(cleaning: Cleaning) -> None:
     """Report the readings from which no customers are counted."""
-    usable = _readings(cleaning.rows)
+    usable = _difference_readings(cleaning.rows)
     reading = pl.struct("file", "row")
     is_usable = reading.is_in(usable.select(reading).to_series().implode())
     cleaning.note(
@@ -131,21 +140,21 @@ def _note_unused_readings(cleaning: Cleaning) -> None:
     cleaning.note("a queue in which nobody drew a ticket", ~is_used, "left out")
 
 
-SHAPE = 2.0
+ASSUMED_GAMMA_SHAPE = 2.0
 """Assumption: services at counters are gamma with a cv of 0.7; displays do not show single services."""
-_LONGEST_GAP_S = 1800
+_MAX_READING_GAP_S = 1800
 """Readings further apart than this do not tell what happened in between."""
-_MOST_A_MINUTE = 1
+_MAX_CALLS_PER_MINUTE = 1
 """Tickets that an open counter calls; where a display jumps by more, another roll of tickets began."""
 
 
-def customers_of(shown: pl.DataFrame) -> pl.DataFrame:
+def infer_display_arrivals(snapshots: pl.DataFrame) -> pl.DataFrame:
     """Customers who drew tickets, in the columns of `Log`; all but arrival and need is unknown.
 
     How many had drawn one is the number called last plus those who wait. Who came between two readings is
     spread evenly over the time between them.
     """
-    readings = _readings(shown).filter(pl.col("came") > 0)
+    readings = _difference_readings(snapshots).filter(pl.col("came") > 0)
     count = readings["came"].to_numpy()
     at = np.repeat(readings["at"].dt.epoch("us").to_numpy(), count)
     before = np.repeat(readings["before"].dt.epoch("us").to_numpy(), count)
@@ -161,16 +170,16 @@ def customers_of(shown: pl.DataFrame) -> pl.DataFrame:
     return pl.concat([known, pl.DataFrame(schema=TICKET_COLUMNS)], how="diagonal")
 
 
-def _readings(shown: pl.DataFrame) -> pl.DataFrame:
+def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
     """Readings with what changed since the last one of the same queue and day: who came, and who was called.
 
     Until the first ticket of a day is called, displays show none, or the last one of the day before. One that
     goes back was reset: what it shows then is all that was called since.
     """
     day = ("queue", "date")
-    last = shown.sort("at").group_by(day, maintain_order=True).agg(yesterday=pl.col("ticket").last())
+    last = snapshots.sort("at").group_by(day, maintain_order=True).agg(yesterday=pl.col("ticket").last())
     last = last.sort(day).with_columns(pl.col("yesterday").shift(1).over("queue"))
-    ordered = shown.join(last, on=day).sort("queue", "at")
+    ordered = snapshots.join(last, on=day).sort("queue", "at")
     moved = (pl.col("ticket") != pl.col("ticket").shift(1)).fill_null(value=False).cum_sum().over(day) > 0
     stale = ~moved & (pl.col("ticket") == pl.col("yesterday")).fill_null(value=False)
     first = pl.col("ticket").min().over("queue") - 1
@@ -187,76 +196,91 @@ def _readings(shown: pl.DataFrame) -> pl.DataFrame:
         queued=(pl.col("waiting") > 0) & (pl.col("waited") > 0),
     )
     known = known.with_columns(came=(pl.col("served") + pl.col("waiting") - pl.col("waited")).clip(0))
-    most = _MOST_A_MINUTE * pl.col("counters_open").fill_null(1).clip(1) * pl.col("length_s") / 60
-    return known.filter(pl.col("served") <= most + 1)
+    max_calls = _MAX_CALLS_PER_MINUTE * pl.col("counters_open").fill_null(1).clip(1) * pl.col("length_s") / 60
+    return known.filter(pl.col("served") <= max_calls + 1)
 
 
-def fit_displays(shown: pl.DataFrame, country: str = "") -> BranchFit:
+def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
     """Estimate what a map needs from the displays of one place.
 
     Queues whose number of open counters is the same at all times are served by the same counters. While
     somebody waits all of them are busy, so services last as long as counters are open for each ticket called.
     """
-    customers = customers_of(shown).with_columns(came="arrived", segment=pl.lit(CUSTOMER))
+    customers = infer_display_arrivals(snapshots).with_columns(
+        came="arrived", segment=pl.lit(DEFAULT_SEGMENT)
+    )
     if customers.is_empty():
-        problem = filled("at least {} tickets are required", FEWEST)
-        found = filled("displays on which no ticket was ever drawn")
-        raise InputError.at("", problem, found, "check that the displays were working, or take other days")
-    if customers.height < FEWEST:
-        problem = filled("at least {} tickets are required", FEWEST)
+        problem = filled("at least {} tickets are required", MIN_SAMPLE_SIZE)
+        detail = filled("displays on which no ticket was ever drawn")
+        raise InputError.at("", problem, detail, "check that the displays were working, or take other days")
+    if customers.height < MIN_SAMPLE_SIZE:
+        problem = filled("at least {} tickets are required", MIN_SAMPLE_SIZE)
         raise InputError.at("", problem, str(customers.height), "take more days")
-    used = shown.filter(pl.col("queue").is_in(customers["need"].unique().to_list()))
-    days = arrivals_by_day(customers, country=country)
-    groups = _counters(used)
+    used = snapshots.filter(pl.col("queue").is_in(customers["need"].unique().to_list()))
+    days = fit_arrivals(customers, country=country)
+    groups = _group_queues_by_counter(used)
     dates = tuple(customers["date"].unique().sort().to_list())
-    readings = _readings(used)
+    readings = _difference_readings(used)
     service = {
-        name: _service(readings.filter(pl.col("queue").is_in(queues))) for name, queues in groups.items()
+        name: _estimate_service_mean(readings.filter(pl.col("queue").is_in(queues)))
+        for name, queues in groups.items()
     }
     known = [length for length in service.values() if length is not None]
     if not known:
         problem = "times when people wait are required: only these show how fast the counters work"
-        found = filled("fewer than {} tickets were called while people waited", FEWEST)
-        raise InputError.at("", problem, found, "take busier days")
+        detail = filled("fewer than {} tickets were called while people waited", MIN_SAMPLE_SIZE)
+        raise InputError.at("", problem, detail, "take busier days")
     value, low, high = np.median(
         [[length.value, length.low, length.high] for length in known], axis=0
     ).tolist()
-    usual = Measured(value, low, high, 0)
+    median = IntervalEstimate(value, low, high, 0)
     group_of = {queue: name for name, queues in groups.items() for queue in queues}
     places = {
-        queue: Place(f"{queue} line", {ANY: {ANY: _gamma(service[group_of[queue]] or usual)}}, None, Route())
-        for queue, _ in parts_by(customers, "need")
+        queue: TouchpointFit(
+            f"{queue} line",
+            {ANY: {ANY: _make_gamma_service(service[group_of[queue]] or median)}},
+            None,
+            RoutingFit(),
+        )
+        for queue, _ in partition_by_size(customers, "need")
     }
     return BranchFit(
         dates=dates,
         customers=customers.height - days.outside,
         days=days,
-        segments={CUSTOMER: share(customers.height, customers.height)},
-        needs={CUSTOMER: shares_of(customers, "need")},
+        segments={DEFAULT_SEGMENT: estimate_share(customers.height, customers.height)},
+        needs={DEFAULT_SEGMENT: estimate_shares(customers, "need")},
         start={queue: queue for queue in places},
         places=places,
         groups={name: tuple(f"{queue} line" for queue in queues) for name, queues in groups.items()},
         longest_wait=frozenset(name for name, queues in groups.items() if len(queues) > 1),
-        priorities=IN_TURN,
+        priorities=NO_PRIORITIES,
         turned={},
         never_reneges=frozenset(),
         head_start_s={},
         patience={},
-        gave_up={ANY: share(0, 0)},
-        presence=counters_open(used, groups, dates, *days.span_s),
-        steps=within_hours(customers.with_columns(begins=pl.lit(value=True)), days),
+        gave_up={ANY: estimate_share(0, 0)},
+        presence=build_counter_presence(used, groups, dates, *days.span_s),
+        steps=filter_opening_hours(customers.with_columns(begins=pl.lit(value=True)), days),
         told_by_services=False,
     )
 
 
-def _gamma(mean_s: Measured) -> Service:
-    return Service(Fitted("gamma", mean_s, Measured(SHAPE, SHAPE, SHAPE, 0), 0.0))
+def _make_gamma_service(mean_s: IntervalEstimate) -> ServiceFit:
+    return ServiceFit(
+        DistributionFit(
+            "gamma",
+            mean_s,
+            IntervalEstimate(ASSUMED_GAMMA_SHAPE, ASSUMED_GAMMA_SHAPE, ASSUMED_GAMMA_SHAPE, 0),
+            0.0,
+        )
+    )
 
 
-def _counters(shown: pl.DataFrame) -> dict[str, tuple[str, ...]]:
+def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ...]]:
     """Queues by the counters that serve them, each named after its largest queue."""
     open_by_queue = (
-        shown.sort("queue", "at")
+        snapshots.sort("queue", "at")
         .group_by("queue")
         .agg(pl.struct("at", "counters_open").hash().sum().alias("same"), pl.col("waiting").sum())
         .sort("waiting", "queue", descending=[True, False])
@@ -265,10 +289,10 @@ def _counters(shown: pl.DataFrame) -> dict[str, tuple[str, ...]]:
     return {f"{queues[0]} counters": tuple(queues) for queues in groups}
 
 
-def _service(readings: pl.DataFrame) -> Measured | None:
+def _estimate_service_mean(readings: pl.DataFrame) -> IntervalEstimate | None:
     """Mean length of a service, seconds, at some counters; None where hardly anybody waited for them."""
     spans = (
-        readings.filter(pl.col("length_s").is_between(1, _LONGEST_GAP_S))
+        readings.filter(pl.col("length_s").is_between(1, _MAX_READING_GAP_S))
         .group_by("date", "at")
         .agg(pl.col("queued").any(), pl.col("served").sum(), pl.col("counters_open", "length_s").max())
         .filter("queued", pl.col("counters_open") > 0)
@@ -276,17 +300,17 @@ def _service(readings: pl.DataFrame) -> Measured | None:
         .agg(pl.col("served").sum(), work=(pl.col("counters_open") * pl.col("length_s")).sum())
     )
     served, work = spans["served"].to_numpy().astype(np.float64), spans["work"].to_numpy().astype(np.float64)
-    if served.sum() < FEWEST:
+    if served.sum() < MIN_SAMPLE_SIZE:
         return None
     mean = float(work.sum() / served.sum())
     # A ratio of sums over days: their residuals give its error.
-    freedom = max(served.size - 1, 1)
-    spread = math.sqrt(float(((work - mean * served) ** 2).sum()) / freedom / served.size)
-    return Measured.about(mean, spread / float(served.mean()), int(served.sum()))
+    dof = max(served.size - 1, 1)
+    spread = math.sqrt(float(((work - mean * served) ** 2).sum()) / dof / served.size)
+    return IntervalEstimate.about(mean, spread / float(served.mean()), int(served.sum()))
 
 
-def counters_open(
-    shown: pl.DataFrame,
+def build_counter_presence(
+    snapshots: pl.DataFrame,
     groups: Mapping[str, tuple[str, ...]],
     dates: tuple[date, ...],
     open_s: int,
@@ -297,7 +321,7 @@ def counters_open(
     people: FloatArray = np.zeros((len(groups), len(dates), steps.size))
     second = (pl.col("at") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds()
     for number, queues in enumerate(groups.values()):
-        of_queue = shown.filter(pl.col("queue") == queues[0]).sort("at").with_columns(second=second)
+        of_queue = snapshots.filter(pl.col("queue") == queues[0]).sort("at").with_columns(second=second)
         for (day,), readings in of_queue.group_by("date"):
             if day in dates:
                 last = np.searchsorted(readings["second"].to_numpy(), steps, side="right") - 1
@@ -306,65 +330,71 @@ def counters_open(
     return Presence(tuple(groups), dates, open_s, people)
 
 
-_PATIENCE_S = 8 * 3600.0
+_ASSUMED_PATIENCE_S = 8 * 3600.0
 """Of the formula, which needs some where more people come than are served."""
 
 
-def display_test(journey: Journey, shown: pl.DataFrame, replay: Replay) -> BackTest:
+def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay) -> BackTest:
     """Simulate the days that displays showed from a date on, with the counters that were open.
 
     Parameters
     ----------
-    shown : of one place; see `read_snapshots`.
+    snapshots : of one place; see `read_snapshots`.
     replay : without a roster, as displays say themselves how many counters were open.
     """
-    counters = Counters.of(journey)
-    known, notes = known_tickets(journey, customers_of(shown), counters)
-    test, earlier = last_month(known, replay.first)
+    counters = CounterSetup.from_journey(journey)
+    known, notes = match_tickets_to_map(journey, infer_display_arrivals(snapshots), counters)
+    test, earlier = split_test_period(known, replay.first)
     dates, needs = tuple(test["date"].unique().sort().to_list()), tuple(journey.needs)
-    open_s, close_s = hours_of(test)
+    open_s, close_s = get_opening_span(test)
     groups = {
-        group: tuple(need for need, line in counters.line_of.items() if line in lines)
+        group: tuple(need for need, line in counters.line_by_need.items() if line in lines)
         for group, lines in counters.groups.items()
     }
-    presence = counters_open(shown, groups, dates, open_s, close_s)
-    recorded = ReplayedDays(journey, recorded_arrivals(journey, test, dates), presence, replay)
-    shown = shown.filter(pl.col("queue").is_in(needs))
-    observed = waiting_shown(shown.filter(pl.col("date").is_in(dates)), dates, needs)
+    presence = build_counter_presence(snapshots, groups, dates, open_s, close_s)
+    replayer = DayReplayer(journey, build_recorded_arrivals(journey, test, dates), presence, replay)
+    snapshots = snapshots.filter(pl.col("queue").is_in(needs))
+    observed = aggregate_queue_lengths(snapshots.filter(pl.col("date").is_in(dates)), dates, needs)
     before = None
     if not earlier.is_empty():
         month = earlier["date"].unique().sort().to_list()
-        before = waiting_shown(shown.filter(pl.col("date").is_in(month)), month, needs).sum(axis=(1, 3))
+        before = aggregate_queue_lengths(snapshots.filter(pl.col("date").is_in(month)), month, needs).sum(
+            axis=(1, 3)
+        )
 
-    def waiting(steps: pl.DataFrame) -> FloatArray:
-        return np.stack([observed[CUSTOMERS], _hours_waited(steps, dates, needs), observed[CUSTOMERS] * 0])
+    def measure_waiting(steps: pl.DataFrame) -> FloatArray:
+        return np.stack(
+            [observed[CUSTOMERS], _sum_waiting_hours(steps, dates, needs), observed[CUSTOMERS] * 0]
+        )
 
-    came = sums(test.with_columns(wait_s=pl.lit(0.0), served=pl.lit(value=True)), dates, needs)
-    patient = np.array([0.0, _PATIENCE_S, 0.0])
-    erlang = erlang_by_hour(test, dates, needs, presence, counters, patient)
+    arrivals = aggregate_waits(test.with_columns(wait_s=pl.lit(0.0), served=pl.lit(value=True)), dates, needs)
+    patient = np.array([0.0, _ASSUMED_PATIENCE_S, 0.0])
+    erlang = compute_hourly_erlang_a(test, dates, needs, presence, counters, patient)
     # By Little's law the seconds that arrivals of an hour wait are the people waiting in it, times 3600.
     of_displays = np.stack([observed[CUSTOMERS].sum(axis=2), erlang[WAIT_S] / 3600, erlang[WAIT_S] * 0])
-    level = _level(
-        shown.filter(pl.col("date").is_in(dates)), counters, came[CUSTOMERS].sum(axis=(0, 1)), needs
+    level = _estimate_service_ratio(
+        snapshots.filter(pl.col("date").is_in(dates)), counters, arrivals[CUSTOMERS].sum(axis=(0, 1)), needs
     )
     return BackTest(
         dates=dates,
         needs=needs,
-        came=came[CUSTOMERS],
+        came=arrivals[CUSTOMERS],
         observed=observed,
-        simulated=(simulated := recorded.simulated(waiting)),
+        simulated=(simulated := replayer.simulate(measure_waiting)),
         erlang=of_displays,
         before=before,
         free=math.nan,
         service_level=level,
-        at_own_level=recorded.simulated(waiting, level) if replay.rivals else simulated,
+        at_own_level=replayer.simulate(measure_waiting, level) if replay.rivals else simulated,
         gives_up=False,
         notes=notes,
         of_displays=True,
     )
 
 
-def waiting_shown(shown: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+def aggregate_queue_lengths(
+    snapshots: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]
+) -> FloatArray:
     """Hours for which displays were read, and people waiting times hours, by date, hour and queue.
 
     Returns
@@ -372,7 +402,9 @@ def waiting_shown(shown: pl.DataFrame, dates: Sequence[date], needs: Sequence[st
     shape (3, dates, hours, needs); the last of the three is 0.
     """
     length = (pl.col("at").shift(-1).over("queue", "date") - pl.col("at")).dt.total_seconds()
-    known = shown.sort("queue", "at").with_columns(length=length / 3600).filter(length <= _LONGEST_GAP_S)
+    known = (
+        snapshots.sort("queue", "at").with_columns(length=length / 3600).filter(length <= _MAX_READING_GAP_S)
+    )
     spans = known.select(
         "date",
         need="queue",
@@ -381,32 +413,34 @@ def waiting_shown(shown: pl.DataFrame, dates: Sequence[date], needs: Sequence[st
         length="length",
         wait_s=pl.col("waiting") * pl.col("length"),
     )
-    hours = sums(spans.with_columns(wait_s="length"), dates, needs)[WAIT_S]
-    return np.stack([hours, sums(spans, dates, needs)[WAIT_S], np.zeros(hours.shape)])
+    hours = aggregate_waits(spans.with_columns(wait_s="length"), dates, needs)[WAIT_S]
+    return np.stack([hours, aggregate_waits(spans, dates, needs)[WAIT_S], np.zeros(hours.shape)])
 
 
-def _hours_waited(steps: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
+def _sum_waiting_hours(steps: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
     """People waiting times hours, by date, hour and need, in a table of steps."""
     rows = steps.filter(pl.col("queue_length_seen").is_not_null()).with_columns(
         pl.col("need").cast(pl.String)
     )
-    day, need = rows.select(numbers_of("date", dates), numbers_of("need", needs)).to_numpy().T
+    day, need = rows.select(encode_as_index("date", dates), encode_as_index("need", needs)).to_numpy().T
     until = pl.coalesce("started_min", "ended_min")
     joined_h, until_h = rows.select(pl.col("joined_min"), until).to_numpy().T[..., None] / 60
-    hour, hours = np.arange(HOURS), np.zeros((len(dates), HOURS, len(needs)))
+    hour, hours = np.arange(HOURS_PER_DAY), np.zeros((len(dates), HOURS_PER_DAY, len(needs)))
     inside = np.minimum(until_h, hour + 1) - np.maximum(joined_h, hour)
     np.add.at(hours, (day[:, None], hour, need[:, None]), np.maximum(inside, 0))
     return hours
 
 
-def _level(shown: pl.DataFrame, counters: Counters, customers: FloatArray, needs: Sequence[str]) -> float:
+def _estimate_service_ratio(
+    snapshots: pl.DataFrame, counters: CounterSetup, customers: FloatArray, needs: Sequence[str]
+) -> float:
     """Length of services on these days over that in the map."""
-    places = fit_displays(shown).places
+    places = fit_displays(snapshots).places
     service_s: Mapping[str, float] = {
         need: places[need].service[ANY][ANY].fitted.mean_s.value for need in places
     }
     weight = [count if need in service_s else 0.0 for need, count in zip(needs, customers, strict=True)]
-    of_map = [
+    map_means = [
         np.mean([mean for (_, other), mean in counters.service_s.items() if other == need]) for need in needs
     ]
-    return float(np.dot(weight, [service_s.get(need, 0.0) for need in needs]) / np.dot(weight, of_map))
+    return float(np.dot(weight, [service_s.get(need, 0.0) for need in needs]) / np.dot(weight, map_means))

@@ -22,9 +22,9 @@ from journeysim.language import marked
 from journeysim.statistics import Estimate, ratio_of_means
 from journeysim.units import FloatArray
 
-MOST_OFF = 0.1
+MAX_RELATIVE_ERROR = 0.1
 """Relative error of a mean up to which a map is close."""
-RIVALS = (marked("a simple formula (Erlang A)"), marked("repeating the month before"))
+BENCHMARK_NAMES = (marked("a simple formula (Erlang A)"), marked("repeating the month before"))
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:
@@ -35,11 +35,11 @@ def by_row(sums: FloatArray, which: int) -> FloatArray:
 
 def over_days(sums: FloatArray, which: int) -> Estimate:
     """Mean wait or share who gave up, with its interval over days, from sums of shape (3, days)."""
-    came = sums[CUSTOMERS] > 0
-    return ratio_of_means(sums[which][came], sums[CUSTOMERS][came])
+    has_arrivals = sums[CUSTOMERS] > 0
+    return ratio_of_means(sums[which][has_arrivals], sums[CUSTOMERS][has_arrivals])
 
 
-def ratio_over_days(simulated: FloatArray, observed: FloatArray) -> Estimate:
+def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Estimate:
     """Ratio of two means, less 1, and its interval by leaving out each day in turn.
 
     Parameters
@@ -58,8 +58,8 @@ def ratio_over_days(simulated: FloatArray, observed: FloatArray) -> Estimate:
     # What has no mean without one of the days has no interval.
     with np.errstate(divide="ignore", invalid="ignore"):
         mean = float(ratio(simulated.sum(axis=1), observed.sum(axis=1)))
-        without = ratio(*(sums.sum(axis=1, keepdims=True) - sums for sums in (simulated, observed)))
-        half = float(stdtrit(days - 1, 0.975)) * math.sqrt((days - 1) * float(without.var()))
+        leave_one_out = ratio(*(sums.sum(axis=1, keepdims=True) - sums for sums in (simulated, observed)))
+        half = float(stdtrit(days - 1, 0.975)) * math.sqrt((days - 1) * float(leave_one_out.var()))
     return Estimate(mean, mean - half, mean + half, days)
 
 
@@ -72,7 +72,7 @@ class Closeness:
     observed, simulated : over all days; seconds, or a share.
     off_by : simulated over observed, less 1, with its 95% interval over days.
     errors : mean absolute error by the hour, hours counting by their customers: of the map, then of each of
-        `RIVALS`; NaN where there is no month before.
+        `BENCHMARK_NAMES`; NaN where there is no month before.
     """
 
     observed: float
@@ -84,76 +84,80 @@ class Closeness:
     def of(cls, test: BackTest, which: int, simulated: FloatArray | None = None) -> Closeness:
         """How close the back test comes in one of its sums; ``simulated`` may stand in for its own."""
         own = test.simulated if simulated is None else simulated
-        rivals = (own.sum(axis=(1, 3)), test.erlang.sum(axis=1), test.before)
+        predictions = (own.sum(axis=(1, 3)), test.erlang.sum(axis=1), test.before)
         truth, weight = (
             by_row(test.observed.sum(axis=(1, 3)), which),
             test.observed[CUSTOMERS].sum(axis=(0, 2)),
         )
         errors = []
-        for rival in rivals:
-            gaps = np.full(truth.size, math.nan) if rival is None else np.abs(by_row(rival, which) - truth)
+        for prediction in predictions:
+            gaps = (
+                np.full(truth.size, math.nan)
+                if prediction is None
+                else np.abs(by_row(prediction, which) - truth)
+            )
             known = ~np.isnan(gaps) & (weight > 0)
             errors.append(float(np.average(gaps[known], weights=weight[known])) if known.any() else math.nan)
         days = [totals[[CUSTOMERS, which]].sum(axis=(2, 3)) for totals in (own, test.observed)]
         mean, observed = (float(totals[1].sum() / totals[0].sum()) for totals in days)
-        return cls(observed, mean, ratio_over_days(*days), (errors[0], errors[1], errors[2]))
+        return cls(observed, mean, jackknife_relative_error(*days), (errors[0], errors[1], errors[2]))
 
     @property
     def is_within(self) -> bool:
         """Whether it is off by a tenth at most."""
-        return abs(self.off_by.mean) <= MOST_OFF
+        return abs(self.off_by.mean) <= MAX_RELATIVE_ERROR
 
     @property
     def closer_rivals(self) -> tuple[str, ...]:
         """Rivals that come as close by the hour."""
         own, *others = self.errors
-        return tuple(name for name, error in zip(RIVALS, others, strict=True) if error <= own)
+        return tuple(name for name, error in zip(BENCHMARK_NAMES, others, strict=True) if error <= own)
 
 
-_WIDEST = 0.3
+_MAX_HALF_WIDTH = 0.3
 """Half-width of the 95% interval of the error up to which the days tell anything."""
-_MOST_BY_HOUR = 0.2
+_MAX_HOURLY_ERROR = 0.2
 """Mean error of the waits by the hour, over the mean wait, up to which it decides nothing."""
-_CLEARLY = 3
+_Z_THRESHOLD = 3
 """Standard deviations from which on an error by the hour is beyond chance."""
-_WITH_MAP = math.sqrt(2)
+_FIT_ERROR_FACTOR = math.sqrt(2)
 """By so much an interval over days is too narrow: the map comes from days that had their luck as well."""
-_OF_MANY = 1.5
+_MULTIPLE_TESTING_FACTOR = 1.5
 """From two standard deviations to three: a bank tests dozens of maps a month, and luck calls off none."""
-_NO_QUEUE, _OTHER_WORK = 0.8, 0.3
-"""Ratios of waits (see `WaitsWhenFree`) from which on they are no queue, and people do other work as well.
+_NO_QUEUE_THRESHOLD, _OTHER_WORK_THRESHOLD = 0.8, 0.3
+"""Ratios of waits (see `IdleServerWaits`) from which on they are no queue, and people do other work as well.
 Three hospitals have 0.83 to 1.05, other work 0.34 to 0.52, pauses and unplanned breaks 0.1 to 0.23.
 """
-_MENDED = 0.05
+_MAX_SERVICE_DRIFT = 0.05
 """Relative change of the length of services up to which a map of the days before and after it is right."""
-_OUT_OF_TURN = 0.05
+_OUT_OF_TURN_THRESHOLD = 0.05
 """Difference in the share who are called before others from which on the order in the line is another one."""
-_NOBODY_S = 1.0
+_NEGLIGIBLE_WAIT_S = 1.0
 """Mean wait below which hardly anybody waits, so that waits do not tell how many were on duty."""
-_SHOWN_HOURS = 3
+_MAX_LISTED_HOURS = 3
 
 
-def trust_in(is_fit: bool | None, free_ratio: float, wait_s: float) -> Trust:
+def classify_trust(is_fit: bool | None, free_ratio: float, wait_s: float) -> Trust:
     """How far a map can be trusted.
 
     Parameters
     ----------
     is_fit : whether it is fit for what-ifs, by days that it had not seen; None where these do not tell.
-    free_ratio : of recorded waits; see `WaitsWhenFree`.
+    free_ratio : of recorded waits; see `IdleServerWaits`.
     wait_s : recorded mean; NaN where nobody noted waits.
     """
-    if wait_s < _NOBODY_S:
+    if wait_s < _NEGLIGIBLE_WAIT_S:
         return "nobody-waited"
-    if free_ratio >= _NO_QUEUE:
+    if free_ratio >= _NO_QUEUE_THRESHOLD:
         return "no-queue"
     if is_fit is False:
         return "today"
-    if free_ratio >= _OTHER_WORK:
+    if free_ratio >= _OTHER_WORK_THRESHOLD:
         return "other-work"
     return "too-few-days" if is_fit is None else "what-ifs"
 
 
-class Fitness(StrEnum):
+class MapFitness(StrEnum):
     """Whether a map can be trusted with what-ifs."""
 
     FIT = "what-ifs"
@@ -162,7 +166,7 @@ class Fitness(StrEnum):
     TOO_FEW = "too few days to tell"
 
 
-class Standing(StrEnum):
+class ValidityScope(StrEnum):
     """Questions for which a map can be trusted."""
 
     BOTH = "waits and giving up"
@@ -176,7 +180,7 @@ class Standing(StrEnum):
 
 
 @dataclass(frozen=True)
-class Judgement:
+class BacktestAssessment:
     """What a back test on tickets or displays tells of the map; `Verdict` puts it into words."""
 
     test: BackTest
@@ -192,103 +196,110 @@ class Judgement:
         return Closeness.of(self.test, GAVE_UP)
 
     @cached_property
-    def _wait_at_own_level(self) -> Closeness:
+    def _wait_at_observed_pace(self) -> Closeness:
         """How close the mean wait would be with services as long as on these days."""
         return Closeness.of(self.test, WAIT_S, self.test.at_own_level)
 
     @cached_property
-    def verdict(self) -> Fitness:
+    def verdict(self) -> MapFitness:
         """Whether the map can be trusted with what-ifs."""
-        if self._nobody_waits:
-            return Fitness.FIT
-        if self._is_no_queue:
-            return Fitness.UNFIT
+        if self._has_negligible_waits:
+            return MapFitness.FIT
+        if self._has_non_queue_waits:
+            return MapFitness.UNFIT
         if self.test.changes:
-            return Fitness.AGAIN
-        off = self.wait.off_by
+            return MapFitness.AGAIN
+        error = self.wait.off_by
         # Days that tell little of how far it is off may still tell that it is; a single one tells nothing.
-        if not (off.half_width <= _WIDEST or off.low > MOST_OFF or off.high < -MOST_OFF):
-            return Fitness.TOO_FEW
+        if not (
+            error.half_width <= _MAX_HALF_WIDTH
+            or error.low > MAX_RELATIVE_ERROR
+            or error.high < -MAX_RELATIVE_ERROR
+        ):
+            return MapFitness.TOO_FEW
         if self._is_close(self.wait, self.test.simulated):
-            return Fitness.FIT
-        is_closer = abs(off.mean) - abs(self._wait_at_own_level.off_by.mean) > MOST_OFF / 2
-        if is_closer and self._is_close(self._wait_at_own_level, self.test.at_own_level):
-            return Fitness.AGAIN
-        too_few = self._may_be_chance and not self.wait.is_within and not self._is_out_of_turn
-        return Fitness.TOO_FEW if too_few else Fitness.UNFIT
+            return MapFitness.FIT
+        is_closer = abs(error.mean) - abs(self._wait_at_observed_pace.off_by.mean) > MAX_RELATIVE_ERROR / 2
+        if is_closer and self._is_close(self._wait_at_observed_pace, self.test.at_own_level):
+            return MapFitness.AGAIN
+        too_few = self._is_inconclusive and not self.wait.is_within and not self._is_out_of_turn
+        return MapFitness.TOO_FEW if too_few else MapFitness.UNFIT
 
     @property
-    def _nobody_waits(self) -> bool:
+    def _has_negligible_waits(self) -> bool:
         """Whether hardly anybody waits, on these days and in the map."""
-        return not self.test.of_displays and max(self.wait.observed, self.wait.simulated) < _NOBODY_S
+        return not self.test.of_displays and max(self.wait.observed, self.wait.simulated) < _NEGLIGIBLE_WAIT_S
 
     @property
-    def _is_no_queue(self) -> bool:
+    def _has_non_queue_waits(self) -> bool:
         """Whether people waited just as long when somebody was free."""
-        return self.test.free_ratio >= _NO_QUEUE
+        return self.test.free_ratio >= _NO_QUEUE_THRESHOLD
 
     @property
     def _is_out_of_turn(self) -> bool:
         """Whether people are called in another order than in the map."""
-        happened, simulated = self.test.out_of_turn
-        return abs(happened - simulated) > _OUT_OF_TURN
+        observed, simulated = self.test.out_of_turn
+        return abs(observed - simulated) > _OUT_OF_TURN_THRESHOLD
 
     def _is_close(self, wait: Closeness, simulated: FloatArray) -> bool:
         """Whether simulated waits are near those that happened, over all days and by the hour."""
-        by_hour = wait.errors[0] <= _MOST_BY_HOUR * wait.observed
-        return wait.is_within and (by_hour or not _is_beyond_chance(self.test.observed, simulated))
+        by_hour = wait.errors[0] <= _MAX_HOURLY_ERROR * wait.observed
+        return wait.is_within and (by_hour or not _is_hourly_error_significant(self.test.observed, simulated))
 
     @property
-    def _may_be_chance(self) -> bool:
+    def _is_inconclusive(self) -> bool:
         """Whether the days are too few to tell that the mean wait is off by more than a tenth."""
-        off = self.wait.off_by
-        return abs(off.mean) - _OF_MANY * _WITH_MAP * off.half_width < MOST_OFF
+        error = self.wait.off_by
+        return (
+            abs(error.mean) - _MULTIPLE_TESTING_FACTOR * _FIT_ERROR_FACTOR * error.half_width
+            < MAX_RELATIVE_ERROR
+        )
 
     def fits(self, *, again: bool = False) -> bool | None:
         """Whether the map is fit for what-ifs, or is once it is made again; None: the days do not tell."""
-        if self.verdict is Fitness.TOO_FEW:
+        if self.verdict is MapFitness.TOO_FEW:
             return None
-        if self.verdict is not Fitness.AGAIN:
-            return self.verdict is Fitness.FIT
+        if self.verdict is not MapFitness.AGAIN:
+            return self.verdict is MapFitness.FIT
         # Made of all days, it has about half of what these changed.
-        is_mended = again and abs(self.test.service_level - 1) <= _MENDED
-        return is_mended or (None if self._may_be_chance else False)
+        is_fixed_by_refit = again and abs(self.test.service_level - 1) <= _MAX_SERVICE_DRIFT
+        return is_fixed_by_refit or (None if self._is_inconclusive else False)
 
     @property
     def trust(self) -> Trust:
         """How far the map can be trusted."""
         wait_s = math.nan if self.test.of_displays else self.wait.observed
-        return trust_in(self.fits(), self.test.free_ratio, wait_s)
+        return classify_trust(self.fits(), self.test.free_ratio, wait_s)
 
     @cached_property
     def worst_hours(self) -> tuple[int, ...]:
         """Hours of the day whose waits, over all days, add most to the error; the worst first."""
-        worst = np.argsort(-self._gaps, kind="stable")[:_SHOWN_HOURS]
-        return tuple(int(hour) for hour in worst if self._gaps[hour] > 0)
+        worst = np.argsort(-self._hourly_errors, kind="stable")[:_MAX_LISTED_HOURS]
+        return tuple(int(hour) for hour in worst if self._hourly_errors[hour] > 0)
 
     @property
     def worst_share(self) -> float:
         """Part of the error that these hours make up."""
-        return float(self._gaps[list(self.worst_hours)].sum() / max(self._gaps.sum(), 1e-9))
+        return float(self._hourly_errors[list(self.worst_hours)].sum() / max(self._hourly_errors.sum(), 1e-9))
 
     @cached_property
-    def _gaps(self) -> FloatArray:
+    def _hourly_errors(self) -> FloatArray:
         """Shape (hours,), by how much the total wait of all days is off."""
-        off = self.test.simulated[WAIT_S] - self.test.observed[WAIT_S]
-        return np.asarray(np.abs(off.sum(axis=(0, 2))))
+        error = self.test.simulated[WAIT_S] - self.test.observed[WAIT_S]
+        return np.asarray(np.abs(error.sum(axis=(0, 2))))
 
 
-def _is_beyond_chance(observed: FloatArray, simulated: FloatArray) -> bool:
+def _is_hourly_error_significant(observed: FloatArray, simulated: FloatArray) -> bool:
     """Whether mean waits by the hour are further from those simulated than the spread of days explains.
 
     Assumption: errors of the hours are normal and independent, so that their mean size is known.
     """
-    (count, waited), (_, again) = (totals[:2].sum(axis=3) for totals in (observed, simulated))
+    (count, waited), (_, simulated_wait) = (totals[:2].sum(axis=3) for totals in (observed, simulated))
     customers, days = count.sum(axis=0), count.shape[0]
-    gaps = (again - waited).sum(axis=0) / np.maximum(customers, 1)
-    residuals = again - waited - gaps * count
+    gaps = (simulated_wait - waited).sum(axis=0) / np.maximum(customers, 1)
+    residuals = simulated_wait - waited - gaps * count
     errors = np.sqrt((residuals**2).sum(axis=0) * days / max(days - 1, 1)) / np.maximum(customers, 1)
-    errors *= _WITH_MAP
+    errors *= _FIT_ERROR_FACTOR
     weights = customers / customers.sum()
-    usual, spread = weights @ errors * math.sqrt(2 / math.pi), weights**2 @ errors**2 * (1 - 2 / math.pi)
-    return bool(weights @ np.abs(gaps) > usual + _CLEARLY * math.sqrt(spread))
+    expected, spread = weights @ errors * math.sqrt(2 / math.pi), weights**2 @ errors**2 * (1 - 2 / math.pi)
+    return bool(weights @ np.abs(gaps) > expected + _Z_THRESHOLD * math.sqrt(spread))

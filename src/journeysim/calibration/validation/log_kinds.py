@@ -11,12 +11,17 @@ from typing import Unpack
 import polars as pl
 
 from journeysim.calibration.estimation.fit import BranchFit, fit_branch
-from journeysim.calibration.logs.records import Asked, Log, files_named, read_files, read_log
-from journeysim.calibration.logs.step_logs import EVENTS, STEPS, are_own_steps, read_cases
-from journeysim.calibration.validation.displays import DISPLAYS, customers_of, fit_displays, read_snapshots
+from journeysim.calibration.logs.records import Log, LogReadOptions, read_files, read_log, to_paths
+from journeysim.calibration.logs.step_logs import EVENT_LAYOUT, STEP_LAYOUT, is_exported_step_log, read_cases
+from journeysim.calibration.validation.displays import (
+    DISPLAY_LAYOUT,
+    fit_displays,
+    infer_display_arrivals,
+    read_snapshots,
+)
 from journeysim.tables import TICKETS, column_names_of, columns_by_meaning
 
-LAYOUTS = (TICKETS, STEPS, EVENTS, DISPLAYS)
+LOG_LAYOUTS = (TICKETS, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
 """Of all logs that can be read."""
 
 
@@ -47,26 +52,28 @@ def kind_of_log(
     InputError
         It cannot be read.
     """
-    files = files_named(paths)[:1]
-    if _is_xes(files[0]) or are_own_steps(files):
+    files = to_paths(paths)[:1]
+    if _is_xes(files[0]) or is_exported_step_log(files):
         return LogKind.STEPS
-    names = headings(files)
+    names = read_headings(files)
     named = columns or {}
-    if {"case", "activity"} <= set(columns_by_meaning(names, STEPS.known, named)):
+    if {"case", "activity"} <= set(columns_by_meaning(names, STEP_LAYOUT.known, named)):
         return LogKind.STEPS
-    shown = set(columns_by_meaning(names, DISPLAYS.known, named))
+    display_columns = set(columns_by_meaning(names, DISPLAY_LAYOUT.known, named))
     # A ticket is served some time. A display may estimate one, and then says how many counters are open.
-    of_ticket = {"started", "ended", "service"} & set(columns_by_meaning(names, TICKETS.known, named))
-    is_display = {"at", "waiting"} <= shown and ("counters_open" in shown or not of_ticket)
+    ticket_columns = {"started", "ended", "service"} & set(columns_by_meaning(names, TICKETS.known, named))
+    is_display = {"at", "waiting"} <= display_columns and (
+        "counters_open" in display_columns or not ticket_columns
+    )
     return LogKind.DISPLAYS if is_display else LogKind.TICKETS
 
 
-def headings(paths: str | Path | Iterable[str | Path]) -> list[str]:
+def read_headings(paths: str | Path | Iterable[str | Path]) -> list[str]:
     """Names of the columns of a log's first file; none where it has no columns."""
-    first = files_named(paths)[:1]
+    first = to_paths(paths)[:1]
     if _is_xes(first[0]):
         return []
-    return read_files(first, None, lambda files, _: column_names_of(files[0], LAYOUTS))
+    return read_files(first, None, lambda files, _: column_names_of(files[0], LOG_LAYOUTS))
 
 
 def _is_xes(path: Path) -> bool:
@@ -74,7 +81,7 @@ def _is_xes(path: Path) -> bool:
 
 
 @dataclass(frozen=True)
-class Records:
+class CleanedRecords:
     """Records of any kind, cleaned."""
 
     kind: LogKind
@@ -88,20 +95,29 @@ class Records:
         """Estimate all that a map needs; see `fit_branch` and `fit_displays`."""
         if self.kind is LogKind.DISPLAYS:
             return fit_displays(self.rows, self.country)
-        returning = self.log.returning if self.kind is LogKind.TICKETS else None
-        return fit_branch(self.rows, by_speed=self.by_speed, returning=returning, country=self.country)
+        recurring = self.log.returning if self.kind is LogKind.TICKETS else None
+        return fit_branch(self.rows, by_speed=self.by_speed, returning=recurring, country=self.country)
 
 
 def read_records(
-    paths: str | Path | Iterable[str | Path], *, country: str = "", **asked: Unpack[Asked]
-) -> Records:
+    paths: str | Path | Iterable[str | Path], *, country: str = "", **read_options: Unpack[LogReadOptions]
+) -> CleanedRecords:
     """Read and clean records of any kind; ``country`` is that of `read_log`."""
-    files = files_named(paths)
+    files = to_paths(paths)
     sources = tuple(file.name for file in files)
-    kind = kind_of_log(files, asked.get("columns"))
+    kind = kind_of_log(files, read_options.get("columns"))
     if kind is LogKind.DISPLAYS:
-        shown = read_snapshots(files, **asked)
-        log = Log(customers_of(shown.rows), shown.reading, shown.findings, shown.sources.names)
-        return Records(kind, shown.rows, log, sources, country)
-    log = read_cases(files, **asked) if kind is LogKind.STEPS else read_log(files, country=country, **asked)
-    return Records(kind, log.tickets, log, sources, country)
+        snapshots = read_snapshots(files, **read_options)
+        log = Log(
+            infer_display_arrivals(snapshots.rows),
+            snapshots.reading,
+            snapshots.findings,
+            snapshots.sources.names,
+        )
+        return CleanedRecords(kind, snapshots.rows, log, sources, country)
+    log = (
+        read_cases(files, **read_options)
+        if kind is LogKind.STEPS
+        else read_log(files, country=country, **read_options)
+    )
+    return CleanedRecords(kind, log.tickets, log, sources, country)

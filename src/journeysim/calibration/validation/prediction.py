@@ -16,18 +16,18 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.calibration.estimation.change_points import changes_from
+from journeysim.calibration.estimation.change_points import detect_hours_drift
 from journeysim.calibration.estimation.fit import BranchFit
-from journeysim.calibration.estimation.presence import waits_when_free
-from journeysim.calibration.logs.records import day_named
+from journeysim.calibration.estimation.presence import measure_idle_server_waits
+from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.calibration.maps.fitted_map import write_map
-from journeysim.calibration.maps.map_entries import in_words_of_map
-from journeysim.calibration.maps.merge_edits import names_in_map
-from journeysim.calibration.validation.backtest import BackTest, Replay, back_test, last_day_of
-from journeysim.calibration.validation.case_backtest import CaseTest, CaseVerdict, case_test
-from journeysim.calibration.validation.displays import display_test
-from journeysim.calibration.validation.judgement import Fitness, Standing, trust_in
-from journeysim.calibration.validation.log_kinds import LogKind, Records, read_records
+from journeysim.calibration.maps.map_entries import apply_map_names
+from journeysim.calibration.maps.merge_edits import find_map_renames
+from journeysim.calibration.validation.backtest import BackTest, Replay, back_test, parse_last_fitted_day
+from journeysim.calibration.validation.case_backtest import CaseTest, CaseVerdict, backtest_cases
+from journeysim.calibration.validation.displays import backtest_displays
+from journeysim.calibration.validation.judgement import MapFitness, ValidityScope, classify_trust
+from journeysim.calibration.validation.log_kinds import CleanedRecords, LogKind, read_records
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.errors import InputError
 from journeysim.files import write_json
@@ -44,21 +44,21 @@ from journeysim.tables import DateOrder
 
 AnyVerdict = Verdict | CaseVerdict
 """Both have a ``sentence``, ``advice``, ``trust``, ``fits``, ``measures`` and a ``document`` for `--json`."""
-_SHOWN_MONTHS = 6
-_MARKS = {
-    Fitness.UNFIT: "○",
-    Fitness.TOO_FEW: "?",
-    Fitness.AGAIN: "◐",
-    Standing.NEITHER: "○",
-    Standing.WAITS_ONLY: "◐",
-    Standing.GIVING_UP: "◐",
-    Standing.WORK: "◐",
-    Standing.TIME: "◐",
+_MAX_LISTED_MONTHS = 6
+_VERDICT_SYMBOLS = {
+    MapFitness.UNFIT: "○",
+    MapFitness.TOO_FEW: "?",
+    MapFitness.AGAIN: "◐",
+    ValidityScope.NEITHER: "○",
+    ValidityScope.WAITS_ONLY: "◐",
+    ValidityScope.GIVING_UP: "◐",
+    ValidityScope.WORK: "◐",
+    ValidityScope.TIME: "◐",
 }
 """Marks of months by what the map could be trusted with; of all others ●."""
 
 
-def judged(test: BackTest | CaseTest) -> AnyVerdict:
+def build_verdict(test: BackTest | CaseTest) -> AnyVerdict:
     """The verdict of a back test."""
     return CaseVerdict(test) if isinstance(test, CaseTest) else Verdict(test)
 
@@ -77,11 +77,11 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
     """
     document = verdict.document
     names = ("from", "until", "fit_for", "verdict", "sentence", *verdict.measures)
-    kept: list[dict[str, Any]] = [{name: document[name] for name in names if name in document}]
+    saved: list[dict[str, Any]] = [{name: document[name] for name in names if name in document}]
     if path.exists():
         try:
             months = json.loads(path.read_text(encoding="utf-8"))["months"]
-            kept += [
+            saved += [
                 month
                 for month in months
                 if month["until"] < document["from"] or month["from"] > document["until"]
@@ -89,17 +89,17 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
         except (ValueError, KeyError, TypeError):
             hint = "rename it; a new file will then be written"
             raise InputError.at(str(path), "this file does not hold earlier verdicts", "", hint) from None
-    kept.sort(key=lambda month: str(month["from"]))
-    write_json(path, {"months": kept})
-    return kept
+    saved.sort(key=lambda month: str(month["from"]))
+    write_json(path, {"months": saved})
+    return saved
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
     """The last months that were validated, in one line: what to trust, and by how much the map was off."""
     months = []
-    for month in kept[-_SHOWN_MONTHS:]:
+    for month in kept[-_MAX_LISTED_MONTHS:]:
         off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
-        mark = _MARKS.get(month.get("verdict", month["fit_for"]), "●")
+        mark = _VERDICT_SYMBOLS.get(month.get("verdict", month["fit_for"]), "●")
         months.append(f"{month['from'][:7]} {mark} {off_by:+.0%}")
     return filled("{}   (● fit for what-ifs, ◐ once made again or in part, ○ not)", "   ".join(months))
 
@@ -135,33 +135,37 @@ def predict_days(
         The map or the records cannot be read, or do not go together.
     """
     journey = path if isinstance(path, Journey) else load_journey(path)
-    replay = Replay(day_named("first", first), roster, replications, seed, progress, date_order)
+    replay = Replay(parse_date_argument("first", first), roster, replications, seed, progress, date_order)
     records = read_records(
         logs, columns=columns, zone=zone, date_order=date_order, place=place, country=journey.country
     )
     if all_days and records.kind is LogKind.TICKETS:
         records = replace(records, rows=records.rows.with_columns(usual_day=True))
-    return tried_on(records, journey, replay, max(fitted_days(journey), default=None))
+    return validate_map(records, journey, replay, max(get_fitted_days(journey), default=None))
 
 
-def tried_on(records: Records, journey: Journey, replay: Replay, last: date | None) -> BackTest | CaseTest:
+def validate_map(
+    records: CleanedRecords, journey: Journey, replay: Replay, last_fitted_day: date | None
+) -> BackTest | CaseTest:
     """Hold a map to records; see `predict_days`.
 
     Parameters
     ----------
-    last : day from which the map was made; None where nobody knows.
+    last_fitted_day : day from which the map was made; None where nobody knows.
     """
-    names = names_in_map(Path(journey.file), records.log.renamed)
-    records = replace(records, rows=in_words_of_map(records.rows, names))
-    test = simulated_again(journey, records, replay)
+    names = find_map_renames(Path(journey.file), records.log.renamed)
+    records = replace(records, rows=apply_map_names(records.rows, names))
+    test = run_backtest(journey, records, replay)
     if isinstance(test, BackTest) and records.kind is LogKind.TICKETS:
-        is_new = pl.col("date") >= test.dates[0] if last is None else pl.col("date") > last
-        test = replace(test, changes=changes_from(journey, records.rows.filter(is_new)))
-    last = last or date.min
-    return replace(test, seen=sum(day <= last for day in test.dates))
+        is_new = (
+            pl.col("date") >= test.dates[0] if last_fitted_day is None else pl.col("date") > last_fitted_day
+        )
+        test = replace(test, changes=detect_hours_drift(journey, records.rows.filter(is_new)))
+    last_fitted_day = last_fitted_day or date.min
+    return replace(test, seen=sum(day <= last_fitted_day for day in test.dates))
 
 
-def fitted_days(journey: Journey) -> tuple[date, ...]:
+def get_fitted_days(journey: Journey) -> tuple[date, ...]:
     """Days from which a map was made, or at least the last of them; none where nobody knows."""
     if has_recorded_days(journey.document):
         journey = build_journey(use_recorded_days(journey.document))
@@ -169,30 +173,30 @@ def fitted_days(journey: Journey) -> tuple[date, ...]:
         return journey.arrivals.recorded.dates
     # Maps of versions that did not keep the recorded days say it in a comment.
     file = Path(journey.file)
-    last = last_day_of(file.read_text(encoding="utf-8")) if file.is_file() else None
+    last = parse_last_fitted_day(file.read_text(encoding="utf-8")) if file.is_file() else None
     return () if last is None else (last,)
 
 
-def simulated_again(journey: Journey, records: Records, replay: Replay) -> BackTest | CaseTest:
+def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> BackTest | CaseTest:
     """Simulate the days of some records; see `predict_days`."""
     if records.kind is LogKind.STEPS:
-        return case_test(journey, records.rows, replay)
+        return backtest_cases(journey, records.rows, replay)
     if records.kind is LogKind.DISPLAYS:
-        return display_test(journey, records.rows, replay)
+        return backtest_displays(journey, records.rows, replay)
     return back_test(journey, records.rows, None, replay)
 
 
-_DAYS_BEFORE = 250
+_MAX_TRAINING_DAYS = 250
 """Days from which a map is made that predicts those after them: a year tells enough."""
 
 
-def enough_replications(visits: int) -> int:
+def choose_replication_count(visits: int) -> int:
     """Return how often to simulate some recorded visits: few of them, once, leave too much to chance."""
     return min(max(30_000 // visits, 1), 20)
 
 
-def last_days_again(fit: BranchFit, records: Records, replay: Replay) -> AnyVerdict | None:
-    """Predict the last days with a map of up to `_DAYS_BEFORE` days before.
+def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay) -> AnyVerdict | None:
+    """Predict the last days with a map of up to `_MAX_TRAINING_DAYS` days before.
 
     Parameters
     ----------
@@ -202,44 +206,44 @@ def last_days_again(fit: BranchFit, records: Records, replay: Replay) -> AnyVerd
     -------
     None where the days before are too few, or others served other needs.
     """
-    first = days_set_aside(fit.dates)[0]
-    before_it = fit.dates[: fit.dates.index(first)][-_DAYS_BEFORE:]
+    first = select_holdout_days(fit.dates)[0]
+    training_dates = fit.dates[: fit.dates.index(first)][-_MAX_TRAINING_DAYS:]
     # Of cases that go on later all steps count, or they would seem to end.
     began = pl.col("came").dt.date() if "came" in records.rows.columns else pl.col("date")
-    earlier = records.rows.filter(began >= min(before_it, default=first), began < first)
-    last = records
+    earlier = records.rows.filter(began >= min(training_dates, default=first), began < first)
+    holdout = records
     if records.kind is LogKind.TICKETS:
-        last = replace(records, rows=records.rows.filter(pl.col("date") >= first))
-    replay = replace(replay, first=first, replications=enough_replications(last.rows.height))
+        holdout = replace(records, rows=records.rows.filter(pl.col("date") >= first))
+    replay = replace(replay, first=first, replications=choose_replication_count(holdout.rows.height))
     try:
-        before = replace(replace(records, rows=earlier).fit(), days=fit.days)
+        training_fit = replace(replace(records, rows=earlier).fit(), days=fit.days)
         with tempfile.TemporaryDirectory() as folder:
-            journey = load_journey(write_map(Path(folder) / "before.yaml", before, []))
-            return judged(simulated_again(journey, last, replay))
+            journey = load_journey(write_map(Path(folder) / "before.yaml", training_fit, []))
+            return build_verdict(run_backtest(journey, holdout, replay))
     except InputError:
         return None
 
 
-def trust_in_fit(fit: BranchFit, again: AnyVerdict | None) -> Trust:
+def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
     """How far to trust a map that was made from some records.
 
     Parameters
     ----------
-    again : of its last days, predicted from those before; None where these were too few.
+    verdict : of its last days, predicted from those before; None where these were too few.
     """
-    is_fit = None if again is None else again.fits(again=True)
+    is_fit = None if verdict is None else verdict.fits(again=True)
     waits = fit.steps["wait_s"].drop_nulls()
     if waits.is_empty():
-        return trust_in(is_fit, 0.0, math.nan)
+        return classify_trust(is_fit, 0.0, math.nan)
     groups = {name: frozenset(lines) for name, lines in fit.groups.items()}
-    ratio = waits_when_free(fit.steps, groups, *fit.days.span_s).ratio
-    return trust_in(is_fit, ratio, float(waits.to_numpy().mean()))
+    ratio = measure_idle_server_waits(fit.steps, groups, *fit.days.span_s).ratio
+    return classify_trust(is_fit, ratio, float(waits.to_numpy().mean()))
 
 
-def days_set_aside(dates: Sequence[date]) -> list[date]:
+def select_holdout_days(dates: Sequence[date]) -> list[date]:
     """Days by which a new map is judged: the last calendar month, or ten days if it has fewer.
 
-    They are half of all at most. `last_month` are those of which somebody asks who validates every month.
+    They are half of all at most. `split_test_period` are those of which somebody asks who validates every month.
     """
     month = [day for day in dates if (day.year, day.month) == (dates[-1].year, dates[-1].month)]
     return list(dates[len(dates) - max(min(max(len(month), 10), len(dates) // 2), 1) :])

@@ -9,17 +9,17 @@ import numpy as np
 import polars as pl
 
 from journeysim.branch import list_open_days
-from journeysim.calibration.estimation.likelihoods import FEWEST, Measured, share
-from journeysim.calibration.estimation.service_times import parts_by
-from journeysim.calibration.validation.prediction import enough_replications
+from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE, IntervalEstimate, estimate_share
+from journeysim.calibration.estimation.service_times import partition_by_size
+from journeysim.calibration.validation.prediction import choose_replication_count
 from journeysim.experience import SATISFIED_THRESHOLD, score_replication
 from journeysim.journey import Journey, build_journey, use_recorded_days
 from journeysim.market import default_behaviour
 from journeysim.tables import known_names, plain_name
 
-_WAITS_MIN = (0, 5, 15, 30)
+_WAIT_BANDS_MIN = (0, 5, 15, 30)
 """Waits from which on satisfaction is compared by itself."""
-_NOT_RATED, _LONGEST_WITH_ZERO = 0, 5
+_NOT_RATED, _MAX_SHORT_SCALE = 0, 5
 """Machines write 0 for no rating; only scales longer than that begin with it."""
 
 
@@ -29,12 +29,12 @@ class SatisfiedShare:
 
     touchpoint: str  # "": all
     wait_min: tuple[float, float] | None  # from when to when they had waited, minutes; None: any time
-    recorded: Measured  # of those who rated
+    recorded: IntervalEstimate  # of those who rated
     simulated: float  # of all in the model
 
 
 @dataclass(frozen=True)
-class Ratings:
+class RatingComparison:
     """Ratings of a log, held against the model."""
 
     # served, rated: how many customers
@@ -45,7 +45,7 @@ class Ratings:
     shares: tuple[SatisfiedShare, ...]
 
 
-def satisfying(ratings: pl.Series) -> dict[str, bool]:
+def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
     """Whether each rating of a log is that of a satisfied customer; those that are none are left out.
 
     Of numbers the better half satisfies, and the better end is the one that most people chose: at a counter
@@ -62,7 +62,7 @@ def satisfying(ratings: pl.Series) -> dict[str, bool]:
     numbers = {text: float(text) for text in texts if text.replace(".", "", 1).isdecimal()}
     if by_word or not numbers:
         return by_word
-    if max(numbers.values()) <= _LONGEST_WITH_ZERO:
+    if max(numbers.values()) <= _MAX_SHORT_SCALE:
         numbers = {text: number for text, number in numbers.items() if number != _NOT_RATED}
     low, high = min(numbers.values(), default=0), max(numbers.values(), default=0)
     commonest = next(iter(numbers.values()), 0.0)
@@ -70,17 +70,21 @@ def satisfying(ratings: pl.Series) -> dict[str, bool]:
     return {text: abs(number - best) < (high - low + 1) // 2 for text, number in numbers.items()}
 
 
-def own_rating(customers: pl.DataFrame) -> Measured | None:
+def estimate_satisfied_share(customers: pl.DataFrame) -> IntervalEstimate | None:
     """Satisfied share by the branch's own ratings; None where too few rated, or all did alike."""
     if "rating" not in customers.columns:
         return None
     ratings = customers.filter("served")["rating"]
-    satisfies = satisfying(ratings)
+    satisfies = classify_ratings(ratings)
     satisfied = [satisfies[text] for text in ratings.drop_nulls() if text in satisfies]
-    return share(sum(satisfied), len(satisfied)) if len(satisfies) > 1 and len(satisfied) >= FEWEST else None
+    return (
+        estimate_share(sum(satisfied), len(satisfied))
+        if len(satisfies) > 1 and len(satisfied) >= MIN_SAMPLE_SIZE
+        else None
+    )
 
 
-def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None:
+def compare_ratings(journey: Journey, customers: pl.DataFrame) -> RatingComparison | None:
     """Hold the ratings of a log against scores of its days in the model; None where nobody rated.
 
     Parameters
@@ -91,7 +95,7 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None
     if "rating" not in customers.columns or customers["rating"].null_count() == customers.height:
         return None
     served = customers.filter("served")
-    is_satisfied = satisfying(served["rating"])
+    is_satisfied = classify_ratings(served["rating"])
     rated = served.filter(pl.col("rating").is_in(list(is_satisfied))).select(
         touchpoint="place",
         wait_min=pl.col("wait_s") / 60,
@@ -100,18 +104,22 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> Ratings | None
     if rated.is_empty():
         return None
     satisfied = tuple(sorted(text for text, satisfies in is_satisfied.items() if satisfies))
-    shares = tuple(_shares(rated, _simulated(journey, served.height))) if len(is_satisfied) > 1 else ()
-    return Ratings(served.height, rated.height, satisfied, shares)
+    shares = (
+        tuple(_compare_shares(rated, _simulate_ratings(journey, served.height)))
+        if len(is_satisfied) > 1
+        else ()
+    )
+    return RatingComparison(served.height, rated.height, satisfied, shares)
 
 
-def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
+def _simulate_ratings(journey: Journey, visits: int) -> pl.DataFrame:
     """Served customers of the recorded days as the model has them, in the columns of those who rated."""
-    days_that_were = build_journey(use_recorded_days(journey.document))
-    days = list_open_days(days_that_were, days_that_were.open_dates[0])
+    recorded_journey = build_journey(use_recorded_days(journey.document))
+    days = list_open_days(recorded_journey, recorded_journey.open_dates[0])
     tables = []
-    for replication in range(enough_replications(visits)):
+    for replication in range(choose_replication_count(visits)):
         scored = score_replication(
-            days_that_were,
+            recorded_journey,
             days,
             default_behaviour(),
             seed=1,
@@ -130,20 +138,20 @@ def _simulated(journey: Journey, visits: int) -> pl.DataFrame:
     return pl.concat(tables)
 
 
-def _shares(rated: pl.DataFrame, simulated: pl.DataFrame) -> Iterator[SatisfiedShare]:
+def _compare_shares(rated: pl.DataFrame, simulated: pl.DataFrame) -> Iterator[SatisfiedShare]:
     """Satisfied shares of all, by touchpoint and by wait."""
 
-    def satisfied_share(
+    def compare_subset(
         touchpoint: str, wait_min: tuple[float, float] | None, which: pl.Expr
     ) -> Iterator[SatisfiedShare]:
         own, in_model = (table.filter(which)["satisfied"] for table in (rated, simulated))
-        if len(own) >= FEWEST and len(in_model):
-            recorded = share(int(own.sum()), len(own))
+        if len(own) >= MIN_SAMPLE_SIZE and len(in_model):
+            recorded = estimate_share(int(own.sum()), len(own))
             yield SatisfiedShare(touchpoint, wait_min, recorded, float(np.mean(in_model.to_numpy())))
 
-    yield from satisfied_share("", None, pl.lit(value=True))
-    touchpoints = parts_by(rated, "touchpoint")
+    yield from compare_subset("", None, pl.lit(value=True))
+    touchpoints = partition_by_size(rated, "touchpoint")
     for name, _ in touchpoints if len(touchpoints) > 1 else ():
-        yield from satisfied_share(name, None, pl.col("touchpoint") == name)
-    for waited in zip(_WAITS_MIN, (*_WAITS_MIN[1:], float("inf")), strict=True):
-        yield from satisfied_share("", waited, pl.col("wait_min").is_between(*waited, closed="left"))
+        yield from compare_subset(name, None, pl.col("touchpoint") == name)
+    for waited in zip(_WAIT_BANDS_MIN, (*_WAIT_BANDS_MIN[1:], float("inf")), strict=True):
+        yield from compare_subset("", waited, pl.col("wait_min").is_between(*waited, closed="left"))

@@ -9,11 +9,11 @@ from typing import Any
 
 from journeysim.calibration.validation.backtest import GAVE_UP, WAIT_S
 from journeysim.calibration.validation.judgement import (
-    MOST_OFF,
+    MAX_RELATIVE_ERROR,
+    BacktestAssessment,
     Closeness,
-    Fitness,
-    Judgement,
-    Standing,
+    MapFitness,
+    ValidityScope,
     by_row,
 )
 from journeysim.journey import format_date_range
@@ -21,42 +21,42 @@ from journeysim.language import and_listed, filled, marked
 from journeysim.statistics import number_or_none
 from journeysim.units import FloatArray
 
-_IN_MINUTES_FROM_S = 120
-_FIRST = {
-    Fitness.FIT: marked("Nothing needs to change."),
-    Fitness.AGAIN: marked("First make the map again, including these days: what you typed into it stays."),
-    Fitness.TOO_FEW: marked("Come back when you have more days."),
-    Fitness.UNFIT: marked("First look at these hours: something happens then that is not in the map."),
+_MINUTES_THRESHOLD_S = 120
+_ADVICE = {
+    MapFitness.FIT: marked("Nothing needs to change."),
+    MapFitness.AGAIN: marked("First make the map again, including these days: what you typed into it stays."),
+    MapFitness.TOO_FEW: marked("Come back when you have more days."),
+    MapFitness.UNFIT: marked("First look at these hours: something happens then that is not in the map."),
 }
 
 
-class Verdict(Judgement):
+class Verdict(BacktestAssessment):
     """Verdict of a back test on tickets or displays."""
 
     @property
     def sentence(self) -> str:
         """The answer."""
         test, days = self.test, len(self.test.dates)
-        if self._nobody_waits:
+        if self._has_negligible_waits:
             return filled("Hardly anybody waits, neither on these days nor in the map.")
-        if self.verdict is Fitness.FIT:
-            return filled(self._fit_as_far_as_known, days)
-        waits = (self.wait.observed, self.wait.simulated, self._wait_at_own_level.simulated)
-        happened, simulated, own = map(self.wait_text, waits)
-        if self.verdict is Fitness.AGAIN:
+        if self.verdict is MapFitness.FIT:
+            return filled(self._fit_template, days)
+        waits = (self.wait.observed, self.wait.simulated, self._wait_at_observed_pace.simulated)
+        observed, simulated, after_refit = map(self.wait_text, waits)
+        if self.verdict is MapFitness.AGAIN:
             if test.changes:
                 return filled("{}: the hours in the map are no longer those of the branch.", self.cause)
             return filled(
                 "The map will be fit for what-ifs once you make it again with these days: {} "
                 "than in the map. The mean wait will then be {}, against {} in the records.",
                 self.cause,
-                own,
-                happened,
+                after_refit,
+                observed,
             )
-        reason = filled("people waited {} on average, {} in the map", happened, simulated)
+        reason = filled("people waited {} on average, {} in the map", observed, simulated)
         if test.of_displays:
-            reason = filled("{} people were waiting in a line on average, {} in the map", happened, simulated)
-        if self.verdict is Fitness.TOO_FEW:
+            reason = filled("{} people were waiting in a line on average, {} in the map", observed, simulated)
+        if self.verdict is MapFitness.TOO_FEW:
             return filled(
                 "{} days are too few to tell whether the map is fit for what-ifs: {}.", days, reason
             )
@@ -68,11 +68,11 @@ class Verdict(Judgement):
         return filled("The map is not fit for what-ifs: {}.", reason)
 
     @property
-    def _fit_as_far_as_known(self) -> str:
+    def _fit_template(self) -> str:
         """That the map is fit, and whether the days tell little: it was made from them, or they are few."""
         if self.test.seen:
             return marked("The map is fit for what-ifs, judged by the days from which it was made.")
-        if self.wait.off_by.half_width > MOST_OFF:
+        if self.wait.off_by.half_width > MAX_RELATIVE_ERROR:
             return marked("The map is fit for what-ifs, judged by {} days.")
         return marked("The map is fit for what-ifs.")
 
@@ -80,15 +80,15 @@ class Verdict(Judgement):
     def cause(self) -> str:
         """Why simulated waits are not those that happened, as far as the records tell; else empty."""
         test = self.test
-        if self._is_no_queue:
+        if self._has_non_queue_waits:
             return filled("people waited just as long when somebody was free")
-        if self.verdict is Fitness.AGAIN and test.changes:
+        if self.verdict is MapFitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
             return filled("Since {}, {}", format_date_range(since, since), and_listed(texts))
-        if self.verdict is Fitness.AGAIN:
+        if self.verdict is MapFitness.AGAIN:
             longer, less = marked("services took {:.0%} longer"), marked("services took {:.0%} less time")
             return filled(longer if test.service_level > 1 else less, abs(test.service_level - 1))
-        if self.verdict is Fitness.UNFIT and self._is_out_of_turn:
+        if self.verdict is MapFitness.UNFIT and self._is_out_of_turn:
             sentence = marked("{:.0%} were called before others who had waited longer, {:.0%} in the map")
             return filled(sentence, *test.out_of_turn)
         return ""
@@ -98,18 +98,18 @@ class Verdict(Judgement):
         """The one thing to change."""
         if self.test.seen:
             return filled("First test it on later days: the map was made from {} of these.", self.test.seen)
-        if self._is_no_queue:
+        if self._has_non_queue_waits:
             return filled(
                 "First find out why people wait while somebody is free: another roster would not change that."
             )
-        return filled(_FIRST[self.verdict])
+        return filled(_ADVICE[self.verdict])
 
     @property
     def wait_unit(self) -> str:
         """Unit in which people speak of such waits: ``s``, ``min`` or, of displays, ``people``."""
         if self.test.of_displays:
             return "people"
-        return "min" if self.wait.observed >= _IN_MINUTES_FROM_S else "s"
+        return "min" if self.wait.observed >= _MINUTES_THRESHOLD_S else "s"
 
     def wait_text(self, wait: float) -> str:
         """A mean wait as people say it; of displays, the number waiting."""
@@ -123,14 +123,14 @@ class Verdict(Judgement):
         return [f"{hour:02}–{hour + 1:02}" for hour in sorted(self.worst_hours)]
 
     @property
-    def standing(self) -> Standing:
+    def standing(self) -> ValidityScope:
         """Questions for which the map can be trusted."""
-        giving_up = self.test.gives_up and self.gave_up.is_within
-        if self.verdict is not Fitness.FIT:
-            return Standing.GIVING_UP if giving_up else Standing.NEITHER
+        abandonment_matches = self.test.gives_up and self.gave_up.is_within
+        if self.verdict is not MapFitness.FIT:
+            return ValidityScope.GIVING_UP if abandonment_matches else ValidityScope.NEITHER
         if not self.test.gives_up:
-            return Standing.WAITS
-        return Standing.BOTH if giving_up else Standing.WAITS_ONLY
+            return ValidityScope.WAITS
+        return ValidityScope.BOTH if abandonment_matches else ValidityScope.WAITS_ONLY
 
     @property
     def fit_for(self) -> str:
@@ -140,7 +140,7 @@ class Verdict(Judgement):
     @property
     def against_waits(self) -> tuple[str, ...]:
         """Why the map is not to be trusted with waits; empty: it is."""
-        return () if self.verdict is Fitness.FIT else (self.sentence,)
+        return () if self.verdict is MapFitness.FIT else (self.sentence,)
 
     @property
     def against_giving_up(self) -> tuple[str, ...]:
@@ -159,7 +159,7 @@ class Verdict(Judgement):
     def document(self) -> dict[str, Any]:
         """Everything as plain data."""
         test = self.test
-        own_level = {
+        at_observed_pace = {
             name: Closeness.of(test, which, test.at_own_level).simulated
             for name, which in self.measures.items()
         }
@@ -175,22 +175,24 @@ class Verdict(Judgement):
             "until": str(test.dates[-1]),
             "days": len(test.dates),
             "customers": int(test.came.sum()),
-            **{name: _closeness(Closeness.of(test, which)) for name, which in self.measures.items()},
+            **{name: _closeness_to_dict(Closeness.of(test, which)) for name, which in self.measures.items()},
             "waited_while_somebody_was_free_fraction": number_or_none(test.free),
             "service_level": test.service_level,
             "cause": self.cause,
             "against_usual_day": None if test.usual is None else asdict(test.usual),
-            "at_own_service_level": own_level,
+            "at_own_service_level": at_observed_pace,
             "advice": self.advice,
             "notes": list(test.notes),
-            "by_hour": self._rows("hour", range(test.came.shape[1]), test.came.sum(axis=(0, 2)), by_hour),
-            "by_need": self._rows("need", test.needs, test.came.sum(axis=(0, 1)), by_need),
+            "by_hour": self._build_rows(
+                "hour", range(test.came.shape[1]), test.came.sum(axis=(0, 2)), by_hour
+            ),
+            "by_need": self._build_rows("need", test.needs, test.came.sum(axis=(0, 1)), by_need),
             "worst_hours": list(self.worst_hours),
             "worst_hours_share_of_error": self.worst_share,
         }
 
-    def _rows(
-        self, key: str, names: Sequence[Any], came: FloatArray, sums: dict[str, FloatArray]
+    def _build_rows(
+        self, key: str, names: Sequence[Any], arrivals: FloatArray, sums: dict[str, FloatArray]
     ) -> list[dict[str, Any]]:
         """Customers of each hour or need, and each measure as observed, simulated and by Erlang A."""
         means = {
@@ -198,17 +200,17 @@ class Verdict(Judgement):
             for name, which in self.measures.items()
         }
         return [
-            {key: name, "customers": int(came[at])}
+            {key: name, "customers": int(arrivals[at])}
             | {
                 measure: {source: number_or_none(float(mean[at])) for source, mean in by_source.items()}
                 for measure, by_source in means.items()
             }
             for at, name in enumerate(names)
-            if came[at] > 0
+            if arrivals[at] > 0
         ]
 
 
-def _closeness(measure: Closeness) -> dict[str, Any]:
+def _closeness_to_dict(measure: Closeness) -> dict[str, Any]:
     errors = dict(zip(("map", "erlang_a", "month_before"), measure.errors, strict=True))
     return {
         "observed": measure.observed,

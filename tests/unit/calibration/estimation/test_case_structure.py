@@ -13,9 +13,9 @@ from tests.support.records.known_branch import tickets
 
 from journeysim.answer import trust_lines
 from journeysim.calibration import fit_branch, maps_from_log, read_step_log
-from journeysim.calibration.estimation.fit import as_steps, with_segments
+from journeysim.calibration.estimation.fit import impute_segments, to_steps
 from journeysim.calibration.estimation.limitations import find_limitations
-from journeysim.calibration.logs.step_logs import steps_of_cases
+from journeysim.calibration.logs.step_logs import case_steps_to_tickets
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
 from journeysim.scenario import load_scenario
@@ -39,8 +39,8 @@ def build_log(plan, cases=120, per_day=6):
 
 def detect(log):
     nothing = pl.lit(None, pl.Datetime("us"))
-    steps = steps_of_cases(log.with_columns(queued=nothing, left=nothing, service_s=600.0))
-    return find_limitations(as_steps(with_segments(steps)))
+    steps = case_steps_to_tickets(log.with_columns(queued=nothing, left=nothing, service_s=600.0))
+    return find_limitations(to_steps(impute_segments(steps)))
 
 
 def in_sequence(*activities):

@@ -9,7 +9,11 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.calibration.estimation.change_points import Changed, changes_in, lasting_since
+from journeysim.calibration.estimation.change_points import (
+    ChangePointKind,
+    detect_changes,
+    find_stable_period_start,
+)
 
 FIRST, SINCE = date(2026, 3, 2), date(2026, 5, 4)
 NEEDS = ["cash", "cards", "advice"]
@@ -55,42 +59,42 @@ def after_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:
 
 hour, on = pl.col("arrived").dt.hour(), pl.col("date").dt.weekday()
 CHANGES = [
-    (hour >= 15, Changed.CLOSING, None, (17 * 60, 15 * 60), "nobody comes after 15:00"),
-    (hour < 10, Changed.OPENING, None, (9 * 60, 10 * 60), "nobody comes before 10:00"),
+    (hour >= 15, ChangePointKind.CLOSING, None, (17 * 60, 15 * 60), "nobody comes after 15:00"),
+    (hour < 10, ChangePointKind.OPENING, None, (9 * 60, 10 * 60), "nobody comes before 10:00"),
     (
         (hour >= 13) & (on == 3),
-        Changed.CLOSING,
+        ChangePointKind.CLOSING,
         2,
         (17 * 60, 13 * 60),
         "on Wednesdays nobody comes after 13:00",
     ),
-    (on == 6, Changed.WEEKDAY, 5, (1, 0), "on Saturdays nobody comes"),
-    (pl.col("need") == "cards", Changed.NEED, None, None, "nobody comes for cards"),
+    (on == 6, ChangePointKind.WEEKDAY, 5, (1, 0), "on Saturdays nobody comes"),
+    (pl.col("need") == "cards", ChangePointKind.NEED, None, None, "nobody comes for cards"),
 ]
 
 
 @pytest.mark.parametrize(("gone", "what", "weekday", "values", "text"), CHANGES)
 def test_a_change_is_told_with_its_day(gone, what, weekday, values, text):
     tickets = after_may(a_branch(11), gone)
-    (change,) = changes_in(tickets)
+    (change,) = detect_changes(tickets)
     assert (change.what, change.weekday, change.text) == (what, weekday, text)
     assert SINCE <= change.since <= SINCE + timedelta(days=7)
     assert values is None or (change.before, change.after) == values
-    assert lasting_since([change.since], tickets["date"]) == change.since
+    assert find_stable_period_start([change.since], tickets["date"]) == change.since
 
 
 def test_longer_hours_are_told_as_well():
-    (change,) = changes_in(a_branch(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
+    (change,) = detect_changes(a_branch(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
     assert (change.text, change.since) == ("customers come until 17:00", SINCE)
 
 
 @pytest.mark.slow
 def test_a_branch_that_stays_as_it_is_has_no_changes():
-    told = [change for seed in range(40) for change in changes_in(a_branch(seed, 112 + 4 * seed))]
+    told = [change for seed in range(40) for change in detect_changes(a_branch(seed, 112 + 4 * seed))]
     assert len(told) <= 1, [change.text for change in told]
 
 
 def test_a_week_since_a_change_is_too_short_for_today():
     tickets = after_may(a_branch(11), hour >= 15).filter(pl.col("date") < SINCE + timedelta(days=7))
-    (change,) = changes_in(tickets)
-    assert lasting_since([change.since], tickets["date"]) is None
+    (change,) = detect_changes(tickets)
+    assert find_stable_period_start([change.since], tickets["date"]) is None

@@ -10,8 +10,8 @@ from tests.support.records.known_branch import tickets
 from journeysim.answer import run
 from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, maps_from_log, predict_days, read_log, write_map
-from journeysim.calibration.estimation.arrival_rates import arrivals_by_day
-from journeysim.calibration.validation.judgement import trust_in
+from journeysim.calibration.estimation.arrival_rates import fit_arrivals
+from journeysim.calibration.validation.judgement import classify_trust
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.cli.record_texts import fit_text
 from journeysim.journey import TRUST_TEXTS, build_journey, load_journey, read_document, use_recorded_days
@@ -62,7 +62,7 @@ def test_the_truth_lies_in_the_intervals(made):
     ],
 )
 def test_how_far_to_trust_a_map_is_said_once_the_worst_first(is_fit, free_ratio, wait_s, trust):
-    assert trust_in(is_fit, free_ratio, wait_s) == trust
+    assert classify_trust(is_fit, free_ratio, wait_s) == trust
 
 
 def test_fit_says_how_far_to_trust_the_map_and_how_its_last_days_were_predicted(made):
@@ -145,7 +145,7 @@ def test_a_weekday_has_hours_of_its_own_only_beyond_chance():
         for minute in range(540, last.get(day, 1020), 15)
     ]
     table = pl.DataFrame({"came": came}).with_columns(date=pl.col("came").dt.date())
-    assert arrivals_by_day(table).hours == {**dict.fromkeys(range(4), (540, 1020)), 4: (540, 780)}
+    assert fit_arrivals(table).hours == {**dict.fromkeys(range(4), (540, 1020)), 4: (540, 780)}
 
 
 def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
@@ -158,7 +158,7 @@ def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
     assert cost < 2 * 7 * 10  # two people for six hours, and a little longer until the last has gone
     # A quiet half hour, or a small branch, is not shut.
     few = log.filter(pl.int_range(pl.len()) % 20 == 0).with_columns(came="arrived")
-    assert len(arrivals_by_day(few).opened(0)) == 1
+    assert len(fit_arrivals(few).opened(0)) == 1
 
 
 def test_services_that_end_at_once_are_told_apart_only_where_there_are_some():

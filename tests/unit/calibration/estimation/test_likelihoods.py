@@ -3,7 +3,12 @@
 import numpy as np
 import pytest
 
-from journeysim.calibration.estimation.likelihoods import fit_durations, fit_patience, kaplan_meier, share
+from journeysim.calibration.estimation.likelihoods import (
+    estimate_share,
+    fit_durations,
+    fit_patience,
+    kaplan_meier,
+)
 
 
 @pytest.mark.parametrize(
@@ -47,6 +52,6 @@ def test_kaplan_meier_of_the_textbook():
 
 
 def test_a_share_never_leaves_its_bounds():
-    assert share(0, 10).low == 0
-    assert 0.2 < share(0, 10).high < 0.35
-    assert share(10, 10).high == 1
+    assert estimate_share(0, 10).low == 0
+    assert 0.2 < estimate_share(0, 10).high < 0.35
+    assert estimate_share(10, 10).high == 1

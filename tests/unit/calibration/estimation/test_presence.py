@@ -9,10 +9,10 @@ import pytest
 from tests.support.records.known_branch import PICKS, tickets
 
 from journeysim.calibration import Rule, fit_branch, maps_from_log
-from journeysim.calibration.estimation.fit import as_steps
+from journeysim.calibration.estimation.fit import to_steps
 from journeysim.calibration.estimation.presence import Presence
-from journeysim.calibration.estimation.skills import servers_apart
-from journeysim.calibration.logs.roster_files import rostered
+from journeysim.calibration.estimation.skills import compare_server_speeds
+from journeysim.calibration.logs.roster_files import read_roster_presence
 from journeysim.errors import InputError
 
 ROSTER = ((9, 2), (12, 4), (14, 3))
@@ -83,11 +83,11 @@ def test_the_real_roster_takes_the_place_of_what_the_log_tells(tmp_path):
     fit = maps_from_log([log], tmp_path / "branch.yaml", roster=shifts).fit
     assert fit.presence.typical()[0].tolist() == [2] * 6 + [1] * 10
     for path in (changes, across):
-        found = rostered(path, fit.steps, fit.presence, fit.groups)
+        found = read_roster_presence(path, fit.steps, fit.presence, fit.groups)
         assert found.typical()[0].tolist() == [2] * 6 + [1] * 10, path.name
     changes.write_text("date,from,people\n2027-03-01,09:00,2\n2027-03-02,09:00,two\n")
     with pytest.raises(InputError, match=r"changes.csv: a number of people is required, found two$"):
-        rostered(changes, fit.steps, fit.presence, fit.groups)
+        read_roster_presence(changes, fit.steps, fit.presence, fit.groups)
 
 
 def test_a_roster_with_shifts_that_nothing_explains_asks_for_their_hours(tmp_path):
@@ -97,7 +97,7 @@ def test_a_roster_with_shifts_that_nothing_explains_asks_for_their_hours(tmp_pat
     with pytest.raises(
         InputError, match=r"this shift is, found early, hint: .* such as early = 09:00-14:00$"
     ):
-        rostered(roster, pl.DataFrame(), day, {"people": ["line"]})
+        read_roster_presence(roster, pl.DataFrame(), day, {"people": ["line"]})
 
 
 def test_the_roster_of_a_night_goes_on_after_midnight(tmp_path):
@@ -105,13 +105,13 @@ def test_the_roster_of_a_night_goes_on_after_midnight(tmp_path):
     roster.write_text("date,from,people\n2027-03-01,22:00,1\n2027-03-02,02:00,3\n2027-03-02,22:00,1\n")
     # From 22:00 to 06:00, in steps of five minutes.
     night = Presence(("people",), (date(2027, 3, 1),), 22 * 3600, np.ones((1, 1, 96)))
-    found = rostered(roster, pl.DataFrame(), night, {"people": ["line"]}).people[0, 0]
+    found = read_roster_presence(roster, pl.DataFrame(), night, {"people": ["line"]}).people[0, 0]
     assert found.tolist() == [1] * 48 + [3] * 48
 
 
 def test_how_much_people_differ_is_told_and_whether_it_matters():
     log = tickets(20, 30, ((9, 4),))
-    alike = servers_apart(as_steps(log))
+    alike = compare_server_speeds(to_steps(log))
     assert alike.people == 4
     assert alike.slowest_over_quickest < 0.1
     assert alike.wait_by_day < 0.1
@@ -121,10 +121,10 @@ def test_how_much_people_differ_is_told_and_whether_it_matters():
         server=pl.when(week, pl.col("server") == "desk 1").then(pl.lit("slow")).otherwise("server")
     )
     longer = pl.when(pl.col("server") == "slow").then(2.0).otherwise(1.0)
-    differ = servers_apart(as_steps(slow.with_columns(pl.col("service_s") * longer)))
+    differ = compare_server_speeds(to_steps(slow.with_columns(pl.col("service_s") * longer)))
     assert differ.slowest_over_quickest == pytest.approx(1.0, abs=0.25)
     assert differ.wait_by_day > 0.3
-    assert servers_apart(as_steps(log.with_columns(server=pl.lit(None, pl.String)))) is None
+    assert compare_server_speeds(to_steps(log.with_columns(server=pl.lit(None, pl.String)))) is None
 
 
 def test_who_was_on_duty_is_told_without_a_column_of_counters():
@@ -137,7 +137,7 @@ def test_many_days_are_told_as_few_are(monkeypatch):
     """Years at once would need more room than there is, so they are taken part by part."""
     log = tickets(7, 25, ROSTER)
     whole = fit_branch(log).presence
-    monkeypatch.setattr("journeysim.calibration.estimation.presence._DAYS_AT_ONCE", 4)
+    monkeypatch.setattr("journeysim.calibration.estimation.presence._DAYS_PER_BATCH", 4)
     parts = fit_branch(log).presence
     assert parts.dates == whole.dates
     np.testing.assert_array_equal(parts.known, whole.known)

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import numpy as np
 
-from journeysim.calibration.estimation.arrival_rates import returning_days
+from journeysim.calibration.estimation.arrival_rates import find_recurring_days
 
 WEEK = np.array([1.25, 0.95, 0.92, 0.95, 1.08, 0.4])
 PAY_DAYS = {date(2026, 7, 10), date(2026, 7, 15), date(2026, 8, 10), date(2026, 8, 14), date(2026, 9, 10)}
@@ -30,7 +30,7 @@ def test_pay_days_are_named_by_date_also_where_they_move_to_a_working_day():
     for seed in range(10):
         branch = a_branch(seed, date(2026, 7, 1), 123)
         busier = {day: round(came * 1.6) if day in PAY_DAYS else came for day, came in branch.items()}
-        kinds = {kind.terms: kind.dates for kind in returning_days(busier)}
+        kinds = {kind.terms: kind.dates for kind in find_recurring_days(busier)}
         found += any({*terms} == {"10th or before", "15th or before"} for terms in kinds) and (
             {day for dates in kinds.values() for day in dates} == PAY_DAYS
         )
@@ -41,7 +41,9 @@ def test_a_branch_without_such_days_has_none():
     told = [
         kind.terms
         for seed in range(150)
-        for kind in returning_days(a_branch(seed, date(2026, 1, 1) + timedelta(days=7 * seed), 92 + seed))
+        for kind in find_recurring_days(
+            a_branch(seed, date(2026, 1, 1) + timedelta(days=7 * seed), 92 + seed)
+        )
     ]
     assert len(told) <= 3, told
 
@@ -50,19 +52,19 @@ def test_the_last_working_day_of_a_month_has_a_name():
     branch = a_branch(5, date(2026, 1, 1), 365, day_cv=0.05)
     lasts = [max(day for day in branch if day.month == month and day.weekday() < 5) for month in range(1, 13)]
     quieter = {day: came // 2 if day in lasts else came for day, came in branch.items()}
-    assert [kind.terms for kind in returning_days(quieter)] == [("last day or before",)]
+    assert [kind.terms for kind in find_recurring_days(quieter)] == [("last day or before",)]
 
 
 def test_few_days_tell_nothing():
-    assert returning_days({}) == ()
-    assert returning_days({date(2026, 7, 10): 400, date(2026, 7, 13): 20}) == ()
+    assert find_recurring_days({}) == ()
+    assert find_recurring_days({date(2026, 7, 10): 400, date(2026, 7, 13): 20}) == ()
 
 
 def test_the_day_before_a_public_holiday_is_a_kind_where_the_country_is_known():
     eves = {date(2026, *day) for day in ((4, 3), (4, 30), (6, 18), (9, 24), (9, 30))}
     branch = a_branch(7, date(2026, 3, 2), 240, day_cv=0.05)
     busier = {day: round(came * 1.5) if day in eves else came for day, came in branch.items()}
-    assert returning_days(busier) == ()
-    (kind,) = returning_days(busier, "CN")
+    assert find_recurring_days(busier) == ()
+    (kind,) = find_recurring_days(busier, "CN")
     assert (kind.terms, kind.dates) == (("before holiday",), tuple(sorted(eves)))
     assert kind.factor.low < 1.5 < kind.factor.high

@@ -7,7 +7,7 @@ import pytest
 from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import maps_from_log, predict_days
-from journeysim.calibration.estimation.change_points import renamed_needs
+from journeysim.calibration.estimation.change_points import detect_renamed_needs
 from journeysim.journey import load_journey
 
 SINCE = date(2027, 3, 15)
@@ -28,30 +28,32 @@ def branch():
 
 
 def test_a_need_is_known_by_who_serves_it_when_and_how_long(branch):
-    assert renamed_needs(branch) == {"Cash": "Money", "Advice": "Talks"}
+    assert detect_renamed_needs(branch) == {"Cash": "Money", "Advice": "Talks"}
     # A test of the new machine on the day before, and new numbers for everybody.
     tested = pl.when(pl.int_range(pl.len()).over("date") == 5, pl.col("date") == SINCE - timedelta(days=3))
     by_number = pl.when(is_new).then("no. " + pl.col("server")).otherwise("server")
     odd = branch.with_columns(need=tested.then(pl.lit("Money")).otherwise("need"), server=by_number)
-    assert renamed_needs(odd) == {"Cash": "Money", "Advice": "Talks"}
+    assert detect_renamed_needs(odd) == {"Cash": "Money", "Advice": "Talks"}
 
 
 def test_another_need_is_no_new_name(branch):
     new_advice = branch.with_columns(
         need=pl.when(pl.col("need") != "Money").then("need").otherwise(pl.lit("Cash"))
     )
-    assert renamed_needs(new_advice) == {"Advice": "Talks"}
+    assert detect_renamed_needs(new_advice) == {"Advice": "Talks"}
     # Advice ends, and as many others come for coins, which take no time.
     coins = new_advice.with_columns(service_s=pl.when(need="Talks").then(20.0).otherwise("service_s"))
-    assert renamed_needs(coins) == {}
+    assert detect_renamed_needs(coins) == {}
     # Both are there.
-    assert renamed_needs(branch.with_columns(date=pl.col("date") - pl.duration(days=14 * is_new))) == {}
+    assert (
+        detect_renamed_needs(branch.with_columns(date=pl.col("date") - pl.duration(days=14 * is_new))) == {}
+    )
 
 
 def test_the_last_of_several_names_is_told(branch):
     last = pl.col("date") >= SINCE + timedelta(days=7)
     thrice = branch.with_columns(need=pl.when(last, need="Money").then(pl.lit("Notes")).otherwise("need"))
-    assert renamed_needs(thrice) == {"Cash": "Notes", "Money": "Notes", "Advice": "Talks"}
+    assert detect_renamed_needs(thrice) == {"Cash": "Notes", "Money": "Notes", "Advice": "Talks"}
 
 
 def test_what_was_typed_moves_to_the_new_names(branch, tmp_path):

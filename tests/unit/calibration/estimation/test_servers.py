@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 
 from journeysim.calibration import fit_branch, predict_days, read_log, write_map
-from journeysim.calibration.estimation.skills import servers_apart
+from journeysim.calibration.estimation.skills import compare_server_speeds
 from journeysim.journey import load_journey
 
 SLOWER = 1.4
@@ -63,7 +63,7 @@ def test_people_who_differ_by_chance_alone_are_not_told_apart(tickets):
         server="counter",
         service_s=pl.Series(luck.gamma(4, 75, tickets.height)),
     )
-    assert not servers_apart(steps).slower
+    assert not compare_server_speeds(steps).slower
 
 
 @pytest.mark.parametrize(("slow", "factor"), [(set(), 1.0), ({"teller 2"}, 1.5), ({"adviser 2"}, 1.5)])
@@ -80,6 +80,6 @@ def test_nobody_is_slow_for_doing_another_step(slow, factor):
         service_s=pl.Series(luck.gamma(4, 75, count)) * pl.when(place == "desk").then(2.0).otherwise(1.0),
     )
     of_slow = pl.when(pl.col("server").is_in(list(slow))).then(factor).otherwise(1.0)
-    found = servers_apart(steps.with_columns(pl.col("service_s") * of_slow))
+    found = compare_server_speeds(steps.with_columns(pl.col("service_s") * of_slow))
     assert found.slower == slow
     assert found.time_factor == pytest.approx(factor, rel=0.1)

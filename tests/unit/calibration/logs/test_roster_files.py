@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 
 from journeysim.calibration.estimation.presence import Presence
-from journeysim.calibration.logs.roster_files import rostered
+from journeysim.calibration.logs.roster_files import read_roster_presence
 
 GROUPS = {"cash": ["cash line"], "advice": ["advice line"]}
 INFERRED = Presence(tuple(GROUPS), (date(2027, 3, 1),), 9 * 3600, np.ones((2, 1, 96)))
@@ -19,7 +19,7 @@ SERVICES = pl.DataFrame({"server": ["Ann", "Cy"], "line": ["cash line", "advice 
 def read(tmp_path, text):
     """Return the people in each group at 10:00 and at 14:00, and the notes."""
     (tmp_path / "roster.csv").write_text(text, encoding="utf-8")
-    presence = rostered(tmp_path / "roster.csv", SERVICES, INFERRED, GROUPS)
+    presence = read_roster_presence(tmp_path / "roster.csv", SERVICES, INFERRED, GROUPS)
     return presence.people[:, 0, [12, 60]].tolist(), "\n".join(presence.notes)
 
 

@@ -9,7 +9,7 @@ import pytest
 from tests.support.commands import journeysim
 from tests.support.records.known_branch import tickets
 
-from journeysim.calibration.maps.bank_folder import map_of, settings_of
+from journeysim.calibration.maps.bank_folder import get_map_path, load_bank_settings
 from journeysim.journey import load_journey
 
 AWKWARD = [
@@ -28,19 +28,19 @@ AWKWARD = [
 
 @pytest.mark.parametrize("name", AWKWARD, ids=range(len(AWKWARD)))
 def test_a_branch_map_is_never_one_of_the_programs_files(name, tmp_path):
-    path = map_of(tmp_path, name)
+    path = get_map_path(tmp_path, name)
     assert path.name.casefold() not in ("bank.yaml", "behaviour.yaml", "journeysim-columns.yaml", ".yaml")
     assert not PureWindowsPath(path.name).is_reserved()
     assert len(path.name.encode()) < 200
-    assert path != map_of(tmp_path, path.stem)
-    assert path != map_of(tmp_path, f"{name} 2")
+    assert path != get_map_path(tmp_path, path.stem)
+    assert path != get_map_path(tmp_path, f"{name} 2")
 
 
 def test_ordinary_names_and_existing_maps_keep_their_files(tmp_path):
-    assert map_of(tmp_path, "Bank Street") == tmp_path / "bank-street.yaml"
+    assert get_map_path(tmp_path, "Bank Street") == tmp_path / "bank-street.yaml"
     (tmp_path / "bank.yaml").write_text("journey: Bank\ntouchpoints: {}\n", encoding="utf-8")
-    assert map_of(tmp_path, "Bank") == tmp_path / "bank.yaml"
-    assert settings_of(tmp_path).wages == {}
+    assert get_map_path(tmp_path, "Bank") == tmp_path / "bank.yaml"
+    assert load_bank_settings(tmp_path).wages == {}
 
 
 def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
@@ -53,4 +53,4 @@ def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
     assert done.returncode == 0, done.stderr
     assert f"29 March to 2 April 2027: {week.height} customers came" in " ".join(done.stdout.split())
     assert load_journey(tmp_path / "bank--branch.yaml").staff["people"].cost_per_hour == 20
-    assert settings_of(tmp_path).wages == {"people": 20}
+    assert load_bank_settings(tmp_path).wages == {"people": 20}

@@ -7,8 +7,8 @@ import pytest
 from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import branch_from_log, maps_from_log
-from journeysim.calibration.maps.map_entries import in_words_of_map
-from journeysim.calibration.maps.merge_edits import renewed_map, written_last
+from journeysim.calibration.maps.map_entries import apply_map_names
+from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_map
 from journeysim.cli.record_texts import fit_text
 from journeysim.errors import InputError
 from journeysim.journey import parse_document, read_document
@@ -41,7 +41,7 @@ RECORDED = (
 
 
 def test_a_map_into_which_nobody_typed_is_the_new_one():
-    again = renewed_map(WRITTEN, WRITTEN, RECORDED)
+    again = merge_map(WRITTEN, WRITTEN, RECORDED)
     assert (again.text, again.kept) == (RECORDED, [])
     assert again.renewed == ["staff.Cash.count", "touchpoints.Cash.service.lognormal"]
 
@@ -62,7 +62,7 @@ def test_a_map_into_which_nobody_typed_is_the_new_one():
     ],
 )  # fmt: skip
 def test_what_people_typed_stays_in_its_place(old, new, kept):
-    again = renewed_map(WRITTEN, WRITTEN.replace(old, new), RECORDED)
+    again = merge_map(WRITTEN, WRITTEN.replace(old, new), RECORDED)
     assert again.text == RECORDED.replace(old.replace("12 c", "25 c"), new)
     assert (again.kept, again.apart) == (kept, [])
 
@@ -74,17 +74,17 @@ def test_how_far_to_trust_a_map_is_renewed_whoever_typed_it():
         for text, level, why in ((WRITTEN, "today", "far off"), (RECORDED, "what-ifs", "close"))
     )
     for typed in (written, written.replace("trust: today", "trust: no-queue"), WRITTEN):
-        assert renewed_map(written, typed, recorded).text == recorded
+        assert merge_map(written, typed, recorded).text == recorded
     # Maps of earlier versions have none.
-    assert renewed_map(WRITTEN, WRITTEN, recorded).text == recorded
+    assert merge_map(WRITTEN, WRITTEN, recorded).text == recorded
 
 
 def test_both_numbers_are_shown_where_the_records_moved_as_well():
     typed = WRITTEN.replace("{09:00: 3, 12:00: 1}", "{09:00: 5}")
-    again = renewed_map(WRITTEN, typed, RECORDED)
+    again = merge_map(WRITTEN, typed, RECORDED)
     assert "count: {09:00: 5}\n" in again.text
     assert again.apart == [("staff.Cash.count", "{09:00: 5}", "{09:00: 4}")]
-    assert renewed_map(WRITTEN, typed, WRITTEN).apart == []
+    assert merge_map(WRITTEN, typed, WRITTEN).apart == []
 
 
 BRANCH = """\
@@ -152,7 +152,7 @@ def called(text, place, line, group):
 
 def test_names_that_people_gave_hold_in_the_new_map():
     typed = called(BRANCH, "desk", "the line", "tellers").replace("  Wires:", "  Transfers:")
-    again = renewed_map(BRANCH, typed, LATER)
+    again = merge_map(BRANCH, typed, LATER)
     data = data_of(again.text)
     assert data["needs"]["Transfers"] == {"share": 0.4, "start": "desk"}
     assert data["staff"]["tellers"] == {"count": 3, "serves": ["the line"]}
@@ -160,15 +160,15 @@ def test_names_that_people_gave_hold_in_the_new_map():
     assert data["touchpoints"]["desk"]["service"]["by_need"]["Transfers"] == {"constant": "5.2 min"}
     assert [len(data[section]) for section in ("needs", "staff", "queues", "touchpoints")] == [3, 2, 2, 2]
     # The next time the records still have their own names.
-    assert renewed_map(again.written, again.text, LATER).text == again.text
+    assert merge_map(again.written, again.text, LATER).text == again.text
     rows = pl.DataFrame({"need": ["Wires", "Cash"], "place": ["Cash", "Advice"]})
-    assert in_words_of_map(rows, again.names).rows() == [("Transfers", "desk"), ("Cash", "Advice")]
+    assert apply_map_names(rows, again.names).rows() == [("Transfers", "desk"), ("Cash", "Advice")]
 
 
 @pytest.mark.parametrize("written", [BRANCH, None])
 def test_what_the_new_fit_calls_otherwise_keeps_its_name(written):
     named_after_wires = called(LATER, "Wires", "Wires line", "Wires")
-    assert renewed_map(written, BRANCH, named_after_wires).text == LATER
+    assert merge_map(written, BRANCH, named_after_wires).text == LATER
 
 
 def test_the_rarest_need_has_the_name_that_it_had():
@@ -177,28 +177,28 @@ def test_the_rarest_need_has_the_name_that_it_had():
     now = LATER.replace("Wires:\n          constant: 5.2", "Cash:\n          constant: 3.2").replace(
         "other:\n          constant: 3.2", "other:    # Wires\n          constant: 5.2"
     )
-    first = renewed_map(was, was, now)
+    first = merge_map(was, was, now)
     by_need = data_of(first.text)["touchpoints"]["Cash"]["service"]["by_need"]
     assert by_need == {"Wires": {"constant": "5.2 min"}, "other": {"constant": "3.2 min"}}
-    second = renewed_map(first.written, first.text, now.replace("5.2 min", "5.4 min"))
+    second = merge_map(first.written, first.text, now.replace("5.2 min", "5.4 min"))
     assert second.kept == []  # nobody typed any of it
     assert second.text == first.text.replace("5.2 min", "5.4 min")
 
 
 def test_a_typed_share_stays_and_the_others_fill_up_to_one():
     typed = BRANCH.replace("0.5 ", "0.6 ").replace("0.3 ", "0.2 ")
-    needs = data_of(renewed_map(BRANCH, typed, LATER).text)["needs"]
+    needs = data_of(merge_map(BRANCH, typed, LATER).text)["needs"]
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.2]
     new = LATER.replace("0.2 ", "0.1 ").replace(
         "arrivals:", "  Coins:\n    share: 0.1\n    start: Cash\narrivals:"
     )
-    needs = data_of(renewed_map(BRANCH, typed, new).text)["needs"]
+    needs = data_of(merge_map(BRANCH, typed, new).text)["needs"]
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.1, 0.1]
 
 
 def test_a_need_that_was_taken_out_stays_out_with_its_customers():
     advice = BRANCH[BRANCH.index("  Advice:\n    share") : BRANCH.index("arrivals:")]
-    again = renewed_map(BRANCH, BRANCH.replace(advice, ""), LATER)
+    again = merge_map(BRANCH, BRANCH.replace(advice, ""), LATER)
     data = data_of(again.text)
     assert {name: need["share"] for name, need in data["needs"].items()} == {"Cash": 0.5, "Wires": 0.5}
     assert data["arrivals"]["per_hour"]["mon"] == {"09:00": 24, "10:00": 16}
@@ -209,9 +209,9 @@ def test_what_the_records_no_longer_have_goes_unless_somebody_typed_into_it():
     together = LATER.replace("  Advice:\n    count: 1\n    serves: [Advice line]\n", "").replace(
         "[Cash line]", "[Cash line, Advice line]"
     )
-    assert renewed_map(BRANCH, BRANCH, together).text == together
+    assert merge_map(BRANCH, BRANCH, together).text == together
     paid = BRANCH.replace("    serves: [Advice line]", "    serves: [Advice line]\n    cost_per_hour: 30")
-    again = renewed_map(BRANCH, paid, together)
+    again = merge_map(BRANCH, paid, together)
     assert data_of(again.text)["staff"]["Advice"] == {
         "count": 0,
         "serves": ["Advice line"],
@@ -223,11 +223,11 @@ def test_what_the_records_no_longer_have_goes_unless_somebody_typed_into_it():
 def test_what_was_typed_keeps_what_it_names_though_the_records_have_nothing_of_it():
     other = LATER.replace("Cash", "Money").replace("Wires", "Abroad").replace("Advice", "Talks")
     paid = BRANCH.replace("    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 30")
-    data = data_of(renewed_map(BRANCH, paid, other).text)
+    data = data_of(merge_map(BRANCH, paid, other).text)
     assert data["staff"]["Cash"] == {"count": 0, "serves": ["Cash line"], "cost_per_hour": 30}
     assert [*data["queues"]] == ["Money line", "Talks line", "Cash line"]
     first = BRANCH.replace("    start: Advice", "    start: Advice\n    priority: 2")
-    data = data_of(renewed_map(BRANCH, first, other).text)
+    data = data_of(merge_map(BRANCH, first, other).text)
     assert data["needs"]["Advice"] == {"share": 0, "start": "Advice", "priority": 2}
     assert data["touchpoints"]["Advice"]["queue"] == "Advice line"
     assert data["staff"]["Advice"] == {"count": 0, "serves": ["Advice line"]}
@@ -237,24 +237,24 @@ def test_the_wages_of_the_bank_stand_where_nobody_typed_any():
     def wages(again):
         return [group.get("cost_per_hour") for group in data_of(again.text)["staff"].values()]
 
-    first = renewed_map(BRANCH, BRANCH, LATER, wages={"Cash": 22, "Advice": 30.5})
+    first = merge_map(BRANCH, BRANCH, LATER, wages={"Cash": 22, "Advice": 30.5})
     assert wages(first) == [22, 30.5]
     assert "    cost_per_hour: 22    # bank.yaml\n" in first.text
     typed = first.text.replace("cost_per_hour: 22 ", "cost_per_hour: 24 ")
-    again = renewed_map(first.written, typed, LATER, wages={"Cash": 23, "Advice": 31})
+    again = merge_map(first.written, typed, LATER, wages={"Cash": 23, "Advice": 31})
     assert wages(again) == [24, 31]
     assert again.kept == ["staff.Cash.cost_per_hour"]
     # Somebody called the group otherwise, and bank.yaml does as well.
     tellers = BRANCH.replace("staff:\n  Cash:", "staff:\n  tellers:")
-    assert wages(renewed_map(BRANCH, tellers, LATER, wages={"tellers": 25})) == [25, None]
+    assert wages(merge_map(BRANCH, tellers, LATER, wages={"tellers": 25})) == [25, None]
     # Of a map of which nobody knows what the program wrote, a wage is somebody's.
     unknown = BRANCH.replace("count: 3", "count: 3\n    cost_per_hour: 24")
-    assert wages(renewed_map(None, unknown, LATER, wages={"Cash": 22})) == [24, None]
+    assert wages(merge_map(None, unknown, LATER, wages={"Cash": 22})) == [24, None]
 
 
 def test_of_a_map_before_all_replaced_values_are_named():
     typed = BRANCH.replace("count: 3", "count: 5\n    cost_per_hour: 24")
-    again = renewed_map(None, typed, LATER)
+    again = merge_map(None, typed, LATER)
     assert again.text == LATER.replace("count: 3", "count: 3\n    cost_per_hour: 24")
     assert again.kept == ["staff.Cash.cost_per_hour"]
     assert again.renewed == [
@@ -271,7 +271,7 @@ def test_a_machine_that_people_added_stays():
         .replace("touchpoints:\n", "touchpoints:\n  machine: {queue: coins line, service: {constant: 9 s}}\n")
     )  # fmt: skip
     for written in (BRANCH, None):
-        before, data = data_of(machine), data_of(renewed_map(written, machine, LATER).text)
+        before, data = data_of(machine), data_of(merge_map(written, machine, LATER).text)
         assert data["staff"] == before["staff"]
         assert data["touchpoints"]["machine"] == before["touchpoints"]["machine"]
         assert sum(need["share"] for need in data["needs"].values()) == pytest.approx(1)
@@ -281,9 +281,9 @@ def test_a_copy_of_a_map_is_known_by_its_data_files(tmp_path):
     log = "recorded: {arrivals: {from_log: {file: branch-arrivals.csv}}}\n"
     (tmp_path / "branch-fitted.yaml").write_text(BRANCH)
     (tmp_path / "copy.yaml").write_text(BRANCH.replace("count: 3", "count: 5") + log)
-    assert written_last(tmp_path / "copy.yaml") == BRANCH
+    assert read_last_fitted_map(tmp_path / "copy.yaml") == BRANCH
     (tmp_path / "branch-fitted.yaml").write_text(re.sub(r"\.1 min", ".7 min", LATER))
-    assert written_last(tmp_path / "copy.yaml") is None
+    assert read_last_fitted_map(tmp_path / "copy.yaml") is None
 
 
 def test_fit_says_what_it_kept_and_where_the_map_before_is(tmp_path):
@@ -325,9 +325,9 @@ def test_a_map_that_was_saved_meanwhile_stays(tmp_path, monkeypatch):
 
     def while_somebody_saves(*texts, **of_bank):
         path.write_text(saved)
-        return renewed_map(*texts, **of_bank)
+        return merge_map(*texts, **of_bank)
 
-    monkeypatch.setattr(branch_from_log, "renewed_map", while_somebody_saves)
+    monkeypatch.setattr(branch_from_log, "merge_map", while_somebody_saves)
     with pytest.raises(InputError, match="somebody has just saved this map"):
         maps_from_log(tmp_path / "log.csv", path)
     assert path.read_text() == saved

@@ -10,14 +10,17 @@ import numpy as np
 import pytest
 
 from journeysim.calibration.estimation.presence import Presence
-from journeysim.calibration.maps.merge_edits import renewed_map
-from journeysim.calibration.maps.usual_rosters import as_shifts, usual_rosters
+from journeysim.calibration.maps.merge_edits import merge_map
+from journeysim.calibration.maps.usual_rosters import build_typical_rosters, infer_shifts
 
 NINE_TO_FIVE = 16
 
 
 def told(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, int]]]:
-    return [(shift.people, shift.span, shift.length, shift.away) for shift in as_shifts(np.array(counts))]
+    return [
+        (shift.people, shift.span, shift.break_length, shift.break_window)
+        for shift in infer_shifts(np.array(counts))
+    ]
 
 
 @pytest.mark.parametrize(
@@ -45,7 +48,7 @@ def test_who_is_missing_on_single_dates_is_absent():
     people = np.full((1, len(dates), 96), 4.0)
     people[0, 3:6] = 3
     presence = Presence(("Cash",), dates, 9 * 3600, people)
-    rosters = usual_rosters(presence, {"Cash": ["line"]}, dict.fromkeys(range(5), (540, 1020)))
+    rosters = build_typical_rosters(presence, {"Cash": ["line"]}, dict.fromkeys(range(5), (540, 1020)))
     assert rosters["Cash"] == {
         "shifts": "\n  full day: {people: 4, on: mon-fri}",
         "absent": "\n  2027-03-04..2027-03-08: 1",
@@ -70,11 +73,11 @@ NEW = WRITTEN.format(roster=SHIFTS.format("    "), usual=SHIFTS.format("      ")
 
 
 def test_nobody_is_counted_twice_where_people_typed_a_roster_of_another_form():
-    assert renewed_map(OLD, OLD, NEW).text == NEW
-    again = renewed_map(OLD, OLD.replace("count: {09:00: 4, 12:00: 3}", "count: 5"), NEW)
+    assert merge_map(OLD, OLD, NEW).text == NEW
+    again = merge_map(OLD, OLD.replace("count: {09:00: 4, 12:00: 3}", "count: 5"), NEW)
     assert again.text == NEW.replace(SHIFTS.format("    "), "count: 5")
     assert again.kept == ["staff.Cash.count"]
     own = "early: {people: 2, on: mon-fri, hours: 09:00-13:00}"
     typed = NEW.replace("full day: {people: 4, on: mon-fri, break: 30 min, between: 12:00-14:00}", own, 1)
     other = NEW.replace("full day", "long day")
-    assert renewed_map(NEW, typed, other).text == typed.replace("full day", "long day")
+    assert merge_map(NEW, typed, other).text == typed.replace("full day", "long day")

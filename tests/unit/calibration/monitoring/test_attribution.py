@@ -9,11 +9,11 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import tickets
 
-from journeysim.calibration import Diagnosis, Kind, Month
-from journeysim.calibration.monitoring.attribution import diagnosed
-from journeysim.calibration.monitoring.month_causes import in_minutes
+from journeysim.calibration import CauseKind, Diagnosis, ReviewMonth
+from journeysim.calibration.monitoring.attribution import diagnose_month
+from journeysim.calibration.monitoring.month_causes import to_minute_columns
 
-APRIL = Month(date(2027, 4, 1), date(2027, 4, 30))
+APRIL = ReviewMonth(date(2027, 4, 1), date(2027, 4, 30))
 SINCE, OVER = date(2027, 4, 8), date(2027, 4, 21)
 LATER = pl.col("date") >= SINCE
 
@@ -22,7 +22,7 @@ LATER = pl.col("date") >= SINCE
 def a_branch(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
     """Tickets in minutes, by default of March and April."""
     log = tickets(days, per_hour, ((9, people),), seed=seed)
-    return in_minutes(log.with_columns(called=pl.coalesce("started", "left")))
+    return to_minute_columns(log.with_columns(called=pl.coalesce("started", "left")))
 
 
 def changed(other: pl.DataFrame, until: date = date.max) -> pl.DataFrame:
@@ -38,8 +38,8 @@ def lost_a_day(other: pl.DataFrame) -> float:
     return (shares[0] - shares[1]) * other.height / other["date"].n_unique()
 
 
-def diagnosis(log: pl.DataFrame, month: Month = APRIL, since: date = date.min) -> Diagnosis:
-    told = diagnosed(log, month, since=since)
+def diagnosis(log: pl.DataFrame, month: ReviewMonth = APRIL, since: date = date.min) -> Diagnosis:
+    told = diagnose_month(log, month, since=since)
     assert told is not None
     return told
 
@@ -47,67 +47,67 @@ def diagnosis(log: pl.DataFrame, month: Month = APRIL, since: date = date.min) -
 @pytest.mark.parametrize(
     ("other", "kind", "size"),
     [
-        (a_branch(people=2), Kind.PEOPLE, (-1, -1)),
-        (a_branch(per_hour=34), Kind.CUSTOMERS, (0.25, 0.6)),
+        (a_branch(people=2), CauseKind.PEOPLE, (-1, -1)),
+        (a_branch(per_hour=34), CauseKind.CUSTOMERS, (0.25, 0.6)),
     ],
 )
 def test_the_cause_is_named_with_its_price(other, kind, size):
     told = diagnosis(changed(other))
-    cost = told.main_cost()
+    cost = told.find_main_impact()
     assert cost is not None
     assert cost.cause.kind is kind
     assert abs((cost.cause.since - SINCE).days) <= 4
     assert size[0] <= cost.cause.size <= size[1]
     truth = lost_a_day(other)
     assert truth > 10
-    assert cost.a_day == pytest.approx(truth, abs=max(2.5 * cost.error, 8))
-    assert told.lasting_since == [cost.cause.since]
+    assert cost.lost_per_day == pytest.approx(truth, abs=max(2.5 * cost.error, 8))
+    assert told.ongoing_cause_dates == [cost.cause.since]
 
 
 def test_one_more_person_undoes_a_loss():
     told = diagnosis(changed(a_branch(people=2)))
-    cost = told.main_cost()
+    cost = told.find_main_impact()
     assert cost is not None
-    assert told.one_more == pytest.approx(cost.a_day, rel=0.2)
-    assert len(cost.cause.who) == 1
+    assert told.extra_server_gain == pytest.approx(cost.lost_per_day, rel=0.2)
+    assert len(cost.cause.servers) == 1
 
 
 def test_leave_is_told_and_changes_no_map():
     told = diagnosis(changed(a_branch(people=2), until=OVER))
-    cost = told.main_cost()
+    cost = told.find_main_impact()
     assert cost is not None
-    assert (cost.cause.kind, cost.is_over) == (Kind.PEOPLE, True)
-    assert not told.lasting_since
+    assert (cost.cause.kind, cost.is_over) == (CauseKind.PEOPLE, True)
+    assert not told.ongoing_cause_dates
 
 
 def test_a_quiet_month_names_nobody():
     for seed in range(2, 8):
         told = diagnosis(a_branch(seed=seed))
-        assert (told.main_cost(), told.main_cost(-1)) == (None, None), seed
+        assert (told.find_main_impact(), told.find_main_impact(-1)) == (None, None), seed
 
 
 def test_who_got_better_is_known_by_the_same_thresholds():
     told = diagnosis(changed(a_branch(people=4)))
-    gain = told.main_cost(-1)
-    assert told.main_cost() is None
+    gain = told.find_main_impact(-1)
+    assert told.find_main_impact() is None
     assert gain is not None
-    assert gain.cause.kind is Kind.PEOPLE
+    assert gain.cause.kind is CauseKind.PEOPLE
     assert gain.cause.size == 1
 
 
 def test_a_change_that_was_told_is_how_the_branch_is_now():
-    may, middle = Month(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
+    may, middle = ReviewMonth(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
     log = pl.concat([a_branch(days=65).filter(middle), a_branch(people=2, days=65).filter(~middle)])
-    told = diagnosis(log, may).main_cost()
+    told = diagnosis(log, may).find_main_impact()
     assert told is not None
     assert told.cause.since == date(2027, 4, 15)
-    assert diagnosis(log, may, since=told.cause.since).main_cost() is None
+    assert diagnosis(log, may, since=told.cause.since).find_main_impact() is None
 
 
 def test_in_time_is_what_the_bank_says():
-    strict = Month(APRIL.first, APRIL.last, target_min=3)
+    strict = ReviewMonth(APRIL.first, APRIL.last, target_min=3)
     log = changed(a_branch(people=2))
-    shares = [diagnosis(log, month).in_time.share for month in (strict, APRIL)]
+    shares = [diagnosis(log, month).service_level.share for month in (strict, APRIL)]
     assert shares[0] < shares[1] - 0.1
 
 
@@ -116,10 +116,10 @@ def test_a_new_colleague_is_held_to_whom_he_replaces():
         service=pl.when(pl.col("server") == "desk 0").then(1.6 * pl.col("service")).otherwise("service")
     )
     told = diagnosis(changed(slow.with_columns(pl.col("server").replace({"desk 0": "new"}))))
-    (cause,) = [cost.cause for cost in told.costs]
-    assert (cause.kind, cause.who, cause.is_new) == (Kind.PACE, ("new",), True)
+    (cause,) = [cost.cause for cost in told.impacts]
+    assert (cause.kind, cause.servers, cause.is_new) == (CauseKind.PACE, ("new",), True)
     assert 0.4 < cause.size < 0.8
 
 
 def test_too_few_days_are_compared_with_nothing():
-    assert diagnosed(a_branch().filter(pl.col("date") >= APRIL.first), APRIL) is None
+    assert diagnose_month(a_branch().filter(pl.col("date") >= APRIL.first), APRIL) is None

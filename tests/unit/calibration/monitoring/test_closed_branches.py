@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 import numpy as np
 
-from journeysim.calibration.monitoring.other_branches import heirs
+from journeysim.calibration.monitoring.other_branches import detect_migrations
 
 CLOSED = date(2027, 4, 1)
 
@@ -24,17 +24,17 @@ def a_bank(to_others, seed=1):
 
 
 def test_the_neighbour_of_a_closed_branch_is_told():
-    (heir,) = heirs(a_bank(to_others=0.7))
-    assert (heir.branch, heir.closed) == ("Gràcia", "Sants")
+    (heir,) = detect_migrations(a_bank(to_others=0.7))
+    assert (heir.branch, heir.closed_branch) == ("Gràcia", "Sants")
     assert heir.since == CLOSED
-    assert 30 < heir.more < 54
+    assert 30 < heir.extra_per_day < 54
 
 
 def test_a_season_makes_no_heirs():
-    assert [heir for seed in range(20) for heir in heirs(a_bank(to_others=0, seed=seed))] == []
+    assert [heir for seed in range(20) for heir in detect_migrations(a_bank(to_others=0, seed=seed))] == []
 
 
 def test_where_none_closed_nobody_inherits():
     came = a_bank(to_others=0.7)
     del came["Sants"]
-    assert [*heirs(came)] == []
+    assert [*detect_migrations(came)] == []

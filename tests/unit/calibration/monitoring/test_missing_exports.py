@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from journeysim.calibration import Missing, missing_exports
+from journeysim.calibration import ExportGap, find_export_gaps
 
 
 def open_days(first: date, last: date) -> dict[date, int]:
@@ -20,36 +20,36 @@ DECEMBER = date(2026, 12, 1), date(2027, 1, 1)
 
 def test_whole_records_raise_no_question():
     holidays = {day: n for day, n in QUARTER.items() if not date(2026, 12, 24) <= day <= date(2027, 1, 3)}
-    assert not missing_exports({"Ashton": QUARTER, "Kelby": holidays})
-    assert not missing_exports({})
+    assert not find_export_gaps({"Ashton": QUARTER, "Kelby": holidays})
+    assert not find_export_gaps({})
 
 
 def test_a_month_that_all_branches_lack_is_asked_about_once():
-    asked = missing_exports({"Ashton": NOVEMBER | JANUARY, "Kelby": NOVEMBER | JANUARY})
-    assert asked == [Missing("", *DECEMBER)]
+    asked = find_export_gaps({"Ashton": NOVEMBER | JANUARY, "Kelby": NOVEMBER | JANUARY})
+    assert asked == [ExportGap("", *DECEMBER)]
 
 
 def test_a_month_that_one_branch_lacks():
-    asked = missing_exports({"Ashton": QUARTER, "Kelby": NOVEMBER | JANUARY, "Lowick": NOVEMBER})
-    assert asked == [Missing("Kelby", *DECEMBER), Missing("Lowick", DECEMBER[0], None)]
+    asked = find_export_gaps({"Ashton": QUARTER, "Kelby": NOVEMBER | JANUARY, "Lowick": NOVEMBER})
+    assert asked == [ExportGap("Kelby", *DECEMBER), ExportGap("Lowick", DECEMBER[0], None)]
 
 
 def test_a_week_is_enough_where_other_branches_have_records():
     half = {day: n for day, n in QUARTER.items() if day < date(2027, 1, 25)}
-    asked = missing_exports({"Ashton": QUARTER, "Burwell": QUARTER, "Kelby": half})
-    assert asked == [Missing("Kelby", date(2027, 1, 25), None)]
-    assert not missing_exports({"Ashton": QUARTER, "Kelby": half})
+    asked = find_export_gaps({"Ashton": QUARTER, "Burwell": QUARTER, "Kelby": half})
+    assert asked == [ExportGap("Kelby", date(2027, 1, 25), None)]
+    assert not find_export_gaps({"Ashton": QUARTER, "Kelby": half})
 
 
 def test_a_branch_that_went_on_under_another_name():
     later = open_days(date(2026, 12, 3), date(2027, 1, 29))
-    asked = missing_exports({"Ashton": QUARTER, "Garton": NOVEMBER, "Garton Station": later})
-    assert asked == [Missing("Garton", DECEMBER[0], None, "Garton Station")]
+    asked = find_export_gaps({"Ashton": QUARTER, "Garton": NOVEMBER, "Garton Station": later})
+    assert asked == [ExportGap("Garton", DECEMBER[0], None, "Garton Station")]
 
 
 def test_what_has_long_been_missing_is_known():
     summer = open_days(date(2027, 6, 1), date(2027, 6, 30))
     later = QUARTER | open_days(date(2027, 2, 1), date(2027, 6, 30))
-    assert not missing_exports({"Ashton": later, "Kelby": NOVEMBER | JANUARY, "Lowick": NOVEMBER})
-    (gap,) = missing_exports({"Ashton": later, "Kelby": JANUARY | summer})
+    assert not find_export_gaps({"Ashton": later, "Kelby": NOVEMBER | JANUARY, "Lowick": NOVEMBER})
+    (gap,) = find_export_gaps({"Ashton": later, "Kelby": JANUARY | summer})
     assert (gap.branch, gap.until) == ("Kelby", date(2027, 5, 31))

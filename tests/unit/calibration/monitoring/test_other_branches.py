@@ -7,8 +7,8 @@ from datetime import date, timedelta
 import numpy as np
 import pytest
 
-from journeysim.calibration.estimation.change_points import Change, Changed
-from journeysim.calibration.monitoring.other_branches import beside_others
+from journeysim.calibration.estimation.change_points import ChangePoint, ChangePointKind
+from journeysim.calibration.monitoring.other_branches import compare_with_peers
 
 DAYS = [day for n in range(88) if (day := date(2026, 11, 2) + timedelta(n)).weekday() < 5]
 JANUARY = date(2027, 1, 4)
@@ -28,40 +28,40 @@ def customers(seed=1, branches=6, **factors):
 
 
 def test_a_branch_that_lost_its_customers_is_told_from_a_busy_month():
-    bank = beside_others(customers(c=0.75), {})
-    assert [*bank.alone] == ["c"]
-    assert abs(bank.alone["c"].since - JANUARY) < timedelta(days=5)
-    assert bank.alone["c"].after / bank.alone["c"].before == pytest.approx(0.75, abs=0.06)
-    assert bank.everywhere is None
+    bank = compare_with_peers(customers(c=0.75), {})
+    assert [*bank.branch_changes] == ["c"]
+    assert abs(bank.branch_changes["c"].since - JANUARY) < timedelta(days=5)
+    assert bank.branch_changes["c"].after / bank.branch_changes["c"].before == pytest.approx(0.75, abs=0.06)
+    assert bank.bank_wide_change is None
 
-    busy = beside_others(customers(**dict.fromkeys("abcdef", 1.25)), {})
-    assert not busy.alone
-    assert busy.everywhere is not None
-    assert busy.everywhere.after / busy.everywhere.before == pytest.approx(1.25, abs=0.05)
+    busy = compare_with_peers(customers(**dict.fromkeys("abcdef", 1.25)), {})
+    assert not busy.branch_changes
+    assert busy.bank_wide_change is not None
+    assert busy.bank_wide_change.after / busy.bank_wide_change.before == pytest.approx(1.25, abs=0.05)
 
 
 def test_a_day_that_was_busy_everywhere_is_told():
-    bank = beside_others(customers(), {})
-    assert [*bank.days] == [PAY_DAY]
-    assert bank.days[PAY_DAY] == pytest.approx(0.5, abs=0.1)
+    bank = compare_with_peers(customers(), {})
+    assert [*bank.unusual_days] == [PAY_DAY]
+    assert bank.unusual_days[PAY_DAY] == pytest.approx(0.5, abs=0.1)
 
 
 def test_nothing_is_told_of_branches_in_which_nothing_changed():
     for seed in range(20):
-        bank = beside_others(customers(seed, branches=3), {})
-        assert (bank.alone, bank.everywhere) == ({}, None)
+        bank = compare_with_peers(customers(seed, branches=3), {})
+        assert (bank.branch_changes, bank.bank_wide_change) == ({}, None)
 
 
 def test_of_two_branches_nobody_can_tell_which_has_changed():
-    assert not beside_others(customers(branches=2, a=0.5), {}).alone
+    assert not compare_with_peers(customers(branches=2, a=0.5), {}).branch_changes
 
 
 def test_in_a_small_bank_the_others_do_not_seem_to_gain_what_one_has_lost():
-    assert [*beside_others(customers(branches=3, a=0.5), {}).alone] == ["a"]
+    assert [*compare_with_peers(customers(branches=3, a=0.5), {}).branch_changes] == ["a"]
 
 
 def test_other_hours_say_why_fewer_come():
-    earlier = Change(Changed.CLOSING, JANUARY, 1020, 900)
-    assert not beside_others(customers(c=0.75), {"c": [earlier]}).alone
-    people = Change(Changed.PEOPLE, JANUARY, 2, 3)
-    assert [*beside_others(customers(c=0.75), {"c": [people]}).alone] == ["c"]
+    earlier = ChangePoint(ChangePointKind.CLOSING, JANUARY, 1020, 900)
+    assert not compare_with_peers(customers(c=0.75), {"c": [earlier]}).branch_changes
+    people = ChangePoint(ChangePointKind.PEOPLE, JANUARY, 2, 3)
+    assert [*compare_with_peers(customers(c=0.75), {"c": [people]}).branch_changes] == ["c"]

@@ -10,7 +10,7 @@ import pytest
 from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import fit_branch, write_map
-from journeysim.calibration.monitoring.realised_effects import _Days, effect_of_change
+from journeysim.calibration.monitoring.realised_effects import _ReplayPeriod, estimate_realised_effect
 from journeysim.journey import load_journey
 
 TARGET_MIN = 5.0
@@ -47,7 +47,7 @@ def test_the_effect_of_one_more_person_is_that_of_the_long_run(maps, count):
     truth = served_in_time(tickets(100, 25, ((9, 3),), seed=3)) - served_in_time(
         tickets(100, 25, ((9, 2),), seed=3)
     )
-    effect = effect_of_change(now, before, {"staff.people.count": count}, TARGET_MIN)
+    effect = estimate_realised_effect(now, before, {"staff.people.count": count}, TARGET_MIN)
     assert truth > 0.15
     assert effect.low - 0.03 < truth < effect.high + 0.03
     assert effect.recorded == pytest.approx(
@@ -59,14 +59,14 @@ def test_what_changed_nothing_has_no_effect(maps):
     before, _ = maps
     dates = before.arrivals.recorded.dates if before.arrivals.recorded else ()
     busy = dict.fromkeys(dates, 200) | {date(2027, 3, 22) + timedelta(day): 200 for day in range(21)}
-    effect = effect_of_change(before, before, {"hours": {"mon-fri": "09:00-17:00"}}, TARGET_MIN, busy)
+    effect = estimate_realised_effect(before, before, {"hours": {"mon-fri": "09:00-17:00"}}, TARGET_MIN, busy)
     assert effect.low < 0 < effect.high
 
 
 def test_a_short_day_holds_no_customers_of_a_whole_one(maps):
-    days = _Days.of(maps[0], TARGET_MIN)
+    days = _ReplayPeriod.from_journey(maps[0], TARGET_MIN)
     eve = days.customers["date"].max()
     until_noon = days.customers.filter((pl.col("date") != eve) | (pl.col("minute") < 12 * 60))
-    whole = replace(days, customers=until_noon).whole
+    whole = replace(days, customers=until_noon).full_days
     assert {*until_noon["date"]} - {*whole.customers["date"]} == {eve}
-    assert days.whole.count == days.count
+    assert days.full_days.day_count == days.day_count

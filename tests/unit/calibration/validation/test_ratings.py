@@ -10,7 +10,7 @@ import pytest
 from journeysim.answer import essentials, run
 from journeysim.branch import list_open_days
 from journeysim.calibration import maps_from_log
-from journeysim.calibration.validation.ratings import satisfying
+from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.experience import SATISFIED_THRESHOLD, score_replication
 from journeysim.journey import build_journey, parse_document
 from journeysim.market import default_behaviour
@@ -43,7 +43,9 @@ touchpoints: {counter: {stage: Serve, queue: line, service: {exponential: {mean:
     ],
 )
 def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
-    is_satisfied = satisfying(pl.Series("rating", [text for text, n in ratings.items() for _ in range(n)]))
+    is_satisfied = classify_ratings(
+        pl.Series("rating", [text for text, n in ratings.items() for _ in range(n)])
+    )
     assert {text for text, one in is_satisfied.items() if one} == satisfied
     assert {text for text, one in is_satisfied.items() if not one} == others
 

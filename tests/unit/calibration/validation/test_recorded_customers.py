@@ -11,7 +11,11 @@ from tests.support.records.known_branch import tickets
 
 from journeysim.branch import list_open_days, simulate_replication
 from journeysim.calibration import fit_branch, write_map
-from journeysim.calibration.validation.backtest import Counters, known_tickets, recorded_arrivals
+from journeysim.calibration.validation.backtest import (
+    CounterSetup,
+    build_recorded_arrivals,
+    match_tickets_to_map,
+)
 from journeysim.errors import InputError
 from journeysim.journey import Journey, build_journey, read_document, use_recorded_days
 
@@ -96,11 +100,11 @@ def test_an_option_changes_each_length_as_it_says(days):
 
 def test_a_back_test_needs_a_map_in_which_people_serve(days):
     with pytest.raises(InputError, match="somebody who serves a queue is required"):
-        Counters.of(days.patched({"staff.people.kind": "machine"}))
+        CounterSetup.from_journey(days.patched({"staff.people.kind": "machine"}))
 
 
 def test_a_back_test_draws_all_lengths(log, days):
     """Days that repeat themselves would tell nothing of the map."""
-    known, _ = known_tickets(days, log, Counters.of(days))
+    known, _ = match_tickets_to_map(days, log, CounterSetup.from_journey(days))
     dates = tuple(known["date"].unique().sort().to_list())
-    assert not recorded_arrivals(days, known, dates).service
+    assert not build_recorded_arrivals(days, known, dates).service
