@@ -42,10 +42,10 @@ MARKS = {"_", "gettext", "ngettext", "plural", "marked", "filled"}
 OTHERS = [language for language in LANGUAGES if language != "en"]
 
 MAKE_ERRORS = {
-    "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFault", "refuse", "Slip",
+    "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
     "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLost", "refused",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
-    "_warn", "_warning", "_PathError", "note", "leave_out", "change", "row_problems", "_refuse_rows",
+    "_warn", "_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
     "_mark_as_reneged", "_slip_on", "Conflict",
 }  # fmt: skip
 """Functions whose texts need no mark, as they are translated with the error."""
@@ -203,7 +203,7 @@ def test_errors_are_filled_in_so_that_they_can_be_said_in_any_language():
 
 def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
     """Any other value stays as it is in every language, as people wrote it."""
-    place = {"Problem": 5, "DataFault": 2, "at": 2}
+    place = {"Problem": 5, "DataFileError": 2, "at": 2}
     plain = [
         f"{path.relative_to(SOURCE)}: {text}"
         for path in SOURCE.rglob("*.py")

@@ -13,7 +13,7 @@ import journeysim
 from journeysim.answer import recommendation
 from journeysim.journey import read_document
 from journeysim.market import NetworkForm, read_network
-from journeysim.tables import guarded, unguarded
+from journeysim.tables import escape_formulas, unescape_formulas
 
 EXITS = [
     {"to": "leave", "outcome": "declined", "probability": 0.3},
@@ -63,9 +63,9 @@ def test_event_logs_have_the_ids_of_a_users_network(tmp_path):
 
 def test_guarded_texts_can_be_restored():
     texts = pl.Series("text", ["=1+1", "'=1", "plain"])
-    safe = pl.select(guarded(pl.lit(texts))).to_series()
+    safe = pl.select(escape_formulas(pl.lit(texts))).to_series()
     assert safe.to_list() == ["'=1+1", "''=1", "plain"]
-    assert pl.select(unguarded(pl.lit(safe))).to_series().equals(texts)
+    assert pl.select(unescape_formulas(pl.lit(safe))).to_series().equals(texts)
 
 
 def test_read_ties_places_a_network_in_a_market_that_is_large_enough(tmp_path):

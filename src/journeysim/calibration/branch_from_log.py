@@ -66,7 +66,7 @@ from journeysim.journey import (
 )
 from journeysim.language import Language, filled, in_a_row, marked, said_in, speaking
 from journeysim.scenario import to_yaml
-from journeysim.tables import DateOrder, Finding, unguard_table, write_csv
+from journeysim.tables import DateOrder, QualityFinding, unescape_table, write_csv
 
 
 @dataclass(frozen=True)
@@ -100,14 +100,14 @@ class FittedMaps:
         return compare_ratings(self.journey, apply_map_names(self.fit.steps, names))
 
     @property
-    def quality(self) -> tuple[Finding, ...]:
+    def quality(self) -> tuple[QualityFinding, ...]:
         """Every rule that changed or left out rows: those of cleaning, then those of the fit."""
         fit, reachable = self.fit, find_reachable(self.fit)
         if not (unreachable := [name for name in fit.places if name not in reachable]):
             return self.log.quality
         rows = int(fit.steps["place"].is_in(unreachable).sum())
         rule = marked("an activity that no route in the map leads to")
-        return (*self.log.quality, Finding(rule, rows, marked("left out"), in_a_row(unreachable)))
+        return (*self.log.quality, QualityFinding(rule, rows, marked("left out"), in_a_row(unreachable)))
 
     @property
     def usual_day(self) -> Path:
@@ -340,7 +340,7 @@ def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
     """Call the needs and segments of recorded customers as the map does, and leave out all others."""
     map_data = read_document(path).data
     file = path.parent / get_nested(map_data, ("recorded", "arrivals", "from_log", "file"))
-    rows = unguard_table(pl.read_csv(file, infer_schema=False))
+    rows = unescape_table(pl.read_csv(file, infer_schema=False))
     rows = apply_map_names(rows, merge.names).filter(
         pl.col(column).is_in([*map_data.get(f"{column}s", ())]) for column in ("need", "segment")
     )

@@ -53,7 +53,7 @@ MEANINGS = (
         for unit in ("min", "s", "ms")
     ),
 )  # fmt: skip
-"""What a column of a log of tickets or calls can be named as; see `journeysim.tables.TICKET_MEANINGS`."""
+"""What a column of a log of tickets or calls can be named as; see `journeysim.tables.TICKET_ROLES`."""
 
 
 LogFiles = Annotated[
@@ -321,11 +321,13 @@ class RecordOptions:
         InputError
             With the command that settles it, where nobody can be asked.
         """
-        from journeysim.tables import keep_answer, order_named
+        from journeysim.tables import parse_date_order, save_column_answers
 
         try:
             return read(
-                columns=columns_named(self.column), date_order=order_named(self.date_order), place=self.place
+                columns=columns_named(self.column),
+                date_order=parse_date_order(self.date_order),
+                place=self.place,
             )
         except OpenQuestion as question:
             if not can_ask():
@@ -334,7 +336,7 @@ class RecordOptions:
         result = self.with_options(answer).read(read)
         if folder is not None:
             with contextlib.suppress(OSError):  # the records may lie where nobody can write
-                keep_answer(folder, columns_named(answer[1::2]))
+                save_column_answers(folder, columns_named(answer[1::2]))
         return result
 
     def with_options(self, options: Sequence[str]) -> RecordOptions:
@@ -379,13 +381,14 @@ def _chosen_answer(question: OpenQuestion) -> Sequence[str]:
 
 def columns_named(settings: Sequence[str]) -> dict[str, str]:
     """Read names of columns by their meaning, such as ``need=type``."""
-    from journeysim.tables import known_names
+    from journeysim.tables import get_known_names
 
     columns = {}
     for text in settings:
         meaning, _, name = text.partition("=")
         if (
-            meaning not in {*MEANINGS, "case_outcome", *known_names("steps"), *known_names("displays")}
+            meaning
+            not in {*MEANINGS, "case_outcome", *get_known_names("steps"), *get_known_names("displays")}
             or not name
         ):
             problem, hint = "a meaning and a column are required", "need=type; " + ", ".join(MEANINGS)

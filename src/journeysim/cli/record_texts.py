@@ -28,7 +28,7 @@ from journeysim.cli.text_tables import Table, shortened, wrapped
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
 from journeysim.language import _, and_listed, filled, in_a_row, marked, one_text, says, translated
 from journeysim.statistics import Estimate
-from journeysim.tables import IN_TURN, IN_UTC, ONE_BY_ONE, Finding
+from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
 from journeysim.units import FloatArray
 
 _MATTERS = 0.1
@@ -75,7 +75,7 @@ def _renewal(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
     yield filled("the map before: {}", before)
 
 
-def quality_lines(quality: Sequence[Finding]) -> list[str]:
+def quality_lines(quality: Sequence[QualityFinding]) -> list[str]:
     """Faults in the rows of a log: how many rows, which fault, what was done, and an example."""
     if not quality:
         return []
@@ -251,12 +251,12 @@ def _assumed(maps: FittedMaps) -> Iterator[str]:
     def is_read_as(sentence: str) -> bool:
         return any(says(line, sentence) for line in maps.log.reading)
 
-    if is_read_as(IN_UTC):
+    if is_read_as(UTC_NOTE):
         yield filled(
             "the branch keeps UTC time, as its records do: if not, name its zone, as in --zone Europe/Berlin"
         )
     yield filled("customers who are inside at closing time are served")
-    if is_read_as(ONE_BY_ONE) or is_read_as(IN_TURN):
+    if is_read_as(START_FROM_SERVER_NOTE) or is_read_as(START_FROM_FIFO_NOTE):
         yield filled(
             "people are served in the order in which they come: the records do not say when anybody "
             "was called"

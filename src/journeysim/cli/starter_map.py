@@ -43,7 +43,14 @@ from journeysim.language import (
     translated,
 )
 from journeysim.scenario import to_yaml
-from journeysim.tables import DataFault, NoCounts, Sheet, find_grid, read_sheets, usual_span
+from journeysim.tables import (
+    DataFileError,
+    NoCountsError,
+    Sheet,
+    find_count_grid,
+    find_typical_span,
+    read_sheets,
+)
 from journeysim.units import show_end, show_time
 
 _MAP = marked("""\
@@ -450,17 +457,17 @@ def _sheets(table: Path) -> Mapping[str, Sheet]:
         return read_sheets(table)
     except OSError as error:
         raise InputError.at(str(table), system_reason(error)) from None
-    except DataFault as fault:
+    except DataFileError as fault:
         raise InputError.at(str(table), *fault.parts) from None
 
 
 def _branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Branch:
     """Take hours and customers from a table of counts, and ask for the people."""
     try:
-        grid = group_by_working_day(find_grid(sheets, 0))
-    except DataFault as fault:
+        grid = group_by_working_day(find_count_grid(sheets, 0))
+    except DataFileError as fault:
         problem, value, hint = fault.parts
-        if isinstance(fault, NoCounts):
+        if isinstance(fault, NoCountsError):
             log = filled("if the file is a log of single tickets, use {}", to_copy("fit", table))
             hint = one_text([filled(hint), log])
         raise InputError.at(str(table), problem, value, hint) from None
@@ -468,7 +475,7 @@ def _branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Branch:
     by_weekday: dict[int, list[Mapping[int, float]]] = {}
     for day, counts in grid.counts.items():
         by_weekday.setdefault(day.weekday(), []).append(counts)
-    usual = {weekday: usual_span(days, grid.slot_min) for weekday, days in by_weekday.items()}
+    usual = {weekday: find_typical_span(days, grid.slot_min) for weekday, days in by_weekday.items()}
     spans = {weekday: span for weekday, span in usual.items() if span is not None}
     if not spans:
         raise InputError.at(str(table), "counts above 0 are required")

@@ -9,11 +9,11 @@ from statistics import fmean
 
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, plural
-from journeysim.tables import Grid
+from journeysim.tables import CountGrid
 from journeysim.units import WEEKDAYS, show_time
 
 
-def estimate_arrivals_yaml(table: Grid, journey: Journey) -> str:
+def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
     """The section ``arrivals`` of a map, measured from what was counted while it is open, as text to paste.
 
     Rates are means over the usual days of each weekday: those that no name of the map, nor ``after`` one,
@@ -67,7 +67,7 @@ def estimate_arrivals_yaml(table: Grid, journey: Journey) -> str:
     return "\n".join(lines)
 
 
-def _restrict_to_open_hours(journey: Journey, grid: Grid) -> Grid:
+def _restrict_to_open_hours(journey: Journey, grid: CountGrid) -> CountGrid:
     """The counts of times at which the doors are open."""
     counts = {
         day: {
@@ -81,7 +81,7 @@ def _restrict_to_open_hours(journey: Journey, grid: Grid) -> Grid:
     return replace(grid, counts=counts)
 
 
-def _compute_mean_counts(grid: Grid, days: Iterable[date]) -> dict[int, dict[int, float]]:
+def _compute_mean_counts(grid: CountGrid, days: Iterable[date]) -> dict[int, dict[int, float]]:
     """Mean counts over some days, by weekday, then minute."""
     samples: dict[int, dict[int, list[float]]] = {}
     for day in days:

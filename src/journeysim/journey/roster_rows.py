@@ -9,7 +9,7 @@ from journeysim.errors import nearest
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import filled, in_a_row
-from journeysim.tables import DataFault, groups_of_team, plain_name
+from journeysim.tables import DataFileError, match_team_groups, normalise_name
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
         for name in roster.team:
             if not _match_teams([name], teams):
                 hint = nearest(name, filter(None, teams)) or "add a column headed Team to the roster"
-                raise DataFault("team", "the roster has no such team", name, hint)
+                raise DataFileError("team", "the roster has no such team", name, hint)
         return TeamAssignment(own, frozenset(teams) - own)
     named = [team for team in teams if team]
     if len(named) < 2:
@@ -59,7 +59,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     group_name, readers = find_groups_sharing_roster(journey, roster)
     groups_by_team = {
         team: [group for group, other in readers.items() if _match_teams(other.team or (), [team])]
-        or groups_of_team(team, journey.staff)
+        or match_team_groups(team, journey.staff)
         for team in named
     }
     own = frozenset(team for team in named if group_name in groups_by_team[team])
@@ -101,9 +101,9 @@ def select_group_columns(journey: Journey, roster: RosterFile, headings: Sequenc
         own = assign_teams(journey, roster, headings).own
         return [heading for heading in headings if heading in own]
     group_name, _ = find_groups_sharing_roster(journey, roster)
-    return [heading for heading in headings if group_name in groups_of_team(heading, journey.staff)]
+    return [heading for heading in headings if group_name in match_team_groups(heading, journey.staff)]
 
 
 def _match_teams(names: Sequence[str], teams: Sequence[str]) -> frozenset[str]:
-    wanted = {*map(plain_name, names)}
-    return frozenset(team for team in teams if plain_name(team) in wanted)
+    wanted = {*map(normalise_name, names)}
+    return frozenset(team for team in teams if normalise_name(team) in wanted)

@@ -38,7 +38,7 @@ from journeysim.files import make_folder, write_whole
 from journeysim.language import filled
 from journeysim.report.caller_axes import AxesLike, current_target, drawing_on, read_target
 from journeysim.report.run_inputs import select_table
-from journeysim.tables import as_polars
+from journeysim.tables import to_polars
 from journeysim.units import FloatArray
 
 # Okabe & Ito (2008), Color universal design; each has a dash and a marker of its own, for print without
@@ -379,7 +379,7 @@ def required(source: Run | pl.DataFrame, what: str, columns: Sequence[str]) -> p
     missing = [name for name in columns if name not in table.columns]
     if missing:
         raise ValueError(f"{what}: columns {', '.join(columns)} are required, {', '.join(missing)} not found")
-    return as_polars(table)
+    return to_polars(table)
 
 
 def one_branch(steps: pl.DataFrame) -> None:

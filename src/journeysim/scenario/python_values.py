@@ -12,7 +12,7 @@ from journeysim.errors import InputError, show
 from journeysim.journey import MAX_COUNT, Document, FilePosition, Journey, Patch, to_plain_data
 from journeysim.language import filled
 from journeysim.market import attach_networks
-from journeysim.tables import tidied
+from journeysim.tables import normalise_text
 
 Changes = Mapping[str, Any] | Iterable[str]
 """Changes for all options: new values by path, or texts ``PATH=VALUE`` as for ``--set``."""
@@ -29,7 +29,7 @@ def as_written(value: Any) -> Any:
     with suppress(ValueError):
         return to_plain_data(value)
     if isinstance(value, Mapping):
-        return {tidied(str(key)): as_written(inner) for key, inner in value.items()}
+        return {normalise_text(str(key)): as_written(inner) for key, inner in value.items()}
     if isinstance(value, Path):
         return str(value)
     is_collection = isinstance(value, Sequence | set | frozenset | Iterator | MappingView)

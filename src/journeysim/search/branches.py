@@ -30,7 +30,7 @@ from journeysim.running import Execution, pool_for
 from journeysim.scenario import VARIANTS_IGNORED, Scenario, scenario_of
 from journeysim.search.budget import refused_baseline, refused_sum
 from journeysim.statistics import Estimate
-from journeysim.tables import CLOSED_AFTER, branch_key
+from journeysim.tables import CLOSURE_THRESHOLD, make_branch_key
 
 _REPLICATIONS = 5
 """Of each branch: its interval comes from how the days differ."""
@@ -314,16 +314,16 @@ def asked_of_branches(question: Path) -> AskedOfAll:
         hint = "journeysim fit makes them from a folder of records"
         raise InputError.at(str(question), "maps of branches beside the question are required", "", hint)
     names = {path: str(of_map.get("journey", path.stem)) for path, of_map in maps.items()}
-    known = {branch_key(name) for path, of_map in names.items() for name in (path.stem, of_map)}
+    known = {make_branch_key(name) for path, of_map in names.items() for name in (path.stem, of_map)}
     options = _options(document.data)
     named = {option: {name for name, _ in _paths(changes) if name} for option, changes in options.items()}
     for name in set().union(*named.values()):
-        if branch_key(name) not in known:
+        if make_branch_key(name) not in known:
             problem = "no branch beside the question has this name"
             raise InputError.at(str(question), problem, name, nearest(name, names.values()))
     asked = [_asked_of(document, path, name) for path, name in names.items()]
     ends = {name: end for path, name in names.items() if (end := _last_day(path, maps[path]))}
-    closed = {name: end for name, end in ends.items() if max(ends.values()) - end > CLOSED_AFTER}
+    closed = {name: end for name, end in ends.items() if max(ends.values()) - end > CLOSURE_THRESHOLD}
     asked = [replace(one, closed_after=closed.get(one.branch)) for one in asked]
     # Where no option changes anything, there is nothing to simulate.
     changed = [one for one in asked if len(_options(one.document.data)) > 1]
@@ -392,21 +392,21 @@ def _split(path: Any) -> tuple[str, Any]:
 
 def _asked_of(document: Document, path: Path, branch: str) -> Asked:
     """A question about all branches as one about the branch with this map."""
-    here = {branch_key(branch), branch_key(path.stem)}
+    here = {make_branch_key(branch), make_branch_key(path.stem)}
 
     def own(changes: Any) -> Any:
         """What holds in this branch, with the paths that its map has."""
         if isinstance(changes, dict):
             pairs = zip(map(_split, changes), changes.values(), strict=True)
-            return {path: value for (name, path), value in pairs if not name or branch_key(name) in here}
-        return [path for name, path in map(_split, changes) if not name or branch_key(name) in here]
+            return {path: value for (name, path), value in pairs if not name or make_branch_key(name) in here}
+        return [path for name, path in map(_split, changes) if not name or make_branch_key(name) in here]
 
     data, is_named = {**document.data, "journey": path.name}, False
     for name, option in _options(document.data).items():
         paths = [*_paths(option)]
         if not paths:
             continue
-        in_branch = [named for named, _ in paths if not named or branch_key(named) in here]
+        in_branch = [named for named, _ in paths if not named or make_branch_key(named) in here]
         is_named |= any(in_branch)
         options = {key: value for key, value in data["options"].items() if in_branch or key != name}
         if in_branch:

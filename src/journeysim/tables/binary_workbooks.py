@@ -31,7 +31,7 @@ def measure_xls(content: bytes) -> Iterator[tuple[int, int]]:
     """Yield the rows and columns of the rectangle around the filled cells of each sheet of an .xls file."""
     rows, columns, at = set[int](), set[int](), 0
     with suppress(struct.error, IndexError):
-        stream = _workbook_stream(content)
+        stream = _extract_workbook_stream(content)
         while at < len(stream):
             kind, size = _TWO_SHORTS.unpack_from(stream, at)
             if kind in _XLS_FILLED:
@@ -41,25 +41,25 @@ def measure_xls(content: bytes) -> Iterator[tuple[int, int]]:
                 if kind == _XLS_RUN_OF_NUMBERS:
                     columns.add(column + (size - 6) // 6 - 1)
             elif kind == _XLS_END:
-                yield _extent(rows), _extent(columns)
+                yield _measure_extent(rows), _measure_extent(columns)
                 rows, columns = set(), set()
             elif kind == _XLS_PASSWORD:
                 return  # positions are encrypted too
             at += 4 + size
-    yield _extent(rows), _extent(columns)
+    yield _measure_extent(rows), _measure_extent(columns)
 
 
 def measure_xlsb_sheet(part: bytes) -> tuple[int, int]:
     """Return the rows and columns of the rectangle around the filled cells of an unpacked .xlsb sheet."""
     rows, columns, row = set[int](), set[int](), 0
     with suppress(struct.error):
-        for kind, start in _xlsb_records(part):
+        for kind, start in _iter_xlsb_records(part):
             if kind in _XLSB_FILLED:
                 rows.add(row)
                 columns.add(_LONG.unpack_from(part, start)[0])
             elif kind == _XLSB_ROW:
                 (row,) = _LONG.unpack_from(part, start)
-    return _extent(rows), _extent(columns)
+    return _measure_extent(rows), _measure_extent(columns)
 
 
 def list_xlsb_sheets(part: bytes) -> Iterator[tuple[str, str]]:
@@ -69,18 +69,18 @@ def list_xlsb_sheets(part: bytes) -> Iterator[tuple[str, str]]:
         end = at + 4 + 2 * _LONG.unpack_from(part, at)[0]
         return part[at + 4 : end].decode("utf-16-le", "replace"), end
 
-    for kind, start in _xlsb_records(part):
+    for kind, start in _iter_xlsb_records(part):
         if kind == _XLSB_SHEET:
             with suppress(struct.error):
                 relationship, end = read_text(start + 8)
                 yield relationship, read_text(end)[0]
 
 
-def _extent(positions: Collection[int]) -> int:
+def _measure_extent(positions: Collection[int]) -> int:
     return max(positions) - min(positions) + 1 if positions else 0
 
 
-def _xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
+def _iter_xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
     """Yield the type of each record and where its data starts; types and sizes have 7 bits in each byte."""
     at = 0
     with suppress(IndexError):
@@ -99,19 +99,19 @@ def _xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
             at += 1 + size
 
 
-def _workbook_stream(content: bytes) -> bytes:
+def _extract_workbook_stream(content: bytes) -> bytes:
     """Return the stream with the sheets from a compound file; empty if it has none."""
     (shift,) = struct.unpack_from("<H", content, 30)
     directory_at, _, _, small_table_at, _, further_at = struct.unpack_from("<6I", content, 48)
     size = 1 << min(max(shift, 9), 12)
     sectors = memoryview(content)[size:]
     count = -(-len(sectors) // size)
-    table_sectors = _longs(content[76:512])
+    table_sectors = _unpack_uint32s(content[76:512])
     while further_at < count and len(table_sectors) < count:
-        *further, further_at = _longs(bytes(sectors[further_at * size : (further_at + 1) * size]))
+        *further, further_at = _unpack_uint32s(bytes(sectors[further_at * size : (further_at + 1) * size]))
         table_sectors += further or [count]
     needed = table_sectors[: count // (size // 4) + 1]
-    table = _longs(b"".join(sectors[at * size : (at + 1) * size] for at in needed))
+    table = _unpack_uint32s(b"".join(sectors[at * size : (at + 1) * size] for at in needed))
     directory = _join_sectors(sectors, size, table, directory_at)
     for at in range(0, len(directory), _DIRECTORY_ENTRY_BYTES):
         name = directory[at : at + 64].decode("utf-16-le", "replace").partition("\0")[0]
@@ -120,7 +120,7 @@ def _workbook_stream(content: bytes) -> bytes:
             if length >= _SMALL_STREAM_BYTES:
                 return _join_sectors(sectors, size, table, first)[:length]
             small = _join_sectors(sectors, size, table, _LONG.unpack_from(directory, 116)[0])
-            small_table = _longs(_join_sectors(sectors, size, table, small_table_at))
+            small_table = _unpack_uint32s(_join_sectors(sectors, size, table, small_table_at))
             return _join_sectors(memoryview(small), _SMALL_SECTOR_BYTES, small_table, first)[:length]
     return b""
 
@@ -134,5 +134,5 @@ def _join_sectors(sectors: memoryview, size: int, following: list[int], at: int)
     return b"".join(chain.values())
 
 
-def _longs(content: bytes) -> list[int]:
+def _unpack_uint32s(content: bytes) -> list[int]:
     return [*struct.unpack_from(f"<{len(content) // 4}I", content)]

@@ -13,21 +13,26 @@ from typing import Any
 import polars as pl
 
 from journeysim.language import filled, marked
-from journeysim.tables.cleaning import Finding
-from journeysim.tables.column_names import columns_by_meaning, joined_names, own_names_of, plain_name
-from journeysim.tables.date_pieces import with_whole_dates
-from journeysim.tables.faults import DataFault
+from journeysim.tables.cleaning import QualityFinding
+from journeysim.tables.column_names import (
+    load_custom_names,
+    match_columns_by_name,
+    merge_name_documents,
+    normalise_name,
+)
+from journeysim.tables.date_pieces import complete_dates
+from journeysim.tables.faults import DataFileError
 from journeysim.tables.limits import MAX_ROWS
-from journeysim.tables.log_files import Layout, UnusableLog
-from journeysim.tables.rows import DataFile, table_of
-from journeysim.tables.ticket_columns import MOMENTS, TicketColumns
+from journeysim.tables.log_files import LogLayout, UnusableLogError
+from journeysim.tables.rows import DataFile, load_table
+from journeysim.tables.ticket_columns import TIMESTAMP_ROLES, TicketColumnMatcher
 
-CLOSED_AFTER = timedelta(weeks=2)
+CLOSURE_THRESHOLD = timedelta(weeks=2)
 """So long a branch that is open has records if others have."""
 _DATES = re.compile(r"[\W_]*\d+[年月日号]?")
 
 
-_LEAST_FILLED = 0.4
+_MIN_FILLED_SHARE = 0.4
 """Share of the usual number of filled cells below which a row is none of a log but a total or a note."""
 
 
@@ -39,19 +44,19 @@ class BranchRows:
     # of their columns, as a file beside them has them: an analyst's own, and columns of moments that
     # other branches of the same export show
     names: Mapping[str, Any]
-    findings: tuple[Finding, ...] = ()  # columns of very wide exports that were not read
+    findings: tuple[QualityFinding, ...] = ()  # columns of very wide exports that were not read
 
-    def have(self, column: str) -> bool:
+    def has_column(self, column: str) -> bool:
         """Whether one of the tables has a column."""
         return any(column in table.columns for table in self.tables)
 
 
-def rows_by_branch(
+def split_by_branch(
     files: Sequence[DataFile],
-    layouts: Sequence[Layout],
+    layouts: Sequence[LogLayout],
     columns: Mapping[str, str],
     root: Path,
-    former: Mapping[str, str],
+    renamed: Mapping[str, str],
 ) -> dict[str, BranchRows]:
     """Rows of some exports as they are written, by branch, a table for each set of columns.
 
@@ -64,104 +69,122 @@ def rows_by_branch(
     layouts : of the logs that they may be.
     columns : names of columns by what they mean, as somebody gave them.
     root : folder of all exports.
-    former : the name to use, by the name in records, where a branch has got another.
+    renamed : the name to use, by the name in records, where a branch has got another.
 
     Raises
     ------
     UnusableLog
         With all files that cannot be read.
     """
-    of_branch: dict[str, dict[tuple[str, ...], list[pl.DataFrame]]] = {}
-    former = {branch_key(new): old for new, old in former.items()}
+    by_branch: dict[str, dict[tuple[str, ...], list[pl.DataFrame]]] = {}
+    renamed = {make_branch_key(new): old for new, old in renamed.items()}
     spellings: dict[str, list[str]] = {}
-    names_of: dict[str, list[Mapping[str, Any]]] = {}
-    findings: defaultdict[str, list[Finding]] = defaultdict(list)
+    names_by_branch: dict[str, list[Mapping[str, Any]]] = {}
+    findings: defaultdict[str, list[QualityFinding]] = defaultdict(list)
     faults = []
     for file in files:
         try:
-            _, table = table_of(
+            _, table = load_table(
                 file,
-                lambda cells: any(layout.is_head(cells) for layout in layouts),
+                lambda cells: any(layout.is_header(cells) for layout in layouts),
                 MAX_ROWS,
                 required=columns.values(),
             )
-        except DataFault as fault:
+        except DataFileError as fault:
             faults.append((file, fault))
             continue
         # Whose title tells the day must say so now, as the rows leave their sheets and files.
-        cells, _ = with_whole_dates(table.cells, table.titles, file.path)
-        own_names = own_names_of(file.path, root.parent)
+        cells, _ = complete_dates(table.cells, table.titles, file.path)
+        custom_names = load_custom_names(file.path, root.parent)
         given = {key: name for key, name in columns.items() if name in cells.columns}
-        given |= columns_by_meaning(cells.columns, _own_places(own_names), given)
-        place = next(filter(None, (_place_in(cells.columns, layout, given) for layout in layouts)), None)
+        given |= match_columns_by_name(cells.columns, _get_custom_place_names(custom_names), given)
+        place = next(
+            filter(None, (_find_place_column(cells.columns, layout, given) for layout in layouts)), None
+        )
         cells = cells if place is None else cells.drop("sheet", strict=False)
-        names = pl.lit(branch_named_by(file.path, root)) if place is None else pl.col(place)
-        named = cells.with_columns(branch=names.cast(pl.String).str.strip_chars(), is_note=_notes(cells))
-        found = {} if place is None else _moments(cells, given)
+        names = pl.lit(infer_branch_from_path(file.path, root)) if place is None else pl.col(place)
+        named = cells.with_columns(
+            branch=names.cast(pl.String).str.strip_chars(), is_note=_flag_note_rows(cells)
+        )
+        time_columns = {} if place is None else _find_time_columns(cells, given)
         for (branch,), rows in named.group_by("branch", maintain_order=True):
             if branch and not rows["is_note"].all():
-                name = former.get(branch_key(str(branch)), str(branch))
-                key, own = branch_key(name), rows.drop("branch", "is_note")
-                own = own if place is None else own.with_columns(pl.lit(key).alias(place))
-                names_of.setdefault(key, []).extend((own_names, found))
-                findings[key] += _report_skipped(table.skipped, own.height, file)
+                name = renamed.get(make_branch_key(str(branch)), str(branch))
+                key, branch_rows = make_branch_key(name), rows.drop("branch", "is_note")
+                branch_rows = (
+                    branch_rows if place is None else branch_rows.with_columns(pl.lit(key).alias(place))
+                )
+                names_by_branch.setdefault(key, []).extend((custom_names, time_columns))
+                findings[key] += _report_skipped(table.skipped, branch_rows.height, file)
                 spellings.setdefault(key, []).append(name)
-                of_branch.setdefault(key, {}).setdefault(tuple(own.columns), []).append(own)
+                by_branch.setdefault(key, {}).setdefault(tuple(branch_rows.columns), []).append(branch_rows)
     if faults:
-        raise UnusableLog(faults)
+        raise UnusableLogError(faults)
     # Names of files often lack the capitals that those in rows have.
-    spelt_as = {key: max(spelt, key=lambda name: name != name.casefold()) for key, spelt in spellings.items()}
+    display_names = {
+        key: max(variants, key=lambda name: name != name.casefold()) for key, variants in spellings.items()
+    }
     return {
-        spelt_as[key]: BranchRows(
-            [_united(parts) for parts in tables.values()], joined_names(names_of[key]), tuple(findings[key])
+        display_names[key]: BranchRows(
+            [_merge_exports(parts) for parts in tables.values()],
+            merge_name_documents(names_by_branch[key]),
+            tuple(findings[key]),
         )
-        for key, tables in of_branch.items()
+        for key, tables in by_branch.items()
     }
 
 
-def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[Finding]:
+def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[QualityFinding]:
     """Return a finding on the columns of a very wide export that were not read, if there are any."""
     if not columns:
         return []
     rule = filled("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
-    return [Finding(rule, rows, marked("not read; --column reads any of them"), file.shown)]
+    return [QualityFinding(rule, rows, marked("not read; --column reads any of them"), file.shown)]
 
 
-def _own_places(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
+def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
     """An analyst's own names for the column of branches."""
-    own = joined_names([names]).get("tickets", {}).get("place", {})
-    return {"place": [plain_name(name) for text in own.values() for name in text.split(",")]} if own else {}
+    custom = merge_name_documents([names]).get("tickets", {}).get("place", {})
+    return (
+        {"place": [normalise_name(name) for text in custom.values() for name in text.split(",")]}
+        if custom
+        else {}
+    )
 
 
-def _notes(cells: pl.DataFrame) -> pl.Series:
+def _flag_note_rows(cells: pl.DataFrame) -> pl.Series:
     """Rows that fill hardly any cells, as totals and notes below a log do."""
     count = pl.sum_horizontal(pl.all().is_not_null())
-    return cells.select(count < _LEAST_FILLED * count.median()).to_series()
+    return cells.select(count < _MIN_FILLED_SHARE * count.median()).to_series()
 
 
-def _moments(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping[str, Any]:
+def _find_time_columns(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping[str, Any]:
     """Columns of moments in an export of several branches: in a quiet one, hardly any wait tells them."""
-    found = TicketColumns(cells, given).by_meaning
-    return {"tickets": {key: found[key] for key in MOMENTS if key in found and "," not in found[key]}}
+    by_role = TicketColumnMatcher(cells, given).by_role
+    return {
+        "tickets": {
+            key: by_role[key] for key in TIMESTAMP_ROLES if key in by_role and "," not in by_role[key]
+        }
+    }
 
 
-def branch_key(name: str) -> str:
+def make_branch_key(name: str) -> str:
     """A branch's name without capitals and blanks, as its files are called."""
     return re.sub(r"\W+", "-", name.casefold()).strip("-")
 
 
-def branch_named_by(path: Path, root: Path) -> str:
+def infer_branch_from_path(path: Path, root: Path) -> str:
     """Branch of a file that names none in its rows."""
     if path.parent != root:
         return path.relative_to(root).parts[0]
     return " ".join(re.split(r"[\W_]+", _DATES.sub(" ", path.stem))).strip() or path.stem
 
 
-def _place_in(names: Sequence[str], layout: Layout, columns: Mapping[str, str]) -> str | None:
-    return columns_by_meaning(names, layout.known, columns).get("place")
+def _find_place_column(names: Sequence[str], layout: LogLayout, columns: Mapping[str, str]) -> str | None:
+    return match_columns_by_name(names, layout.aliases, columns).get("place")
 
 
-def _united(parts: Sequence[pl.DataFrame]) -> pl.DataFrame:
+def _merge_exports(parts: Sequence[pl.DataFrame]) -> pl.DataFrame:
     """Rows of several exports, each as often as the one has it that has it most often."""
     names = parts[0].columns
     counted = [part.with_columns(again=pl.int_range(pl.len()).over(names)) for part in parts]

@@ -9,17 +9,17 @@ from datetime import date
 import polars as pl
 
 from journeysim.language import filled
-from journeysim.tables.faults import DataFault
-from journeysim.tables.log_files import LogRows, Sources
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.log_files import LogRows, LogSources
 
 STRAY_GAP_DAYS = 31
 """A few rows so far from all others were dated by a clock that was wrong."""
-MOST_STRAY = 0.05
-UNREAD = "a time or duration that cannot be read"
+MAX_STRAY_SHARE = 0.05
+UNREADABLE_TIME = "a time or duration that cannot be read"
 
 
 @dataclass(frozen=True)
-class Finding:
+class QualityFinding:
     """One line of the table of data quality."""
 
     rule: str  # what is wrong, in plain words
@@ -34,7 +34,7 @@ class Finding:
         )
 
 
-class Cleaning:
+class LogCleaner:
     """Rows of a log while rules go over them.
 
     Parameters
@@ -47,30 +47,30 @@ class Cleaning:
     findings : what the rules found so far.
     """
 
-    def __init__(self, rows: pl.DataFrame, sources: Sources) -> None:
+    def __init__(self, rows: pl.DataFrame, sources: LogSources) -> None:
         self.rows = rows
-        self.findings: list[Finding] = []
+        self.findings: list[QualityFinding] = []
         self.sources = sources
 
-    def note(self, rule: str, bad: pl.Expr, done: str, column: str = "") -> pl.Series | None:
+    def flag_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "") -> pl.Series | None:
         """Count the rows where ``bad`` holds; None where there are none."""
         mask = self.rows.select(bad.fill_null(value=False)).to_series()
         count = int(mask.sum())
         if not count:
             return None
         first = self.rows.slice(mask.arg_max() or 0, 1)
-        self.findings.append(Finding(rule, count, done, self.sources.example(first), column))
+        self.findings.append(QualityFinding(rule, count, done, self.sources.example(first), column))
         return mask
 
-    def leave_out(self, rule: str, bad: pl.Expr, column: str = "") -> None:
+    def drop_rows(self, rule: str, bad: pl.Expr, column: str = "") -> None:
         """Count and drop the rows where ``bad`` holds."""
-        mask = self.note(rule, bad, "left out", column)
+        mask = self.flag_rows(rule, bad, "left out", column)
         if mask is not None:
             self.rows = self.rows.filter(~mask)
 
-    def change(self, rule: str, bad: pl.Expr, done: str, column: str = "", /, **changed: pl.Expr) -> None:
+    def fix_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "", /, **changed: pl.Expr) -> None:
         """Count the rows where ``bad`` holds, and give their columns other values."""
-        mask = self.note(rule, bad, done, column)
+        mask = self.flag_rows(rule, bad, done, column)
         if mask is not None:
             self.rows = self.rows.with_columns(
                 pl.when(mask).then(value).otherwise(pl.col(name)).alias(name)
@@ -85,11 +85,11 @@ class CleanRows(LogRows):
     ``joined`` says whether several rows of the files were those of one customer.
     """
 
-    findings: tuple[Finding, ...]
+    findings: tuple[QualityFinding, ...]
     joined: bool = False
 
 
-def rows_of_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
+def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
     """Rows of one branch or office.
 
     Parameters
@@ -115,15 +115,15 @@ def rows_of_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
     if not places:
         problem, hint = "no column seems to hold the place", ""
     answers = [("--place", name) for name in places[:9]] if place is None else ()
-    raise DataFault("place", problem, place or "", hint, answers)
+    raise DataFileError("place", problem, place or "", hint, answers)
 
 
-def mend_week_years(cleaning: Cleaning, key: str, times: Sequence[str]) -> None:
+def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
     """Take a year off the last days of December where others stand in the year before.
 
     Machines write the year to which the week belongs: 31 December 2019 became 2020-12-31.
     """
-    dates = cleaning.rows[key].dt.date().unique().drop_nulls().to_list()
+    dates = cleaner.rows[key].dt.date().unique().drop_nulls().to_list()
     others = {day for day in dates if (day.month, day.day) < (12, 26)}
     wrong = [
         day
@@ -133,28 +133,30 @@ def mend_week_years(cleaning: Cleaning, key: str, times: Sequence[str]) -> None:
         and any(abs((day.replace(year=day.year - 1) - other).days) <= STRAY_GAP_DAYS for other in others)
     ]
     if wrong:
-        changed = {name: pl.col(name).dt.offset_by("-1y") for name in times if name in cleaning.rows.columns}
+        changed = {name: pl.col(name).dt.offset_by("-1y") for name in times if name in cleaner.rows.columns}
         rule = "the last days of December dated a year too late (year of the week)"
-        cleaning.change(rule, pl.col(key).dt.date().is_in(wrong), "a year taken off", **changed)
+        cleaner.fix_rows(rule, pl.col(key).dt.date().is_in(wrong), "a year taken off", **changed)
 
 
-def leave_out_strays(cleaning: Cleaning, key: str) -> None:
+def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
     """Leave out a few rows far from all others, which a wrong clock dated."""
-    stray = _stray_dates(cleaning.rows[key])
+    stray = _find_stray_dates(cleaner.rows[key])
     if stray:
         rule = filled("a date more than {} days from all others", STRAY_GAP_DAYS)
-        cleaning.leave_out(rule, pl.col(key).dt.date().is_in(stray))
+        cleaner.drop_rows(rule, pl.col(key).dt.date().is_in(stray))
 
 
-def _stray_dates(arrived: pl.Series) -> list[date]:
+def _find_stray_dates(arrived: pl.Series) -> list[date]:
     """Dates of a few rows far from all others."""
     counts = arrived.dt.date().value_counts().sort(arrived.name)
     if counts.height < 2:
         return []
-    apart = (pl.col(arrived.name).diff().dt.total_days() > STRAY_GAP_DAYS).fill_null(value=False)
-    spans = counts.with_columns(span=apart.cum_sum())
+    is_gap = (pl.col(arrived.name).diff().dt.total_days() > STRAY_GAP_DAYS).fill_null(value=False)
+    spans = counts.with_columns(span=is_gap.cum_sum())
     sizes = spans.group_by("span").agg(rows=pl.col("count").sum(), a_day=pl.col("count").median())
     largest = sizes.sort("rows", "span").tail(1)
-    few = (pl.col("rows") <= MOST_STRAY * len(arrived)) & (pl.col("a_day") < largest["a_day"][0] / 2)
-    wrong = sizes.filter(few)["span"]
+    is_small = (pl.col("rows") <= MAX_STRAY_SHARE * len(arrived)) & (
+        pl.col("a_day") < largest["a_day"][0] / 2
+    )
+    wrong = sizes.filter(is_small)["span"]
     return spans.filter(pl.col("span").is_in(wrong.implode()))[arrived.name].to_list()

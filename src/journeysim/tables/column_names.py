@@ -14,17 +14,17 @@ import yaml
 from journeysim.errors import InputError
 from journeysim.files import write_whole
 
-OWN_NAMES = "journeysim-columns.yaml"
+CUSTOM_NAMES_FILE = "journeysim-columns.yaml"
 """File with an analyst's own names, beside the records."""
-_ANSWERED = "answered"
+_ANSWERED_SECTION = "answered"
 """Its section with columns that somebody named when they were asked."""
 
-_SHIPPED = Path(__file__).with_name("columns.yaml")
+_BUILTIN_NAMES_FILE = Path(__file__).with_name("columns.yaml")
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 _RUN_TOGETHER = re.compile(r"^([a-z]{3,})(time|date|name|type|code|num|no|id)$", re.IGNORECASE)
 """Names such as CALLTIME, which databases write without a space."""
-_BESIDE_CHINESE = re.compile(r"(?<=[a-z])(?=[\u2e80-\uffff])|(?<=[\u2e80-\uffff])(?=[a-z])")
+_SCRIPT_BOUNDARY = re.compile(r"(?<=[a-z])(?=[\u2e80-\uffff])|(?<=[\u2e80-\uffff])(?=[a-z])")
 """Where letters end or begin in names such as 是否VIP."""
 _UNITS = {
     "min": 60.0, "mins": 60.0, "minutes": 60.0, "minuten": 60.0, "分钟": 60.0,
@@ -34,100 +34,102 @@ _UNITS = {
 }  # fmt: skip
 
 
-def known_names(
+def get_known_names(
     section: str, folder: Path | None = None, kind: Literal["names", "words"] = "names"
 ) -> Mapping[str, tuple[str, ...]]:
-    """Names of a section of ``columns.yaml`` by meaning, the likeliest first, as `plain_name` has them.
+    """Names of a section of ``columns.yaml`` by meaning, the likeliest first, as `normalise_name` has them.
 
     Parameters
     ----------
     folder : of the records; names that a file there adds come first.
     kind : whole names, or words that tell the meaning of a longer one.
     """
-    if folder is None or not (own := folder / OWN_NAMES).is_file():
-        return _listed(section, kind)
-    return _listed(section, kind, own, own.stat().st_mtime_ns)
+    if folder is None or not (custom := folder / CUSTOM_NAMES_FILE).is_file():
+        return _load_section(section, kind)
+    return _load_section(section, kind, custom, custom.stat().st_mtime_ns)
 
 
 @cache
-def _shipped() -> Mapping[str, Any]:
-    return yaml.load(_SHIPPED.read_text(encoding="utf-8"), _LOADER)  # type: ignore[no-any-return]  # noqa: S506 (a safe loader)
+def _load_builtin_names() -> Mapping[str, Any]:
+    return yaml.load(_BUILTIN_NAMES_FILE.read_text(encoding="utf-8"), _LOADER)  # type: ignore[no-any-return]  # noqa: S506 (a safe loader)
 
 
 @cache
-def _listed(
-    section: str, kind: str, own: Path | None = None, _saved: int = 0
+def _load_section(
+    section: str, kind: str, custom: Path | None = None, _mtime_ns: int = 0
 ) -> Mapping[str, tuple[str, ...]]:
-    shipped = _shipped()[section]
-    added = {} if own is None else _own_document(own).get(section) or {}
+    builtin = _load_builtin_names()[section]
+    added = {} if custom is None else _read_custom_document(custom).get(section) or {}
 
-    def listed(entry: Mapping[str, str] | str) -> list[str]:
-        return [plain_name(name) for name in _texts(entry, kind).split(",") if name.strip()]
+    def split_names(entry: Mapping[str, str] | str) -> list[str]:
+        return [normalise_name(name) for name in _get_entry_text(entry, kind).split(",") if name.strip()]
 
-    own_names = {name for entry in added.values() for name in listed(entry)}
+    custom_names = {name for entry in added.values() for name in split_names(entry)}
     return {
-        meaning: tuple(
+        role: tuple(
             dict.fromkeys(
                 [
-                    *listed(added.get(meaning, "")),
-                    *(name for name in listed(entry) if name not in own_names),
+                    *split_names(added.get(role, "")),
+                    *(name for name in split_names(entry) if name not in custom_names),
                 ]
             )
         )
-        for meaning, entry in shipped.items()
+        for role, entry in builtin.items()
     }
 
 
-def answered_columns(folder: Path) -> Mapping[str, str]:
+def load_column_answers(folder: Path) -> Mapping[str, str]:
     """Columns by meaning, as somebody answered when the records of a folder left them open."""
-    own = folder / OWN_NAMES
-    columns = _own_document(own).get(_ANSWERED, {}) if own.is_file() else {}
+    custom = folder / CUSTOM_NAMES_FILE
+    columns = _read_custom_document(custom).get(_ANSWERED_SECTION, {}) if custom.is_file() else {}
     return {str(key): str(name) for key, name in columns.items()}
 
 
-def keep_answer(folder: Path, columns: Mapping[str, str]) -> None:
+def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
     """Write down what columns of a folder's records mean; all else in the file stays as it is."""
-    own = folder / OWN_NAMES
-    text = own.read_text(encoding="utf-8") if own.is_file() else ""
+    custom = folder / CUSTOM_NAMES_FILE
+    text = custom.read_text(encoding="utf-8") if custom.is_file() else ""
     others = re.sub(
-        rf"(?m)^{_ANSWERED}:.*\n(?:[ \t].*\n?)*", "", text if text.endswith("\n") else f"{text}\n"
+        rf"(?m)^{_ANSWERED_SECTION}:.*\n(?:[ \t].*\n?)*", "", text if text.endswith("\n") else f"{text}\n"
     )
-    answered = {**answered_columns(folder), **columns}
-    lines = yaml.safe_dump({_ANSWERED: answered}, allow_unicode=True, sort_keys=False)
-    write_whole(own, f"{others.lstrip()}{lines}".encode())
+    answered = {**load_column_answers(folder), **columns}
+    lines = yaml.safe_dump({_ANSWERED_SECTION: answered}, allow_unicode=True, sort_keys=False)
+    write_whole(custom, f"{others.lstrip()}{lines}".encode())
 
 
-def own_names_of(file: Path, root: Path) -> Mapping[str, Any]:
+def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:
     """An analyst's own names for a file: those in its folder, or in the nearest one above up to a root."""
     folders = [file.parent, *file.parent.parents]
     within = folders[: folders.index(root) + 1] if root in folders else folders[:1]
-    own = next((folder / OWN_NAMES for folder in within if (folder / OWN_NAMES).is_file()), None)
-    return {} if own is None else _own_document(own)
+    custom = next(
+        (folder / CUSTOM_NAMES_FILE for folder in within if (folder / CUSTOM_NAMES_FILE).is_file()), None
+    )
+    return {} if custom is None else _read_custom_document(custom)
 
 
-def joined_names(documents: Iterable[Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
+def merge_name_documents(documents: Iterable[Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
     """One document of names for all that some have."""
-    joined: dict[str, dict[str, Any]] = {}
+    merged: dict[str, dict[str, Any]] = {}
     for document in documents:
-        for section, meanings in document.items():
-            if section == _ANSWERED:
-                joined.setdefault(section, {}).update(meanings)
+        for section, roles in document.items():
+            if section == _ANSWERED_SECTION:
+                merged.setdefault(section, {}).update(roles)
                 continue
-            for meaning, entry in (meanings or {}).items():
-                own = joined.setdefault(section, {}).setdefault(meaning, {})
+            for role, entry in (roles or {}).items():
+                custom = merged.setdefault(section, {}).setdefault(role, {})
                 for kind, text in (entry if isinstance(entry, dict) else {"names": entry}).items():
-                    own[kind] = f"{own[kind]}, {text}" if kind in own else str(text)
-    return joined
+                    custom[kind] = f"{custom[kind]}, {text}" if kind in custom else str(text)
+    return merged
 
 
-def _texts(entry: Mapping[str, str] | str, kind: str) -> str:
+def _get_entry_text(entry: Mapping[str, str] | str, kind: str) -> str:
     if isinstance(entry, dict):
         # A word that tells the meaning of a longer name is a name itself.
         return ", ".join(str(entry.get(key) or "") for key in dict.fromkeys((kind, "words")))
     return str(entry or "") if kind == "names" else ""
 
 
-def _own_document(path: Path) -> Mapping[str, Any]:
+def _read_custom_document(path: Path) -> Mapping[str, Any]:
     """An analyst's own names."""
     try:
         document = yaml.safe_load(path.read_text(encoding="utf-8"))
@@ -141,21 +143,21 @@ def _own_document(path: Path) -> Mapping[str, Any]:
 
 
 @lru_cache(maxsize=100_000)
-def plain_name(name: str) -> str:
+def normalise_name(name: str) -> str:
     """A name in small letters, without accents, signs and units."""
     spaced = _RUN_TOGETHER.sub(r"\1 \2", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name.strip()))
-    letters = unicodedata.normalize("NFKD", _BESIDE_CHINESE.sub(" ", spaced.lower()))
+    letters = unicodedata.normalize("NFKD", _SCRIPT_BOUNDARY.sub(" ", spaced.lower()))
     words = re.findall(r"[^\W_]+", "".join(letter for letter in letters if not unicodedata.combining(letter)))
     return " ".join(word for word in words if word not in _UNITS) or " ".join(words)
 
 
-def seconds_per_unit(name: str) -> float | None:
+def infer_unit_seconds(name: str) -> float | None:
     """Seconds in the unit that a column's name tells, as ``wait_min`` does; None where it tells none."""
     words = re.findall(r"[^\W_]+", name.lower()) if len(name) > 1 else []  # H may be the eighth column
     return next((_UNITS[word] for word in reversed(words) if word in _UNITS), None)
 
 
-def columns_by_meaning(
+def match_columns_by_name(
     names: Sequence[str], known: Mapping[str, Sequence[str]], given: Mapping[str, str] | None = None
 ) -> dict[str, str]:
     """Find what each column means, by whole names.
@@ -170,30 +172,30 @@ def columns_by_meaning(
     -------
     the file's names by meaning; those that somebody named as given, whether or not the file has them.
     """
-    by_meaning = dict(given or {})
-    free = {plain_name(name): name for name in reversed(names) if name not in by_meaning.values()}
-    for meaning, usual in known.items():
-        present = [name for name in usual if name in free]
-        if present and meaning not in by_meaning:
-            by_meaning[meaning] = free.pop(present[0])
-    return by_meaning
+    by_role = dict(given or {})
+    unassigned = {normalise_name(name): name for name in reversed(names) if name not in by_role.values()}
+    for role, aliases in known.items():
+        present = [name for name in aliases if name in unassigned]
+        if present and role not in by_role:
+            by_role[role] = unassigned.pop(present[0])
+    return by_role
 
 
-def names_of_headless(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | None:
+def infer_headerless_names(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | None:
     """Names for the columns of a log that has none, by the words of its events; None where none fit."""
-    events = {word for words in known_names("events").values() for word in words}
-    for names in known_names("headless").values():
+    events = {word for words in get_known_names("events").values() for word in words}
+    for names in get_known_names("headless").values():
         at = names.index("event")
-        words = {plain_name(row[at]) for row in rows if len(row) > at}
+        words = {normalise_name(row[at]) for row in rows if len(row) > at}
         if len(words & events) > 1:
             return names
     return None
 
 
-def word_in(name: str, words: Iterable[str]) -> str:
+def find_longest_word(name: str, words: Iterable[str]) -> str:
     """The longest of some words that a plain name holds; "" where it holds none.
 
     Chinese and Japanese put no spaces between words.
     """
-    held = (word for word in words if word in name and (word[:1] > "\u2e80" or f" {word} " in f" {name} "))
-    return max(held, key=len, default="")
+    matches = (word for word in words if word in name and (word[:1] > "\u2e80" or f" {word} " in f" {name} "))
+    return max(matches, key=len, default="")

@@ -9,8 +9,13 @@ from itertools import combinations
 import numpy as np
 
 from journeysim.language import filled, one_text
-from journeysim.tables.column_names import known_names, plain_name, seconds_per_unit, word_in
-from journeysim.tables.plain_text import NOBODY
+from journeysim.tables.column_names import (
+    find_longest_word,
+    get_known_names,
+    infer_unit_seconds,
+    normalise_name,
+)
+from journeysim.tables.plain_text import BLANK_MARKERS
 from journeysim.tables.spreadsheets import Cell
 from journeysim.units import FloatArray
 
@@ -19,35 +24,35 @@ Columns = Mapping[str, Sequence[Cell]]
 ChooseColumns = Callable[[Columns, Collection[str]], list[str]]
 """Given the columns and those that seem to label rows, returns the headings to add up, at least one."""
 
-_WORDS = known_names("counts")
-_SHOWN = 5
-_AGREEING_ROWS = 0.9
+_WORDS = get_known_names("counts")
+_MAX_LISTED = 5
+_MIN_AGREEING_SHARE = 0.9
 """Share of rows in which a total must equal its parts; totals typed by hand have a few mistakes."""
-_MOST_SEARCHED_FOR_SUBTOTALS = 30
+_MAX_SUBTOTAL_COLUMNS = 30
 
 
-def choose_arrivals(columns: Columns, labels: Collection[str]) -> list[str]:
+def choose_arrival_columns(columns: Columns, labels: Collection[str]) -> list[str]:
     """Return the column of all arrivals or, if there is none, the columns that add up to them.
 
     Waits, rates, staff and the like are never added. Nor are columns such as "gave up" beside one that
     includes these customers.
     """
-    values = {name: _numbers(cells) for name, cells in columns.items()}
+    values = {name: _to_float_array(cells) for name, cells in columns.items()}
     counts = [name for name in columns if not _has_word(name, "other") and not _has_unit(name)]
     if not counts:
         return [min(columns, key=lambda name: (name in labels, not _has_word(name, "came")))]
-    counts = [name for name in counts if name not in labels or _is_arrivals(name)] or counts
-    totals = [name for name in counts if _has_word(name, "total") and _names_everybody(name)]
+    counts = [name for name in counts if name not in labels or _is_arrivals_heading(name)] or counts
+    totals = [name for name in counts if _has_word(name, "total") and _is_total_heading(name)]
     if totals:
         return [max(totals, key=lambda name: values[name].sum())]
-    counts = _without_parts(counts, values)
+    counts = _drop_summed_columns(counts, values)
     counts = [name for name in counts if not _has_word(name, "some")] or counts
-    if everybody := [name for name in counts if _names_everybody(name)]:
+    if everybody := [name for name in counts if _is_total_heading(name)]:
         return everybody[:1]
     return [name for name in counts if not (values[name] % 1).any()] or counts
 
 
-def choose_staff(columns: Columns, labels: Collection[str]) -> list[str]:
+def choose_staff_column(columns: Columns, labels: Collection[str]) -> list[str]:
     """Return the column of a table of staff on duty that is headed as a total or a count, else the first."""
     return [
         max(columns, key=lambda name: (name not in labels, _has_word(name, "total"), _has_word(name, "came")))
@@ -56,10 +61,10 @@ def choose_staff(columns: Columns, labels: Collection[str]) -> list[str]:
 
 def is_blank(cell: Cell) -> bool:
     """Whether a cell is empty, or holds a dash or a word such as n/a."""
-    return cell is None or (isinstance(cell, str) and cell.lower() in NOBODY)
+    return cell is None or (isinstance(cell, str) and cell.lower() in BLANK_MARKERS)
 
 
-def add_up(cells: Sequence[Cell]) -> Cell:
+def sum_counts(cells: Sequence[Cell]) -> Cell:
     """Return the sum of one row's counts: None if all are empty, or the first cell that is no count."""
     known = [cell for cell in cells if not is_blank(cell)]
     counts = [cell for cell in known if isinstance(cell, int | float) and cell >= 0]
@@ -75,48 +80,48 @@ def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, 
     if len(used) == 1:
         note = filled("the counts are taken from the column {}", used[0])
     else:
-        note = filled("the counts are the sum of the columns {}", list_some(used))
+        note = filled("the counts are the sum of the columns {}", format_short_list(used))
     taken = set(used)
     unused = [heading for heading in headings if heading not in taken]
-    return (filled("{}; not used: {}", note, list_some(unused)) if unused else note,)
+    return (filled("{}; not used: {}", note, format_short_list(unused)) if unused else note,)
 
 
-def list_some(texts: Sequence[str]) -> str:
+def format_short_list(texts: Sequence[str]) -> str:
     """Return the first few texts, and how many more there are."""
-    some = one_text(texts[:_SHOWN], "{}, {}")
-    return filled("{} and {} more", some, len(texts) - _SHOWN) if len(texts) > _SHOWN else some
+    some = one_text(texts[:_MAX_LISTED], "{}, {}")
+    return filled("{} and {} more", some, len(texts) - _MAX_LISTED) if len(texts) > _MAX_LISTED else some
 
 
-def _numbers(cells: Sequence[Cell]) -> FloatArray:
+def _to_float_array(cells: Sequence[Cell]) -> FloatArray:
     return np.array([cell if isinstance(cell, int | float) else 0.0 for cell in cells], dtype=np.float64)
 
 
 def _has_word(heading: str, kind: str) -> bool:
-    return word_in(plain_name(heading), _WORDS[kind]) != ""
+    return find_longest_word(normalise_name(heading), _WORDS[kind]) != ""
 
 
 def _has_unit(heading: str) -> bool:
     """Whether a heading names a unit of time or a percentage, other than as in "calls per 30 min"."""
-    return "%" in heading or (seconds_per_unit(heading) is not None and not _has_word(heading, "came"))
+    return "%" in heading or (infer_unit_seconds(heading) is not None and not _has_word(heading, "came"))
 
 
-def _names_everybody(heading: str) -> bool:
+def _is_total_heading(heading: str) -> bool:
     """Whether a heading such as "all visits" or "calls offered" has no word that narrows it down."""
-    rest = plain_name(heading)
-    while word := word_in(rest, (*_WORDS["total"], *_WORDS["came"], *_WORDS["filler"])):
+    rest = normalise_name(heading)
+    while word := find_longest_word(rest, (*_WORDS["total"], *_WORDS["came"], *_WORDS["filler"])):
         rest = re.sub(re.escape(word) if word >= "\u2e80" else rf"\b{re.escape(word)}\b", " ", rest)
     return not rest.strip() and (_has_word(heading, "total") or _has_word(heading, "came"))
 
 
-def _is_arrivals(heading: str) -> bool:
+def _is_arrivals_heading(heading: str) -> bool:
     """Whether a heading such as "customers" or "total" names counts even if they never change in a day."""
-    return _names_everybody(heading) and plain_name(heading) != "number"
+    return _is_total_heading(heading) and normalise_name(heading) != "number"
 
 
-def _without_parts(names: list[str], values: Mapping[str, FloatArray]) -> list[str]:
+def _drop_summed_columns(names: list[str], values: Mapping[str, FloatArray]) -> list[str]:
     """Drop the columns whose sum is in another column: all others, or a run of neighbours."""
     by_size = sorted(names, key=lambda name: -values[name].sum())
-    is_small = len(names) <= _MOST_SEARCHED_FOR_SUBTOTALS
+    is_small = len(names) <= _MAX_SUBTOTAL_COLUMNS
     for total in by_size if is_small else by_size[:1]:
         others = [name for name in names if name != total]
         busy = values[total] > 0
@@ -124,7 +129,7 @@ def _without_parts(names: list[str], values: Mapping[str, FloatArray]) -> list[s
         runs = [*combinations(range(len(sums)), 2)] if is_small else [(0, len(others))]
         for start, end in sorted(runs, key=lambda run: run[0] - run[1]):
             is_sum = np.abs(sums[end] - sums[start] - values[total][busy]) < 0.11
-            if end - start > 1 and busy.any() and is_sum.mean() >= _AGREEING_ROWS:
+            if end - start > 1 and busy.any() and is_sum.mean() >= _MIN_AGREEING_SHARE:
                 parts = set(others[start:end])
-                return _without_parts([name for name in names if name not in parts], values)
+                return _drop_summed_columns([name for name in names if name not in parts], values)
     return names

@@ -13,44 +13,46 @@ from functools import lru_cache
 from itertools import islice, pairwise
 
 from journeysim.tables.cell_dates import (
-    UNTIL,
-    day_text,
-    days_of,
-    hours_meant,
-    minute_meant,
+    RANGE_SEPARATOR,
+    format_day,
+    parse_day_headers,
+    parse_time_of_day,
+    parse_time_range,
 )
-from journeysim.tables.column_names import known_names, plain_name, word_in
-from journeysim.tables.count_columns import ChooseColumns, add_up, describe_choice, is_blank
-from journeysim.tables.faults import DataFault
-from journeysim.tables.spreadsheets import Cell, cell_text
+from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
+from journeysim.tables.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.spreadsheets import Cell, format_cell
 from journeysim.units import MINUTES_PER_DAY
 
 Cells = Sequence[Cell]
-Moments = Mapping[int, tuple[date, int]]
+RowTimes = Mapping[int, tuple[date, int]]
 """The day and the minute of each row."""
 
-_QUARTERS = {0.0: 0, 0.15: 15, 0.25: 15, 0.3: 30, 0.5: 30, 0.45: 45, 0.75: 45}
+_QUARTER_MINUTES = {0.0: 0, 0.15: 15, 0.25: 15, 0.3: 30, 0.5: 30, 0.45: 45, 0.75: 45}
 """Minutes of a time of day that is written as a number, such as 8.30 or 8.5."""
 _CLOCK = r"\d{1,2}[:.]\d\d(?:[:.]\d\d)?(?: ?[AaPp][Mm])?"
-_TWO_PARTS = re.compile(rf"(.*[\d日])(?:T|,? +|(?<=日))({_CLOCK}(?:(?:{UNTIL.pattern}){_CLOCK})?)")
+_DATE_AND_TIME = re.compile(
+    rf"(.*[\d日])(?:T|,? +|(?<=日))({_CLOCK}(?:(?:{RANGE_SEPARATOR.pattern}){_CLOCK})?)"
+)
 """A date with a time of day, or with the start and end of a span."""
-_COLUMNS_TRIED = 5
+_MAX_COLUMNS_TRIED = 5
 """How many columns are tried as the day, and as the time."""
-_TEXT_COLUMNS_SEARCHED = 200
-_MOST_ROWS = 0.9
+_MAX_TEXT_COLUMNS = 200
+_MIN_HOUR_ROW_SHARE = 0.9
 """Share of the dated rows in which a column without a telling heading must hold an hour."""
 _NOON_MIN = MINUTES_PER_DAY // 2
-_LONGEST_LUNCH_MIN = 180
+_MAX_LUNCH_MIN = 180
 
 
 @dataclass(frozen=True)
-class DaysAcross:
+class DayColumnTable:
     """A table with times down and one column per day."""
 
     rows: Sequence[Cells]  # the first is the heading
     days: Mapping[int, date]  # by column
     notes: tuple[str, ...] = ()  # which columns of the original were used
-    left_out: tuple[str, ...] = ()  # rows of the original with counts but no day or time
+    omitted: tuple[str, ...] = ()  # rows of the original with counts but no day or time
 
 
 def is_number(cell: Cell) -> bool:
@@ -58,34 +60,34 @@ def is_number(cell: Cell) -> bool:
     return isinstance(cell, int | float)
 
 
-def minute_in(cell: Cell) -> int | None:
+def parse_time_cell(cell: Cell) -> int | None:
     """Return the minute of the day that a cell such as ``8:30``, ``1:00 PM`` or ``08-09`` names."""
     if isinstance(cell, int | float):
         # 08.30 has been read as a number.
-        quarter = _QUARTERS.get(round(cell % 1, 2))
+        quarter = _QUARTER_MINUTES.get(round(cell % 1, 2))
         return int(cell) * 60 + quarter if quarter is not None and 0 <= cell < 24 else None
     if isinstance(cell, datetime | time):
         return cell.hour * 60 + cell.minute
-    return _minute_in_text(cell) if isinstance(cell, str) else None
+    return _parse_time_text(cell) if isinstance(cell, str) else None
 
 
 @lru_cache(10_000)
-def _minute_in_text(text: str) -> int | None:
-    span = hours_meant(text)
-    return minute_meant(text) if span is None else span[0]
+def _parse_time_text(text: str) -> int | None:
+    span = parse_time_range(text)
+    return parse_time_of_day(text) if span is None else span[0]
 
 
-def afternoon_times(minutes: Sequence[int]) -> Collection[int]:
+def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
     """Return the times that lack "pm" in a table that runs 11:00, 12:00, 1:00, 2:00."""
     turn = next((at for at, (before, after) in enumerate(pairwise(minutes), 1) if after < before), 0)
     morning, rest = minutes[:turn], minutes[turn:]
-    is_after_lunch = morning and 0 < rest[0] + _NOON_MIN - morning[-1] <= _LONGEST_LUNCH_MIN
+    is_after_lunch = morning and 0 < rest[0] + _NOON_MIN - morning[-1] <= _MAX_LUNCH_MIN
     return rest if is_after_lunch and [*rest] == sorted(rest) and rest[-1] < morning[0] else ()
 
 
-def merge_columns_of_days(
+def merge_day_columns(
     rows: Sequence[Cells], days: Mapping[int, date], choose: ChooseColumns
-) -> DaysAcross:
+) -> DayColumnTable:
     """Reduce the columns under each day, such as cash, loans and total, to one.
 
     Parameters
@@ -99,108 +101,113 @@ def merge_columns_of_days(
         day = days.get(at, day if head[at] is None else None)
         if day is not None and isinstance(label := below[at], str):
             if label in places.setdefault(day, {}):
-                return DaysAcross(rows, days)
+                return DayColumnTable(rows, days)
             places[day][label] = at
-    has_time = any(minute_in(cell) is not None for cell in below[:first])
-    if has_time or days_of(below) or all(len(labels) < 2 for labels in places.values()):
-        return DaysAcross(rows, days)
+    has_time = any(parse_time_cell(cell) is not None for cell in below[:first])
+    if has_time or parse_day_headers(below) or all(len(labels) < 2 for labels in places.values()):
+        return DayColumnTable(rows, days)
     if places.keys() != {*days.values()}:
-        return DaysAcross(rows, days)
+        return DayColumnTable(rows, days)
 
     def cell(row: Cells, day: date, label: str) -> Cell:
         return row[places[day][label]] if label in places[day] else None
 
-    labels = [*dict.fromkeys(label for of_day in places.values() for label in of_day)]
+    labels = [*dict.fromkeys(label for day_columns in places.values() for label in day_columns)]
     used = choose({label: [cell(row, day, label) for day in places for row in body] for label in labels}, ())
-    taken = {at for of_day in places.values() for at in of_day.values()}
-    beside = [text for at, text in enumerate(head) if at > first and at not in taken and text is not None]
-    merged = [
-        [*row[:first], *(add_up([cell(row, day, label) for label in used]) for day in places)] for row in body
+    taken = {at for day_columns in places.values() for at in day_columns.values()}
+    extra_headings = [
+        text for at, text in enumerate(head) if at > first and at not in taken and text is not None
     ]
-    return DaysAcross(
+    merged = [
+        [*row[:first], *(sum_counts([cell(row, day, label) for label in used]) for day in places)]
+        for row in body
+    ]
+    return DayColumnTable(
         [[*head[:first], *places], *merged],
         dict(enumerate(places, first)),
         describe_choice(used, labels),
-        tuple(str(cell_text(text)) for text in beside),
+        tuple(str(format_cell(text)) for text in extra_headings),
     )
 
 
 def pivot_rows(
-    turned: Sequence[Cells], without_row: float | None, choose: ChooseColumns
-) -> DaysAcross | None:
+    transposed: Sequence[Cells], fill_value: float | None, choose: ChooseColumns
+) -> DayColumnTable | None:
     """Pivot a table with a row for each day and time, given by its columns; None if it is no such table.
 
     Parameters
     ----------
-    without_row : see `find_grid`.
+    fill_value : see `find_count_grid`.
 
     Raises
     ------
     DataFault
         Several rows have the same day and time.
     """
-    columns = [part for column in turned for part in _split_date_and_time(column)]
+    columns = [part for column in transposed for part in _split_date_and_time(column)]
     repeated = None
-    dated = ((at, day_of) for at, column in enumerate(columns) if (day_of := days_of(column)))
-    for day_at, day_of in islice(dated, _COLUMNS_TRIED):
+    dated = (
+        (at, day_by_row) for at, column in enumerate(columns) if (day_by_row := parse_day_headers(column))
+    )
+    for day_at, day_by_row in islice(dated, _MAX_COLUMNS_TRIED):
         # Above the table, a title may hold a date too.
-        first_row = next((row for row in day_of if any(is_number(column[row]) for column in columns)), 0)
-        headings = _headings(columns, first_row)
-        for time_at, minutes in islice(_time_columns(columns, headings), _COLUMNS_TRIED):
-            moments = _moments_by_row(columns[day_at], day_of, minutes)
-            if time_at == day_at or len({minute for _, minute in moments.values()}) < 2:
+        first_row = next((row for row in day_by_row if any(is_number(column[row]) for column in columns)), 0)
+        headings = _find_headings(columns, first_row)
+        for time_at, minutes in islice(_find_time_columns(columns, headings), _MAX_COLUMNS_TRIED):
+            row_times = _combine_days_and_times(columns[day_at], day_by_row, minutes)
+            if time_at == day_at or len({minute for _, minute in row_times.values()}) < 2:
                 continue
             others = {at: column for at, column in enumerate(columns) if at not in (day_at, time_at)}
-            counts = _count_columns(others, headings, moments)
-            is_text = not any(is_number(columns[time_at][row]) for row in moments)
-            if not counts or not (is_text or _varies_within_days(columns[time_at], moments)):
+            counts = _find_count_columns(others, headings, row_times)
+            is_text = not any(is_number(columns[time_at][row]) for row in row_times)
+            if not counts or not (is_text or _varies_within_days(columns[time_at], row_times)):
                 continue
-            if len({*moments.values()}) < len(moments):
-                if is_text or _names_time(headings[time_at]):
-                    repeated = repeated or min(moments.values())[0]
+            if len({*row_times.values()}) < len(row_times):
+                if is_text or _is_time_heading(headings[time_at]):
+                    repeated = repeated or min(row_times.values())[0]
                     break  # columns of counts must not stand in for the time
-            elif is_text or _are_hours(headings[time_at], moments, len(day_of)):
-                return _pivot(columns, counts, moments, without_row, choose)
+            elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
+                return _pivot(columns, counts, row_times, fill_value, choose)
     if repeated is not None:
         hint = "keep the rows of one branch, or add them up"
-        raise DataFault("file", "several rows have the same day and time", day_text(repeated), hint)
+        raise DataFileError("file", "several rows have the same day and time", format_day(repeated), hint)
     return None
 
 
 def _pivot(
     columns: Sequence[Cells],
     counts: Mapping[str, Cells],
-    moments: Moments,
-    without_row: float | None,
+    row_times: RowTimes,
+    fill_value: float | None,
     choose: ChooseColumns,
-) -> DaysAcross:
-    labels = counts.keys() - _without_labels(counts, moments).keys() if len(counts) > 1 else ()
-    used = choose({name: [cells[row] for row in moments] for name, cells in counts.items()}, labels)
-    afternoon = afternoon_times([*dict.fromkeys(minute for _, minute in moments.values())])
+) -> DayColumnTable:
+    labels = counts.keys() - _drop_label_columns(counts, row_times).keys() if len(counts) > 1 else ()
+    used = choose({name: [cells[row] for row in row_times] for name, cells in counts.items()}, labels)
+    afternoon = find_afternoon_times([*dict.fromkeys(minute for _, minute in row_times.values())])
     cells: dict[tuple[date, int], Cell] = {
-        (day, minute + _NOON_MIN * (minute in afternoon)): add_up([counts[name][row] for name in used])
-        for row, (day, minute) in moments.items()
+        (day, minute + _NOON_MIN * (minute in afternoon)): sum_counts([counts[name][row] for name in used])
+        for row, (day, minute) in row_times.items()
     }
     days = dict(enumerate(sorted({day for day, _ in cells}), 1))
     times = sorted({minute for _, minute in cells})
-    if without_row is not None:
-        times = _every_usual_time(times)
+    if fill_value is not None:
+        times = _fill_time_slots(times)
         # As a file begins and ends, days may be cut.
         begins, ends = min(cells), max(cells)
         every = ((day, at) for day in days.values() for at in times)
-        cells = {**{at: without_row for at in every if begins < at < ends}, **cells}
+        cells = {**{at: fill_value for at in every if begins < at < ends}, **cells}
     rows = [[f"{at // 60}:{at % 60:02d}", *(cells.get((day, at)) for day in days.values())] for at in times]
-    left_out = [
-        " ".join(str(cell_text(column[row])) for column in columns[:3] if column[row] is not None)
+    omitted = [
+        " ".join(str(format_cell(column[row])) for column in columns[:3] if column[row] is not None)
         for row in range(len(columns[0]))
-        if row not in moments and any(is_number(counts[name][row]) for name in used)
+        if row not in row_times and any(is_number(counts[name][row]) for name in used)
     ]
-    return DaysAcross(
-        [[None, *days.values()], *rows], days, describe_choice(used, [*counts]), tuple(left_out)
+    return DayColumnTable(
+        [[None, *days.values()], *rows], days, describe_choice(used, [*counts]), tuple(omitted)
     )
 
 
-def _every_usual_time(times: Sequence[int]) -> list[int]:
+def _fill_time_slots(times: Sequence[int]) -> list[int]:
     """Times of day without any gap but the longest: that is when it is closed, by night or by day."""
     gaps = [after - before for before, after in pairwise((*times, times[0] + MINUTES_PER_DAY))]
     slot, closes = min(gap for gap in gaps if gap > 0), gaps.index(max(gaps)) + 1
@@ -208,7 +215,7 @@ def _every_usual_time(times: Sequence[int]) -> list[int]:
     return sorted({*times, *(minute for part in parts for minute in range(part[0], part[-1] + 1, slot))})
 
 
-def _headings(columns: Sequence[Cells], first_row: int) -> list[str]:
+def _find_headings(columns: Sequence[Cells], first_row: int) -> list[str]:
     """Return the headings: of the rows just above the values, the one with most different texts."""
     above = [
         [cell if isinstance(cell := column[row], str) else "" for column in columns]
@@ -217,63 +224,70 @@ def _headings(columns: Sequence[Cells], first_row: int) -> list[str]:
     return max(above, key=lambda texts: len({*texts} - {""}), default=[""] * len(columns))
 
 
-def _names_time(heading: str) -> bool:
-    return plain_name(heading) in known_names("counts")["time"] or bool(
-        word_in(plain_name(heading), known_names("pieces")["hour"]) and "per" not in heading.lower()
+def _is_time_heading(heading: str) -> bool:
+    return normalise_name(heading) in get_known_names("counts")["time"] or bool(
+        find_longest_word(normalise_name(heading), get_known_names("pieces")["hour"])
+        and "per" not in heading.lower()
     )
 
 
-def _time_columns(columns: Sequence[Cells], headings: Sequence[str]) -> Iterator[tuple[int, dict[int, int]]]:
+def _find_time_columns(
+    columns: Sequence[Cells], headings: Sequence[str]
+) -> Iterator[tuple[int, dict[int, int]]]:
     """Yield the columns of regular times of day, the likeliest first, each with its minutes by row."""
     # Small counts look like hours, so a column of numbers is the last to be taken for the time.
     with_text, named, others = list[int](), list[int](), list[int]()
     for at, column in enumerate(columns):
         is_text = not any(map(is_number, column))
-        (with_text if is_text else named if _names_time(headings[at]) else others).append(at)
-    del with_text[_TEXT_COLUMNS_SEARCHED:]
+        (with_text if is_text else named if _is_time_heading(headings[at]) else others).append(at)
+    del with_text[_MAX_TEXT_COLUMNS:]
     # Beside a column that is headed as the time and holds times, other numbers are no hours.
-    headed = (columns[at] for at in with_text if _names_time(headings[at]))
-    if any(2 * len(_minutes_by_row(column, is_named=False)) > len(column) for column in headed):
+    headed = (columns[at] for at in with_text if _is_time_heading(headings[at]))
+    if any(2 * len(_parse_minutes_by_row(column, is_named=False)) > len(column) for column in headed):
         others = []
-    for places in (with_text, named, others[: 4 * _COLUMNS_TRIED]):
-        found = [(at, _minutes_by_row(columns[at], is_named=places is named)) for at in places]
+    for places in (with_text, named, others[: 4 * _MAX_COLUMNS_TRIED]):
+        candidates = [(at, _parse_minutes_by_row(columns[at], is_named=places is named)) for at in places]
         if places is not with_text:
-            found.sort(key=lambda pair: (-len(pair[1]), len({*pair[1].values()})))
-        for at, minutes in found:
+            candidates.sort(key=lambda pair: (-len(pair[1]), len({*pair[1].values()})))
+        for at, minutes in candidates:
             times = sorted({*minutes.values()})
             # Single customers come at any minute; counts begin anew every five minutes, or less often.
             if len(times) > 1 and all((minute - times[0]) % 5 == 0 for minute in times):
                 yield at, minutes
 
 
-def _minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
+def _parse_minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
     """Read a column as times of day. Under a heading such as "hour", 930 and 24 are times too."""
     numbers = {row: cell for row, cell in enumerate(column) if isinstance(cell, int | float)}
     digits = {row: cell for row, cell in numbers.items() if 0 <= cell <= 2400 and cell % 100 in range(60)}
     if is_named and 2 * sum(cell >= 100 for cell in digits.values()) > len(numbers):
         return {row: int(cell // 100 * 60 + cell % 100) for row, cell in digits.items()}
-    minutes = {row: minute for row, cell in enumerate(column) if (minute := minute_in(cell)) is not None}
+    minutes = {
+        row: minute for row, cell in enumerate(column) if (minute := parse_time_cell(cell)) is not None
+    }
     return minutes | {row: MINUTES_PER_DAY for row, cell in numbers.items() if is_named and cell == 24}
 
 
-def _moments_by_row(day_column: Cells, day_of: Mapping[int, date], minutes: Mapping[int, int]) -> Moments:
+def _combine_days_and_times(
+    day_column: Cells, day_by_row: Mapping[int, date], minutes: Mapping[int, int]
+) -> RowTimes:
     """Return the day and minute of each row. A day that is written only once holds for the rows below it."""
-    written = {row: (day, minutes[row]) for row, day in day_of.items() if row in minutes}
+    written = {row: (day, minutes[row]) for row, day in day_by_row.items() if row in minutes}
     continued, day = {}, None
     for row, cell in enumerate(day_column):
-        day = day_of.get(row, day if cell is None else None)
+        day = day_by_row.get(row, day if cell is None else None)
         if day is not None and row in minutes:
             continued[row] = (day, minutes[row])
     return continued if len({*continued.values()}) == len(continued) else written
 
 
-def _count_columns(
-    columns: Mapping[int, Cells], headings: Sequence[str], moments: Moments
+def _find_count_columns(
+    columns: Mapping[int, Cells], headings: Sequence[str], row_times: RowTimes
 ) -> dict[str, Cells]:
     """Return the columns that mostly hold numbers, by a unique heading."""
     counts: dict[str, Cells] = {}
     for at, column in columns.items():
-        cells = [column[row] for row in moments]
+        cells = [column[row] for row in row_times]
         numbers = sum(map(is_number, cells))
         if numbers and 2 * numbers >= sum(not is_blank(cell) for cell in cells):
             heading = headings[at]
@@ -281,59 +295,61 @@ def _count_columns(
     return counts
 
 
-def _are_hours(heading: str, moments: Moments, dated_rows: int) -> bool:
+def _are_hours(heading: str, row_times: RowTimes, dated_rows: int) -> bool:
     """Whether numbers are hours: the heading says so, they rise through each day, or all days share them."""
     by_day: dict[date, list[int]] = {}
-    for day, minute in moments.values():
+    for day, minute in row_times.values():
         by_day.setdefault(day, []).append(minute)
-    rises = all(minutes == sorted(minutes) or afternoon_times(minutes) for minutes in by_day.values())
+    rises = all(minutes == sorted(minutes) or find_afternoon_times(minutes) for minutes in by_day.values())
     is_shared = len(by_day) > 1 == len({frozenset(minutes) for minutes in by_day.values()})
-    return _names_time(heading) or (len(moments) >= _MOST_ROWS * dated_rows and (rises or is_shared))
+    return _is_time_heading(heading) or (
+        len(row_times) >= _MIN_HOUR_ROW_SHARE * dated_rows and (rises or is_shared)
+    )
 
 
-def _varies_within_days(column: Cells, moments: Moments) -> bool:
+def _varies_within_days(column: Cells, row_times: RowTimes) -> bool:
     """Whether a column says more than the number of its row, or something of the whole day."""
-    days = {day for day, _ in moments.values()}
-    values = {(day, column[row]) for row, (day, _) in moments.items()}
-    return not _numbers_rows(column, moments) and len(values) > len(days)
+    days = {day for day, _ in row_times.values()}
+    values = {(day, column[row]) for row, (day, _) in row_times.items()}
+    return not _is_row_number(column, row_times) and len(values) > len(days)
 
 
-def _numbers_rows(column: Cells, moments: Moments) -> bool:
-    offsets = {cell - row for row in moments if isinstance(cell := column[row], int | float)}
-    has_several_days = len({day for day, _ in moments.values()}) > 1
-    is_full = all(is_number(column[row]) for row in moments)
-    return is_full and len(offsets) == 1 and (has_several_days or column[min(moments)] == 1)
+def _is_row_number(column: Cells, row_times: RowTimes) -> bool:
+    offsets = {cell - row for row in row_times if isinstance(cell := column[row], int | float)}
+    has_several_days = len({day for day, _ in row_times.values()}) > 1
+    is_full = all(is_number(column[row]) for row in row_times)
+    return is_full and len(offsets) == 1 and (has_several_days or column[min(row_times)] == 1)
 
 
-def _without_labels(columns: Mapping[str, Cells], moments: Moments) -> Mapping[str, Cells]:
+def _drop_label_columns(columns: Mapping[str, Cells], row_times: RowTimes) -> Mapping[str, Cells]:
     """Drop the columns whose numbers label a row: its number, hour, week, branch or daily total."""
-    kept = {
+    remaining = {
         name: cells
         for name, cells in columns.items()
-        if not _numbers_rows(cells, moments) and not _repeats_hour(cells, moments)
+        if not _is_row_number(cells, row_times) and not _is_hour_column(cells, row_times)
     }
     largest = {
-        name: max(cell for row in moments if isinstance(cell := cells[row], int | float))
-        for name, cells in kept.items()
+        name: max(cell for row in row_times if isinstance(cell := cells[row], int | float))
+        for name, cells in remaining.items()
     }
-    varying = {name for name, cells in kept.items() if _varies_within_days(cells, moments)}
+    varying = {name for name, cells in remaining.items() if _varies_within_days(cells, row_times)}
     if not varying:
-        return kept or columns
+        return remaining or columns
     limit = max(largest[name] for name in varying)
     return {
         name: cells
-        for name, cells in kept.items()
-        if name in varying or (largest[name] <= limit and not _repeats_date(cells, moments))
+        for name, cells in remaining.items()
+        if name in varying or (largest[name] <= limit and not _is_date_part_column(cells, row_times))
     }
 
 
-def _repeats_hour(column: Cells, moments: Moments) -> bool:
-    return any(all(column[row] == at // 60 + end for row, (_, at) in moments.items()) for end in (0, 1))
+def _is_hour_column(column: Cells, row_times: RowTimes) -> bool:
+    return any(all(column[row] == at // 60 + end for row, (_, at) in row_times.items()) for end in (0, 1))
 
 
-def _repeats_date(column: Cells, moments: Moments) -> bool:
+def _is_date_part_column(column: Cells, row_times: RowTimes) -> bool:
     """Whether a column holds the year, month, day, week or weekday of its rows."""
-    by_day = {day: column[row] for row, (day, _) in moments.items()}
+    by_day = {day: column[row] for row, (day, _) in row_times.items()}
     parts = zip(
         *((day.year, day.month, day.day, *day.isocalendar(), day.weekday()) for day in by_day), strict=True
     )
@@ -344,7 +360,7 @@ def _split_date_and_time(column: Cells) -> list[Cells]:
     """A column of dates with times of day as two columns; any other as it is."""
     parts: list[tuple[Cell, Cell]] = []
     for cell in column:
-        match = _TWO_PARTS.fullmatch(cell) if isinstance(cell, str) else None
+        match = _DATE_AND_TIME.fullmatch(cell) if isinstance(cell, str) else None
         moment = (cell.date(), cell.time()) if isinstance(cell, datetime) else (cell, None)
         parts.append((match[1], match[2]) if match else moment)
     days, clocks = zip(*parts, strict=True)

@@ -15,8 +15,8 @@ from journeysim.files import written_aside
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"
 """The start of a cell that a spreadsheet would run, after any apostrophes that already guard it."""
-_NEEDS_GUARD, _GUARDED = re.compile(f"^{_FORMULA}"), re.compile(f"^'{_FORMULA}")
-_MOST_EXACT = 10**15
+_NEEDS_ESCAPE, _ESCAPED = re.compile(f"^{_FORMULA}"), re.compile(f"^'{_FORMULA}")
+_EXCEL_PRECISION_LIMIT = 10**15
 """The smallest whole number of which Excel rounds digits away."""
 
 
@@ -25,7 +25,7 @@ def write_csv(
 ) -> None:
     """Write a table as CSV, whole or not at all, with an apostrophe before every text that is a formula.
 
-    Headings are guarded too. A text that already looks guarded gets one more apostrophe, so that `unguard`
+    Headings are guarded too. A text that already looks guarded gets one more apostrophe, so that `unescape_cell`
     restores every text exactly.
 
     Parameters
@@ -46,37 +46,39 @@ def write_csv(
         # By position: polars takes a name such as * or ^a$ for a pattern.
         column = pl.nth(len(columns))
         if dtype in (pl.String, pl.Categorical, pl.Enum):
-            column = guarded(column.cast(pl.String))
+            column = escape_formulas(column.cast(pl.String))
         elif exact_ids and name.endswith("_id") and dtype.is_integer():
             digits = column.cast(pl.String)
-            column = pl.when(column < _MOST_EXACT).then(digits).otherwise(pl.format('="{}"', digits))
-        columns.append(column.alias(_NEEDS_GUARD.sub(r"'\1", name)))
-    with written_aside(path) as aside:
-        rows.select(columns).sink_csv(aside, **options)
+            column = (
+                pl.when(column < _EXCEL_PRECISION_LIMIT).then(digits).otherwise(pl.format('="{}"', digits))
+            )
+        columns.append(column.alias(_NEEDS_ESCAPE.sub(r"'\1", name)))
+    with written_aside(path) as temporary:
+        rows.select(columns).sink_csv(temporary, **options)
 
 
-def guarded(texts: pl.Expr) -> pl.Expr:
+def escape_formulas(texts: pl.Expr) -> pl.Expr:
     """Return texts with an apostrophe before each one that a spreadsheet would run as a formula."""
-    return texts.str.replace(_NEEDS_GUARD.pattern, "'$1")
+    return texts.str.replace(_NEEDS_ESCAPE.pattern, "'$1")
 
 
-def unguarded(texts: pl.Expr) -> pl.Expr:
-    """Return texts as they were before `guarded`."""
-    return texts.str.replace(_GUARDED.pattern, "$1")
+def unescape_formulas(texts: pl.Expr) -> pl.Expr:
+    """Return texts as they were before `escape_formulas`."""
+    return texts.str.replace(_ESCAPED.pattern, "$1")
 
 
-def unguard(text: str) -> str:
+def unescape_cell(text: str) -> str:
     """Return a cell or heading without the apostrophe that `write_csv` puts before a formula."""
-    return _GUARDED.sub(r"\1", text) if text.startswith("'") else text
+    return _ESCAPED.sub(r"\1", text) if text.startswith("'") else text
 
 
-def unguard_column(column: pl.Series) -> pl.Series:
-    """Apply `unguard` to a column; a column that holds no text is returned as it is."""
+def unescape_column(column: pl.Series) -> pl.Series:
+    """Apply `unescape_cell` to a column; a column that holds no text is returned as it is."""
     if column.dtype != pl.String or not column.str.starts_with("'").any():
         return column
-    return column.str.replace(_GUARDED.pattern, "$1")
+    return column.str.replace(_ESCAPED.pattern, "$1")
 
 
-def unguard_table(table: pl.DataFrame) -> pl.DataFrame:
-    """Apply `unguard` to all cells and headings of a table."""
-    return pl.DataFrame([unguard_column(column).alias(unguard(column.name)) for column in table])
+def unescape_table(table: pl.DataFrame) -> pl.DataFrame:
+    """Apply `unescape_cell` to all cells and headings of a table."""
+    return pl.DataFrame([unescape_column(column).alias(unescape_cell(column.name)) for column in table])

@@ -10,32 +10,34 @@ import numpy as np
 import polars as pl
 
 from journeysim.language import filled
-from journeysim.tables.cell_dates import days_of_titles
-from journeysim.tables.column_names import columns_by_meaning, known_names, plain_name
-from journeysim.tables.spreadsheets import Title
+from journeysim.tables.cell_dates import parse_title_dates
+from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
+from journeysim.tables.spreadsheets import SheetTitle
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-WHOLE = "date and time"
+DATETIME_COLUMN = "date and time"
 """Name of the column that is made of year, month, day, hour, minute and second."""
-_FIRST, _LAST = "first name", "last name"
+_FIRST_NAME, _LAST_NAME = "first name", "last name"
 _DATE = (
     r"\d[-/.年년] ?\d{1,2}[-/.月월] ?\d|\d-[A-Za-z]{3}-\d|[A-Za-z]{3}[-. ]+(?:\d{1,2},? )?20\d\d"
     r"|^(?:20\d{6}|20\d{12}|1\d{9}|1\d{12}|[2-7]\d{4}\.\d+)$"
 )
 """What is in a date, in a text or as the numbers that machines and spreadsheets count."""
-_IN_NUMBERS = r"^\d{1,4}[-/.]\d{1,2}[-/.]\d"
+_NUMERIC_DATE = r"^\d{1,4}[-/.]\d{1,2}[-/.]\d"
 _CLOCK = r"(^|[^\d.])\d{1,2}[:.hH时点]\d\d([^\d]|$)"
-_DOTTED = r"^([01]?\d|2[0-3])\.[0-5]\d(\.[0-5]\d)?$"
+_DOTTED_TIME = r"^([01]?\d|2[0-3])\.[0-5]\d(\.[0-5]\d)?$"
 _DASH_BEFORE_CLOCK = r"^(\d{4}-\d\d-\d\d)[-_](\d\d)[.:-](\d\d)[.:-](\d\d)"
 """A moment as in 2027-03-01-07.00.57, the form of IBM Db2."""
-_NO_DATES = 0.1
+_MAX_INVALID_DATE_SHARE = 0.1
 """Share of values that are impossible as dates, above which a column holds none."""
 _YEAR_LAST = r"^(?<one>\d{1,2})(?<mark>[-/.])(?<other>\d{1,2})[-/.](?<year>\d{4}|\d\d)"
-_NEAR_DAYS = 7
-_NO_YEAR = r"^(?<first>\d{1,2})(?<mark>[./-])(?<second>\d{1,2})[./-]?(?: -)? +(?<clock>\d{1,2}:\d\d.*)$"
+_DATE_TOLERANCE_DAYS = 7
+_DATE_WITHOUT_YEAR = (
+    r"^(?<first>\d{1,2})(?<mark>[./-])(?<second>\d{1,2})[./-]?(?: -)? +(?<clock>\d{1,2}:\d\d.*)$"
+)
 
 
-def with_whole_dates(cells: pl.DataFrame, titles: Sequence[Title], file: Path) -> tuple[pl.DataFrame, str]:
+def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path) -> tuple[pl.DataFrame, str]:
     """A table whose dates are whole.
 
     Parameters
@@ -48,11 +50,11 @@ def with_whole_dates(cells: pl.DataFrame, titles: Sequence[Title], file: Path) -
     the table, and what was done, in words.
     """
     saved = datetime.fromtimestamp(file.stat().st_mtime, UTC).date()
-    cells = _with_whole_names(_with_joined_pieces(cells))
+    cells = _join_name_parts(_join_date_parts(cells))
     cells = pl.DataFrame(
-        [clocks_with_colons(column) if _are_no_dates(column) else column for column in cells]
+        [normalise_dotted_times(column) if _are_times_not_dates(column) else column for column in cells]
     )
-    cells, done = _with_days_of_titles(cells, saved, titles, file.stem)
+    cells, note = _add_title_dates(cells, saved, titles, file.stem)
     for name in cells.columns:
         column = cells[name]
         if column.dtype != pl.String:
@@ -61,61 +63,66 @@ def with_whole_dates(cells: pl.DataFrame, titles: Sequence[Title], file: Path) -
         if examples.str.contains(_DASH_BEFORE_CLOCK).any():
             column = column.str.replace(_DASH_BEFORE_CLOCK, "$1 $2:$3:$4")
             cells = cells.with_columns(column)
-        if (decided := with_decided_dates(column)) is not column:
-            cells, column = cells.with_columns(decided), decided
-            done = filled("dates in several forms, each read in the order that its own dates show")
-        if examples.str.contains(_IN_NUMBERS).all() and (mended := in_one_order(column)) is not None:
-            cells = cells.with_columns(mended)
-            done = filled("dates in two orders of day and month, taken as those around them")
-        if examples.str.contains(_NO_YEAR).any():
-            cells = cells.with_columns(_with_year(column, saved))
-            done = filled(
+        if (resolved := resolve_date_formats(column)) is not column:
+            cells, column = cells.with_columns(resolved), resolved
+            note = filled("dates in several forms, each read in the order that its own dates show")
+        if examples.str.contains(_NUMERIC_DATE).all() and (unified := unify_date_order(column)) is not None:
+            cells = cells.with_columns(unified)
+            note = filled("dates in two orders of day and month, taken as those around them")
+        if examples.str.contains(_DATE_WITHOUT_YEAR).any():
+            cells = cells.with_columns(_add_year(column, saved))
+            note = filled(
                 "dates without a year, taken as the last ones before {}, when the file was saved", saved
             )
-    return cells, done
+    return cells, note
 
 
-def clocks_with_colons(column: pl.Series) -> pl.Series:
+def normalise_dotted_times(column: pl.Series) -> pl.Series:
     """Convert times of day written as 09.04 or 09.04.57, which could also be numbers or dates."""
-    texts = _dotted_times(column)
+    texts = _find_dotted_times(column)
     if texts is None:
         return column
     has_seconds = texts.str.count_matches(".", literal=True).max() == 2
-    if has_seconds and texts.n_unique() < len(texts) / 2 and not _are_no_dates(column):
+    if has_seconds and texts.n_unique() < len(texts) / 2 and not _are_times_not_dates(column):
         return column  # 02.03.27 in many rows is their date
-    return column.str.replace_all(".", ":", literal=True).zip_with(column.str.contains(_DOTTED), column)
+    return column.str.replace_all(".", ":", literal=True).zip_with(column.str.contains(_DOTTED_TIME), column)
 
 
-def _dotted_times(column: pl.Series) -> pl.Series | None:
+def _find_dotted_times(column: pl.Series) -> pl.Series | None:
     """Return the cells with digits if nearly all of them can be times with dots; else None."""
-    if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_DOTTED).any():
+    if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_DOTTED_TIME).any():
         return None
     texts = column.filter(column.str.contains(r"\d"))
-    dotted = texts.filter(texts.str.contains(_DOTTED))
+    dotted = texts.filter(texts.str.contains(_DOTTED_TIME))
     # Without seconds, a single 25.70 shows that the column holds numbers.
-    needed = _MOSTLY if dotted.str.contains(r"\..*\.").all() else 1.0
+    needed = _MIN_MATCH_SHARE if dotted.str.contains(r"\..*\.").all() else 1.0
     return dotted if len(dotted) >= needed * len(texts) else None
 
 
-def _are_no_dates(column: pl.Series) -> bool:
+def _are_times_not_dates(column: pl.Series) -> bool:
     """Whether a column holds times such as 07.00.57, of which many cannot be a date in any order."""
-    texts = _dotted_times(column)
+    texts = _find_dotted_times(column)
     if texts is None or not texts.str.contains(r"\..*\.").all():
         return False
     parts = texts.unique().str.split(".")
     first, second = (parts.list.get(at).cast(pl.Int64) for at in (0, 1))
-    impossible = (first == 0) | (second == 0) | (second > 31) | ((first > _MONTHS) & (second > _MONTHS))
-    return bool(impossible.sum() > _NO_DATES * len(parts))
+    impossible = (
+        (first == 0)
+        | (second == 0)
+        | (second > 31)
+        | ((first > _MONTHS_PER_YEAR) & (second > _MONTHS_PER_YEAR))
+    )
+    return bool(impossible.sum() > _MAX_INVALID_DATE_SHARE * len(parts))
 
 
-def with_decided_dates(column: pl.Series) -> pl.Series:
+def resolve_date_formats(column: pl.Series) -> pl.Series:
     """Write the year first where a column has dates in several forms, as 03-15-2027 beside 15/03/2027.
 
     One date that fits only one order decides for all dates with the same separator. Without such a date, the
     order is the one that falls among the dates with the year first; failing that, dots have the day first.
     A column that can be read in a single order is returned as it is.
     """
-    if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_IN_NUMBERS).any():
+    if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_NUMERIC_DATE).any():
         return column
     starts = column.filter(column.str.contains(r"^\d{1,2}[-/.]")).str.head(10).unique()
     dates = starts.str.extract_groups(_YEAR_LAST).struct.unnest().drop_nulls()
@@ -123,38 +130,43 @@ def with_decided_dates(column: pl.Series) -> pl.Series:
         return column
     known = column.str.extract(r"^(\d{4}-\d\d-\d\d)").str.to_date("%F", strict=False).drop_nulls()
     is_day_first, is_inferred = {}, False
-    for (mark,), of_form in dates.group_by("mark"):
+    for (separator,), of_form in dates.group_by("mark"):
         one, other, year = (of_form[at].cast(pl.Float64).to_numpy() for at in ("one", "other", "year"))
         year = np.where(year < 100, year + 2000, year)
-        ways = (_days(year, other, one), _days(year, one, other))
+        readings = (_to_epoch_days(year, other, one), _to_epoch_days(year, one, other))
         day_first, month_first = (
-            bool((np.isfinite(own) & np.isnan(rival)).any()) for own, rival in (ways, ways[::-1])
+            bool((np.isfinite(own) & np.isnan(rival)).any()) for own, rival in (readings, readings[::-1])
         )
         if not day_first and not month_first and len(known):
             days = known.to_physical().to_numpy()
             near = [
-                int(np.sum((way >= days.min() - _NEAR_DAYS) & (way <= days.max() + _NEAR_DAYS)))
-                for way in ways
+                int(
+                    np.sum(
+                        (reading >= days.min() - _DATE_TOLERANCE_DAYS)
+                        & (reading <= days.max() + _DATE_TOLERANCE_DAYS)
+                    )
+                )
+                for reading in readings
             ]
             day_first, month_first = (
-                near[0] > near[1] or (near[0] == near[1] and mark == "."),
+                near[0] > near[1] or (near[0] == near[1] and separator == "."),
                 near[0] < near[1],
             )
             is_inferred |= day_first != month_first
-        if day_first != month_first or (mark == "." and not day_first):
-            is_day_first[mark] = not month_first
+        if day_first != month_first or (separator == "." and not day_first):
+            is_day_first[separator] = not month_first
     if len({*is_day_first.values()}) < 2 and not is_inferred:
         return column
-    for mark, day_first in is_day_first.items():
+    for separator, day_first in is_day_first.items():
         month_day = "${2}-${1}" if day_first else "${1}-${2}"
-        two = rf"^(\d{{1,2}})[{mark}](\d{{1,2}})[{mark}]"
+        two = rf"^(\d{{1,2}})[{separator}](\d{{1,2}})[{separator}]"
         column = column.str.replace(rf"{two}(?:20)?(\d\d)\b", f"20${{3}}-{month_day}")
         column = column.str.replace(rf"{two}(\d{{4}})\b", f"${{3}}-{month_day}")
     return column
 
 
-def _with_days_of_titles(
-    cells: pl.DataFrame, saved: date, titles: Sequence[Title], file: str
+def _add_title_dates(
+    cells: pl.DataFrame, saved: date, titles: Sequence[SheetTitle], file: str
 ) -> tuple[pl.DataFrame, str]:
     """A table of times of day with the dates that stand above it, or in the names of sheets or the file."""
     own = cells.select(pl.exclude("sheet"))
@@ -163,9 +175,9 @@ def _with_days_of_titles(
     if has_dates or not any(len(text) and text.str.contains(_CLOCK).all() for text in texts):
         return cells, ""
     above = [title.above for title in titles]
-    around = " ".join([file, *above])
+    context = " ".join([file, *above])
     for named in ([title.sheet for title in titles], above, [file] if len(titles) == 1 else []):
-        if days := days_of_titles(named, around, saved):
+        if days := parse_title_dates(named, context, saved):
             rows = [
                 day.isoformat() for day, title in zip(days, titles, strict=True) for _ in range(title.rows)
             ]
@@ -174,9 +186,9 @@ def _with_days_of_titles(
     return cells, ""
 
 
-def _with_joined_pieces(cells: pl.DataFrame) -> pl.DataFrame:
+def _join_date_parts(cells: pl.DataFrame) -> pl.DataFrame:
     """Join year, month, day, hour, minute and second, where each has a column."""
-    pieces = columns_by_meaning(cells.columns, known_names("pieces"))
+    pieces = match_columns_by_name(cells.columns, get_known_names("pieces"))
     if not {"year", "month", "day"} <= pieces.keys():
         return cells
 
@@ -187,73 +199,75 @@ def _with_joined_pieces(cells: pl.DataFrame) -> pl.DataFrame:
 
     day = pl.concat_str([piece(key) for key in ("year", "month", "day")], separator="-")
     clock = pl.concat_str([piece(key) for key in ("hour", "minute", "second")], separator=":")
-    whole = pl.concat_str([day, clock], separator=" ") if "hour" in pieces else day
-    return cells.select(whole.alias(WHOLE if "hour" in pieces else "date"), pl.exclude(list(pieces.values())))
+    combined = pl.concat_str([day, clock], separator=" ") if "hour" in pieces else day
+    return cells.select(
+        combined.alias(DATETIME_COLUMN if "hour" in pieces else "date"), pl.exclude(list(pieces.values()))
+    )
 
 
-def _with_whole_names(cells: pl.DataFrame) -> pl.DataFrame:
+def _join_name_parts(cells: pl.DataFrame) -> pl.DataFrame:
     """Join first and last names, without which two people may be one."""
-    plain = {plain_name(name): name for name in cells.columns}
+    plain = {normalise_name(name): name for name in cells.columns}
     for key, last in plain.items():
-        first = plain.get(key.replace(_LAST, _FIRST))
-        if key.endswith(_LAST) and first is not None:
-            whole = pl.concat_str(first, last, separator=" ").alias(key.removesuffix(_LAST) + "name")
-            cells = cells.with_columns(whole).drop(first, last)
+        first = plain.get(key.replace(_LAST_NAME, _FIRST_NAME))
+        if key.endswith(_LAST_NAME) and first is not None:
+            combined = pl.concat_str(first, last, separator=" ").alias(key.removesuffix(_LAST_NAME) + "name")
+            cells = cells.with_columns(combined).drop(first, last)
     return cells
 
 
-def _with_year(column: pl.Series, saved: date) -> pl.Series:
+def _add_year(column: pl.Series, saved: date) -> pl.Series:
     """Dates such as 03/02 with the year in which they were last."""
-    parts = column.str.extract_groups(_NO_YEAR).struct.unnest()
+    parts = column.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest()
     first, second = (pl.col(key).cast(pl.Int64) for key in ("first", "second"))
     # Whichever of the two is the month.
     earliest = pl.min_horizontal(100 * first + second, 100 * second + first)
     is_later = earliest > 100 * saved.month + saved.day
     year = pl.when(is_later).then(pl.lit(str(saved.year - 1))).otherwise(pl.lit(str(saved.year)))
-    whole = pl.format("{}{}{}{}{} {}", "first", "mark", "second", "mark", year, "clock")
-    return parts.select(pl.coalesce(whole, column).alias(column.name)).to_series()
+    combined = pl.format("{}{}{}{}{} {}", "first", "mark", "second", "mark", year, "clock")
+    return parts.select(pl.coalesce(combined, column).alias(column.name)).to_series()
 
 
-_BEFORE = r"^(?<date>.*?)(?<word>[^\W\d_][^\d:]*?) ?(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?)$"
-_BEHIND = r"^(?<date>.*?)(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?) ?(?<word>[^\W\d_][^\d:]*)$"
+_WORD_BEFORE_TIME = r"^(?<date>.*?)(?<word>[^\W\d_][^\d:]*?) ?(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?)$"
+_WORD_AFTER_TIME = r"^(?<date>.*?)(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?) ?(?<word>[^\W\d_][^\d:]*)$"
 """A clock beside a word, such as 오후 1:04 or 1:04 μ.μ."""
-_NUMBERS_OF_DATE = r"^(?<first>\d{1,4})[-/.](?<second>\d{1,2})[-/.](?<third>\d{1,4})(?<rest>\D.*)?$"
-_MOSTLY, _RARELY, _CLEARLY = 0.95, 0.05, 0.002
-_OPEN_H = (7, 20)
-_MONTHS = 12
+_DATE_PARTS = r"^(?<first>\d{1,4})[-/.](?<second>\d{1,2})[-/.](?<third>\d{1,4})(?<rest>\D.*)?$"
+_MIN_MATCH_SHARE, _MAX_BACKWARD_SHARE, _MIN_SCORE_GAP = 0.95, 0.05, 0.002
+_DAYTIME_HOURS = (7, 20)
+_MONTHS_PER_YEAR = 12
 
 
-def with_hours_of_day(text: pl.Series) -> pl.Series:
+def convert_to_24_hour(text: pl.Series) -> pl.Series:
     """Clocks beside one of two words for the halves of the day, as clocks with 24 hours; others as they are.
 
     All rows tell which half a word means: the other way round they go back at noon, and lie in the night.
     """
-    for pattern in (_BEFORE, _BEHIND):
+    for pattern in (_WORD_BEFORE_TIME, _WORD_AFTER_TIME):
         parts = text.str.extract_groups(pattern).struct.unnest()
         known = parts.drop_nulls("word")
         words = known["word"].str.strip_chars().unique().sort().to_list()
-        if len(words) != 2 or known.height < _MOSTLY * text.count():
+        if len(words) != 2 or known.height < _MIN_MATCH_SHARE * text.count():
             continue
         hour = parts["hour"].cast(pl.Int64)
-        if int(hour.max() or 0) > _MONTHS:  # type: ignore[arg-type]
+        if int(hour.max() or 0) > _MONTHS_PER_YEAR:  # type: ignore[arg-type]
             return text
-        odd = []
+        penalties = []
         for afternoon in words:
             is_later = parts["word"].str.strip_chars() == afternoon
             hours = hour % 12 + 12 * is_later.cast(pl.Int64)
             at = hours * 60 + parts["rest"].str.slice(1, 2).cast(pl.Int64)
             goes_back = (at.diff() < 0) & (parts["date"] == parts["date"].shift(1))
-            at_night = ~hours.is_between(*_OPEN_H)
-            odd.append((float(goes_back.mean() or 0) + float(at_night.mean() or 0), hours))
-        (least, hours), (more, _) = sorted(odd, key=lambda one: one[0])
-        if more - least < _CLEARLY:
+            at_night = ~hours.is_between(*_DAYTIME_HOURS)
+            penalties.append((float(goes_back.mean() or 0) + float(at_night.mean() or 0), hours))
+        (least, hours), (more, _) = sorted(penalties, key=lambda one: one[0])
+        if more - least < _MIN_SCORE_GAP:
             return text
-        whole = parts.select(pl.concat_str("date", hours.cast(pl.String).str.zfill(2), "rest"))
-        return whole.to_series().alias(text.name)
+        combined = parts.select(pl.concat_str("date", hours.cast(pl.String).str.zfill(2), "rest"))
+        return combined.to_series().alias(text.name)
     return text
 
 
-def in_one_order(column: pl.Series) -> pl.Series | None:
+def unify_date_order(column: pl.Series) -> pl.Series | None:
     """Dates of a column of which some have the day first and others the month, with the year first.
 
     A spreadsheet turns 01/02 round and leaves 13/02, and two exports may lie one below the other. A date that
@@ -263,8 +277,8 @@ def in_one_order(column: pl.Series) -> pl.Series | None:
     -------
     None where all have one order, or the rows do not go on in time.
     """
-    parts = column.str.extract_groups(_NUMBERS_OF_DATE).struct.unnest()
-    if parts["first"].count() < _MOSTLY * column.count() or not parts["first"].count():
+    parts = column.str.extract_groups(_DATE_PARTS).struct.unnest()
+    if parts["first"].count() < _MIN_MATCH_SHARE * column.count() or not parts["first"].count():
         return None
     first, second, third = (
         parts[name].cast(pl.Float64).fill_null(np.nan).to_numpy() for name in ("first", "second", "third")
@@ -272,32 +286,43 @@ def in_one_order(column: pl.Series) -> pl.Series | None:
     is_iso = first > 31
     year = np.where(is_iso, first, np.where(third < 100, third + 2000, third))
     one, other = np.where(is_iso, third, first), second
-    if not _are_mixed(is_iso, one, other):
+    if not _has_mixed_orders(is_iso, one, other):
         return None
-    ways = np.stack([_days(year, other, one), _days(year, one, other)])  # the month second, and first
-    is_sure = np.isfinite(ways).sum(axis=0) == 1
-    sure = pl.Series(np.where(is_sure, np.nanmin(np.where(np.isfinite(ways), ways, np.inf), axis=0), np.nan))
-    around = [sure.fill_nan(None).fill_null(strategy=way).to_numpy() for way in ("forward", "backward")]
-    apart = np.stack([np.fmin(*(np.abs(way - near) for near in around)) for way in ways])
-    days = np.where(np.nan_to_num(apart[0], nan=np.inf) <= np.nan_to_num(apart[1], nan=np.inf), *ways)
+    readings = np.stack(
+        [_to_epoch_days(year, other, one), _to_epoch_days(year, one, other)]
+    )  # the month second, and first
+    is_unambiguous = np.isfinite(readings).sum(axis=0) == 1
+    unambiguous = pl.Series(
+        np.where(is_unambiguous, np.nanmin(np.where(np.isfinite(readings), readings, np.inf), axis=0), np.nan)
+    )
+    neighbours = [
+        unambiguous.fill_nan(None).fill_null(strategy=candidate).to_numpy()
+        for candidate in ("forward", "backward")
+    ]
+    distances = np.stack(
+        [np.fmin(*(np.abs(candidate - near) for near in neighbours)) for candidate in readings]
+    )
+    days = np.where(
+        np.nan_to_num(distances[0], nan=np.inf) <= np.nan_to_num(distances[1], nan=np.inf), *readings
+    )
     known = days[np.isfinite(days)]
-    if not is_sure.any() or np.mean(np.diff(known) < -1) > _RARELY:
+    if not is_unambiguous.any() or np.mean(np.diff(known) < -1) > _MAX_BACKWARD_SHARE:
         return None
     date = pl.Series(days).fill_nan(None).cast(pl.Int32).cast(pl.Date).dt.to_string("%Y-%m-%d")
-    whole = parts.select(pl.concat_str(date, pl.col("rest").fill_null("")))
-    return whole.to_series().alias(column.name)
+    combined = parts.select(pl.concat_str(date, pl.col("rest").fill_null("")))
+    return combined.to_series().alias(column.name)
 
 
-def _are_mixed(is_iso: BoolArray, one: FloatArray, other: FloatArray) -> bool:
+def _has_mixed_orders(is_iso: BoolArray, one: FloatArray, other: FloatArray) -> bool:
     """Whether no order of day and month fits all dates, or those with the year first may be turned round."""
-    both = (one[~is_iso] > _MONTHS).any() and (other[~is_iso] > _MONTHS).any()
-    turned = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > _MONTHS).any()
-    return bool(both or turned)
+    both = (one[~is_iso] > _MONTHS_PER_YEAR).any() and (other[~is_iso] > _MONTHS_PER_YEAR).any()
+    swapped = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > _MONTHS_PER_YEAR).any()
+    return bool(both or swapped)
 
 
-def _days(year: FloatArray, month: FloatArray, day: FloatArray) -> FloatArray:
+def _to_epoch_days(year: FloatArray, month: FloatArray, day: FloatArray) -> FloatArray:
     """Days since 1970; NaN where there is no such date."""
-    is_date = (month >= 1) & (month <= _MONTHS) & (day >= 1) & (day <= 31) & np.isfinite(year)
+    is_date = (month >= 1) & (month <= _MONTHS_PER_YEAR) & (day >= 1) & (day <= 31) & np.isfinite(year)
     months: IntArray = np.where(is_date, (year - 1970) * 12 + month - 1, 0).astype(np.int64)
     first = months.astype("datetime64[M]").astype("datetime64[D]").astype(np.float64)
     return np.where(is_date, first + day - 1, np.nan)

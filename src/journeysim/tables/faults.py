@@ -10,7 +10,7 @@ import polars as pl
 from journeysim.errors import show
 
 
-class DataFault(Exception):
+class DataFileError(Exception):
     """A data file cannot be used at all: what is required, what was found, how to mend it.
 
     Parameters
@@ -32,10 +32,10 @@ class DataFault(Exception):
 
 
 @contextmanager
-def reading() -> Iterator[None]:
+def convert_read_errors() -> Iterator[None]:
     """Tell what cannot be read as a fault of the data file."""
     try:
         yield
     except (pl.exceptions.PolarsError, pl.exceptions.PanicException, OSError, ValueError) as error:
         reason = (str(error).splitlines() or ["unreadable"])[0].removeprefix("found ")
-        raise DataFault("file", "the data file cannot be read", show(reason)) from None
+        raise DataFileError("file", "the data file cannot be read", show(reason)) from None

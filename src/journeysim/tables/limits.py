@@ -11,8 +11,8 @@ from functools import cache
 from pathlib import Path
 
 from journeysim.language import filled, marked
-from journeysim.tables.column_names import answered_columns, known_names, plain_name
-from journeysim.tables.faults import DataFault
+from journeysim.tables.column_names import get_known_names, load_column_answers, normalise_name
+from journeysim.tables.faults import DataFileError
 
 MAX_FILE_BYTES = 500_000_000
 """Applies to a file on disk, and to a workbook when unpacked."""
@@ -31,26 +31,30 @@ MAX_COLUMNS_COMPARED = 30
 """Columns whose values are tried in all combinations, to find the arrival, the start and the end."""
 
 _SECTIONS = ("tickets", "steps", "displays", "rosters", "pieces")
-_SAVE_LESS = marked("save only the rows and columns that are needed, as a CSV file")
+_REDUCE_SIZE_HINT = marked("save only the rows and columns that are needed, as a CSV file")
 
 
 def check_file_size(path: Path, found: str = "") -> None:
-    """Raise `DataFault` if a file is larger than `MAX_FILE_BYTES`."""
+    """Raise `DataFileError` if a file is larger than `MAX_FILE_BYTES`."""
     if path.stat().st_size > MAX_FILE_BYTES:
-        raise DataFault("file", filled("a data file has at most {} MB", MAX_FILE_BYTES // 1_000_000), found)
+        raise DataFileError(
+            "file", filled("a data file has at most {} MB", MAX_FILE_BYTES // 1_000_000), found
+        )
 
 
 def check_unpacked_size(size_bytes: int) -> None:
-    """Raise `DataFault` if a workbook unpacks to more than `MAX_FILE_BYTES`."""
+    """Raise `DataFileError` if a workbook unpacks to more than `MAX_FILE_BYTES`."""
     if size_bytes > MAX_FILE_BYTES:
         problem = filled("a workbook has at most {} MB when unpacked", MAX_FILE_BYTES // 1_000_000)
-        raise DataFault("file", problem, f"{size_bytes / 1_000_000:,.0f} MB", _SAVE_LESS)
+        raise DataFileError("file", problem, f"{size_bytes / 1_000_000:,.0f} MB", _REDUCE_SIZE_HINT)
 
 
 def check_width(columns: int) -> None:
-    """Raise `DataFault` if a table has more than `MAX_COLUMNS` columns."""
+    """Raise `DataFileError` if a table has more than `MAX_COLUMNS` columns."""
     if columns > MAX_COLUMNS:
-        raise DataFault("file", filled("a table has at most {:,} columns", MAX_COLUMNS), "", _SAVE_LESS)
+        raise DataFileError(
+            "file", filled("a table has at most {:,} columns", MAX_COLUMNS), "", _REDUCE_SIZE_HINT
+        )
 
 
 class CellBudget:
@@ -61,10 +65,10 @@ class CellBudget:
         self._used = 0
 
     def check(self, cells: int, found: str = "") -> None:
-        """Raise `DataFault` if this many further cells would exceed the limit."""
+        """Raise `DataFileError` if this many further cells would exceed the limit."""
         if self._used + cells > self.limit:
             problem = filled("a file of this kind has at most {:,} cells", self.limit)
-            raise DataFault("file", problem, found, _SAVE_LESS)
+            raise DataFileError("file", problem, found, _REDUCE_SIZE_HINT)
 
     def check_sheet(self, rows: int, columns: int) -> None:
         """Like `check`, for the rectangle around all filled cells of a sheet."""
@@ -77,7 +81,9 @@ class CellBudget:
         self._used += rows * columns
 
 
-def columns_to_read(names: Sequence[str], rows: int, folder: Path, required: Collection[str]) -> list[str]:
+def choose_columns_to_read(
+    names: Sequence[str], rows: int, folder: Path, required: Collection[str]
+) -> list[str]:
     """Return the columns that are read from a table with about this many rows; usually all of them.
 
     Parameters
@@ -88,11 +94,11 @@ def columns_to_read(names: Sequence[str], rows: int, folder: Path, required: Col
     limit = max(MIN_COLUMNS_READ, min(MAX_COLUMNS_READ, MAX_CELLS_READ // max(rows, 1)))
     if len(names) <= limit:
         return list(names)
-    required = {*required, *answered_columns(folder).values()}
-    return likeliest_columns(names, max(limit, len(required)), folder, required)
+    required = {*required, *load_column_answers(folder).values()}
+    return choose_likeliest_columns(names, max(limit, len(required)), folder, required)
 
 
-def likeliest_columns(
+def choose_likeliest_columns(
     names: Sequence[str], limit: int, folder: Path | None = None, required: Collection[str] = ()
 ) -> list[str]:
     """Return at most ``limit`` columns, in their order.
@@ -102,20 +108,28 @@ def likeliest_columns(
     if len(names) <= limit:
         return list(names)
     known = {
-        name for section in _SECTIONS for usual in known_names(section, folder).values() for name in usual
+        name
+        for section in _SECTIONS
+        for aliases in get_known_names(section, folder).values()
+        for name in aliases
     }
 
     def rank(place: int) -> tuple[bool, ...]:
-        plain = plain_name(names[place])
-        return names[place] in required, plain in known, place < limit // 4, bool(_known_word().search(plain))
+        plain = normalise_name(names[place])
+        return (
+            names[place] in required,
+            plain in known,
+            place < limit // 4,
+            bool(_build_known_word_pattern().search(plain)),
+        )
 
     return [names[place] for place in sorted(sorted(range(len(names)), key=rank, reverse=True)[:limit])]
 
 
 @cache
-def _known_word() -> re.Pattern[str]:
-    """Return a pattern for any word that tells the meaning of a ticket log's column; see `word_in`."""
-    words = [word for usual in known_names("tickets", kind="words").values() for word in usual]
+def _build_known_word_pattern() -> re.Pattern[str]:
+    """Return a pattern for any word that tells the meaning of a ticket log's column; see `find_longest_word`."""
+    words = [word for aliases in get_known_names("tickets", kind="words").values() for word in aliases]
     spaced = "|".join(re.escape(word) for word in words if word < "\u2e80")
     unspaced = "|".join(re.escape(word) for word in words if word >= "\u2e80")
     return re.compile(rf"\b(?:{spaced})\b|{unspaced}")

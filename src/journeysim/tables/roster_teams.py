@@ -5,29 +5,29 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from itertools import groupby
 
-from journeysim.tables.column_names import known_names, plain_name, word_in
-from journeysim.tables.spreadsheets import Cell, cell_text
+from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
+from journeysim.tables.spreadsheets import Cell, format_cell
 
 
-def teams_of_rows(
-    heads: Sequence[Sequence[Cell]], rows: Sequence[Sequence[Cell]], day_columns: Collection[int]
+def find_row_teams(
+    header_rows: Sequence[Sequence[Cell]], rows: Sequence[Sequence[Cell]], day_columns: Collection[int]
 ) -> list[str]:
     """Return the team of each row, from a team column or from headings between the rows; "" for none.
 
     Parameters
     ----------
-    heads : the rows that may hold the headings of the columns.
+    header_rows : the rows that may hold the headings of the columns.
     rows : the rows below them, without the legend.
     day_columns : the positions of the columns with shifts.
     """
     has_shifts = [any(isinstance(row[at], str) for at in day_columns) for row in rows]
-    column = _team_column(
-        heads, [row for row, keep in zip(rows, has_shifts, strict=True) if keep], day_columns
+    column = _find_team_column(
+        header_rows, [row for row, keep in zip(rows, has_shifts, strict=True) if keep], day_columns
     )
     if column is not None:
-        cells = [cell_text(row[column]) for row in rows]
+        cells = [format_cell(row[column]) for row in rows]
         spellings: dict[str, str] = {}
-        cells = [cell and spellings.setdefault(plain_name(cell), cell) for cell in cells]
+        cells = [cell and spellings.setdefault(normalise_name(cell), cell) for cell in cells]
         named = [cell for cell in cells if cell]
         # A merged cell holds its text only in its first row; where teams are repeated, empty means none.
         return _fill_down(cells) if len(named) == len(set(named)) else [cell or "" for cell in cells]
@@ -40,27 +40,29 @@ def teams_of_rows(
     return _fill_down(headings) if are_sections else [""] * len(rows)
 
 
-def groups_of_team(team: str, groups: Collection[str]) -> list[str]:
+def match_team_groups(team: str, groups: Collection[str]) -> list[str]:
     """Return the staff groups that a team may mean: by name, else by kind, as Schalter for tellers."""
-    same = [group for group in groups if _singular(group) == _singular(team)]
-    kind = _kind_of(team)
-    return same or [group for group in groups if kind and _kind_of(group) == kind]
+    same = [group for group in groups if _to_singular(group) == _to_singular(team)]
+    kind = _classify_team(team)
+    return same or [group for group in groups if kind and _classify_team(group) == kind]
 
 
-def _team_column(
-    heads: Sequence[Sequence[Cell]], people: Sequence[Sequence[Cell]], day_columns: Collection[int]
+def _find_team_column(
+    header_rows: Sequence[Sequence[Cell]], people: Sequence[Sequence[Cell]], day_columns: Collection[int]
 ) -> int | None:
     """Return the column with a team heading or, beside the names, with a few texts in blocks of rows."""
-    width = len(heads[-1])
+    width = len(header_rows[-1])
     texts: Mapping[int, list[str]] = {
-        at: found
+        at: values
         for at in range(width)
-        if at not in day_columns and (found := [str(cell_text(row[at])) for row in people if row[at]])
+        if at not in day_columns and (values := [str(format_cell(row[at])) for row in people if row[at]])
     }
     headed = [
         at
         for at in texts
-        if any(plain_name(str(head[at])) in known_names("team column")["team"] for head in heads)
+        if any(
+            normalise_name(str(head[at])) in get_known_names("team column")["team"] for head in header_rows
+        )
     ]
     before = [at for at in texts if at < min(day_columns) and any(isinstance(row[at], str) for row in people)]
     repeating = [
@@ -71,7 +73,9 @@ def _team_column(
         and len(set(texts[at])) == len([*groupby(texts[at])])
     ]
     known = [
-        at for at in (*headed, *before) if (at in headed or len(before) > 1) and any(map(_kind_of, texts[at]))
+        at
+        for at in (*headed, *before)
+        if (at in headed or len(before) > 1) and any(map(_classify_team, texts[at]))
     ]
     return next(iter((*known, *headed, *(at for at in repeating if at == before[0]))), None)
 
@@ -84,12 +88,15 @@ def _fill_down(cells: Sequence[str | None]) -> list[str]:
     return filled_cells
 
 
-def _singular(name: str) -> str:
-    return plain_name(name).removesuffix("s")
+def _to_singular(name: str) -> str:
+    return normalise_name(name).removesuffix("s")
 
 
-def _kind_of(name: str) -> str:
+def _classify_team(name: str) -> str:
     """Return the kind of team that a name tells, such as "tellers"; "" if it tells none."""
-    words = {kind: word_in(plain_name(name), usual) for kind, usual in known_names("teams").items()}
+    words = {
+        kind: find_longest_word(normalise_name(name), aliases)
+        for kind, aliases in get_known_names("teams").items()
+    }
     kind = max(words, key=lambda kind: len(words[kind]))
     return kind if words[kind] else ""

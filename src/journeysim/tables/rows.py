@@ -15,33 +15,39 @@ import polars as pl
 
 from journeysim.errors import Problem, nearest, show
 from journeysim.language import filled
-from journeysim.tables.cell_dates import order_of
-from journeysim.tables.csv_files import unguard
-from journeysim.tables.date_pieces import clocks_with_colons, with_decided_dates
-from journeysim.tables.faults import DataFault
+from journeysim.tables.cell_dates import infer_date_order
+from journeysim.tables.csv_files import unescape_cell
+from journeysim.tables.date_pieces import normalise_dotted_times, resolve_date_formats
+from journeysim.tables.faults import DataFileError
 from journeysim.tables.limits import MAX_ROWS, check_file_size
-from journeysim.tables.spreadsheets import ENDINGS, IsHead, Table, kind_of_file, read_table
+from journeysim.tables.spreadsheets import (
+    TABLE_SUFFIXES,
+    HeaderPredicate,
+    RawTable,
+    detect_file_kind,
+    read_table,
+)
 from journeysim.tables.timestamps import (
-    Kind,
-    numbers,
-    open_dates,
-    read_times,
-    usual_order,
+    TimeKind,
+    find_ambiguous_dates,
+    guess_date_order,
+    parse_numbers,
+    parse_times,
 )
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 MAX_ROW_PROBLEMS = 10
 """Rows of one kind of problem that are shown; the rest are counted."""
-_LOOKED_AT = 200
+_SAMPLE_ROWS = 200
 
 
-class Rows:
+class RowReader:
     """The rows of a data file.
 
     Parameters
     ----------
     columns : names of the columns by the keys under which the map names them.
-    most : rows that the file may have.
+    max_rows : rows that the file may have.
     frame : the rows where they have been read, columns named by the keys, and by ``row`` the number of each,
         from 0.
 
@@ -60,43 +66,49 @@ class Rows:
         file: DataFile,
         columns: dict[str, str | None],
         *,
-        most: int = MAX_ROWS,
+        max_rows: int = MAX_ROWS,
         frame: pl.DataFrame | None = None,
     ) -> None:
         self.problems: list[Problem] = []
         self._names = {key: name for key, name in columns.items() if name is not None}
-        self._file, self._frame = _read_columns(file, self._names, most) if frame is None else (file, frame)
+        self._file, self._frame = (
+            _read_columns(file, self._names, max_rows) if frame is None else (file, frame)
+        )
 
-    def has(self, key: str) -> bool:
+    def has_column(self, key: str) -> bool:
         """Whether the map names a column under ``key``."""
         return key in self._names
 
-    def raw(self, key: str) -> pl.Series:
+    def get_raw(self, key: str) -> pl.Series:
         """The column as the file has it."""
         return self._frame[key]
 
-    def refuse(self, key: str, rows: pl.Series, problem: str, hint: str = "") -> None:
+    def report_rows(self, key: str, rows: pl.Series, problem: str, hint: str = "") -> None:
         """Note the rows where the mask ``rows`` holds."""
         raw = self._frame[key]
-        found_cells = [(self._frame["row"][row], raw[row]) for row in rows.arg_true().to_list()]
-        self.problems += row_problems(self._file, self._names[key], found_cells, problem, hint)
+        bad_cells = [(self._frame["row"][row], raw[row]) for row in rows.arg_true().to_list()]
+        self.problems += build_row_problems(self._file, self._names[key], bad_cells, problem, hint)
 
-    def moments(self) -> tuple[pl.Series | None, pl.Series]:
+    def read_dates_and_minutes(self) -> tuple[pl.Series | None, pl.Series]:
         """Date and minute of the day of each row; no dates where there are times of day alone."""
-        if self.has("day"):
-            minutes = self.minutes()
-            moments = pl.DataFrame({"day": self.dates(), "days": minutes // MINUTES_PER_DAY})
+        if self.has_column("day"):
+            minutes = self.read_minutes()
+            moments = pl.DataFrame({"day": self.read_dates(), "days": minutes // MINUTES_PER_DAY})
             dates = moments.select(pl.col("day") + pl.duration(days="days")).to_series()
             return dates, minutes % MINUTES_PER_DAY
-        read = read_times(self._frame["time"].head(_LOOKED_AT))
+        read = parse_times(self._frame["time"].head(_SAMPLE_ROWS))
         if read is None or read.kind != "moment":
-            return None, self.minutes()
+            return None, self.read_minutes()
         problem = "a column of dates with times is required"
-        local = self._times("time", ("moment",), problem, "if another column has the date, name it as day")
-        self.refuse("time", local.is_null(), "a date and time is required", "for example 2027-01-04 09:12:30")
-        return local.dt.date(), minute_of(local)
+        local = self._read_times(
+            "time", ("moment",), problem, "if another column has the date, name it as day"
+        )
+        self.report_rows(
+            "time", local.is_null(), "a date and time is required", "for example 2027-01-04 09:12:30"
+        )
+        return local.dt.date(), to_minute_of_day(local)
 
-    def minutes(self) -> pl.Series:
+    def read_minutes(self) -> pl.Series:
         """Minute of the day of each row, from a column of times of day; 25:00 is one on the next morning."""
         column = self._frame["time"]
         hour = (
@@ -105,100 +117,104 @@ class Rows:
         if hour.count():
             by_clock = pl.format("{}{}", hour - 24, column.str.strip_chars().str.slice(2))
             column = pl.select(pl.coalesce(by_clock, column)).to_series()
-        local = self._times(
+        local = self._read_times(
             "time", ("clock", "moment"), "a column of times of day is required", column=column
         )
-        self.refuse("time", local.is_null(), "a time of day is required", "for example 09:12:30")
-        return minute_of(local) + MINUTES_PER_DAY * hour.is_not_null().cast(pl.Int64)
+        self.report_rows("time", local.is_null(), "a time of day is required", "for example 09:12:30")
+        return to_minute_of_day(local) + MINUTES_PER_DAY * hour.is_not_null().cast(pl.Int64)
 
-    def dates(self) -> pl.Series:
+    def read_dates(self) -> pl.Series:
         """Date of each row, from a column of dates."""
-        local = self._times("day", ("day", "moment"), "a column of dates is required")
-        self.refuse("day", local.is_null(), "a date is required", "2027-01-04")
+        local = self._read_times("day", ("day", "moment"), "a column of dates is required")
+        self.report_rows("day", local.is_null(), "a date is required", "2027-01-04")
         return local.dt.date()
 
-    def _times(
+    def _read_times(
         self,
         key: str,
-        kinds: tuple[Kind, ...],
+        kinds: tuple[TimeKind, ...],
         problem: str,
         hint: str = "",
         column: pl.Series | None = None,
     ) -> pl.Series:
         """A column of times of certain kinds, or another in its place; null where a text is none."""
         column = self._frame[key] if column is None else column
-        column = clocks_with_colons(column) if "clock" in kinds else column
-        column = with_decided_dates(column)
-        order = order_of(open_dates(column), usual_order(column))
+        column = normalise_dotted_times(column) if "clock" in kinds else column
+        column = resolve_date_formats(column)
+        order = infer_date_order(find_ambiguous_dates(column), guess_date_order(column))
         if order is None:
             first = str(column.drop_nulls()[0])
-            raise DataFault(key, "a date that can be read in two ways", show(first), "write it as 2027-03-01")
-        read = read_times(column, order=order, beside_day="clock" in kinds)
+            raise DataFileError(
+                key, "a date that can be read in two ways", show(first), "write it as 2027-03-01"
+            )
+        read = parse_times(column, order=order, has_date_column="clock" in kinds)
         if read is not None and read.kind in kinds:
             return read.local
         if column.dtype != pl.String:
-            raise DataFault(key, problem, str(column.dtype), hint)
+            raise DataFileError(key, problem, str(column.dtype), hint)
         return pl.repeat(None, len(column), dtype=pl.Datetime("us"), eager=True)
 
-    def indices(self, key: str, names: list[str]) -> IntArray | None:
+    def read_indices(self, key: str, names: list[str]) -> IntArray | None:
         """Place of each row's name among ``names``; None where the map names no such column."""
-        if not self.has(key):
+        if not self.has_column(key):
             return None
-        column = self.text(key)
+        column = self.read_text(key)
         places = {name: place for place, name in enumerate(names)}
         # A map may have a name such as '=A, whose apostrophe is removed from cells as a formula guard.
-        places = {unguard(name): place for name, place in places.items()} | places
+        places = {unescape_cell(name): place for name, place in places.items()} | places
         indices = column.replace_strict(places, default=None, return_dtype=pl.Int64)
         bad = indices.is_null()
         if bad.any():
             unknown = column.filter(bad).drop_nulls()
             hint = nearest(str(unknown[0]), names) if len(unknown) else ""
-            self.refuse(key, bad, filled("an unknown {}", key), hint)
+            self.report_rows(key, bad, filled("an unknown {}", key), hint)
         array: IntArray = indices.fill_null(0).to_numpy().astype("int64")
         return array
 
-    def text(self, key: str) -> pl.Series:
+    def read_text(self, key: str) -> pl.Series:
         """Column of text, without spaces around it."""
         column = self._frame[key]
         if column.dtype not in (pl.String, pl.Categorical, pl.Enum):
-            raise DataFault(key, "a column of text is required", str(column.dtype))
+            raise DataFileError(key, "a column of text is required", str(column.dtype))
         return column.cast(pl.String).str.strip_chars()
 
-    def minutes_or_nothing(self, key: str) -> FloatArray:
+    def read_optional_minutes(self, key: str) -> FloatArray:
         """Column of minutes of 0 or more; NaN where a cell is empty."""
         problem = "minutes of 0 or more are required"
-        return self._numbers_or_nothing(key, lambda values: values >= 0, problem)
+        return self._read_optional_numbers(key, lambda values: values >= 0, problem)
 
-    def shares_or_nothing(self, key: str) -> FloatArray:
+    def read_optional_shares(self, key: str) -> FloatArray:
         """Column of shares between 0 and 1; NaN where a cell is empty."""
         problem = "a share above 0 and below 1 is required"
-        return self._numbers_or_nothing(key, lambda values: (values > 0) & (values < 1), problem)
+        return self._read_optional_numbers(key, lambda values: (values > 0) & (values < 1), problem)
 
-    def _numbers_or_nothing(
-        self, key: str, are_right: Callable[[pl.Series], pl.Series], problem: str
+    def _read_optional_numbers(
+        self, key: str, is_valid: Callable[[pl.Series], pl.Series], problem: str
     ) -> FloatArray:
-        values, raw = numbers(self._frame[key]), self._frame[key]
-        noted = raw.is_not_null()
+        values, raw = parse_numbers(self._frame[key]), self._frame[key]
+        is_present = raw.is_not_null()
         if raw.dtype.is_float():
-            noted &= raw.is_not_nan()
-        self.refuse(key, noted & ~are_right(values).fill_null(value=False), problem)
+            is_present &= raw.is_not_nan()
+        self.report_rows(key, is_present & ~is_valid(values).fill_null(value=False), problem)
         array: FloatArray = values.fill_null(float("nan")).to_numpy()
         return array
 
-    def counts(self, key: str, most: int) -> pl.Series:
-        """Column of whole numbers from 0 to ``most``."""
-        values = numbers(self._frame[key])
-        bad = values.is_null() | (values < 0) | (values > most) | (values != values.round())
-        self.refuse(key, bad.fill_null(value=True), filled("a whole number from 0 to {} is required", most))
+    def read_counts(self, key: str, maximum: int) -> pl.Series:
+        """Column of whole numbers from 0 to ``maximum``."""
+        values = parse_numbers(self._frame[key])
+        bad = values.is_null() | (values < 0) | (values > maximum) | (values != values.round())
+        self.report_rows(
+            key, bad.fill_null(value=True), filled("a whole number from 0 to {} is required", maximum)
+        )
         return values
 
 
-def minute_of(times: pl.Series) -> pl.Series:
+def to_minute_of_day(times: pl.Series) -> pl.Series:
     """Minute of the day of moments."""
     return (times - times.dt.truncate("1d")).dt.total_microseconds() / 60_000_000
 
 
-def row_problems(
+def build_row_problems(
     file: DataFile, column: str, rows: list[tuple[int, object]], problem: str, hint: str = ""
 ) -> list[Problem]:
     """Problems with rows of a column: ``rows`` are (row from 0, what was found); the first ones are shown."""
@@ -229,7 +245,7 @@ class DataFile:
         return self.above + row + 2 if self.is_text else 0
 
 
-def checked_file(path: Path, shown: str, found: str) -> DataFile:
+def check_data_file(path: Path, shown: str, found: str) -> DataFile:
     """A file that is there, where it is a table of a usable size; messages say ``found``.
 
     Raises
@@ -238,37 +254,44 @@ def checked_file(path: Path, shown: str, found: str) -> DataFile:
         It is none.
     """
     # Phone systems write logs without an ending, such as queue_log and queue_log.1.
-    if path.suffix.lower() not in ENDINGS and not re.fullmatch(r"(\.\d+)?", path.suffix):
-        raise DataFault("file", "a .csv, .xlsx or .parquet file is required", found)
+    if path.suffix.lower() not in TABLE_SUFFIXES and not re.fullmatch(r"(\.\d+)?", path.suffix):
+        raise DataFileError("file", "a .csv, .xlsx or .parquet file is required", found)
     check_file_size(path, found)
     if path.stat().st_size == 0:
-        raise DataFault("file", "the data file is empty", found)
-    return DataFile(path, shown, kind_of_file(path) == "text")
+        raise DataFileError("file", "the data file is empty", found)
+    return DataFile(path, shown, detect_file_kind(path) == "text")
 
 
-def table_of(
-    file: DataFile, is_head: IsHead, most: int, *, keep_ragged: bool = False, required: Collection[str] = ()
-) -> tuple[DataFile, Table]:
+def load_table(
+    file: DataFile,
+    is_header: HeaderPredicate,
+    max_rows: int,
+    *,
+    keep_ragged: bool = False,
+    required: Collection[str] = (),
+) -> tuple[DataFile, RawTable]:
     """The table of a file that has some rows, and not too many; the file then knows where they stand."""
-    table = read_table(file.path, is_head, most, keep_ragged=keep_ragged, required=required)
-    if table.cells.height > most:
-        raise DataFault("file", filled("a data file has at most {} rows", most), file.shown)
+    table = read_table(file.path, is_header, max_rows, keep_ragged=keep_ragged, required=required)
+    if table.cells.height > max_rows:
+        raise DataFileError("file", filled("a data file has at most {} rows", max_rows), file.shown)
     if table.cells.height == 0:
-        raise DataFault("file", "the data file has no rows", file.shown)
+        raise DataFileError("file", "the data file has no rows", file.shown)
     return replace(file, above=table.above), table
 
 
-def _read_columns(file: DataFile, columns: dict[str, str], most: int) -> tuple[DataFile, pl.DataFrame]:
+def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tuple[DataFile, pl.DataFrame]:
     """The file, with what is known once it is read, and the columns that a map names, by the map's keys.
 
     ``row`` has the number of each row, from 0. Empty cells are null, and empty rows are left out.
     """
-    file, table = table_of(file, set(columns.values()).issubset, most, required=columns.values())
+    file, table = load_table(file, set(columns.values()).issubset, max_rows, required=columns.values())
     frame = table.cells
     for key, name in columns.items():
         table.refuse_unclear(key, name)
         if name not in frame.columns:
-            raise DataFault(key, "the data file has no such column", show(name), nearest(name, frame.columns))
+            raise DataFileError(
+                key, "the data file has no such column", show(name), nearest(name, frame.columns)
+            )
     # Spreadsheets leave rows of separators below a table.
     nothing = [pl.col(pl.String).str.strip_chars().fill_null("") == "", pl.exclude(pl.String).is_null()]
     empty = frame.select(pl.all_horizontal(*nothing)).to_series()
@@ -276,7 +299,7 @@ def _read_columns(file: DataFile, columns: dict[str, str], most: int) -> tuple[D
     return file, frame.with_row_index("row").filter(~empty)
 
 
-def as_polars(table: Any) -> pl.DataFrame:
+def to_polars(table: Any) -> pl.DataFrame:
     """A DataFrame of pandas as one of polars; one of polars as it is."""
     if isinstance(table, pl.DataFrame):
         return table

@@ -6,41 +6,41 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from itertools import pairwise
 
-from journeysim.tables.spreadsheets import Cell, Sheet, both_ways
+from journeysim.tables.spreadsheets import Cell, Sheet, to_rows_and_columns
 from journeysim.units import MINUTES_PER_DAY
 
 _EPOCH = datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet has no time zone)
 _FIRST_DAY, _LAST_DAY = 32_874, 73_050
 """The serial numbers of 1990-01-01 and 2099-12-31."""
-_USUAL_GAP_DAYS = 31
+_MAX_TYPICAL_GAP_DAYS = 31
 """Dates of a table usually lie at most this far apart; large counts are scattered more widely."""
 _STEP_MIN = 5
 
 
-def with_serial_dates(sheet: Sheet) -> Sheet | None:
+def convert_serial_dates(sheet: Sheet) -> Sheet | None:
     """Return the sheet with 46447 as 2027-03-01 and 0.375 as 09:00; None if it has no such numbers.
 
     A row or column is converted only if all its numbers are dates close together, or all are regular times.
     """
-    rows, _ = both_ways(sheet)
-    across = [_convert(row) for row in rows]
+    rows, _ = to_rows_and_columns(sheet)
+    across = [_convert_line(row) for row in rows]
     columns = [*zip(*(new or old for new, old in zip(across, rows, strict=True)), strict=True)]
-    down = [_convert(column) for column in columns]
+    down = [_convert_line(column) for column in columns]
     if not any(across) and not any(down):
         return None
     return [[*row] for row in zip(*(new or old for new, old in zip(down, columns, strict=True)), strict=True)]
 
 
-def _convert(line: Sequence[Cell]) -> list[Cell] | None:
+def _convert_line(line: Sequence[Cell]) -> list[Cell] | None:
     """Convert the numbers of a row or column; None if they are no dates or times."""
     numbers = [cell for cell in line if isinstance(cell, int | float)]
     if not numbers:
         return None
     if _are_dates(numbers):
         has_times = any(number % 1 for number in numbers)
-        return [_date(cell, has_times) if isinstance(cell, int | float) else cell for cell in line]
+        return [_to_date_cell(cell, has_times) if isinstance(cell, int | float) else cell for cell in line]
     if _are_times(numbers):
-        return [_moment(cell).time() if isinstance(cell, int | float) else cell for cell in line]
+        return [_to_datetime(cell).time() if isinstance(cell, int | float) else cell for cell in line]
     return None
 
 
@@ -48,7 +48,7 @@ def _are_dates(numbers: Sequence[float]) -> bool:
     if not all(_FIRST_DAY <= number <= _LAST_DAY for number in numbers):
         return False
     gaps = sorted(later - earlier for earlier, later in pairwise(sorted({*map(int, numbers)})))
-    return not gaps or gaps[(len(gaps) - 1) // 2] <= _USUAL_GAP_DAYS
+    return not gaps or gaps[(len(gaps) - 1) // 2] <= _MAX_TYPICAL_GAP_DAYS
 
 
 def _are_times(numbers: Sequence[float]) -> bool:
@@ -60,9 +60,9 @@ def _are_times(numbers: Sequence[float]) -> bool:
     return len(minutes) > 1 and is_regular and any(round(number, 2) != number for number in numbers)
 
 
-def _moment(serial: float) -> datetime:
+def _to_datetime(serial: float) -> datetime:
     return _EPOCH + timedelta(minutes=round(serial * MINUTES_PER_DAY))
 
 
-def _date(serial: float, has_time: bool) -> Cell:
-    return _moment(serial) if has_time else _moment(serial).date()
+def _to_date_cell(serial: float, has_time: bool) -> Cell:
+    return _to_datetime(serial) if has_time else _to_datetime(serial).date()

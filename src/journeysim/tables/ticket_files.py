@@ -15,113 +15,117 @@ import polars as pl
 from journeysim.errors import in_shell
 from journeysim.language import filled, marked, one_text
 from journeysim.tables.cell_roles import (
-    RARELY,
-    are_legs,
-    need_by_cells,
-    outcome_by_cells,
-    overlap_share,
-    place_by_cells,
-    server_by_cells,
-    share,
+    RARE_SHARE,
+    are_call_legs,
+    compute_overlap_share,
+    infer_need_column,
+    infer_outcome_column,
+    infer_place_column,
+    infer_server_column,
+    share_true,
 )
-from journeysim.tables.column_names import OWN_NAMES, answered_columns
-from journeysim.tables.count_tables import find_grid
-from journeysim.tables.faults import DataFault
-from journeysim.tables.log_files import FileReader
+from journeysim.tables.column_names import CUSTOM_NAMES_FILE, load_column_answers
+from journeysim.tables.count_tables import find_count_grid
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.log_files import LogFileReader
 from journeysim.tables.spreadsheets import read_sheets
-from journeysim.tables.ticket_columns import LENGTHS, MOMENTS, TicketColumns
+from journeysim.tables.ticket_columns import DURATION_ROLES, TIMESTAMP_ROLES, TicketColumnMatcher
 from journeysim.tables.timestamps import (
-    MOSTLY,
-    UNITS,
-    is_clock,
+    DURATION_UNITS,
+    NEARLY_ALL_SHARE,
+    infer_unit_from_gaps,
+    infer_unit_from_utilisation,
+    is_clock_format,
     median_distance,
-    read_length,
+    parse_durations,
     seconds_between,
-    span,
-    unit_by_work,
-    unit_of_difference,
+    to_duration,
 )
 
-IS_LEG = "is_leg"
+IS_LEG_COLUMN = "is_leg"
 """Column of a log whose rows may be legs of calls."""
-ONE_BY_ONE = marked("started: taken as the time when the same server had ended the service before")
-IN_TURN = marked("started: taken as the time when {} servers would have called them in order of arrival")
-_SAME_S = 2.0
-_MOST = 0.5
+START_FROM_SERVER_NOTE = marked(
+    "started: taken as the time when the same server had ended the service before"
+)
+START_FROM_FIFO_NOTE = marked(
+    "started: taken as the time when {} servers would have called them in order of arrival"
+)
+_TOLERANCE_S = 2.0
+_MAJORITY_SHARE = 0.5
 _UNIT_NAMES = {
     3600.0: marked("hours"), 60.0: marked("minutes"), 1.0: marked("seconds"), 0.001: marked("milliseconds"),
 }  # fmt: skip
 
-_MOST_COUNTS_BYTES, _TELLING_ROWS = 5_000_000, 300
-_FULL, _FEWEST_COUNTS = 0.7, 8
+_MAX_COUNT_TABLE_BYTES, _SAMPLE_ROWS = 5_000_000, 300
+_MIN_FILLED_SLOT_SHARE, _MIN_SLOTS = 0.7, 8
 """Share of all times from the first to the last of a day, and their number, from which on a table counts."""
 
 
-class TicketFile(FileReader):
+class TicketFileReader(LogFileReader):
     """Reads one file of a log of tickets or calls."""
 
     def find_columns(self, cells: pl.DataFrame) -> dict[str, str]:
         """Columns by what they mean; units that somebody named are kept in mind."""
         self._unit_s = dict[str, float]()
-        named = self._in_units(self._columns)
+        named = self._extract_units(self._columns)
         folder = self.file.path.parent
-        answered = {key: name for key, name in answered_columns(folder).items() if name in cells.columns}
-        named = {key: name for key, name in self._in_units(answered).items() if key not in named} | named
-        if (folder / OWN_NAMES).is_file():
-            self.reading.append(filled("names of columns also from {}", folder / OWN_NAMES))
-        self._columns_found = TicketColumns(cells, named, folder)
-        return self._in_units(self._columns_found.by_meaning)
+        answered = {key: name for key, name in load_column_answers(folder).items() if name in cells.columns}
+        named = {key: name for key, name in self._extract_units(answered).items() if key not in named} | named
+        if (folder / CUSTOM_NAMES_FILE).is_file():
+            self.notes.append(filled("names of columns also from {}", folder / CUSTOM_NAMES_FILE))
+        self._matcher = TicketColumnMatcher(cells, named, folder)
+        return self._extract_units(self._matcher.by_role)
 
-    def _in_units(self, columns: Mapping[str, str]) -> dict[str, str]:
+    def _extract_units(self, columns: Mapping[str, str]) -> dict[str, str]:
         """Columns by meaning without the unit, which is kept in mind."""
         named = {}
-        for meaning, name in columns.items():
-            key, _, unit = meaning.rpartition("_")
-            if key in LENGTHS and unit in UNITS:
+        for role, name in columns.items():
+            key, _, unit = role.rpartition("_")
+            if key in DURATION_ROLES and unit in DURATION_UNITS:
                 named[key] = name
-                self._unit_s.setdefault(key, UNITS[unit])
+                self._unit_s.setdefault(key, DURATION_UNITS[unit])
             else:
-                named[meaning] = name
+                named[role] = name
         return named
 
     @property
-    def read_as_times(self) -> frozenset[str]:
+    def parsed_roles(self) -> frozenset[str]:
         """Columns that are read as times or lengths, and not taken as they stand."""
-        return super().read_as_times | (set(LENGTHS) if "started" in self._times else set())
+        return super().parsed_roles | (set(DURATION_ROLES) if "started" in self._times else set())
 
-    def complete(self, read: dict[str, pl.Series]) -> None:
+    def derive_times(self, parsed: dict[str, pl.Series]) -> None:
         """Add the moments that the file lacks, lengths in seconds, and names that its cells tell."""
         if "started" not in self._times:
             return
         if "site" in self.names:
             self.names.setdefault("place", self.names.pop("site"))
-        lengths, has_legs = self._lengths(read), self._has_legs(read)
+        durations, has_legs = self._parse_durations(parsed), self._has_legs(parsed)
         # A length says who was served where no times do.
-        are_timed = {"started", "ended"} <= read.keys() and not has_legs
-        kept = ("wait", "after") if are_timed else ("wait", "after", "service")
+        are_timed = {"started", "ended"} <= parsed.keys() and not has_legs
+        retained = ("wait", "after") if are_timed else ("wait", "after", "service")
         if has_legs:
-            self._complete_legs(read, lengths)
-        _tell_who_was_served(read, lengths)
-        self._tell_stays(read, lengths)
-        _add_parts(lengths)
-        self._tell_service(read, lengths)
-        self._add_moments(read, lengths)
-        if "arrived" not in read:
-            self._refuse_without_arrival()
-        read |= {key: lengths[key] for key in kept if key in lengths}
-        if {"started", "ended"} <= read.keys():
-            self._tell_names(read)
+            self._derive_leg_times(parsed, durations)
+        _derive_ends_from_departures(parsed, durations)
+        self._infer_starts_from_stays(parsed, durations)
+        _add_ring_and_hold_times(durations)
+        self._derive_service_durations(parsed, durations)
+        self._derive_timestamps(parsed, durations)
+        if "arrived" not in parsed:
+            self._raise_missing_arrival()
+        parsed |= {key: durations[key] for key in retained if key in durations}
+        if {"started", "ended"} <= parsed.keys():
+            self._infer_category_columns(parsed)
 
-    def _cells_of(self, meaning: str) -> pl.Series | None:
+    def _get_column(self, role: str) -> pl.Series | None:
         """The column of some meaning; None where there is none."""
-        return self.table.cells[self.names[meaning]] if meaning in self.names else None
+        return self.table.cells[self.names[role]] if role in self.names else None
 
-    def _has_legs(self, read: Mapping[str, pl.Series]) -> bool:
+    def _has_legs(self, parsed: Mapping[str, pl.Series]) -> bool:
         """Whether each row is a leg of a call, with its own start and length."""
-        at = read.get("called", read.get("started"))
+        at = parsed.get("called", parsed.get("started"))
         if at is None or not self._may_have_legs(self.names):
             return False
-        return are_legs(self.table.cells[self.names["id"]], at)
+        return are_call_legs(self.table.cells[self.names["id"]], at)
 
     @staticmethod
     def _may_have_legs(names: Mapping[str, str]) -> bool:
@@ -129,255 +133,272 @@ class TicketFile(FileReader):
         lacks_waits = not {"arrived", "wait"} & names.keys()
         return lacks_waits and {"id", "server"} <= names.keys() and bool({"service", "ended"} & names.keys())
 
-    def _tell_names(self, read: Mapping[str, pl.Series]) -> None:
+    def _infer_category_columns(self, parsed: Mapping[str, pl.Series]) -> None:
         """Find the columns of servers, outcomes and needs by their cells, where no name tells them."""
-        cells, start, end = self.table.cells, read["started"], read["ended"]
+        cells, start, end = self.table.cells, parsed["started"], parsed["ended"]
         for key, find, times in (
-            ("place", place_by_cells, (self._cells_of("server"), start, end)),
-            ("server", server_by_cells, (start, end)),
-            ("outcome", outcome_by_cells, (start, end, self.file.path.parent)),
-            ("need", need_by_cells, (seconds_between(start, end),)),
+            ("place", infer_place_column, (self._get_column("server"), start, end)),
+            ("server", infer_server_column, (start, end)),
+            ("outcome", infer_outcome_column, (start, end, self.file.path.parent)),
+            ("need", infer_need_column, (seconds_between(start, end),)),
         ):
-            free = [name for name in self._columns_found.free if name not in self.names.values()]
-            if key not in self.names and key not in read and (name := find(cells, free, *times)) is not None:
+            free = [name for name in self._matcher.unassigned if name not in self.names.values()]
+            if (
+                key not in self.names
+                and key not in parsed
+                and (name := find(cells, free, *times)) is not None
+            ):
                 self.names[key] = name
-                self.reading.append(filled("{}: column {}, judging by its cells", filled(key), name))
+                self.notes.append(filled("{}: column {}, judging by its cells", filled(key), name))
 
-    def _lengths(self, read: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
+    def _parse_durations(self, parsed: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
         """Columns of lengths in seconds."""
         cells, names = self.table.cells, self.names
-        moments = [read[key] for key in MOMENTS if key in read]
-        lengths, units = {}, dict[str, float | None]()
-        for key in (key for key in LENGTHS if key in names):
-            lengths[key], unit_s = read_length(cells[names[key]])
+        timestamps = [parsed[key] for key in TIMESTAMP_ROLES if key in parsed]
+        durations, units = {}, dict[str, float | None]()
+        for key in (key for key in DURATION_ROLES if key in names):
+            durations[key], unit_s = parse_durations(cells[names[key]])
             units[key] = self._unit_s.get(key) or unit_s
             if units[key] is None and key in ("wait", "service", "total"):
-                units[key] = unit_of_difference(lengths[key], moments)
-            if is_clock(cells[names[key]]):
-                units[key] = units[key] or UNITS["s"]
-            elif len(moments) < 2:
+                units[key] = infer_unit_from_gaps(durations[key], timestamps)
+            if is_clock_format(cells[names[key]]):
+                units[key] = units[key] or DURATION_UNITS["s"]
+            elif len(timestamps) < 2:
                 self.table.refuse_unclear(key, names[key])
         for part, whole in (("ring", "wait"), ("hold", "service")):
-            if whole not in lengths and units.get(part, 1.0) is None:
-                del lengths[part], units[part]  # of a length that follows from times
+            if whole not in durations and units.get(part, 1.0) is None:
+                del durations[part], units[part]  # of a length that follows from times
         # No two moments tell the unit of a part of the wait or the service.
-        usual_s = next((unit for unit in units.values() if unit in UNITS.values()), None)
+        default_unit_s = next((unit for unit in units.values() if unit in DURATION_UNITS.values()), None)
         units = {
-            key: unit or (usual_s if key in ("ring", "hold", "after") else None)
+            key: unit or (default_unit_s if key in ("ring", "hold", "after") else None)
             for key, unit in units.items()
         }
-        work = lengths.get("service", lengths.get("total"))
-        if None in units.values() and work is not None and moments and "server" in names:
-            unit_s = unit_by_work(work, moments[0], cells[names["server"]])
+        work = durations.get("service", durations.get("total"))
+        if None in units.values() and work is not None and timestamps and "server" in names:
+            unit_s = infer_unit_from_utilisation(work, timestamps[0], cells[names["server"]])
             units = {key: unit or unit_s for key, unit in units.items()}
-        if open_keys := [key for key, unit in units.items() if unit is None]:
+        if unresolved := [key for key, unit in units.items() if unit is None]:
             answers = [
-                tuple(part for key in open_keys for part in ("--column", f"{key}_{unit}={names[key]}"))
-                for unit in UNITS
+                tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
+                for unit in DURATION_UNITS
             ]
             hint = filled("say which: {}", one_text(map(in_shell, answers), "{} or {}"))
             problem = "minutes or seconds are required, and the column does not say which"
-            raise DataFault(open_keys[0], problem, names[open_keys[0]], hint, answers)
+            raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
         for key, unit in units.items():
-            self.reading.append(
+            self.notes.append(
                 filled("{}: column {}, in {}", filled(key), names[key], filled(_UNIT_NAMES[unit or 1.0]))
             )
-            lengths[key] = lengths[key] * (unit or 1.0)
-        return lengths
+            durations[key] = durations[key] * (unit or 1.0)
+        return durations
 
-    def _complete_legs(self, moments: dict[str, pl.Series], lengths: dict[str, pl.Series]) -> None:
+    def _derive_leg_times(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
         """Tell when each leg began, when it was answered, and for how long."""
-        first = "called" if "called" in moments else "started"
-        _rename(moments, first, "arrived")
+        first = "called" if "called" in timestamps else "started"
+        _rename_timestamp(timestamps, first, "arrived")
         self.names["arrived"] = self.names.pop(first)
-        moments[IS_LEG] = moments["arrived"].is_not_null()
-        if "started" not in moments:
-            moments["started"] = moments["arrived"] + span(lengths.get("ring", 0 * lengths["service"]))
-        if "service" not in lengths:
-            lengths["service"] = seconds_between(moments["started"], moments.pop("ended"))
+        timestamps[IS_LEG_COLUMN] = timestamps["arrived"].is_not_null()
+        if "started" not in timestamps:
+            timestamps["started"] = timestamps["arrived"] + to_duration(
+                durations.get("ring", 0 * durations["service"])
+            )
+        if "service" not in durations:
+            durations["service"] = seconds_between(timestamps["started"], timestamps.pop("ended"))
 
-    def _tell_stays(self, moments: dict[str, pl.Series], lengths: dict[str, pl.Series]) -> None:
+    def _infer_starts_from_stays(
+        self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
+    ) -> None:
         """Tell when services began where there are only whole stays, which may be called waits."""
-        if not {"arrived", "ended"} <= moments.keys() or "called" in moments or "started" in moments:
+        if not {"arrived", "ended"} <= timestamps.keys() or "called" in timestamps or "started" in timestamps:
             return
-        arrived, ended = moments["arrived"], moments["ended"]
-        if "wait" in lengths and median_distance(seconds_between(arrived, ended), lengths["wait"]) < _SAME_S:
-            self.reading.append(filled("column {} is the whole stay: not used", self.names["wait"]))
-            del lengths["wait"]
-        if "wait" in lengths or "service" in lengths:
+        arrived, ended = timestamps["arrived"], timestamps["ended"]
+        if (
+            "wait" in durations
+            and median_distance(seconds_between(arrived, ended), durations["wait"]) < _TOLERANCE_S
+        ):
+            self.notes.append(filled("column {} is the whole stay: not used", self.names["wait"]))
+            del durations["wait"]
+        if "wait" in durations or "service" in durations:
             return
-        if (server := self._cells_of("server")) is not None:
-            if overlap_share(server, arrived, ended) > RARELY:
-                moments["started"] = served_one_by_one(arrived, ended, server)
-                self.reading.append(filled(ONE_BY_ONE))
-        elif (turns := served_in_turn(arrived, ended)) is not None:
-            moments["started"], moments["server"] = turns["started"], turns["server"]
-            by = turns["server"].n_unique()
-            self.reading.append(filled(IN_TURN, by))
+        if (server := self._get_column("server")) is not None:
+            if compute_overlap_share(server, arrived, ended) > RARE_SHARE:
+                timestamps["started"] = infer_starts_by_server(arrived, ended, server)
+                self.notes.append(filled(START_FROM_SERVER_NOTE))
+        elif (turns := infer_fifo_starts(arrived, ended)) is not None:
+            timestamps["started"], timestamps["server"] = turns["started"], turns["server"]
+            server_count = turns["server"].n_unique()
+            self.notes.append(filled(START_FROM_FIFO_NOTE, server_count))
 
-    def _tell_service(self, moments: dict[str, pl.Series], lengths: dict[str, pl.Series]) -> None:
+    def _derive_service_durations(
+        self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
+    ) -> None:
         """Tell services from whole calls."""
-        total = lengths.get("total")
-        if {"started", "ended"} <= moments.keys():
+        total = durations.get("total")
+        if {"started", "ended"} <= timestamps.keys():
             return
-        if total is None and {"arrived", "ended"} <= moments.keys() and "service" in lengths:
-            total = seconds_between(moments["arrived"], moments["ended"])
+        if total is None and {"arrived", "ended"} <= timestamps.keys() and "service" in durations:
+            total = seconds_between(timestamps["arrived"], timestamps["ended"])
         if total is None:
             return
-        if "service" in lengths:
-            if "wait" not in lengths and "started" not in moments:
-                lengths["wait"] = total - lengths["service"]
+        if "service" in durations:
+            if "wait" not in durations and "started" not in timestamps:
+                durations["wait"] = total - durations["service"]
             return
-        wait = lengths.get("wait")
-        if wait is None and {"arrived", "started"} <= moments.keys():
-            wait = seconds_between(moments["arrived"], moments["started"])
+        wait = durations.get("wait")
+        if wait is None and {"arrived", "started"} <= timestamps.keys():
+            wait = seconds_between(timestamps["arrived"], timestamps["started"])
         if wait is None:
             return
-        lengths["service"] = (total - wait).clip(0)
+        durations["service"] = (total - wait).clip(0)
         note = filled("service: column {}", self.names["total"])
-        self.reading.append(filled("{}, less the wait, which it includes", note))
+        self.notes.append(filled("{}, less the wait, which it includes", note))
 
-    def _served_for_unknown_time(self, service_s: pl.Series) -> pl.Series:
+    def _flag_untimed_services(self, service_s: pl.Series) -> pl.Series:
         """Customers who were served though nobody noted for how long: so say who served, and the status."""
         known = (service_s > 0).fill_null(value=False)
         rows = pl.DataFrame({"known": known, "lacks": service_s.is_null()})
-        told = [pl.col("lacks")]
-        if (server := self._cells_of("server")) is not None:
+        conditions = [pl.col("lacks")]
+        if (server := self._get_column("server")) is not None:
             rows = rows.with_columns(server=server)
-            told.append(pl.col("server").is_not_null())
-        if (status := self._cells_of("outcome")) is not None:
+            conditions.append(pl.col("server").is_not_null())
+        if (status := self._get_column("outcome")) is not None:
             rows = rows.with_columns(status=status.cast(pl.String))
-            told.append(pl.col("known").mean().over("status") > _MOST)
-        answered = pl.all_horizontal(told) if len(told) > 1 else pl.lit(value=False)
+            conditions.append(pl.col("known").mean().over("status") > _MAJORITY_SHARE)
+        answered = pl.all_horizontal(conditions) if len(conditions) > 1 else pl.lit(value=False)
         return rows.select(answered.fill_null(value=False).alias("answered")).to_series()
 
-    def _add_moments(self, moments: dict[str, pl.Series], lengths: dict[str, pl.Series]) -> None:
+    def _derive_timestamps(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
         """Make the moments that the log lacks."""
-        if "called" in moments:
-            called = moments["called"]
-            if "started" in moments:
+        if "called" in timestamps:
+            called = timestamps["called"]
+            if "started" in timestamps:
                 # Who was called and has no start did not come.
-                moments["came"] = called.is_null() | moments["started"].is_not_null()
-                moments["called"] = called.zip_with(called.is_not_null(), moments["started"])
-            _rename(moments, "called", "started")
-        if "wait" in lengths and "arrived" not in moments:
-            moments["arrived"] = moments["started"] - span(lengths["wait"])
-        elif "wait" in lengths and "started" not in moments:
-            reached = moments["arrived"] + span(lengths["wait"])
-            served = moments.get("ended", reached).is_not_null()
-            if "service" in lengths:
-                unknown = self._served_for_unknown_time(lengths["service"])
-                served = (lengths["service"] > 0).fill_null(value=False) | unknown
+                timestamps["came"] = called.is_null() | timestamps["started"].is_not_null()
+                timestamps["called"] = called.zip_with(called.is_not_null(), timestamps["started"])
+            _rename_timestamp(timestamps, "called", "started")
+        if "wait" in durations and "arrived" not in timestamps:
+            timestamps["arrived"] = timestamps["started"] - to_duration(durations["wait"])
+        elif "wait" in durations and "started" not in timestamps:
+            reached = timestamps["arrived"] + to_duration(durations["wait"])
+            served = timestamps.get("ended", reached).is_not_null()
+            if "service" in durations:
+                unknown = self._flag_untimed_services(durations["service"])
+                served = (durations["service"] > 0).fill_null(value=False) | unknown
                 if unknown.any():
-                    moments["answered"] = unknown
-                if "ended" in moments:
-                    moments["ended"] = moments["ended"].set(~served, None)
-            moments["started"] = reached.set(~served, None)
-            moments.setdefault("left", reached.set(served, None))
-        if "ended" not in moments and "started" in moments and "service" in lengths:
-            moments["ended"] = moments["started"] + span(lengths["service"])
+                    timestamps["answered"] = unknown
+                if "ended" in timestamps:
+                    timestamps["ended"] = timestamps["ended"].set(~served, None)
+            timestamps["started"] = reached.set(~served, None)
+            timestamps.setdefault("left", reached.set(served, None))
+        if "ended" not in timestamps and "started" in timestamps and "service" in durations:
+            timestamps["ended"] = timestamps["started"] + to_duration(durations["service"])
 
     # -- what a file lacks -----------------------------------------------------------------------------------
 
-    def _refuse_without_first(self, names: Mapping[str, str]) -> None:
+    def _check_required_column(self, names: Mapping[str, str]) -> None:
         if "started" in self._times and not {"id", "server"} & names.keys():
-            self._refuse_counts()
+            self._reject_count_table()
         has_waits = bool({"called", "started"} & names.keys()) and bool({"wait", "total"} & names.keys())
         if "arrived" in names or has_waits or self._may_have_legs(names):
-            self._refuse_hidden_waits(names)
+            self._reject_hidden_waits(names)
             return
-        if set(MOMENTS) & names.keys():
-            self._refuse_without_arrival()
+        if set(TIMESTAMP_ROLES) & names.keys():
+            self._raise_missing_arrival()
         found = filled("columns {}", ", ".join(self.table.cells.columns[:12]))
-        proposal = self._columns_found.proposal
+        proposal = self._matcher.proposal
         answer = tuple(part for key, name in proposal.items() for part in ("--column", f"{key}={name}"))
         hint = filled("judging by the numbers, try {}", in_shell(answer)) if answer else ""
         problem = "no column seems to hold the time of arrival"
-        raise DataFault("arrived", problem, found, hint, [answer] if answer else [])
+        raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
-    def _refuse_counts(self) -> None:
+    def _reject_count_table(self) -> None:
         """Refuse a table of counts by day and time, which another command reads."""
         path = self.file.path
-        if path.stat().st_size > _MOST_COUNTS_BYTES:
+        if path.stat().st_size > _MAX_COUNT_TABLE_BYTES:
             return
         try:
             sheets = read_sheets(path)
-            find_grid({name: sheet[:_TELLING_ROWS] for name, sheet in sheets.items()})
-            grid = find_grid(sheets)
-        except DataFault:
+            find_count_grid({name: sheet[:_SAMPLE_ROWS] for name, sheet in sheets.items()})
+            grid = find_count_grid(sheets)
+        except DataFileError:
             return
-        days = [of_day for of_day in grid.counts.values() if of_day]
-        possible = sum((max(of_day) - min(of_day)) / grid.slot_min + 1 for of_day in days)
-        if sum(map(len, days)) < max(_FULL * possible, _FULL * self.table.cells.height, _FEWEST_COUNTS):
+        days = [day_counts for day_counts in grid.counts.values() if day_counts]
+        possible = sum((max(day_counts) - min(day_counts)) / grid.slot_min + 1 for day_counts in days)
+        if sum(map(len, days)) < max(
+            _MIN_FILLED_SLOT_SHARE * possible, _MIN_FILLED_SLOT_SHARE * self.table.cells.height, _MIN_SLOTS
+        ):
             return  # customers come at any time, though clocks may round it
         found = filled(
-            "{:,.0f} customers in {} days", sum(sum(of_day.values()) for of_day in days), len(days)
+            "{:,.0f} customers in {} days", sum(sum(day_counts.values()) for day_counts in days), len(days)
         )
         command = in_shell(("journeysim", "new", path.stem, "--from", self.file.shown))
         problem = "these are counts by time of day, not a row for each customer"
-        raise DataFault("file", problem, found, filled("to make a map of these, use {}", command))
+        raise DataFileError("file", problem, found, filled("to make a map of these, use {}", command))
 
-    def _refuse_without_arrival(self) -> None:
-        known = ", ".join(f"{self.names[key]} ({key})" for key in MOMENTS if key in self.names)
+    def _raise_missing_arrival(self) -> None:
+        known = ", ".join(f"{self.names[key]} ({key})" for key in TIMESTAMP_ROLES if key in self.names)
         problem = "the records do not say when customers came"
         hint = (
             "also export when tickets were taken, or how long "
             "people waited; if a column has it, add --column arrived=NAME"
         )
-        raise DataFault("arrived", problem, filled("only {}", known), hint)
+        raise DataFileError("arrived", problem, filled("only {}", known), hint)
 
-    def _refuse_hidden_waits(self, names: Mapping[str, str]) -> None:
+    def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
         """Refuse calls that a machine answers at once, so that the time in the queue counts as talk."""
         if {"called", "started", "wait"} & names.keys() or not {"service", "total"} <= names.keys():
             return
         talk, call = (self.table.cells[names[key]] for key in ("service", "total"))
-        if (talk == call).sum() > MOSTLY * len(talk):
+        if (talk == call).sum() > NEARLY_ALL_SHARE * len(talk):
             problem = "the records do not separate waiting from service"
             hint = (
                 "export the log of the queue itself, with the times when each call joined it and was answered"
             )
-            raise DataFault(
+            raise DataFileError(
                 "wait", problem, filled("{} and {} are the same", names["total"], names["service"]), hint
             )
 
 
-def _tell_who_was_served(moments: dict[str, pl.Series], lengths: dict[str, pl.Series]) -> None:
+def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
     """Take it for the end of the service when people left who had been served."""
-    known = moments.keys() | lengths.keys()
+    known = timestamps.keys() | durations.keys()
     if {"started", "left"} <= known and not {"ended", "service", "total"} & known:
-        served = moments["started"].is_not_null()
-        moments["ended"], moments["left"] = (moments["left"].set(rows, None) for rows in (~served, served))
+        served = timestamps["started"].is_not_null()
+        timestamps["ended"], timestamps["left"] = (
+            timestamps["left"].set(rows, None) for rows in (~served, served)
+        )
 
 
-def _rename(moments: dict[str, pl.Series], old: str, new: str) -> None:
+def _rename_timestamp(timestamps: dict[str, pl.Series], old: str, new: str) -> None:
     """Give a moment another meaning, with its distance from UTC."""
-    for mark in ("", "_ahead_s"):
-        if old + mark in moments:
-            moments[new + mark] = moments.pop(old + mark)
+    for suffix in ("", "_ahead_s"):
+        if old + suffix in timestamps:
+            timestamps[new + suffix] = timestamps.pop(old + suffix)
 
 
-def _add_parts(lengths: dict[str, pl.Series]) -> None:
+def _add_ring_and_hold_times(durations: dict[str, pl.Series]) -> None:
     """Add the time for which a phone rang to waits, and that on hold to services, where they lack it."""
     for part, whole in (("ring", "wait"), ("hold", "service")):
-        if part not in lengths or whole not in lengths:
+        if part not in durations or whole not in durations:
             continue
-        if {"total", "wait", "service"} <= lengths.keys():
-            rest = lengths["total"] - lengths["wait"] - lengths["service"]
-            is_apart = median_distance(rest, lengths[part]) < median_distance(rest, 0.0)
+        if {"total", "wait", "service"} <= durations.keys():
+            rest = durations["total"] - durations["wait"] - durations["service"]
+            is_separate = median_distance(rest, durations[part]) < median_distance(rest, 0.0)
         else:
-            is_apart = part == "ring" and share(lengths[part] > lengths[whole]) > RARELY
-        if is_apart:
-            lengths[whole] = lengths[whole] + lengths[part].fill_null(0)
+            is_separate = part == "ring" and share_true(durations[part] > durations[whole]) > RARE_SHARE
+        if is_separate:
+            durations[whole] = durations[whole] + durations[part].fill_null(0)
 
 
-_MOST_SERVERS = 40
-_TRIED = 20_000
+_MAX_SERVERS = 40
+_SAMPLE_STAYS = 20_000
 """Stays by which the number of servers is told."""
-_IMPOSSIBLE = 0.02
+_MAX_IMPOSSIBLE_SHARE = 0.02
 """Share of services that may end before they begin: people who were let go first."""
 
 
-def served_in_turn(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | None:
+def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | None:
     """Starts of services, if people were served in the order in which they came, by as few as that takes.
 
     Returns
@@ -386,26 +407,26 @@ def served_in_turn(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | None:
     """
     stays = pl.DataFrame({"arrived": arrived, "ended": ended}).with_row_index("at").drop_nulls()
     ordered = stays.sort("arrived", "ended")
-    came, left = (ordered[key].dt.epoch("ms").to_list() for key in ("arrived", "ended"))
-    few_came, few_left = came[:_TRIED], left[:_TRIED]
-    for servers in range(1, _MOST_SERVERS + 1):
-        starts, _ = _turns(few_came, few_left, servers)
-        wrong = sum(start >= end for start, end in zip(starts, few_left, strict=True))
-        if wrong <= _IMPOSSIBLE * len(starts):
+    arrivals, departures = (ordered[key].dt.epoch("ms").to_list() for key in ("arrived", "ended"))
+    sample_arrivals, sample_departures = arrivals[:_SAMPLE_STAYS], departures[:_SAMPLE_STAYS]
+    for servers in range(1, _MAX_SERVERS + 1):
+        starts, _ = _assign_fifo_servers(sample_arrivals, sample_departures, servers)
+        wrong = sum(start >= end for start, end in zip(starts, sample_departures, strict=True))
+        if wrong <= _MAX_IMPOSSIBLE_SHARE * len(starts):
             break
     else:
         return None
-    starts, by = _turns(came, left, servers)
+    starts, server_ids = _assign_fifo_servers(arrivals, departures, servers)
     turns = ordered.select(
         "at",
         started=pl.Series(starts).cast(pl.Datetime("ms")).cast(pl.Datetime("us")),
-        server=pl.Series(by).cast(pl.String),
+        server=pl.Series(server_ids).cast(pl.String),
     )
     rows = pl.DataFrame({"at": pl.int_range(len(arrived), eager=True).cast(pl.UInt32)})
     return rows.join(turns, on="at", how="left", maintain_order="left").drop("at")
 
 
-def served_one_by_one(arrived: pl.Series, ended: pl.Series, server: pl.Series) -> pl.Series:
+def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Series) -> pl.Series:
     """Starts of services, if each server began with a customer when he had ended the one before."""
     stays = pl.DataFrame({"arrived": arrived, "ended": ended, "server": server})
     free = pl.col("ended").shift(1).over("server", order_by="ended")
@@ -413,13 +434,15 @@ def served_one_by_one(arrived: pl.Series, ended: pl.Series, server: pl.Series) -
     return stays.select(start.alias("started")).to_series()
 
 
-def _turns(came: Sequence[int], left: Sequence[int], servers: int) -> tuple[list[int], list[int]]:
+def _assign_fifo_servers(
+    arrivals: Sequence[int], departures: Sequence[int], servers: int
+) -> tuple[list[int], list[int]]:
     """Start of each service and its server, the one who had been free first."""
-    free = [(came[0], number) for number in range(1, servers + 1)] if came else []
-    starts, by = [], []
-    for arrival, end in zip(came, left, strict=True):
+    free = [(arrivals[0], number) for number in range(1, servers + 1)] if arrivals else []
+    starts, server_ids = [], []
+    for arrival, end in zip(arrivals, departures, strict=True):
         since, server = heapq.heappop(free)
         starts.append(max(arrival, since))
-        by.append(server)
+        server_ids.append(server)
         heapq.heappush(free, (max(end, since), server))
-    return starts, by
+    return starts, server_ids

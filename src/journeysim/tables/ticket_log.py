@@ -15,25 +15,36 @@ import polars as pl
 
 from journeysim.language import filled, marked, says
 from journeysim.tables.cell_dates import DateOrder
-from journeysim.tables.cleaning import UNREAD, Cleaning, CleanRows, leave_out_strays, mend_week_years
-from journeysim.tables.column_names import columns_by_meaning, known_names, plain_name, word_in
-from journeysim.tables.count_columns import list_some
-from journeysim.tables.faults import DataFault
-from journeysim.tables.log_files import Layout, UnusableLog, read_log_files
+from journeysim.tables.cleaning import (
+    UNREADABLE_TIME,
+    CleanRows,
+    LogCleaner,
+    drop_stray_dates,
+    fix_week_years,
+)
+from journeysim.tables.column_names import (
+    find_longest_word,
+    get_known_names,
+    match_columns_by_name,
+    normalise_name,
+)
+from journeysim.tables.count_columns import format_short_list
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.log_files import LogLayout, UnusableLogError, read_log_files
 from journeysim.tables.rows import DataFile
-from journeysim.tables.ticket_columns import MOMENTS
-from journeysim.tables.ticket_files import IS_LEG, TicketFile
-from journeysim.tables.timestamps import MOSTLY
+from journeysim.tables.ticket_columns import TIMESTAMP_ROLES
+from journeysim.tables.ticket_files import IS_LEG_COLUMN, TicketFileReader
+from journeysim.tables.timestamps import NEARLY_ALL_SHARE
 
-TIMES = ("arrived", "started", "ended", "left")
-TICKETS = Layout(
-    known_names("tickets"),
-    MOMENTS,
+TIME_COLUMNS = ("arrived", "started", "ended", "left")
+TICKET_LAYOUT = LogLayout(
+    get_known_names("tickets"),
+    TIMESTAMP_ROLES,
     "arrived",
     marked("the time of arrival"),
-    known_names("tickets", kind="words"),
+    get_known_names("tickets", kind="words"),
 )
-STUCK_RUN = 5
+STUCK_CLOCK_THRESHOLD = 5
 """Arrivals in one second from which on a clock is taken to have stood still, beside what chance explains."""
 
 
@@ -41,7 +52,7 @@ def read_tickets(
     files: Sequence[DataFile],
     columns: Mapping[str, str],
     *,
-    times: Collection[str] = MOMENTS,
+    times: Collection[str] = TIMESTAMP_ROLES,
     zone: str | None = None,
     order: DateOrder | None = None,
 ) -> CleanRows:
@@ -56,91 +67,93 @@ def read_tickets(
     UnusableLog
         With all that is wrong.
     """
-    read = read_log_files(files, TICKETS, columns, times=times, zone=zone, order=order, reader_of=TicketFile)
-    cleaning = Cleaning(read.rows, read.sources)
-    _leave_out_others(cleaning)
-    cleaning.rows, several = _join_rows(cleaning)
+    read = read_log_files(
+        files, TICKET_LAYOUT, columns, times=times, zone=zone, order=order, reader_class=TicketFileReader
+    )
+    cleaner = LogCleaner(read.rows, read.sources)
+    _drop_non_customers(cleaner)
+    cleaner.rows, join_note = _join_rows(cleaner)
     try:
-        _refuse_without_waits(cleaning.rows, several)
-        _keep_arrivals(cleaning, times)
-    except DataFault as fault:
-        raise UnusableLog([(files[0], fault)]) from None
-    reading = (*read.reading, several) if several else read.reading
-    return CleanRows(cleaning.rows, reading, read.sources, tuple(cleaning.findings), several != "")
+        _check_has_waits(cleaner.rows, join_note)
+        _drop_invalid_arrivals(cleaner, times)
+    except DataFileError as fault:
+        raise UnusableLogError([(files[0], fault)]) from None
+    reading = (*read.reading, join_note) if join_note else read.reading
+    return CleanRows(cleaner.rows, reading, read.sources, tuple(cleaner.findings), join_note != "")
 
 
-def _refuse_without_waits(rows: pl.DataFrame, several: str) -> None:
+def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
     """Refuse a log of lost calls alone, or of services alone."""
-    if not {"ended", "service"} & set(rows.columns) and says(several, AGENTS):
+    if not {"ended", "service"} & set(rows.columns) and says(join_note, AGENT_ROWS_NOTE):
         problem, hint = "these are only lost calls: nobody was served", "export the log of all calls"
-        raise DataFault("ended", problem, several, hint)
-    if IS_LEG in rows.columns:
+        raise DataFileError("ended", problem, join_note, hint)
+    if IS_LEG_COLUMN in rows.columns:
         problem = "the records do not say when customers came"
         hint = "export when they did, or how long they waited"
-        raise DataFault("arrived", problem, filled("only services"), hint)
+        raise DataFileError("arrived", problem, filled("only services"), hint)
 
 
-def _leave_out_others(cleaning: Cleaning) -> None:
+def _drop_non_customers(cleaner: LogCleaner) -> None:
     """Leave out rows of no customer, such as calls that the branch made itself."""
-    others = known_names("statuses", cleaning.sources.folder)["no customer"]
-    for key in {"direction", "outcome"} & set(cleaning.rows.columns):
-        words = cleaning.rows[key].cast(pl.String).unique().drop_nulls()
-        known = sorted(word for word in words if plain_name(word) in others)
+    others = get_known_names("statuses", cleaner.sources.folder)["no customer"]
+    for key in {"direction", "outcome"} & set(cleaner.rows.columns):
+        words = cleaner.rows[key].cast(pl.String).unique().drop_nulls()
+        known = sorted(word for word in words if normalise_name(word) in others)
         if known:
             which = pl.col(key).cast(pl.String).is_in(known)
-            cleaning.leave_out(filled("not a customer: {}", ", ".join(known)), which)
+            cleaner.drop_rows(filled("not a customer: {}", ", ".join(known)), which)
 
 
-def _keep_arrivals(cleaning: Cleaning, times: Collection[str]) -> None:
+def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
     """Leave out the rows that are no arrivals of this log; see each rule."""
-    present = [key for key in TIMES if key in cleaning.rows.columns]
-    cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
-    _drop_midnights(cleaning, [key for key in present if key in times])
+    present = [key for key in TIME_COLUMNS if key in cleaner.rows.columns]
+    cleaner.drop_rows("more cells than the table has headings", pl.col("ragged"))
+    _clear_placeholder_midnights(cleaner, [key for key in present if key in times])
     nothing = pl.all_horizontal(pl.col(present).is_null())
-    _leave_out_timeless(cleaning, nothing)
-    cleaning.leave_out("no time of arrival", pl.col("arrived").is_null())
-    cleaning.note(UNREAD, pl.col("unread"), "not used")
-    if "id" in cleaning.rows.columns:
+    _drop_rows_without_times(cleaner, nothing)
+    cleaner.drop_rows("no time of arrival", pl.col("arrived").is_null())
+    cleaner.flag_rows(UNREADABLE_TIME, pl.col("unread"), "not used")
+    if "id" in cleaner.rows.columns:
         same = [
             key
-            for key in (*TIMES, "place", "need", "segment", "server", "id")
-            if key in cleaning.rows.columns
+            for key in (*TIME_COLUMNS, "place", "need", "segment", "server", "id")
+            if key in cleaner.rows.columns
         ]
         number = pl.int_range(pl.len())
         # Few came in the same second as another, and only those have to be compared.
-        alike = cleaning.rows.select(*same, number=number).filter(
+        alike = cleaner.rows.select(*same, number=number).filter(
             pl.col("arrived").is_duplicated(), pl.col("id").is_not_null()
         )
-        again = alike.filter(~pl.struct(same).is_first_distinct())["number"]
-        cleaning.leave_out("the same ticket a second time", number.is_in(again.implode()))
-    mend_week_years(cleaning, "arrived", [key for key in TIMES if key in times])
-    leave_out_strays(cleaning, "arrived")
-    stuck = _stuck_moments(cleaning.rows["arrived"])
+        duplicates = alike.filter(~pl.struct(same).is_first_distinct())["number"]
+        cleaner.drop_rows("the same ticket a second time", number.is_in(duplicates.implode()))
+    fix_week_years(cleaner, "arrived", [key for key in TIME_COLUMNS if key in times])
+    drop_stray_dates(cleaner, "arrived")
+    stuck = _find_stuck_timestamps(cleaner.rows["arrived"])
     mask = pl.col("arrived").is_in(stuck.implode()) if len(stuck) else pl.lit(value=False)
-    cleaning.note(
+    cleaner.flag_rows(
         "many arrivals at the same moment, as if the clock had stopped", mask, "kept, though some came later"
     )
-    cleaning.rows = cleaning.rows.with_columns(stuck=mask)
-    if cleaning.rows.is_empty():
-        raise DataFault("arrived", "the log has no arrivals")
+    cleaner.rows = cleaner.rows.with_columns(stuck=mask)
+    if cleaner.rows.is_empty():
+        raise DataFileError("arrived", "the log has no arrivals")
 
 
-def _leave_out_timeless(cleaning: Cleaning, timeless: pl.Expr) -> None:
+def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
     """Leave out rows without a time, and tell those whose time is unreadable from those that have none."""
-    cleaning.leave_out(UNREAD, timeless & pl.col("unread"))
-    rows = cleaning.rows.filter(timeless).select("file", "row")
+    cleaner.drop_rows(UNREADABLE_TIME, timeless & pl.col("unread"))
+    rows = cleaner.rows.filter(timeless).select("file", "row")
     records = pl.lit(value=False)
-    for (file,), of_file in rows.group_by("file"):
-        cells = cleaning.sources.tables[file].cells[of_file["row"]]
+    for (file,), file_rows in rows.group_by("file"):
+        cells = cleaner.sources.tables[file].cells[file_rows["row"]]
         count = cells.select(pl.sum_horizontal(pl.all().is_not_null())).to_series()
-        full = of_file["row"].filter(count > _OFTEN * cells.width)
+        full = file_rows["row"].filter(count > _MAJORITY_SHARE * cells.width)
         records |= (pl.col("file") == file) & pl.col("row").is_in(full.implode())
     # Totals and titles fill few cells; these are records, such as calls that ended in a phone menu.
-    cleaning.leave_out("a record without a time of arrival, start or end", timeless & records)
-    cleaning.leave_out("no time at all, as in totals, titles and empty rows", timeless)
+    cleaner.drop_rows("a record without a time of arrival, start or end", timeless & records)
+    cleaner.drop_rows("no time at all, as in totals, titles and empty rows", timeless)
 
 
-def _drop_midnights(cleaning: Cleaning, times: Sequence[str]) -> None:
+def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> None:
     """Take 00:00:00 for no time in rows whose other times lie in the day: so machines write "never".
 
     Who has a start but never queued was served at once.
@@ -159,44 +172,48 @@ def _drop_midnights(cleaning: Cleaning, times: Sequence[str]) -> None:
     if "started" in changed:
         at_once = never[0] & changed["started"].is_not_null()
         changed["arrived"] = pl.when(at_once).then("started").otherwise(changed["arrived"])
-    cleaning.change(
+    cleaner.fix_rows(
         "00:00:00 where nothing happened", pl.any_horizontal(never), "taken as no time", **changed
     )
 
 
-def _stuck_moments(arrived: pl.Series) -> pl.Series:
+def _find_stuck_timestamps(arrived: pl.Series) -> pl.Series:
     """Moments with more arrivals than chance explains."""
     ordered = arrived.sort()
-    counts = ordered.filter(ordered == ordered.shift(STUCK_RUN - 1)).value_counts()
+    counts = ordered.filter(ordered == ordered.shift(STUCK_CLOCK_THRESHOLD - 1)).value_counts()
     if counts.is_empty():
         return arrived.head(0)
-    in_minutes = (arrived.dt.second() == 0).to_numpy().mean() > MOSTLY
+    in_minutes = (arrived.dt.second() == 0).to_numpy().mean() > NEARLY_ALL_SHARE
     busiest = int(arrived.dt.truncate("1h").value_counts()["count"].to_numpy().max())
     expected = busiest / 60 if in_minutes else busiest / 3600
     return counts.filter(counts["count"] > expected + 6 * expected**0.5)[arrived.name]
 
 
-AGENTS = marked("a row for each agent whose phone rang, joined into {:,} calls")
-_FEWEST = 5
-_MOSTLY, _OFTEN, _SELDOM = 0.8, 0.5, 0.05
+AGENT_ROWS_NOTE = marked("a row for each agent whose phone rang, joined into {:,} calls")
+_MIN_ROWS = 5
+_DOMINANT_SHARE, _MAJORITY_SHARE, _MIN_QUEUE_LEG_SHARE = 0.8, 0.5, 0.05
 
 
-def _join_rows(cleaning: Cleaning) -> tuple[pl.DataFrame, str]:
+def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
     """Rows of a log as one a customer, and what was done, in words; "" where each row was one."""
-    rows, folder = _without_leg_numbers(cleaning.rows), cleaning.sources.folder
-    meanings = _meanings_of_events(rows, folder)
-    if meanings and (tickets := _of_events(rows, meanings, folder)) is not None:
-        _leave_out_timeless(cleaning, pl.col("arrived").is_null())
+    rows, folder = _strip_leg_numbers(cleaner.rows), cleaner.sources.folder
+    event_roles = _classify_events(rows, folder)
+    if event_roles and (tickets := _join_event_rows(rows, event_roles, folder)) is not None:
+        _drop_rows_without_times(cleaner, pl.col("arrived").is_null())
         event = pl.col("outcome").cast(pl.String)
-        unknown = cleaning.rows.filter(~event.is_in([*meanings]))["outcome"].cast(pl.String).unique().sort()
+        unknown = cleaner.rows.filter(~event.is_in([*event_roles]))["outcome"].cast(pl.String).unique().sort()
         rule = filled(
-            "events that are no arrival, call or end: {}", list_some(unknown.to_list() or [filled("empty")])
+            "events that are no arrival, call or end: {}",
+            format_short_list(unknown.to_list() or [filled("empty")]),
         )
-        cleaning.leave_out(rule, ~event.is_in([*meanings]).fill_null(value=False))
+        cleaner.drop_rows(rule, ~event.is_in([*event_roles]).fill_null(value=False))
         return tickets, filled("a row for each event of a ticket, joined into {:,} tickets", tickets.height)
     for join, what in (
-        (partial(_of_legs, folder=folder), marked("a row for each leg of a call, joined into {:,} calls")),
-        (_of_agents, AGENTS),
+        (
+            partial(_join_call_legs, folder=folder),
+            marked("a row for each leg of a call, joined into {:,} calls"),
+        ),
+        (_join_agent_rows, AGENT_ROWS_NOTE),
     ):
         joined = join(rows)
         if joined is not None:
@@ -204,7 +221,7 @@ def _join_rows(cleaning: Cleaning) -> tuple[pl.DataFrame, str]:
     return rows, ""
 
 
-def _without_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
+def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
     """Rows whose numbers are those of calls, where each leg of a call had its own, such as 1-17000-0."""
     if "id" not in rows.columns:
         return rows
@@ -215,18 +232,18 @@ def _without_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
     return rows.with_columns(id=calls["call"])
 
 
-def _of_agents(rows: pl.DataFrame) -> pl.DataFrame | None:
+def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
     """Calls of a log with a row for each agent whose phone rang; all else in those rows is the same."""
-    if "server" not in rows.columns or "id" in rows.columns or rows.height < _FEWEST:
+    if "server" not in rows.columns or "id" in rows.columns or rows.height < _MIN_ROWS:
         return None
     calls = rows.group_by(pl.exclude("row", "server"), maintain_order=True).agg(
         pl.col("row").first(), rang=pl.col("server").n_unique(), rows=pl.len()
     )
-    of_several = (calls["rang"] == calls["rows"]) & (calls["rows"] > 1)
-    return calls.drop("rang", "rows") if of_several.sum() > _OFTEN * calls.height else None
+    has_several_agents = (calls["rang"] == calls["rows"]) & (calls["rows"] > 1)
+    return calls.drop("rang", "rows") if has_several_agents.sum() > _MAJORITY_SHARE * calls.height else None
 
 
-def _meanings_of_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
+def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
     """Return the moment that each word of an event log marks; empty if the rows are no events."""
     if not {"id", "outcome"} <= set(rows.columns) or {"started", "ended"} & set(rows.columns):
         return {}
@@ -234,15 +251,19 @@ def _meanings_of_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
     if events["id"].has_nulls():
         return {}
     words = rows["outcome"].cast(pl.String).drop_nulls().unique()
-    known = {word: key for word in words for key in columns_by_meaning([word], known_names("events", folder))}
-    transfers = dict.fromkeys(_transfers(words, folder), "ended")
+    known = {
+        word: key
+        for word in words
+        for key in match_columns_by_name([word], get_known_names("events", folder))
+    }
+    transfers = dict.fromkeys(_find_transfer_words(words, folder), "ended")
     if {"arrived", "started"} <= set(known.values()):
-        return dict.fromkeys(_closing_words(events, known), "ended") | known | transfers
-    by_place = _moments_by_place(events)
+        return dict.fromkeys(_find_closing_words(events, known), "ended") | known | transfers
+    by_place = _classify_events_by_position(events)
     return by_place and by_place | transfers
 
 
-def _closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
+def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
     """Return the words that mostly follow a ticket's call and are its last event, such as "Forwarded"."""
     word, ticket = pl.col("outcome").cast(pl.String), ("id", pl.col("arrived").dt.date())
     calls = [name for name, moment in known.items() if moment == "started"]
@@ -253,27 +274,27 @@ def _closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
     shares = (
         events.sort("arrived", maintain_order=True).select(word, closes=closes).group_by("outcome").mean()
     )
-    return shares.filter(pl.col("closes") > _MOSTLY)["outcome"].drop_nulls().to_list()
+    return shares.filter(pl.col("closes") > _DOMINANT_SHARE)["outcome"].drop_nulls().to_list()
 
 
-def _transfers(words: Iterable[str], folder: Path) -> list[str]:
+def _find_transfer_words(words: Iterable[str], folder: Path) -> list[str]:
     """Return the words that say a customer was transferred, such as "Transferred to loans"."""
-    usual = (*known_names("statuses", folder)["sent on"], "blindtransfer", "attendedtransfer")
-    return [word for word in words if word_in(plain_name(word), usual)]
+    keywords = (*get_known_names("statuses", folder)["sent on"], "blindtransfer", "attendedtransfer")
+    return [word for word in words if find_longest_word(normalise_name(word), keywords)]
 
 
-def _of_events(rows: pl.DataFrame, meanings: Mapping[str, str], folder: Path) -> pl.DataFrame | None:
+def _join_event_rows(rows: pl.DataFrame, event_roles: Mapping[str, str], folder: Path) -> pl.DataFrame | None:
     """Tickets of a log with a row for each moment, such as issued, called and finished."""
     event, moment = pl.col("outcome").cast(pl.String), pl.col("moment")
-    events = rows.with_columns(moment=event.replace_strict(meanings, default=None, return_dtype=pl.String))
+    events = rows.with_columns(moment=event.replace_strict(event_roles, default=None, return_dtype=pl.String))
     events = events.filter(pl.col("arrived").is_not_null(), moment.is_not_null())
     # Within one second, a transfer precedes the arrival at the next queue, and that precedes the call.
-    is_transfer = event.is_in(_transfers(meanings, folder))
+    is_transfer = event.is_in(_find_transfer_words(event_roles, folder))
     order = ("arrived", ~is_transfer, moment != "arrived")
     events = events.sort(order, maintain_order=True)
     # A customer who is transferred and then called again has joined another queue without a new ticket.
-    goes_on = moment.shift(-1).over("id", pl.col("arrived").dt.date()).is_in(["started", "left"])
-    arrivals = events.filter(is_transfer, goes_on).select(
+    continues = moment.shift(-1).over("id", pl.col("arrived").dt.date()).is_in(["started", "left"])
+    arrivals = events.filter(is_transfer, continues).select(
         pl.col("^(id|file|row|arrived|arrived_ahead_s|place)$"), moment=pl.lit("arrived")
     )
     if arrivals.height:
@@ -291,64 +312,66 @@ def _of_events(rows: pl.DataFrame, meanings: Mapping[str, str], folder: Path) ->
         pl.col("^server|outcome$").drop_nulls().last(),
         *(
             pl.col(column).filter(pl.col("moment") == key).first().alias(column.replace("arrived", key))
-            for key in TIMES
+            for key in TIME_COLUMNS
             for column in at
         ),
     )
-    is_whole = tickets["arrived"].null_count() < tickets.height / 2
-    return tickets.drop("number") if is_whole else None
+    is_complete = tickets["arrived"].null_count() < tickets.height / 2
+    return tickets.drop("number") if is_complete else None
 
 
-def _moments_by_place(events: pl.DataFrame) -> dict[str, str]:
+def _classify_events_by_position(events: pl.DataFrame) -> dict[str, str]:
     """What words of events mean, by where they stand among those of a ticket; none where that is open."""
-    of_ticket = ["id", pl.col("arrived").dt.date().alias("day")]
+    ticket_key = ["id", pl.col("arrived").dt.date().alias("day")]
     words = (
         events.sort("arrived", maintain_order=True)
-        .with_columns(place=pl.int_range(pl.len()).over(of_ticket), last=pl.len().over(of_ticket) - 1)
+        .with_columns(place=pl.int_range(pl.len()).over(ticket_key), last=pl.len().over(ticket_key) - 1)
         .group_by(pl.col("outcome").cast(pl.String))
         .agg(first=(pl.col("place") == 0).mean(), last=(pl.col("place") == pl.col("last")).mean())
     )
     places = {
-        "arrived": pl.col("first") > _MOSTLY,
-        "started": (pl.col("first") < 1 - _MOSTLY) & (pl.col("last") < 1 - _MOSTLY),
-        "ended": (pl.col("first") < 1 - _MOSTLY) & (pl.col("last") > _MOSTLY),
+        "arrived": pl.col("first") > _DOMINANT_SHARE,
+        "started": (pl.col("first") < 1 - _DOMINANT_SHARE) & (pl.col("last") < 1 - _DOMINANT_SHARE),
+        "ended": (pl.col("first") < 1 - _DOMINANT_SHARE) & (pl.col("last") > _DOMINANT_SHARE),
     }
     by_moment = {key: words.filter(place)["outcome"].drop_nulls().to_list() for key, place in places.items()}
-    is_told = all(by_moment.values()) and len(by_moment["arrived"]) == 1
-    return {word: key for key, of_moment in by_moment.items() for word in of_moment} if is_told else {}
+    is_complete = all(by_moment.values()) and len(by_moment["arrived"]) == 1
+    return {word: key for key, role_words in by_moment.items() for word in role_words} if is_complete else {}
 
 
-def _of_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
+def _join_call_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
     """Calls of a log with a row for each place that they went to: first a queue, then who answered.
 
     A queue is where calls come first, and from where they go on. Calls that went to none are left out: people
     who rang somebody directly, and whom the branch rang.
     """
-    if IS_LEG not in rows.columns:
+    if IS_LEG_COLUMN not in rows.columns:
         return None
     legs = rows.filter(pl.col("arrived").is_not_null(), pl.col("id").is_not_null())
     legs = legs.sort("arrived", pl.col("started"), maintain_order=True).with_columns(
         leg=pl.int_range(pl.len()).over("id"), legs=pl.len().over("id")
     )
-    lost = known_names("statuses", folder)["never came"]
+    lost = get_known_names("statuses", folder)["never came"]
     words = legs["outcome"].unique().drop_nulls().to_list() if "outcome" in legs.columns else []
-    gone = [word for word in words if plain_name(str(word)) in lost]
-    legs = legs.with_columns(lost=pl.col("outcome").is_in(gone) if gone else pl.lit(value=False))
-    ways = legs.group_by("server").agg(
+    lost_words = [word for word in words if normalise_name(str(word)) in lost]
+    legs = legs.with_columns(lost=pl.col("outcome").is_in(lost_words) if lost_words else pl.lit(value=False))
+    destinations = legs.group_by("server").agg(
         legs=pl.len() / legs.height,
         first=(pl.col("leg") == 0).mean(),
         goes_on=(pl.col("leg") + 1 < pl.col("legs")).mean(),
     )
-    queues = ways.filter(pl.col("legs") > _SELDOM, pl.col("first") > _MOSTLY, pl.col("goes_on") > _OFTEN)[
-        "server"
-    ].drop_nulls()
+    queues = destinations.filter(
+        pl.col("legs") > _MIN_QUEUE_LEG_SHARE,
+        pl.col("first") > _DOMINANT_SHARE,
+        pl.col("goes_on") > _MAJORITY_SHARE,
+    )["server"].drop_nulls()
     answered = ~pl.col("server").is_in(queues.implode()) & (pl.col("service") > 0)
     # Without a queue the phones of one agent after another ring.
     waits = pl.col("server").is_in(queues.implode()) if len(queues) else pl.lit(value=True)
     talked = pl.col("service").filter(answered)
     calls = legs.group_by("id", maintain_order=True).agg(
         pl.exclude(
-            "id", "leg", "legs", "need", "server", "outcome", "lost", IS_LEG, *TIMES, "service"
+            "id", "leg", "legs", "need", "server", "outcome", "lost", IS_LEG_COLUMN, *TIME_COLUMNS, "service"
         ).first(),
         need=pl.col("server").filter(waits).first() if len(queues) else pl.lit("calls"),
         arrived=pl.col("arrived").filter(waits).first(),

@@ -9,16 +9,16 @@ from itertools import islice
 from journeysim.tables.limits import CellBudget
 
 _CELL_TAG = re.compile(r"(?i)<(?:\w+:)?(?:t[dh]|cell)\b")
-_ROWS, _CELLS = ("tr", "row"), ("td", "th", "cell")
+_ROW_TAGS, _CELL_TAGS = ("tr", "row"), ("td", "th", "cell")
 
 
-def tables_of_page(text: str, budget: CellBudget) -> dict[str, list[list[str | None]]]:
+def parse_html_tables(text: str, budget: CellBudget) -> dict[str, list[list[str | None]]]:
     """Cells of a web page's tables by name, or else by number; all rows of one are of the same length.
 
     Workbooks in XML are read alike. Many machines export both with the name of an Excel file.
     """
     budget.check(sum(1 for _ in islice(_CELL_TAG.finditer(text), budget.limit + 1)))
-    reader = _Reader()
+    reader = _HtmlTableParser()
     reader.feed(text)
     reader.close()
     tables: dict[str, list[list[str | None]]] = {}
@@ -30,7 +30,7 @@ def tables_of_page(text: str, budget: CellBudget) -> dict[str, list[list[str | N
     return tables
 
 
-class _Reader(HTMLParser):
+class _HtmlTableParser(HTMLParser):
     def __init__(self) -> None:
         super().__init__()
         self.tables: dict[str, list[list[str]]] = {}
@@ -45,9 +45,9 @@ class _Reader(HTMLParser):
             self._name = values.get("name", "")
         elif tag == "table":
             self._rows = self.tables[self._name or f"table {len(self.tables) + 1}"] = []
-        elif tag in _ROWS:
+        elif tag in _ROW_TAGS:
             self._rows.append([])
-        elif tag in _CELLS and self._rows:
+        elif tag in _CELL_TAGS and self._rows:
             row = self._rows[-1]
             # Workbooks leave empty cells out, and say where the next one stands.
             place = values.get("index", "")
@@ -59,7 +59,7 @@ class _Reader(HTMLParser):
             self.handle_data(" ")
 
     def handle_endtag(self, tag: str) -> None:
-        if tag.rpartition(":")[2] in (*_ROWS, *_CELLS):
+        if tag.rpartition(":")[2] in (*_ROW_TAGS, *_CELL_TAGS):
             self._in_cell = False
 
     def handle_data(self, data: str) -> None:

@@ -18,29 +18,29 @@ from zipfile import BadZipFile, ZipFile
 from journeysim.errors import show
 from journeysim.language import filled
 from journeysim.tables.binary_workbooks import list_xlsb_sheets, measure_xls, measure_xlsb_sheet
-from journeysim.tables.faults import DataFault, reading
+from journeysim.tables.faults import DataFileError, convert_read_errors
 from journeysim.tables.limits import MAX_WORKBOOK_CELLS, CellBudget, check_unpacked_size
 
 if TYPE_CHECKING:
     from python_calamine import CalamineSheet
 
-_STYLES, _BOOK, _FILES = "xl/styles.xml", "xl/workbook.xml", "xl/_rels/workbook.xml.rels"
-_BINARY_BOOK, _BINARY_FILES = "xl/workbook.bin", "xl/_rels/workbook.bin.rels"
+_STYLES, _BOOK, _RELATIONSHIPS = "xl/styles.xml", "xl/workbook.xml", "xl/_rels/workbook.xml.rels"
+_BINARY_BOOK, _BINARY_RELATIONSHIPS = "xl/workbook.bin", "xl/_rels/workbook.bin.rels"
 _ODS_CONTENT = "content.xml"
 _CHUNK_BYTES = 1 << 22
 _FILLED_CELL = re.compile(rb"""<(?:\w+:)?c\s[^>]*?\br=["']([A-Z]{1,7})(\d{1,10})["'][^>]*(?<!/)>(?!</)""")
-_COLUMN_NAMED = re.compile(rb"""r=["']([A-Z]{1,7})\d""")
-_ROW_NAMED = re.compile(rb"""r=["'][A-Z]+(\d{1,10})""")
+_COLUMN_REFERENCE = re.compile(rb"""r=["']([A-Z]{1,7})\d""")
+_ROW_REFERENCE = re.compile(rb"""r=["'][A-Z]+(\d{1,10})""")
 _STYLED_CELL = re.compile(rb'<(?:\w+:)?c(?=[^>]*\sr="(\w+)")(?=[^>]*\ss="(\d+)")')
 _ODS_TAG = re.compile(rb"<table:(table|table-row|table-cell|covered-table-cell)(?=[\s/>])([^>]*)")
 _ODS_REPEATED = re.compile(rb'number-(?:rows|columns)-repeated="(\d+)"')
 
-Rows = Sequence[Sequence[object]]
+RawRows = Sequence[Sequence[object]]
 
 
 def read_workbook(
     path: Path, budget: CellBudget, wanted: str | None = None, max_rows: int | None = None
-) -> dict[str, Rows]:
+) -> dict[str, RawRows]:
     """Return the cells of a workbook by sheet. A hidden sheet is only named, unless it is the one wanted.
 
     Parameters
@@ -57,33 +57,33 @@ def read_workbook(
 
     try:
         with (
-            reading(),
+            convert_read_errors(),
             path.open("rb") as stream,
-            ZipFile(path) if _is_packed(path) else nullcontext() as zip_,
+            ZipFile(path) if _is_zip(path) else nullcontext() as zip_,
         ):
-            archive = None if zip_ is None else _Archive(zip_, budget)
+            archive = None if zip_ is None else _WorkbookArchive(zip_, budget)
             if archive is None:
                 _check_xls(path)
             book = CalamineWorkbook.from_filelike(stream)
             if wanted is not None and wanted not in book.sheet_names:
                 hint = filled("known: {}", ", ".join(book.sheet_names))
-                raise DataFault("sheet", "the workbook has no such sheet", wanted, hint)
-            sheets: dict[str, Rows] = {}
-            for about in book.sheets_metadata:
-                if wanted is None and about.visible != SheetVisibleEnum.Visible:
-                    sheets[f"{about.name} (hidden)"] = [["hidden"]]
-                elif wanted in (None, about.name):
-                    struck = set() if archive is None else archive.inspect_sheet(about.name)
-                    sheet = book.get_sheet_by_name(about.name)
+                raise DataFileError("sheet", "the workbook has no such sheet", wanted, hint)
+            sheets: dict[str, RawRows] = {}
+            for metadata in book.sheets_metadata:
+                if wanted is None and metadata.visible != SheetVisibleEnum.Visible:
+                    sheets[f"{metadata.name} (hidden)"] = [["hidden"]]
+                elif wanted in (None, metadata.name):
+                    struck = set() if archive is None else archive.inspect_sheet(metadata.name)
+                    sheet = book.get_sheet_by_name(metadata.name)
                     budget.add_sheet(sheet.height, sheet.width)
-                    sheets[about.name] = _cells_without(sheet, struck, max_rows)
+                    sheets[metadata.name] = _read_unstruck_cells(sheet, struck, max_rows)
             return sheets
     except (CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError) as error:
         hint = "open it in Excel or WPS, and save it as .xlsx"
-        raise DataFault("file", "the data file cannot be read", show(str(error)), hint) from None
+        raise DataFileError("file", "the data file cannot be read", show(str(error)), hint) from None
 
 
-def _is_packed(path: Path) -> bool:
+def _is_zip(path: Path) -> bool:
     """Whether a workbook is a zip file; `zipfile.is_zipfile` also accepts an .xls with a packed theme."""
     with path.open("rb") as stream:
         return stream.read(2) == b"PK"
@@ -96,8 +96,8 @@ def _check_xls(path: Path) -> None:
         budget.add_sheet(rows, columns)
 
 
-class _Archive:
-    """The packed parts of a workbook; raises `DataFault` where they exceed a limit."""
+class _WorkbookArchive:
+    """The packed parts of a workbook; raises `DataFileError` where they exceed a limit."""
 
     def __init__(self, archive: ZipFile, budget: CellBudget) -> None:
         self._zip, self._budget = archive, budget
@@ -105,7 +105,7 @@ class _Archive:
         check_unpacked_size(sum(part.file_size for part in archive.infolist()))
         if _ODS_CONTENT in self._names:
             self._measure_ods()
-        self._parts = self._parts_by_sheet()
+        self._parts = self._map_sheets_to_parts()
         self._struck_styles = self._read_struck_styles() if _STYLES in self._names else set()
 
     def inspect_sheet(self, name: str) -> set[str]:
@@ -117,33 +117,35 @@ class _Archive:
             self._budget.check_sheet(*measure_xlsb_sheet(self._zip.read(part)))
             return set()
         cells = 0
-        for chunk in self._chunks(part):  # counting is much quicker than the searches below
+        for chunk in self._iter_chunks(part):  # counting is much quicker than the searches below
             cells += chunk.count(b"</c>") + chunk.count(b":c>")
             self._budget.check(cells)
         try:
-            self._measure_xlsx(part, lambda chunk: (_COLUMN_NAMED.findall(chunk), _ROW_NAMED.findall(chunk)))
-        except DataFault:  # the quick search also finds empty cells that only have a format
+            self._measure_xlsx(
+                part, lambda chunk: (_COLUMN_REFERENCE.findall(chunk), _ROW_REFERENCE.findall(chunk))
+            )
+        except DataFileError:  # the quick search also finds empty cells that only have a format
             self._measure_xlsx(part, lambda chunk: [*zip(*_FILLED_CELL.findall(chunk), strict=True)])
-        chunks = self._chunks(part) if self._struck_styles else ()
+        chunks = self._iter_chunks(part) if self._struck_styles else ()
         styled = (cell for chunk in chunks for cell in _STYLED_CELL.findall(chunk))
         return {cell.decode() for cell, style in styled if int(style) in self._struck_styles}
 
     def _measure_xlsx(self, part: str, find_cells: Callable[[bytes], Sequence[Sequence[bytes]]]) -> None:
         """Check the rectangle around some cells; ``find_cells`` returns their columns and their rows."""
         rows, columns = set[int](), set[int]()
-        for chunk in self._chunks(part):
+        for chunk in self._iter_chunks(part):
             letters, digits = find_cells(chunk) or ((), ())
             if letters and digits:
                 numbers = [*map(int, set(digits))]
                 rows |= {min(numbers), max(numbers)}
-                columns |= {*map(_column_number, set(letters))}
+                columns |= {*map(_to_column_number, set(letters))}
                 self._budget.check_sheet(max(rows) - min(rows) + 1, max(columns) - min(columns) + 1)
 
     def _measure_ods(self) -> None:
         """Check the sheets of an OpenDocument file, which writes a run of equal rows or cells only once."""
         budget = CellBudget(self._budget.limit)
         row = column = height = width = 0
-        for chunk in self._chunks(_ODS_CONTENT):
+        for chunk in self._iter_chunks(_ODS_CONTENT):
             for tag, attributes in _ODS_TAG.findall(chunk):
                 times = int(repeated[1]) if (repeated := _ODS_REPEATED.search(attributes)) else 1
                 if tag == b"table":
@@ -157,7 +159,7 @@ class _Archive:
                         height, width = row, max(width, column)
             budget.check_sheet(height, width)
 
-    def _chunks(self, part: str) -> Iterator[bytes]:
+    def _iter_chunks(self, part: str) -> Iterator[bytes]:
         """Yield a part of the archive in pieces that split no tag."""
         rest = b""
         with self._zip.open(part) as stream:
@@ -168,62 +170,68 @@ class _Archive:
                 yield chunk
         yield rest
 
-    def _elements(self, part: str) -> Iterator[tuple[str, str, dict[str, str]]]:
+    def _iter_elements(self, part: str) -> Iterator[tuple[str, str, dict[str, str]]]:
         """Yield the parent's name, the name and the attributes of each XML element, without namespaces."""
         parents = [ET.Element("")]
         with self._zip.open(part) as stream:
             # Expat loads no external entities and limits the expansion of internal ones.
             for event, element in ET.iterparse(stream, ("start", "end")):  # noqa: S314
                 if event == "start":
-                    attributes = {_local(key): value for key, value in element.items()}
-                    yield _local(parents[-1].tag), _local(element.tag), attributes
+                    attributes = {_strip_namespace(key): value for key, value in element.items()}
+                    yield _strip_namespace(parents[-1].tag), _strip_namespace(element.tag), attributes
                     parents.append(element)
                 else:
                     parents.pop()
                     del parents[-1][:]
 
-    def _parts_by_sheet(self) -> dict[str, str]:
-        if {_BINARY_BOOK, _BINARY_FILES} <= self._names:
-            files, sheets = _BINARY_FILES, [*list_xlsb_sheets(self._zip.read(_BINARY_BOOK))]
-        elif {_BOOK, _FILES} <= self._names:
-            found = [about for _, name, about in self._elements(_BOOK) if name == "sheet"]
-            files, sheets = _FILES, [(about.get("id", ""), about.get("name", "")) for about in found]
+    def _map_sheets_to_parts(self) -> dict[str, str]:
+        if {_BINARY_BOOK, _BINARY_RELATIONSHIPS} <= self._names:
+            files, sheets = _BINARY_RELATIONSHIPS, [*list_xlsb_sheets(self._zip.read(_BINARY_BOOK))]
+        elif {_BOOK, _RELATIONSHIPS} <= self._names:
+            entries = [attributes for _, name, attributes in self._iter_elements(_BOOK) if name == "sheet"]
+            files, sheets = (
+                _RELATIONSHIPS,
+                [(attributes.get("id", ""), attributes.get("name", "")) for attributes in entries],
+            )
         else:
             return {}
-        targets = {about.get("Id"): about.get("Target", "") for _, _, about in self._elements(files)}
+        targets = {
+            attributes.get("Id"): attributes.get("Target", "")
+            for _, _, attributes in self._iter_elements(files)
+        }
         parts = {name: targets.get(relationship, "") for relationship, name in sheets}
         return {name: part[1:] if part.startswith("/") else f"xl/{part}" for name, part in parts.items()}
 
     def _read_struck_styles(self) -> set[int]:
-        if not any(b"strike" in chunk for chunk in self._chunks(_STYLES)):
+        if not any(b"strike" in chunk for chunk in self._iter_chunks(_STYLES)):
             return set()
         font, struck_fonts, font_of_style = -1, set[str](), list[str | None]()
-        for parent, name, about in self._elements(_STYLES):
+        for parent, name, attributes in self._iter_elements(_STYLES):
             if (parent, name) == ("fonts", "font"):
                 font += 1
-            elif name == "strike" and about.get("val") not in ("0", "false") and not font_of_style:
+            elif name == "strike" and attributes.get("val") not in ("0", "false") and not font_of_style:
                 struck_fonts.add(str(font))
             elif (parent, name) == ("cellXfs", "xf"):
-                font_of_style.append(about.get("fontId"))
+                font_of_style.append(attributes.get("fontId"))
         return {style for style, font_id in enumerate(font_of_style) if font_id in struck_fonts}
 
 
-def _local(name: str) -> str:
+def _strip_namespace(name: str) -> str:
     return name.rpartition("}")[2]
 
 
-def _cells_without(sheet: CalamineSheet, struck: set[str], max_rows: int | None) -> Rows:
+def _read_unstruck_cells(sheet: CalamineSheet, struck: set[str], max_rows: int | None) -> RawRows:
     """Return the cells of a sheet, with those that are struck out left empty."""
     rows = sheet.to_python(nrows=max_rows)
     top, left = sheet.start or (0, 0)
     for cell in struck:
         letters = cell.rstrip("0123456789")
-        row, column = int(cell[len(letters) :]) - 1 - top, _column_number(letters.encode()) - 1 - left
+        row, column = int(cell[len(letters) :]) - 1 - top, _to_column_number(letters.encode()) - 1 - left
         if 0 <= row < len(rows) and 0 <= column < len(rows[row]):
             rows[row][column] = ""
     return rows
 
 
-def _column_number(letters: bytes) -> int:
+def _to_column_number(letters: bytes) -> int:
     """Convert the letters of a column to its number: A is 1, and AA is 27."""
     return sum((letter - ord("A") + 1) * 26**power for power, letter in enumerate(reversed(letters)))

@@ -17,7 +17,7 @@ from tests.unit.journey.calendar.test_days import branch
 from journeysim.errors import InputError
 from journeysim.journey import Journey, parse_journey
 from journeysim.journey.measured import estimate_arrivals_yaml
-from journeysim.tables.count_tables import find_grid
+from journeysim.tables.count_tables import find_count_grid
 
 MONDAY, WEDNESDAY = date(2027, 2, 1), date(2027, 2, 3)
 ROSTER = {"file": "t.csv", "day": "date", "time": "from", "count": "staff"}
@@ -137,7 +137,7 @@ def test_what_is_unknown_costs_no_day_its_place() -> None:
     days = [date(2027, 1, day) for day in (4, 9, 11, 16)]
     cells = [["t", *days], [time(9), 20.0, 8.0, 20.0, 12.0], [time(13), 40.0, None, None, None]]
     journey = parse_journey(to_text(branch(days={}, hours={"mon-sat": "09:00-17:00"})))
-    assert estimate_arrivals_yaml(find_grid({"a": cells}), journey).splitlines()[1:4] == [
+    assert estimate_arrivals_yaml(find_count_grid({"a": cells}), journey).splitlines()[1:4] == [
         "  per_hour:  # from 4 days",
         "    mon: {09:00: 5.0, 13:00: 10.0}",
         "    sat: {09:00: 2.5}",
@@ -152,7 +152,7 @@ def test_a_name_for_a_weekday_leaves_it_and_the_next_their_rates() -> None:
         [time(10), *[10] * 15],
     ]
     text = to_text(branch(days={"market day": ["thu"]}, hours={"mon-fri": "09:00-11:00"}))
-    lines = estimate_arrivals_yaml(find_grid({"a": cells}), parse_journey(text)).splitlines()
+    lines = estimate_arrivals_yaml(find_count_grid({"a": cells}), parse_journey(text)).splitlines()
     assert [line.split()[0] for line in lines[2:]] == ["mon:", "tue:", "wed:", "thu:", "fri:", "day_cv:"]
 
 
@@ -160,7 +160,7 @@ def test_arrivals_are_measured_from_dated_counts() -> None:
     # Two usual Mondays of 40, one pay day of twice that; usual Tuesdays differ.
     dates = ["2027-01-04", "2027-01-11", "2027-01-25", "2027-01-05", "2027-01-12"]
     cells = [["t", *map(date.fromisoformat, dates)], [time(9), 10.0, 10.0, 20.0, 5.0, 35.0]]
-    grid = find_grid({"a": [*cells, [time(9, 30), 30.0, 30.0, 60.0, 15.0, 25.0]]})
+    grid = find_count_grid({"a": [*cells, [time(9, 30), 30.0, 30.0, 60.0, 15.0, 25.0]]})
     days = {"pay day": ["25th or before"]}
     journey = parse_journey(to_text(branch(days=days, hours={"mon-fri": "09:00-10:00"})))
     # Totals of Tuesdays are 20 and 60: ratios of .5 and 1.5, so .5 / 2 less the mean of 1 / 40.

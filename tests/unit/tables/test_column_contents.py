@@ -8,9 +8,9 @@ from datetime import datetime, timedelta
 import polars as pl
 import pytest
 
-from journeysim.tables import checked_file, read_tickets
+from journeysim.tables import check_data_file, read_tickets
 from journeysim.tables.cell_roles import are_serial_numbers
-from journeysim.tables.timestamps import read_length
+from journeysim.tables.timestamps import parse_durations
 
 pytestmark = pytest.mark.filterwarnings("error")
 
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.filterwarnings("error")
 def read(tmp_path):
     def read_lines(lines, name="log.csv"):
         (tmp_path / name).write_text("\n".join(lines), encoding="utf-8")
-        return read_tickets([checked_file(tmp_path / name, name, name)], {})
+        return read_tickets([check_data_file(tmp_path / name, name, name)], {})
 
     return read_lines
 
@@ -46,13 +46,13 @@ def test_one_value_does_not_turn_needs_into_durations(read, odd):
 
 @pytest.mark.parametrize("odd", ["5 min", "1:30"])
 def test_one_value_does_not_change_the_form_of_durations(odd):
-    lengths, unit_s = read_length(pl.Series("wait_s", ["12", "40", odd, "7", "95"]))
+    lengths, unit_s = parse_durations(pl.Series("wait_s", ["12", "40", odd, "7", "95"]))
     assert (lengths.to_list(), unit_s) == ([12, 40, None, 7, 95], 1)
 
 
 def test_durations_with_units_may_have_a_word_for_none():
     texts = ["3 min", "abandoned", "45 s", "-", "abandoned", "1 min 5 s", "0"]
-    assert read_length(pl.Series("talk", texts))[0].to_list() == [180, None, 45, None, None, 65, 0]
+    assert parse_durations(pl.Series("talk", texts))[0].to_list() == [180, None, 45, None, None, 65, 0]
 
 
 RECEIPTS = {

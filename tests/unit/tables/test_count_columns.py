@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from journeysim.tables import DataFault, find_grid, read_sheets
+from journeysim.tables import DataFileError, find_count_grid, read_sheets
 
 HOURS = (9, 10, 11, 12)
 MARCH = (date(2027, 3, 1), date(2027, 3, 2))
@@ -17,7 +17,7 @@ SERIAL = 46447
 def grid_of(tmp_path):
     def read(*lines):
         (tmp_path / "t.csv").write_text("\n".join(lines), encoding="utf-8")
-        return find_grid(read_sheets(tmp_path / "t.csv"), 0)
+        return find_count_grid(read_sheets(tmp_path / "t.csv"), 0)
 
     return read
 
@@ -162,5 +162,5 @@ def test_large_counts_are_not_taken_for_serial_dates(grid_of):
 
 
 def test_text_among_added_counts_is_refused(grid_of):
-    with pytest.raises(DataFault, match="a count is required at mon 10:00"):
+    with pytest.raises(DataFileError, match="a count is required at mon 10:00"):
         grid_of("day,time,cash,loans", "Mon,9:00,4,1", "Mon,10:00,3,many", "Mon,11:00,5,3")

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from xlsxwriter import Workbook
 
-from journeysim.tables.count_tables import find_grid, usual_span
-from journeysim.tables.spreadsheets import DataFault, read_sheets
+from journeysim.tables.count_tables import find_count_grid, find_typical_span
+from journeysim.tables.spreadsheets import DataFileError, read_sheets
 
 
 @pytest.mark.parametrize(
@@ -28,7 +28,7 @@ from journeysim.tables.spreadsheets import DataFault, read_sheets
 def test_thousands_may_be_set_apart(tmp_path: Path, rows: str) -> None:
     mark = rows[5]
     (tmp_path / "t.csv").write_text(f"time{mark}mon{mark}tue\n{rows}", encoding="utf-8")
-    counts = find_grid(read_sheets(tmp_path / "t.csv")).counts
+    counts = find_count_grid(read_sheets(tmp_path / "t.csv")).counts
     assert list(counts.values()) == [{510: 1250, 540: 76}, {510: 12, 540: 8}]
 
 
@@ -37,7 +37,7 @@ def test_numbers_that_excel_keeps_as_text_are_numbers(tmp_path: Path) -> None:
         sheet = book.add_worksheet()
         for row, cells in enumerate(["time mon tue", "08:30 1.250,0 12", "09:00 76 8,5"]):
             sheet.write_row(row, 0, cells.split())
-    counts = find_grid(read_sheets(tmp_path / "t.xlsx")).counts
+    counts = find_count_grid(read_sheets(tmp_path / "t.xlsx")).counts
     assert list(counts.values()) == [{510: 1250, 540: 76}, {510: 12, 540: 8.5}]
 
 
@@ -62,7 +62,7 @@ def test_times_of_a_table_are_read_as_people_write_them(times: str, minutes: lis
     first, second = times.split(";")
     rows = [[None, "all", "Mo 01.02.", "Di 02.02."], [first, 9.0, 1.0, 2.0], [second, 9.0, 3.0, 4.0]]
     cells = [[float(cell) if str(cell).isdecimal() else cell for cell in row] for row in rows]
-    grid = find_grid({"a": cells})
+    grid = find_count_grid({"a": cells})
     assert [list(counts) for counts in grid.counts.values()] == [minutes, minutes]
     assert [sum(counts.values()) for counts in grid.counts.values()] == [4, 6]
 
@@ -78,20 +78,20 @@ def test_times_of_a_table_are_read_as_people_write_them(times: str, minutes: lis
 )
 def test_dates_of_a_table_are_read_as_people_write_them(days: list[str | float]) -> None:
     """Days in a row tell which number is the month."""
-    grid = find_grid({"a": [["time", *days], ["9:00", 1.0, 2.0, 3.0], ["10:00", 4.0, 5.0, 6.0]]})
+    grid = find_count_grid({"a": [["time", *days], ["9:00", 1.0, 2.0, 3.0], ["10:00", 4.0, 5.0, 6.0]]})
     assert list(grid.counts) == [date(2026, 3, 2), date(2026, 3, 3), date(2026, 3, 4)]
 
 
 @pytest.mark.parametrize("day", ["3月2日", "2 Mar", "March 2"])
 def test_dates_without_a_year_are_refused_by_name(day: str) -> None:
-    with pytest.raises(DataFault) as caught:
-        find_grid({"a": [["time", day, "total"], ["9:00", 1.0, 2.0], ["10:00", 4.0, 5.0]]})
+    with pytest.raises(DataFileError) as caught:
+        find_count_grid({"a": [["time", day, "total"], ["9:00", 1.0, 2.0], ["10:00", 4.0, 5.0]]})
     assert caught.value.parts[1:] == (day, "write dates with their year, or use one column per weekday")
 
 
 @pytest.mark.parametrize("cell", ["n/a", "#DIV/0!", None])
 def test_what_nobody_counted_is_unknown(cell: str | None) -> None:
-    grid = find_grid({"a": [["time", "mon", "tue"], ["9:00", 1.0, cell], ["10:00", 4.0, 5.0]]})
+    grid = find_count_grid({"a": [["time", "mon", "tue"], ["9:00", 1.0, cell], ["10:00", 4.0, 5.0]]})
     assert list(grid.counts.values()) == [{540: 1, 600: 4}, {600: 5}]
     assert [minute for _, minute in grid.unknown] == [540]
 
@@ -104,13 +104,13 @@ def test_counts_may_have_a_row_for_each_date_and_time() -> None:
         "2027-02-02,11,9:00,2",
     ]
     cells = [[float(cell) if cell.isdecimal() else cell for cell in row.split(",")] for row in rows]
-    grid = find_grid({"a": [["Report"], *cells]})
+    grid = find_count_grid({"a": [["Report"], *cells]})
     assert grid.counts == {date(2027, 2, 1): {540: 12, 600: 15}, date(2027, 2, 2): {540: 11}}
     assert grid.left_out == ()  # the head says which column counts customers
     assert grid.unknown == ((date(2027, 2, 2), 600),)
-    assert find_grid({"a": [row[2::-1] for row in cells]}).counts == grid.counts
+    assert find_count_grid({"a": [row[2::-1] for row in cells]}).counts == grid.counts
     american = [["2/1/2027", "9:00", 12.0], ["2/1/2027", "10:00", 15.0], ["2/13/2027", "9:00", 11.0]]
-    assert list(find_grid({"a": american}).counts) == [date(2027, 2, 1), date(2027, 2, 13)]
+    assert list(find_count_grid({"a": american}).counts) == [date(2027, 2, 1), date(2027, 2, 13)]
 
 
 @pytest.mark.parametrize(
@@ -134,7 +134,7 @@ def test_the_column_with_counts_is_found_beside_others(tmp_path: Path, row: str)
     ]
     head = ";".join(f"column {number}" for number in range(row.count(";") + 1))
     (tmp_path / "t.csv").write_text("\n".join([head, *lines]), encoding="utf-8")
-    grid = find_grid(read_sheets(tmp_path / "t.csv"))
+    grid = find_count_grid(read_sheets(tmp_path / "t.csv"))
     assert grid.counts == {day: {60 * hour: n for hour, n in own.items()} for day, own in counts.items()}
 
 
@@ -152,7 +152,7 @@ def test_a_year_of_quarter_hours_is_read_in_seconds(columns: tuple[str, ...]) ->
         for at in range(480, 1020, 15)
     ]
     began = process_time()
-    grid = find_grid({"a": [[*columns], *([row[name] for name in columns] for row in rows)]})
+    grid = find_count_grid({"a": [[*columns], *([row[name] for name in columns] for row in rows)]})
     busiest = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
     assert process_time() - began < 10  # not the minute that a second look at all rows for each of them takes
     assert busiest == 4 * (1005 + 364)
@@ -161,7 +161,7 @@ def test_a_year_of_quarter_hours_is_read_in_seconds(columns: tuple[str, ...]) ->
 def test_counts_are_known_by_their_head_wherever_they_stand() -> None:
     cells = [["Average handle time (s)", "Calls answered", "Calls offered", "Date", "Time"]]
     cells += [[258.0, 11.0 + hour, 12.0 + hour, "2027-02-01", f"{hour}:00"] for hour in (9, 10, 11)]
-    assert find_grid({"a": cells}).counts == {date(2027, 2, 1): {540: 21, 600: 22, 660: 23}}
+    assert find_count_grid({"a": cells}).counts == {date(2027, 2, 1): {540: 21, 600: 22, 660: 23}}
 
 
 def test_counts_may_begin_anew_every_five_minutes(tmp_path: Path) -> None:
@@ -169,7 +169,7 @@ def test_counts_may_begin_anew_every_five_minutes(tmp_path: Path) -> None:
         f"2027-02-0{day} 09:{minute:02}:00,{day + minute}" for day in (1, 2) for minute in range(0, 60, 5)
     ]
     (tmp_path / "t.csv").write_text("\n".join(["DateTime,Calls", *rows]), encoding="utf-8")
-    grid = find_grid(read_sheets(tmp_path / "t.csv"))
+    grid = find_count_grid(read_sheets(tmp_path / "t.csv"))
     assert grid.slot_min == 5
     assert grid.counts[date(2027, 2, 2)][545] == 7
 
@@ -181,17 +181,19 @@ def test_a_sheet_that_its_owner_has_hidden_is_no_more_than_named(tmp_path: Path)
             for row, cells in enumerate([["time", "mon"], ["08:30", count], ["09:00", count]]):
                 sheet.write_row(row, 0, cells)
         sheet.hide()
-    grid = find_grid(read_sheets(tmp_path / "t.xlsx"))
+    grid = find_count_grid(read_sheets(tmp_path / "t.xlsx"))
     assert list(grid.counts.values()) == [{510: 3, 540: 3}]
     assert grid.left_out == ("sheet old (hidden)",)
-    assert list(find_grid(read_sheets(tmp_path / "t.xlsx", "old")).counts.values()) == [{510: 300, 540: 300}]
+    assert list(find_count_grid(read_sheets(tmp_path / "t.xlsx", "old")).counts.values()) == [
+        {510: 300, 540: 300}
+    ]
 
 
 def test_counts_of_several_branches_are_not_mixed(tmp_path: Path) -> None:
     rows = [f"{branch};01.02.2027;{hour};{hour + 3}" for branch in ("North", "South") for hour in (8, 9, 10)]
     (tmp_path / "t.csv").write_text("\n".join(["Branch;Date;Hour;Customers", *rows]), encoding="utf-8")
-    with pytest.raises(DataFault, match="several rows have the same day and time"):
-        find_grid(read_sheets(tmp_path / "t.csv"))
+    with pytest.raises(DataFileError, match="several rows have the same day and time"):
+        find_count_grid(read_sheets(tmp_path / "t.csv"))
 
 
 def test_counts_may_have_a_sheet_for_each_month() -> None:
@@ -201,15 +203,15 @@ def test_counts_may_have_a_sheet_for_each_month() -> None:
         "March": [["time", date(2027, 3, 1)], ["08:30", 14], ["09:00", 16]],
         "Mean": [["time", "mon"], ["08:30", 12], ["09:00", 14]],
     }
-    grid = find_grid(sheets)
+    grid = find_count_grid(sheets)
     assert grid.counts == {date(2027, 2, 1): {510: 10, 540: 12}, date(2027, 3, 1): {510: 14, 540: 16}}
     assert grid.left_out == ("sheet Notes", "sheet Mean")
 
 
 def test_a_log_of_single_customers_is_no_table_of_counts() -> None:
     cells = [["2027-02-01", f"9:{minute:02}", float(number)] for number, minute in enumerate((0, 3, 15, 40))]
-    with pytest.raises(DataFault, match="no table of counts"):
-        find_grid({"a": cells})
+    with pytest.raises(DataFileError, match="no table of counts"):
+        find_count_grid({"a": cells})
 
 
 XML = """\
@@ -225,14 +227,14 @@ XML = """\
 def test_workbooks_in_xml_leave_empty_cells_out(tmp_path: Path) -> None:
     (tmp_path / "t.xls").write_text(XML, encoding="utf-8")
     sheets = read_sheets(tmp_path / "t.xls", "Week")
-    assert list(find_grid(sheets).counts.values()) == [{540: 14}, {510: 12, 540: 16}]
+    assert list(find_count_grid(sheets).counts.values()) == [{540: 14}, {510: 12, 540: 16}]
 
 
 def test_a_half_hour_without_a_row_had_no_customers() -> None:
     """Databases have no row for it; an empty cell stays unknown, and so does what a file cuts off."""
     rows = [("2027-02-01", "9:30", 3.0), ("2027-02-01", "11:00", 1.0), ("2027-02-02", "9:00", None),
             ("2027-02-02", "10:00", 2.0), ("2027-02-03", "9:00", 4.0)]  # fmt: skip
-    grid = find_grid({"a": [["date", "time", "customers"], *map(list, rows)]}, 0)
+    grid = find_count_grid({"a": [["date", "time", "customers"], *map(list, rows)]}, 0)
     first, second, third = (date(2027, 2, day) for day in (1, 2, 3))
     assert grid.counts == {
         first: {570: 3, 600: 0, 630: 0, 660: 1},
@@ -245,13 +247,13 @@ def test_a_half_hour_without_a_row_had_no_customers() -> None:
 def test_one_late_sale_does_not_set_the_closing_time() -> None:
     days: list[dict[int, float]] = [dict.fromkeys(range(540, 1020, 30), 2.0) for _ in range(18)]
     days[4][1410] = 1.0
-    assert usual_span(days, 30) == (540, 1020)
-    assert usual_span(days[4:5], 30) == (540, 1440)  # nothing else tells
-    assert usual_span([{540: 0.0}], 30) is None
+    assert find_typical_span(days, 30) == (540, 1020)
+    assert find_typical_span(days[4:5], 30) == (540, 1440)  # nothing else tells
+    assert find_typical_span([{540: 0.0}], 30) is None
 
 
 def test_a_workbook_that_cannot_be_read_is_to_be_saved_as_another(tmp_path):
     (tmp_path / "queue.et").write_bytes(b"\xd0\xcf\x11\xe0 of WPS")
-    with pytest.raises(DataFault) as fault:
+    with pytest.raises(DataFileError) as fault:
         read_sheets(tmp_path / "queue.et")
     assert fault.value.parts[2] == "open it in Excel or WPS, and save it as .xlsx"

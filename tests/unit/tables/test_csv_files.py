@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from tests.conftest import ROOT
 
-from journeysim.tables import Rows, checked_file, read_sheets, unguard_table, write_csv
+from journeysim.tables import RowReader, check_data_file, read_sheets, unescape_table, write_csv
 
 NAMES = ["=1+1", "+VIP", "-walk in", "@home", "'=already", "''-twice", "＝1+1", "'plain", "cash", "a=b"]
 
@@ -26,15 +26,17 @@ def test_no_cell_or_heading_starts_as_a_formula(tmp_path, dtype):
 def test_every_reader_restores_the_names(tmp_path):
     path = tmp_path / "t.csv"
     write_csv(path, pl.DataFrame({"=need": NAMES, "count": 1}))
-    assert unguard_table(pl.read_csv(path))["=need"].to_list() == NAMES
-    assert Rows(checked_file(path, "t.csv", ""), {"need": "=need"}).text("need").to_list() == NAMES
+    assert unescape_table(pl.read_csv(path))["=need"].to_list() == NAMES
+    assert (
+        RowReader(check_data_file(path, "t.csv", ""), {"need": "=need"}).read_text("need").to_list() == NAMES
+    )
     assert [row[0] for row in read_sheets(path)["t.csv"]] == ["=need", *NAMES]
 
 
 def test_files_written_without_the_guard_still_match_the_names_of_their_map(tmp_path):
     (tmp_path / "t.csv").write_text("need,count\n=1+1,1\n'+VIP,1\n", encoding="utf-8")
-    rows = Rows(checked_file(tmp_path / "t.csv", "t.csv", ""), {"need": "need"})
-    assert rows.indices("need", ["'+VIP", "=1+1"]).tolist() == [1, 0]
+    rows = RowReader(check_data_file(tmp_path / "t.csv", "t.csv", ""), {"need": "need"})
+    assert rows.read_indices("need", ["'+VIP", "=1+1"]).tolist() == [1, 0]
     assert rows.problems == []
 
 

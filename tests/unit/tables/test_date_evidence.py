@@ -9,8 +9,8 @@ import polars as pl
 import pytest
 from tests.support.records.visits import read, truth, visits, write
 
-from journeysim.tables import date_meant, weekday_meant
-from journeysim.tables.date_pieces import in_one_order, with_hours_of_day
+from journeysim.tables import parse_loose_date, parse_weekday
+from journeysim.tables.date_pieces import convert_to_24_hour, unify_date_order
 
 DAYS = [datetime(2027, 2, 1, 9) + timedelta(days=day, minutes=7 * at) for day in range(26) for at in range(3)]  # noqa: DTZ001
 
@@ -29,15 +29,17 @@ def rows(*texts: str) -> pl.Series:
     ],
 )
 def test_a_column_of_two_orders_is_read_by_the_days_around(written) -> None:
-    mended = in_one_order(rows(*map(written, DAYS)))
+    mended = unify_date_order(rows(*map(written, DAYS)))
     assert mended is not None
     assert mended.to_list() == [f"{day:%Y-%m-%d %H:%M}" for day in DAYS]
 
 
 @pytest.mark.parametrize("form", ["%d/%m/%Y", "%m/%d/%Y", "%Y-%m-%d", "%d.%m.%y %H:%M"])
 def test_a_column_of_one_order_stays(form: str) -> None:
-    assert in_one_order(rows(*(day.strftime(form) for day in DAYS))) is None
-    assert in_one_order(rows("13/02/2027", "02/14/2027", "05/06/2027", "31/01/2027")) is None  # in no order
+    assert unify_date_order(rows(*(day.strftime(form) for day in DAYS))) is None
+    assert (
+        unify_date_order(rows("13/02/2027", "02/14/2027", "05/06/2027", "31/01/2027")) is None
+    )  # in no order
 
 
 @pytest.mark.parametrize("written", ["{date} {word} {hour}:{minute}", "{date} {hour}:{minute} {word}"])
@@ -53,7 +55,7 @@ def test_words_for_the_halves_of_the_day_are_told_by_the_order_of_rows(written: 
         )
         for at in moments
     ]
-    assert with_hours_of_day(rows(*texts)).to_list() == [f"{at:%d/%m/%Y %H:%M}" for at in moments]
+    assert convert_to_24_hour(rows(*texts)).to_list() == [f"{at:%d/%m/%Y %H:%M}" for at in moments]
 
 
 def test_a_log_with_words_that_nobody_listed(tmp_path: Path) -> None:
@@ -80,11 +82,11 @@ def test_a_log_with_words_that_nobody_listed(tmp_path: Path) -> None:
     ],
 )
 def test_weekdays_in_many_languages(names: str) -> None:
-    assert [weekday_meant(name) for name in names.split()] == [0, 1, 2, 3, 4]
+    assert [parse_weekday(name) for name in names.split()] == [0, 1, 2, 3, 4]
 
 
 def test_months_by_their_names_and_how_these_begin() -> None:
     words = ["4 marraskuuta 2026", "4 listopada 2026", "4 нояб. 2026", "Kasım 4, 2026", "4 nov 26"]
-    assert {date_meant(word) for word in words} == {date(2026, 11, 4)}
+    assert {parse_loose_date(word) for word in words} == {date(2026, 11, 4)}
     heads = ["Kasse 1", "Desk 12", "Per", "on", "To"]  # of other columns
-    assert not any(date_meant(f"{word} 2026") or weekday_meant(word) for word in heads)
+    assert not any(parse_loose_date(f"{word} 2026") or parse_weekday(word) for word in heads)

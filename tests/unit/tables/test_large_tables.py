@@ -10,9 +10,16 @@ import pytest
 from xlsxwriter import Workbook
 
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS
-from journeysim.tables import DataFault, checked_file, find_grid, find_roster, read_sheets, rows_by_branch
+from journeysim.tables import (
+    DataFileError,
+    check_data_file,
+    find_count_grid,
+    find_roster,
+    read_sheets,
+    split_by_branch,
+)
 from journeysim.tables.binary_workbooks import measure_xls
-from journeysim.tables.cell_dates import is_log_of_moments
+from journeysim.tables.cell_dates import is_timestamp_log
 from journeysim.tables.spreadsheets import read_table
 
 END, FREE = 0xFFFFFFFE, 0xFFFFFFFF
@@ -47,7 +54,7 @@ def test_xls_sheets_are_measured_by_their_filled_cells():
 
 def test_stray_cells_of_all_xls_sheets_count_before_loading(tmp_path):
     (tmp_path / "t.xls").write_bytes(make_xls(*[[(0, 0), (29_999, 199)]] * 2))
-    with pytest.raises(DataFault, match="at most 10,000,000 cells"):
+    with pytest.raises(DataFileError, match="at most 10,000,000 cells"):
         read_sheets(tmp_path / "t.xls")
 
 
@@ -72,7 +79,7 @@ def test_a_stray_cell_of_an_xlsb_sheet_is_refused_before_loading(tmp_path):
         sheets = record(156, bytes(8) + text("r1") + text("Log")) + record(144) + record(157)
         book.writestr("xl/workbook.bin", sheets)
         book.writestr("xl/worksheets/sheet1.bin", b"".join(cells))  # Calamine could not load this part
-    with pytest.raises(DataFault, match="at most 2,000,000 cells") as caught:
+    with pytest.raises(DataFileError, match="at most 2,000,000 cells") as caught:
         read_sheets(tmp_path / "t.xlsb")
     assert caught.value.parts[1] == "cells spread over 3,000 rows and 1,000 columns"
 
@@ -89,20 +96,20 @@ def test_workbook_columns_keep_midnights_truth_values_and_numbers_apart(tmp_path
 @pytest.mark.parametrize("form", ["%F %T", "%d.%m.%Y %H:%M", "%m/%d/%y %I:%M %p"])
 def test_a_table_full_of_moments_holds_no_counts_and_no_roster(form):
     texts = [moment.strftime(form) for moment in MOMENTS]
-    assert is_log_of_moments([texts] * 20)
-    for find in (find_grid, find_roster):
-        with pytest.raises(DataFault, match="no table of counts"):
+    assert is_timestamp_log([texts] * 20)
+    for find in (find_count_grid, find_roster):
+        with pytest.raises(DataFileError, match="no table of counts"):
             find({"log": [texts] * 20})
-    assert not is_log_of_moments([[text, text, 3.0] for text in texts])
-    assert not is_log_of_moments([texts, *[[3.0] * 40] * 20])
+    assert not is_timestamp_log([[text, text, 3.0] for text in texts])
+    assert not is_timestamp_log([texts, *[[3.0] * 40] * 20])
 
 
 def test_branches_report_the_skipped_columns_of_a_wide_export(tmp_path):
     rows = [["branch", "arrived", *(f"x{number}" for number in range(205))]]
     rows += [[name, str(MOMENTS[0]), *"1" * 205] for name in ("Ashton", "Ashton", "Kelby")]
     (tmp_path / "all.csv").write_text("\n".join(map(",".join, rows)))
-    branches = rows_by_branch(
-        [checked_file(tmp_path / "all.csv", "all.csv", "")], LOG_LAYOUTS, {}, tmp_path, {}
+    branches = split_by_branch(
+        [check_data_file(tmp_path / "all.csv", "all.csv", "")], LOG_LAYOUTS, {}, tmp_path, {}
     )
     found = {name: [(one.rule, one.rows) for one in branch.findings] for name, branch in branches.items()}
     rule = "7 columns of a very wide table, such as x198"

@@ -8,7 +8,15 @@ import polars as pl
 import pytest
 from xlsxwriter import Workbook
 
-from journeysim.tables import DataFault, Rows, checked_file, limits, read_sheets, read_tickets, spreadsheets
+from journeysim.tables import (
+    DataFileError,
+    RowReader,
+    check_data_file,
+    limits,
+    read_sheets,
+    read_tickets,
+    spreadsheets,
+)
 from journeysim.tables.spreadsheets import read_table
 
 READERS = [read_sheets, lambda path: read_table(path, any, 100)]
@@ -38,17 +46,19 @@ def test_known_and_named_columns_of_a_wide_log_are_read_wherever_they_are(tmp_pa
         write_workbook(path, {(r, c): cell for r, row in enumerate(rows) for c, cell in enumerate(row)})
     else:
         getattr(pl.DataFrame(columns), f"write_{ending}")(path)
-    file = checked_file(path, "log", "log")
+    file = check_data_file(path, "log", "log")
     log = read_tickets([file], {"need": "zz"})
     assert log.rows["need"].to_list() == columns["zz"]
     assert log.rows["ended"].dt.strftime("%F %T").to_list() == TICKETS["ended"]
     assert any("very wide: 104 columns such as x196" in line for line in log.reading)
-    assert Rows(file, {"value": "x299"}).raw("value").to_list() == ["1"] * 10
+    assert RowReader(file, {"value": "x299"}).get_raw("value").to_list() == ["1"] * 10
 
 
 def test_fewer_columns_are_read_from_a_long_table(tmp_path):
     names = [f"x{number}" for number in range(100)]
-    assert [len(limits.columns_to_read(names, rows, tmp_path, ())) for rows in (10**5, 10**6, 10**7)] == [
+    assert [
+        len(limits.choose_columns_to_read(names, rows, tmp_path, ())) for rows in (10**5, 10**6, 10**7)
+    ] == [
         100,
         50,
         20,
@@ -58,7 +68,7 @@ def test_fewer_columns_are_read_from_a_long_table(tmp_path):
 @pytest.mark.parametrize("read", READERS)
 def test_more_columns_than_a_spreadsheet_has_are_refused(tmp_path, read):
     (tmp_path / "t.csv").write_text("a," * 20_000 + "\n" + "1," * 20_000)
-    with pytest.raises(DataFault, match="at most 16,384 columns"):
+    with pytest.raises(DataFileError, match="at most 16,384 columns"):
         read(tmp_path / "t.csv")
 
 
@@ -67,7 +77,7 @@ def test_a_workbook_that_is_huge_when_unpacked_is_refused(tmp_path, monkeypatch,
     monkeypatch.setattr(limits, "MAX_FILE_BYTES", 1_000_000)
     with ZipFile(write_workbook(tmp_path / "t.xlsx", {(0, 0): "a"}), "a", ZIP_DEFLATED) as book:
         book.writestr("xl/worksheets/sheet2.xml", b" " * 2_000_000)
-    with pytest.raises(DataFault, match="at most 1 MB when unpacked"):
+    with pytest.raises(DataFileError, match="at most 1 MB when unpacked"):
         read(tmp_path / "t.xlsx")
 
 
@@ -75,7 +85,7 @@ def test_a_workbook_that_is_huge_when_unpacked_is_refused(tmp_path, monkeypatch,
 def test_a_stray_value_far_from_the_table_is_refused_but_stray_formatting_is_not(tmp_path, read):
     table = {(0, 0): "a", (1, 0): 1}
     read(write_workbook(tmp_path / "format.xlsx", {**table, (60_000, 16_000): None}))
-    with pytest.raises(DataFault, match="cells") as caught:
+    with pytest.raises(DataFileError, match="cells") as caught:
         read(write_workbook(tmp_path / "value.xlsx", {**table, (60_000, 16_000): "x"}))
     assert caught.value.parts[1] == "cells spread over 60,001 rows and 16,001 columns"
 
@@ -87,7 +97,7 @@ def test_repeated_cells_of_an_opendocument_file_are_counted(tmp_path):
     with ZipFile(tmp_path / "t.ods", "w") as book:
         row = f'<table:table-row table:number-rows-repeated="900000">{cell}</table:table-row>'
         book.writestr("content.xml", f"<table:table>{row}</table:table>")
-    with pytest.raises(DataFault, match="at most 2,000,000 cells"):
+    with pytest.raises(DataFileError, match="at most 2,000,000 cells"):
         read_sheets(tmp_path / "t.ods")
 
 
@@ -97,5 +107,5 @@ def test_repeated_cells_of_an_opendocument_file_are_counted(tmp_path):
 def test_a_grid_of_too_many_cells_is_refused(tmp_path, monkeypatch, text):
     monkeypatch.setattr(spreadsheets, "MAX_GRID_CELLS", 100)
     (tmp_path / "t.csv").write_text(text)
-    with pytest.raises(DataFault, match="at most 100 cells"):
+    with pytest.raises(DataFileError, match="at most 100 cells"):
         read_sheets(tmp_path / "t.csv")

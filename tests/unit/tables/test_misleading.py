@@ -15,7 +15,7 @@ from tests.support.records.visits import Visit, measures, read, truth, visits, w
 from journeysim.calibration import kind_of_log, read_log, read_step_log
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS
 from journeysim.errors import InputError, OpenQuestion
-from journeysim.tables import OWN_NAMES, checked_file, rows_by_branch
+from journeysim.tables import CUSTOM_NAMES_FILE, check_data_file, split_by_branch
 
 HEAD = "Ticket,Service,Issued,Called,Finished,Counter"
 
@@ -229,16 +229,16 @@ def test_automatic_steps_have_an_end_and_no_start(tmp_path: Path) -> None:
 
 def exports(folder: Path, **columns: str) -> dict[str, tuple[float, ...]]:
     """What is measured in the branches of a bank's exports, each read as the month of a bank reads it."""
-    files = [path for path in sorted((folder / "records").iterdir()) if path.name != OWN_NAMES]
-    checked = [checked_file(path, path.name, path.name) for path in files]
+    files = [path for path in sorted((folder / "records").iterdir()) if path.name != CUSTOM_NAMES_FILE]
+    checked = [check_data_file(path, path.name, path.name) for path in files]
     found = {}
-    for name, rows in rows_by_branch(checked, LOG_LAYOUTS, columns, folder / "records", {}).items():
+    for name, rows in split_by_branch(checked, LOG_LAYOUTS, columns, folder / "records", {}).items():
         own = folder / name
         own.mkdir(exist_ok=True)
-        (own / OWN_NAMES).write_text(str(rows.names).replace("'", '"'), encoding="utf-8")
+        (own / CUSTOM_NAMES_FILE).write_text(str(rows.names).replace("'", '"'), encoding="utf-8")
         for at, table in enumerate(rows.tables):
             table.write_parquet(own / f"{at}.parquet")
-        given = {key: column for key, column in columns.items() if rows.have(column)}
+        given = {key: column for key, column in columns.items() if rows.has_column(column)}
         log = read_log(sorted(own.glob("*.parquet")), columns=given)
         found[name] = measures(log.tickets)
     return found
@@ -268,7 +268,7 @@ def test_names_of_columns_hold_for_the_files_that_have_them(tmp_path: Path) -> N
     write(tmp_path / "records" / "kelby.csv", HEAD, map(plain, served))
     head = "Nr,Was,Wann,Called,Finished,Counter"
     write(tmp_path / "records" / "garton.csv", head, map(plain, served))
-    (tmp_path / "records" / OWN_NAMES).write_text("tickets: {need: Was}\n", encoding="utf-8")
+    (tmp_path / "records" / CUSTOM_NAMES_FILE).write_text("tickets: {need: Was}\n", encoding="utf-8")
     assert exports(tmp_path, arrived="Wann") == {"garton": truth(came), "kelby": truth(came)}
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import xlsxwriter
 
-from journeysim.tables import DataFault, find_roster, read_sheets, stands_for_weekday
+from journeysim.tables import DataFileError, find_roster, is_weekday_placeholder, read_sheets
 from journeysim.units import show_time
 
 ROSTERS = {
@@ -127,7 +127,7 @@ def test_a_title_says_of_which_year_a_day_and_month_are(
     file = tmp_path / "roster.csv"
     file.write_text(f"{title},,\nName,{heads}\nAnn,9-17,9-13\n", encoding="utf-8")
     found = min(find_roster(read_sheets(file)).counts)
-    assert found.isoformat() == first if first else stands_for_weekday(found)
+    assert found.isoformat() == first if first else is_weekday_placeholder(found)
 
 
 def test_what_is_struck_out_does_not_count(tmp_path: Path) -> None:
@@ -147,14 +147,14 @@ def test_what_is_struck_out_does_not_count(tmp_path: Path) -> None:
 def test_a_word_is_not_explained_by_what_its_person_does_on_other_days(tmp_path: Path) -> None:
     file = tmp_path / "roster.csv"
     file.write_text("Name,mon,tue,wed\nAnn,training,9-17,9-17\nBob,9-17,9-17,9-17\n", encoding="utf-8")
-    with pytest.raises(DataFault, match="nothing says from when to when this shift is"):
+    with pytest.raises(DataFileError, match="nothing says from when to when this shift is"):
         find_roster(read_sheets(file))
 
 
 def test_all_that_nothing_explains_is_asked_for_at_once(tmp_path: Path) -> None:
     file = tmp_path / "roster.csv"
     file.write_text("姓名,周一,周二\n张三,早班,休\n李四,9-17,早班\n王五,M,X1\n", encoding="utf-8")
-    with pytest.raises(DataFault) as caught:
+    with pytest.raises(DataFileError) as caught:
         find_roster(read_sheets(file))
     problem, found, hint = caught.value.parts
     assert (problem, found) == ("nothing says from when to when this shift is", "早班, M, X1")

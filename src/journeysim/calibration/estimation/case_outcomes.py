@@ -7,7 +7,7 @@ import polars as pl
 from journeysim.errors import InputError
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.language import filled, in_a_row
-from journeysim.tables import Cleaning
+from journeysim.tables import LogCleaner
 
 CASE_OUTCOME = "case_outcome"
 """The meaning that ``--column`` takes for the result, and the name of the cleaned column."""
@@ -22,7 +22,7 @@ def read_outcome_text() -> pl.Expr:
     return pl.when(~text.str.to_lowercase().is_in(_MISSING_VALUES)).then(text).alias(CASE_OUTCOME)
 
 
-def assign_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> None:
+def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None:
     """Give every row of a case the last result recorded for it, and report cases with none or several.
 
     Parameters
@@ -41,7 +41,7 @@ def assign_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> None:
     """
     result = pl.col(CASE_OUTCOME)
     last = result.drop_nulls().last().over(case, order_by=order)
-    cleaning.note(
+    cleaning.flag_rows(
         "a result that a later row of the same case replaces", result != last, "the last one is used"
     )
     cleaning.rows = cleaning.rows.with_columns(rename_built_in(last))
@@ -55,7 +55,7 @@ def assign_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> None:
             filled("{}: {}", found, in_a_row(names.head(3).to_list())) if len(names) else found,
             "name the column that says how each case ended, such as signed or declined",
         )
-    cleaning.note("a case without a result", result.is_null(), "kept, without a named outcome")
+    cleaning.flag_rows("a case without a result", result.is_null(), "kept, without a named outcome")
 
 
 def rename_built_in(names: pl.Expr) -> pl.Expr:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import polars as pl
 
-from journeysim.tables import MOSTLY
+from journeysim.tables import NEARLY_ALL_SHARE
 
 ROUNDING_S = 5
 """Seconds by which events can be out of order because clocks round or disagree."""
@@ -22,4 +22,4 @@ def find_time_step_s(times: pl.Series) -> int:
     seconds = times.dt.epoch("s").to_numpy()
     if len(seconds) < _MIN_TIMES:
         return 1
-    return next((step for step in _RESOLUTIONS_S if (seconds % step == 0).mean() > MOSTLY), 1)
+    return next((step for step in _RESOLUTIONS_S if (seconds % step == 0).mean() > NEARLY_ALL_SHARE), 1)

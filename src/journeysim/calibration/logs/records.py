@@ -46,28 +46,28 @@ from journeysim.journey import (
 )
 from journeysim.language import filled, marked, one_text
 from journeysim.tables import (
-    NOBODY,
-    TICKET_MEANINGS,
-    TIMES,
-    Cleaning,
+    BLANK_MARKERS,
+    TICKET_ROLES,
+    TIME_COLUMNS,
+    AmbiguousDatesError,
     CleanRows,
-    DataFault,
     DataFile,
+    DataFileError,
     DateOrder,
-    Finding,
-    NoDates,
-    OpenDates,
-    UnusableLog,
-    answered_columns,
-    as_polars,
-    checked_file,
-    fates,
+    LogCleaner,
+    MissingDatesError,
+    QualityFinding,
+    UnusableLogError,
+    build_status_expr,
+    check_data_file,
+    classify_statuses,
+    filter_by_place,
+    load_column_answers,
     read_tickets,
-    rows_of_place,
-    status_of_each,
+    to_polars,
 )
 
-__all__ = ["Finding", "Log", "read_files", "read_log"]
+__all__ = ["Log", "QualityFinding", "read_files", "read_log"]
 
 RowsT = TypeVar("RowsT")
 
@@ -76,7 +76,7 @@ UNUSUAL_LOW_RATIO, UNUSUAL_HIGH_RATIO, SURGE_RATIO = 0.6, 1.5, 2.5
 _MAX_LISTED_DAYS = 12
 _TEXT_COLUMNS = ("need", "segment", "server", "id", "rating")
 TICKET_COLUMNS: Mapping[str, Any] = {
-    **dict.fromkeys((*TIMES, "called"), pl.Datetime("us")),
+    **dict.fromkeys((*TIME_COLUMNS, "called"), pl.Datetime("us")),
     **dict.fromkeys(_TEXT_COLUMNS, pl.String),
     "date": pl.Date,
     **dict.fromkeys(("wait_s", "service_s", "after_s"), pl.Float64),
@@ -114,7 +114,7 @@ class Log:
 
     tickets: pl.DataFrame
     reading: tuple[str, ...]
-    quality: tuple[Finding, ...]
+    quality: tuple[QualityFinding, ...]
     names: tuple[str, ...] = ()
     changes: tuple[ChangePoint, ...] = ()
     returning: tuple[RecurringDays, ...] = ()
@@ -172,7 +172,7 @@ def read_log(
     InputError
         With all that is wrong.
     """
-    known = [*TICKET_MEANINGS, "wait", "service", CASE_OUTCOME]
+    known = [*TICKET_ROLES, "wait", "service", CASE_OUTCOME]
     unknown = [key for key in columns or () if key not in known]
     if unknown:
         problem = "no column of a log has this meaning"
@@ -191,7 +191,7 @@ def read_log(
         )
         log = _clean_tickets(rows, last, place, country)
         if {*(columns or ())} - {CASE_OUTCOME} or any(
-            answered_columns(file.path.parent) for file in rows.sources.files
+            load_column_answers(file.path.parent) for file in rows.sources.files
         ):
             return log
         ambiguity = find_column_ambiguity(
@@ -216,7 +216,7 @@ def read_log(
 def write_frame_to_file(table: DataFrameLike, folder: Path) -> DataFile:
     """A DataFrame as a file, which is what all readers of logs read."""
     path = folder / "DataFrame.parquet"
-    as_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
+    to_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
     return DataFile(path, "DataFrame", is_text=False)
 
 
@@ -260,9 +260,9 @@ def read_files(
         try:
             file = found_records(path)
             if not file.is_file():
-                raise DataFault("file", "there is no such file")
-            files.append(checked_file(file, str(path), path.name))
-        except DataFault as fault:
+                raise DataFileError("file", "there is no such file")
+            files.append(check_data_file(file, str(path), path.name))
+        except DataFileError as fault:
             problems.append(Problem(str(path), 0, 0, "", *fault.parts))
     if zone is not None:
         try:
@@ -274,7 +274,7 @@ def read_files(
             zone = None
     try:
         rows = read(files, zone) if files else None
-    except UnusableLog as error:
+    except UnusableLogError as error:
         log_problems = _list_log_problems(error)
         open_answers = {fault.answers for _, fault in error.faults}
         if problems or error.problems or len(open_answers) != 1 or open_answers == {()}:
@@ -285,18 +285,18 @@ def read_files(
     return rows
 
 
-def _list_log_problems(error: UnusableLog) -> list[Problem]:
+def _list_log_problems(error: UnusableLogError) -> list[Problem]:
     """Problems of a log, with hints that name options of the command line."""
     problems = []
     for file, fault in error.faults:
         problem, found, hint = fault.parts
-        if isinstance(fault, OpenDates):
+        if isinstance(fault, AmbiguousDatesError):
             hint = filled(
                 "add --date-order dmy if {} begins with the day, --date-order mdy if it begins "
                 "with the month",
-                fault.first,
+                fault.example,
             )
-        elif isinstance(fault, NoDates):
+        elif isinstance(fault, MissingDatesError):
             hint = "if another column has the date, add --column day=NAME"
         elif fault.key != "file" and not hint:
             hint = filled(COLUMN_HINT, fault.key)
@@ -307,10 +307,10 @@ def _list_log_problems(error: UnusableLog) -> list[Problem]:
 
 
 def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Rows of one branch or office; see `rows_of_place`."""
+    """Rows of one branch or office; see `filter_by_place`."""
     try:
-        return rows_of_place(rows, place)
-    except DataFault as fault:
+        return filter_by_place(rows, place)
+    except DataFileError as fault:
         problem, found, hint = fault.parts
         problems = [
             Problem(
@@ -337,13 +337,15 @@ def _clean_tickets(
     )
     place_name = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
     place_rows = add_missing_columns(
-        add_missing_columns(place_rows, pl.Datetime("us"), (*TIMES, "called")), pl.String, _TEXT_COLUMNS
+        add_missing_columns(place_rows, pl.Datetime("us"), (*TIME_COLUMNS, "called")),
+        pl.String,
+        _TEXT_COLUMNS,
     )
     rows = normalise_names(place_rows.with_columns(map(_clean_text_column, _TEXT_COLUMNS)), "need", "segment")
-    cleaning = Cleaning(rows, read.sources)
+    cleaning = LogCleaner(rows, read.sources)
     cleaning.findings += read.findings
     if rows["need"].count():
-        cleaning.change(
+        cleaning.fix_rows(
             "no need",
             pl.col("need").is_null(),
             filled("taken as {}", OTHER_CATEGORY),
@@ -359,10 +361,10 @@ def _clean_tickets(
     if step_s > 1:
         written = filled("whole minutes") if step_s == 60 else filled("steps of {} s", step_s)
         done = "kept, so waits and services are no more exact than that"
-        cleaning.note(filled("times in {}", written), pl.col("arrived").is_not_null(), done)
+        cleaning.flag_rows(filled("times in {}", written), pl.col("arrived").is_not_null(), done)
     if "wait" in log_columns:
         differs = (pl.col("wait") - pl.col("wait_s")).abs() > 60
-        cleaning.note("a recorded wait that its times contradict", differs, "computed from the times")
+        cleaning.flag_rows("a recorded wait that its times contradict", differs, "computed from the times")
     rows = cleaning.rows.with_columns(
         pl.col("need").fill_null(ANY_NEED),
         called=pl.coalesce("called", "started"),
@@ -409,7 +411,7 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
     return retained, [filled("up to {}: {:,} later rows are not used", until, rows.height - retained.height)]
 
 
-def clean_outcomes(cleaning: Cleaning, case: pl.Expr, order: pl.Expr) -> list[str]:
+def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[str]:
     """Clean the column of results (see `assign_outcomes`); return its name in a list, empty without one."""
     if CASE_OUTCOME not in cleaning.rows.columns:
         return []
@@ -440,16 +442,16 @@ def _fold_name(name: str) -> str:
     return unicodedata.normalize("NFKC", name).casefold().rstrip(". ")
 
 
-def _classify_statuses(cleaning: Cleaning) -> list[str]:
+def _classify_statuses(cleaning: LogCleaner) -> list[str]:
     """Add what became of each customer by his status, ``fate``; return a line that lists the statuses."""
-    statuses = fates(cleaning.rows, cleaning.sources.folder)
+    statuses = classify_statuses(cleaning.rows, cleaning.sources.folder)
     if statuses is None:
         cleaning.rows = cleaning.rows.with_columns(
             fate=pl.lit(None, pl.String), outcome=pl.lit(None, pl.String)
         )
         return []
-    fate = status_of_each().replace_strict(statuses["outcome"], statuses["fate"], default=None)
-    cleaning.rows = cleaning.rows.with_columns(fate=fate, outcome=status_of_each())
+    fate = build_status_expr().replace_strict(statuses["outcome"], statuses["fate"], default=None)
+    cleaning.rows = cleaning.rows.with_columns(fate=fate, outcome=build_status_expr())
     listed = []
     for status, count, fate, reason, typical_s in statuses.iter_rows():
         fate_text = filled("{} ({})", filled(fate), filled(reason, typical_s)) if reason else filled(fate)
@@ -457,7 +459,7 @@ def _classify_statuses(cleaning: Cleaning) -> list[str]:
     return [filled("outcomes: {}", one_text(listed))]
 
 
-def pool_rare_names(cleaning: Cleaning, key: str, max_names: int = MAX_KINDS) -> None:
+def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) -> None:
     """Take names together that are too many for a map, the rarest."""
     counts = cleaning.rows[key].drop_nulls().value_counts()
     names = counts.sort("count", key, descending=[True, False])[key]
@@ -466,13 +468,13 @@ def pool_rare_names(cleaning: Cleaning, key: str, max_names: int = MAX_KINDS) ->
         rule = filled(
             "a {} beyond the {} most frequent", key if key != "activity" else filled("step"), max_names - 1
         )
-        cleaning.change(rule, rare, filled("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)})
+        cleaning.fix_rows(rule, rare, filled("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)})
 
 
 def _clean_text_column(key: str) -> pl.Expr:
     """A column of names; null where it says that there is none."""
     text = pl.col(key).cast(pl.String).str.strip_chars()
-    return pl.when(~text.str.to_lowercase().is_in(NOBODY)).then(text).alias(key)
+    return pl.when(~text.str.to_lowercase().is_in(BLANK_MARKERS)).then(text).alias(key)
 
 
 def compute_business_date(arrived: pl.Series) -> pl.Series:
@@ -491,7 +493,7 @@ def compute_business_date(arrived: pl.Series) -> pl.Series:
 
 def _find_unusual_days(
     rows: pl.DataFrame, since: date | None, recurring: Collection[date], country: str
-) -> tuple[list[date], list[Finding]]:
+) -> tuple[list[date], list[QualityFinding]]:
     """Dates unlike others of their weekday, or with a half hour unlike all others, and what is odd there.
 
     Parameters
@@ -542,7 +544,7 @@ def _find_unusual_days(
             if days.height > _MAX_LISTED_DAYS:
                 example = filled("{} and {} more", example, days.height - _MAX_LISTED_DAYS)
             affected_rows = int(rows["date"].is_in(days["date"].implode()).sum())
-            findings.append(Finding(rule, affected_rows, marked("left out of the fit"), example))
+            findings.append(QualityFinding(rule, affected_rows, marked("left out of the fit"), example))
     return [*unusual["date"], *worked["date"], *surges["date"]], findings
 
 

@@ -24,26 +24,26 @@ from journeysim.calibration.logs.records import COLUMN_HINT, read_files
 from journeysim.errors import InputError, show
 from journeysim.language import filled, in_a_row, marked, says
 from journeysim.tables import (
-    DataFault,
+    CountGrid,
+    DataFileError,
     DateOrder,
-    Grid,
-    Layout,
+    LogLayout,
     LogRows,
-    NoCounts,
+    NoCountsError,
     Span,
+    count_on_duty,
     find_roster,
-    groups_of_team,
-    known_names,
-    numbers,
-    on_duty_of,
+    get_known_names,
+    match_team_groups,
+    parse_numbers,
+    parse_shift,
     read_log_files,
     read_sheets,
-    read_shift,
 )
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
-ROSTER_LAYOUT = Layout(
-    {**known_names("rosters"), **known_names("team column")},
+ROSTER_LAYOUT = LogLayout(
+    {**get_known_names("rosters"), **get_known_names("team column")},
     ("from", "to"),
     "from",
     marked("the time when somebody starts work"),
@@ -95,7 +95,7 @@ def read_roster_presence(
     for part in parts:
         if part.team not in ignored:
             in_log = [group_of[name] for name in part.names if name in group_of]
-            own = groups_of_team(part.team, groups) if part.team else []
+            own = match_team_groups(part.team, groups) if part.team else []
             people += _allocate_to_groups(
                 part.people, own or in_log[:1] or teams.get(part.team) or groups, inferred
             )
@@ -126,7 +126,7 @@ def _match_teams(
                 group_of[name] for name in part.names if name in group_of
             )
     return {
-        team: groups_of_team(team, groups) or [group for group, _ in seen.most_common()]
+        team: match_team_groups(team, groups) or [group for group, _ in seen.most_common()]
         for team, seen in members.items()
     }
 
@@ -150,7 +150,7 @@ def _read_parts(
             for warning, cells in grid.doubts
         ]
         parts = [
-            _RosterPart(row.labels, row.team, _expand_to_dates(on_duty_of([row]), inferred))
+            _RosterPart(row.labels, row.team, _expand_to_dates(count_on_duty([row]), inferred))
             for row in grid.people
         ]
         return parts or [_RosterPart((), "", _expand_to_dates(grid.counts, inferred))], notes
@@ -170,7 +170,7 @@ def _read_parts(
     return parts, [unused] if used < rows.height else []
 
 
-def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> Grid:
+def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountGrid:
     """Read a table with times or people down and days across.
 
     Parameters
@@ -181,8 +181,8 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> Grid:
     try:
         if path.is_file():
             return find_roster(read_sheets(path), lambda _: opening)
-    except DataFault as fault:
-        if lacks_column and not isinstance(fault, NoCounts):
+    except DataFileError as fault:
+        if lacks_column and not isinstance(fault, NoCountsError):
             raise InputError.at(str(path), *fault.parts) from None
     raise InputError(
         replace(problem, hint=_COLUMNS_HINT) if says(problem.hint, COLUMN_HINT) else problem
@@ -192,7 +192,7 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> Grid:
 
 def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_RosterPart], int]:
     """Read rows that give a team's number of people from a moment on; also return how many were usable."""
-    people = numbers(rows["people"])
+    people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
         raise InputError.at(str(path), "a number of people is required", show(wrong[0]))
     usable = rows.select("team", "from", people).drop_nulls()
@@ -235,7 +235,7 @@ def _read_seconds(
     midnight = start.replace(hour=0, minute=0, second=0, microsecond=0)
     start_s, end_s = (start - midnight).total_seconds(), (end - midnight).total_seconds()
     is_plain = all(_PLAIN_HOUR.fullmatch(cell or "") for cell in written)
-    if is_plain and (span := read_shift("-".join(written), opening)):
+    if is_plain and (span := parse_shift("-".join(written), opening)):
         start_s, end_s = 60 * span[0], 60 * span[1]
     # A night shift ends on the next morning.
     return start_s, end_s + DAY_S if end_s < start_s else end_s

@@ -32,37 +32,37 @@ from journeysim.language import filled, marked, system_reason
 from journeysim.tables import (
     MAX_FILE_BYTES,
     MAX_ROWS,
-    MOSTLY,
-    UNREAD,
-    Cleaning,
+    NEARLY_ALL_SHARE,
+    UNREADABLE_TIME,
     CleanRows,
-    DataFault,
     DataFile,
+    DataFileError,
     DateOrder,
-    Layout,
+    LogCleaner,
+    LogLayout,
     LogRows,
-    Sources,
-    Table,
-    UnusableLog,
-    known_names,
-    leave_out_strays,
-    mend_week_years,
-    parquet_columns,
+    LogSources,
+    RawTable,
+    UnusableLogError,
+    drop_stray_dates,
+    fix_week_years,
+    get_known_names,
+    parse_times,
     read_log_files,
-    read_times,
-    unguard_table,
+    read_parquet_columns,
+    unescape_table,
 )
 
 _TIME_COLUMNS = ("queued", "start", "end", "left")
-STEP_LAYOUT = Layout(
-    known_names("steps"),
+STEP_LAYOUT = LogLayout(
+    get_known_names("steps"),
     ("queued", "start", "end"),
     "start",
     marked("the start of each step"),
-    instead=("end",),
+    fallback_roles=("end",),
 )
-EVENT_LAYOUT = Layout(
-    {key: names for key, names in known_names("steps").items() if key not in _TIME_COLUMNS},
+EVENT_LAYOUT = LogLayout(
+    {key: names for key, names in get_known_names("steps").items() if key not in _TIME_COLUMNS},
     ("at",),
     "at",
     marked("the time of each event"),
@@ -130,23 +130,25 @@ def read_step_log(
         read = read_files(
             paths, zone, lambda files, zone: _read_tables(files, step_columns, zone, date_order)
         )
-    cleaning = Cleaning(_filter_branch(read.rows, place), read.sources)
-    cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
+    cleaning = LogCleaner(_filter_branch(read.rows, place), read.sources)
+    cleaning.drop_rows("more cells than the table has headings", pl.col("ragged"))
     undated = pl.all_horizontal(
         pl.col(key).is_null() for key in (*_TIME_COLUMNS, "at") if key in cleaning.rows
     )
-    cleaning.leave_out(UNREAD, pl.col("unread") & undated)
-    cleaning.note(UNREAD, pl.col("unread"), "not used")
-    cleaning.leave_out("no time at all, as in totals, titles and empty rows", undated)
+    cleaning.drop_rows(UNREADABLE_TIME, pl.col("unread") & undated)
+    cleaning.flag_rows(UNREADABLE_TIME, pl.col("unread"), "not used")
+    cleaning.drop_rows("no time at all, as in totals, titles and empty rows", undated)
     if "start" not in cleaning.rows.columns:
         if "lifecycle" in cleaning.rows.columns:
             is_used = _TRANSITION.is_in([*_OPENING_TRANSITIONS, *_ABORTING_TRANSITIONS])
-            cleaning.note("an event that neither starts nor ends a step", ~is_used, "its time is not used")
+            cleaning.flag_rows(
+                "an event that neither starts nor ends a step", ~is_used, "its time is not used"
+            )
         cleaning.rows = _pair_events(cleaning.rows)
     elif {"activity", "end"} <= {*cleaning.rows.columns}:
         is_automatic = (pl.col("start").is_null().all() & pl.col("end").is_not_null().all()).over("activity")
         rule = "automatic steps, which have an end and no start"
-        cleaning.change(rule, is_automatic, "taken to last no time", start=pl.col("end"))
+        cleaning.fix_rows(rule, is_automatic, "taken to last no time", start=pl.col("end"))
     _clean_steps(cleaning)
     if cleaning.rows.is_empty():
         raise InputError.at(str(paths[0]), "a table with at least one step is required")
@@ -173,12 +175,12 @@ def _read_tables(
     """Read tables of steps, or else of events."""
     try:
         return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
-    except UnusableLog as error:
+    except UnusableLogError as error:
         if all(fault.key != "start" for _, fault in error.faults):
             raise
         try:
             return read_log_files(files, EVENT_LAYOUT, columns, zone=zone, order=order)
-        except UnusableLog:
+        except UnusableLogError:
             raise error from None
 
 
@@ -186,7 +188,7 @@ def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
     """Rows of one branch, where the cases of each branch stay there."""
     if place is None and {"case", "place"} <= set(rows.columns):
         places = rows.group_by("case").agg(pl.col("place").drop_nulls().n_unique())["place"]
-        if (places > 1).sum() > (1 - MOSTLY) * len(places):
+        if (places > 1).sum() > (1 - NEARLY_ALL_SHARE) * len(places):
             return rows
     return filter_place(rows, place)
 
@@ -222,33 +224,35 @@ def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def _clean_steps(cleaning: Cleaning) -> None:
+def _clean_steps(cleaning: LogCleaner) -> None:
     """Leave out what is no step, and use no duration that cannot be true."""
     rows = add_missing_columns(cleaning.rows, pl.String, ("case", "activity", "resource"))
     cleaning.rows = add_missing_columns(rows, pl.Datetime("us"), _TIME_COLUMNS)
-    cleaning.leave_out(
+    cleaning.drop_rows(
         "a step that neither starts nor ends", pl.all_horizontal(pl.col(_TIME_COLUMNS).is_null())
     )
-    cleaning.leave_out("no case", pl.col("case").is_null())
-    cleaning.leave_out("no activity", pl.col("activity").is_null())
+    cleaning.drop_rows("no case", pl.col("case").is_null())
+    cleaning.drop_rows("no activity", pl.col("activity").is_null())
     is_duplicate = ~pl.struct("case", "activity", "resource", "start", "end").is_first_distinct()
-    cleaning.leave_out("the same step a second time", is_duplicate)
+    cleaning.drop_rows("the same step a second time", is_duplicate)
     key = "start" if cleaning.rows["start"].is_not_null().any() else "end"
-    mend_week_years(cleaning, key, _TIME_COLUMNS)
-    leave_out_strays(cleaning, key)
+    fix_week_years(cleaning, key, _TIME_COLUMNS)
+    drop_stray_dates(cleaning, key)
     service = (pl.col("end") - pl.col("start")).dt.total_milliseconds() / 1000
     cleaning.rows = cleaning.rows.with_columns(service_s=service)
     is_long = pl.col("service_s") > MAX_DURATION_S
     # A back office may work for days on a case: then many of its steps are long.
-    is_usual = (is_long.sum() >= MIN_COMPARABLE) & (is_long.mean() > 1 - MOSTLY)
+    is_usual = (is_long.sum() >= MIN_COMPARABLE) & (is_long.mean() > 1 - NEARLY_ALL_SHARE)
     for rule, bad in (
         ("ended before the start", pl.col("service_s") < 0),
         ("open for more than 4 hours, as if nobody had closed it", is_long & ~is_usual.over("activity")),
     ):
-        cleaning.change(rule, bad, "durations not used", service_s=pl.lit(None, pl.Float64))
-    cleaning.note("no end", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used")
+        cleaning.fix_rows(rule, bad, "durations not used", service_s=pl.lit(None, pl.Float64))
+    cleaning.flag_rows(
+        "no end", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used"
+    )
     is_early = pl.coalesce("start", "left") < pl.col("queued")
-    cleaning.change(
+    cleaning.fix_rows(
         "started before it was ready", is_early, "taken as no wait", queued=pl.coalesce("start", "left")
     )
 
@@ -268,7 +272,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
         frame = pl.DataFrame(
             events.rows, schema=dict.fromkeys(("case", *keys.values()), pl.String), orient="row"
         )
-        times = read_times(frame["at"], zone=zone)
+        times = parse_times(frame["at"], zone=zone)
         if times is None or times.kind != "moment":
             problems.append(Problem(str(path), 0, 0, "", "the event log has no times"))
             continue
@@ -284,11 +288,11 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
     if problems:
         raise InputError(problems)
     files = tuple(DataFile(path, str(path), is_text=False) for path in paths)
-    cells = tuple(Table(frame.select("case", *keys.values())) for frame in frames)
+    cells = tuple(RawTable(frame.select("case", *keys.values())) for frame in frames)
     reading = tuple(
         filled("{}: {:,} events", path, frame.height) for path, frame in zip(paths, frames, strict=True)
     )
-    return LogRows(pl.concat(frames), reading, Sources(files, cells))
+    return LogRows(pl.concat(frames), reading, LogSources(files, cells))
 
 
 class _XesParser:
@@ -383,14 +387,14 @@ def is_exported_step_log(paths: Sequence[Path]) -> bool:
     """Whether files are tables of steps that journeysim wrote."""
     try:
         return bool(paths) and all({*_read_column_names(path)} >= _EXPORT_SIGNATURE for path in paths)
-    except (OSError, ValueError, DataFault):
+    except (OSError, ValueError, DataFileError):
         return False
 
 
 def _read_column_names(path: Path) -> list[str]:
     """Names of the columns of a table that is not read yet."""
     return (
-        parquet_columns(path)
+        read_parquet_columns(path)
         if path.suffix.lower() == ".parquet"
         else re.split("[,;]", _read_first_line(path))
     )
@@ -452,7 +456,7 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
         problem = "these steps were changed after journeysim exported them"
         hint = "spreadsheets shorten the numbers of visits when they save: export the steps again"
         raise InputError.at(str(path), problem, str(error).splitlines()[0], hint) from None
-    return unguard_table(steps)
+    return unescape_table(steps)
 
 
 def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:

@@ -20,13 +20,13 @@ from journeysim.language import filled, in_a_row, marked
 from journeysim.tables import (
     CALLED_AGAIN,
     NEVER_CALLED,
-    NEVER_CAME,
-    STILL_THERE,
-    TIMES,
-    Cleaning,
+    NO_SHOW,
+    STILL_WAITING,
+    TIME_COLUMNS,
     CleanRows,
-    Finding,
-    read_by_numbers,
+    LogCleaner,
+    QualityFinding,
+    infer_column_mapping,
 )
 
 MAX_OVERLAP_SHARE = 0.2
@@ -43,7 +43,7 @@ _RESET_SHARE_THRESHOLD, _MIN_RESET_COUNT = 0.1, 3
 _NULL_DURATION, _NULL_TIME = pl.lit(None, pl.Float64), pl.lit(None, pl.Datetime("us"))
 
 
-def add_wait_and_service_columns(cleaning: Cleaning, log_columns: set[str], slack_s: int) -> None:
+def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], slack_s: int) -> None:
     """Add ``served``, ``wait_s`` and ``service_s`` to the rows of a log.
 
     Parameters
@@ -54,7 +54,7 @@ def add_wait_and_service_columns(cleaning: Cleaning, log_columns: set[str], slac
     """
     last = pl.col("arrived").dt.date() == pl.col("arrived").dt.date().max()
     rule = "still waiting or being served when the log was written"
-    cleaning.leave_out(rule, last & (pl.col("fate") == STILL_THERE), "outcome")
+    cleaning.drop_rows(rule, last & (pl.col("fate") == STILL_WAITING), "outcome")
     _infer_served_and_left(cleaning, log_columns)
     _discard_reset_times(cleaning)
     _fix_midnight_rollover(cleaning)
@@ -64,7 +64,7 @@ def add_wait_and_service_columns(cleaning: Cleaning, log_columns: set[str], slac
     if "started" in log_columns or "left" in log_columns:
         _impute_renege_times(cleaning, slack_s)
     _clean_waits(cleaning, slack_s)
-    called, gone = pl.col("started").is_not_null(), pl.col("fate") == NEVER_CAME
+    called, gone = pl.col("started").is_not_null(), pl.col("fate") == NO_SHOW
     if "came" in log_columns:
         _mark_as_reneged(cleaning, slack_s, "a call without a start", called & ~pl.col("came"))
     words = cleaning.rows.filter(called, gone)["outcome"].cast(pl.String).unique().sort()
@@ -75,14 +75,13 @@ def add_wait_and_service_columns(cleaning: Cleaning, log_columns: set[str], slac
     _clean_services(cleaning, slack_s, log_columns)
 
 
-def _infer_served_and_left(cleaning: Cleaning, log_columns: set[str]) -> None:
+def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
     """Tell whom somebody served, and when the others left."""
     gone = pl.col("started").is_null() & pl.col("ended").is_not_null()
     if "started" in log_columns:
         # Call centres write one end for all calls.
         reneged = gone & (
-            pl.col("server").is_null()
-            | pl.col("fate").is_in([NEVER_CAME, NEVER_CALLED]).fill_null(value=False)
+            pl.col("server").is_null() | pl.col("fate").is_in([NO_SHOW, NEVER_CALLED]).fill_null(value=False)
         )
         cleaning.rows = cleaning.rows.with_columns(
             left=pl.when(reneged & pl.col("left").is_null()).then("ended").otherwise("left"),
@@ -105,7 +104,7 @@ def _infer_served_and_left(cleaning: Cleaning, log_columns: set[str]) -> None:
     )
 
 
-def _discard_reset_times(cleaning: Cleaning) -> None:
+def _discard_reset_times(cleaning: LogCleaner) -> None:
     """Take nobody's word for when people left who were all closed at one time of the day, as by a reset."""
     gone = ~pl.col("served") & pl.col("left").is_not_null()
     same_time_count = pl.len().over(pl.when(gone).then(pl.col("left").dt.time()))
@@ -113,21 +112,21 @@ def _discard_reset_times(cleaning: Cleaning) -> None:
         gone & (same_time_count >= _MIN_RESET_COUNT) & (same_time_count > _RESET_SHARE_THRESHOLD * gone.sum())
     )
     rule = "never served, and closed at the same time of day as many others"
-    cleaning.change(rule, is_reset, "not used", left=_NULL_TIME)
+    cleaning.fix_rows(rule, is_reset, "not used", left=_NULL_TIME)
 
 
-def _fix_midnight_rollover(cleaning: Cleaning) -> None:
+def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
     """Add a day to times that stand half a day before the one they follow."""
     for key, before in (("started", "arrived"), ("left", "arrived"), ("ended", "started")):
         back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -HALF_DAY_H
         near = (pl.col(key) - pl.col(before)).dt.total_hours() > -24
         rule = filled("{} with the date of {}, though midnight had passed", key, before)
-        cleaning.change(rule, back & near, "a day added", **{key: pl.col(key) + pl.duration(days=1)})
+        cleaning.fix_rows(rule, back & near, "a day added", **{key: pl.col(key) + pl.duration(days=1)})
 
 
-def _merge_repeated_calls(cleaning: Cleaning) -> None:
+def _merge_repeated_calls(cleaning: LogCleaner) -> None:
     """Let tickets that nobody answered, and that were called again at once, wait until the last call."""
-    unanswered = pl.col("fate").is_in([NEVER_CAME, CALLED_AGAIN]) | ~pl.col("served")
+    unanswered = pl.col("fate").is_in([NO_SHOW, CALLED_AGAIN]) | ~pl.col("served")
     end = pl.coalesce("ended", "left", "started", "arrived")
     following = pl.col("arrived").shift(-1).over("id", order_by=["arrived", end])
     gap_s = (following - end).dt.total_seconds()
@@ -144,10 +143,10 @@ def _merge_repeated_calls(cleaning: Cleaning) -> None:
     cleaning.rows = rows.with_columns(
         arrived=pl.when(pl.col("id").is_not_null()).then(first).otherwise("arrived")
     )
-    cleaning.leave_out("a call that nobody answered, before a later call of the same ticket", pl.col("again"))
+    cleaning.drop_rows("a call that nobody answered, before a later call of the same ticket", pl.col("again"))
 
 
-def _fix_transfer_arrivals(cleaning: Cleaning) -> None:
+def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
     """Let tickets that were sent on come to the next counter when the service before it had ended."""
     if not cleaning.rows.drop_nulls("id").select("id", "arrived").is_duplicated().any():
         return
@@ -155,12 +154,12 @@ def _fix_transfer_arrivals(cleaning: Cleaning) -> None:
     before = pl.col("ended").shift(1).over("id", "arrived", order_by=called)
     is_transferred = pl.col("id").is_not_null() & (pl.col("started").fill_null(before) >= before)
     rule = "a ticket that was sent on to another service"
-    cleaning.change(
+    cleaning.fix_rows(
         rule, is_transferred, "counted as arriving there when the service before had ended", arrived=before
     )
 
 
-def _compute_durations(cleaning: Cleaning, log_columns: set[str]) -> None:
+def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
     """Compute waits and services in seconds, without the hour by which clocks change."""
 
     def length_s(start: str, end: str) -> pl.Expr:
@@ -174,16 +173,16 @@ def _compute_durations(cleaning: Cleaning, log_columns: set[str]) -> None:
     for length, start, end in (("wait_s", "arrived", "started"), ("service_s", "started", "ended")):
         if {f"{start}_ahead_s", f"{end}_ahead_s"} <= log_columns:
             change = pl.col(f"{end}_ahead_s") - pl.col(f"{start}_ahead_s")
-            cleaning.change(rule, change != 0, done, **{length: pl.col(length) - change})
+            cleaning.fix_rows(rule, change != 0, done, **{length: pl.col(length) - change})
         else:
             # Summer time ends on a Sunday in autumn, when an hour comes twice.
             night = (pl.col(start).dt.weekday() == 7) & (pl.col(start).dt.hour() < 4)
             night &= pl.col(start).dt.month().is_in([3, 4, 10, 11])
             is_repeated_hour = night & pl.col(length).is_between(-3600, -ROUNDING_S, closed="left")
-            cleaning.change(rule, is_repeated_hour, "an hour added", **{length: pl.col(length) + 3600})
+            cleaning.fix_rows(rule, is_repeated_hour, "an hour added", **{length: pl.col(length) + 3600})
 
 
-def _impute_renege_times(cleaning: Cleaning, slack_s: int) -> None:
+def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
     """Tell by when customers whom nobody called had gone: when somebody behind them was called."""
     gone = ~pl.col("served") & pl.col("left").is_null()
     if not cleaning.rows.select(gone.any()).item():
@@ -199,11 +198,11 @@ def _impute_renege_times(cleaning: Cleaning, slack_s: int) -> None:
         turn_s=(turn - pl.col("arrived")).dt.total_milliseconds() / 1000
     )
     rule, known = "neither called nor seen to leave", pl.col("turn_s").is_not_null()
-    cleaning.note(rule, gone & ~known, "counted as given up, at an unknown time")
+    cleaning.flag_rows(rule, gone & ~known, "counted as given up, at an unknown time")
     waited = _impute_uniform_waits(pl.col("turn_s"), slack_s)
     done = "counted as given up before somebody behind them was called"
     by_then = _add_to_arrival(pl.col("turn_s"))
-    cleaning.change(rule, gone & known, done, wait_s=waited, left=_add_to_arrival(waited), called=by_then)
+    cleaning.fix_rows(rule, gone & known, done, wait_s=waited, left=_add_to_arrival(waited), called=by_then)
 
 
 def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
@@ -222,7 +221,12 @@ def _add_to_arrival(wait_s: pl.Expr) -> pl.Expr:
 
 
 def _clean_durations(
-    cleaning: Cleaning, column: str, slack_s: int, rules: tuple[str, str, str], done: str, suspect_column: str
+    cleaning: LogCleaner,
+    column: str,
+    slack_s: int,
+    rules: tuple[str, str, str],
+    done: str,
+    suspect_column: str,
 ) -> None:
     """Take small negative lengths for 0, and use no others, nor those that are too long.
 
@@ -237,12 +241,12 @@ def _clean_durations(
         pl.col(column).is_between(-slack_s, 0, "left"),
         {column: _NULL_DURATION},
     )
-    cleaning.change(filled(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
-    cleaning.change(rules[1], length < 0, "length not used", suspect_column, **discard)
-    cleaning.change(rules[2], length > MAX_DURATION_S, done, suspect_column, **discard)
+    cleaning.fix_rows(filled(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
+    cleaning.fix_rows(rules[1], length < 0, "length not used", suspect_column, **discard)
+    cleaning.fix_rows(rules[2], length > MAX_DURATION_S, done, suspect_column, **discard)
 
 
-def _clean_waits(cleaning: Cleaning, slack_s: int) -> None:
+def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
     """Use no wait that cannot have been as it is written."""
     rules = (
         marked("called up to {} s before arriving, as clocks round"),
@@ -253,7 +257,7 @@ def _clean_waits(cleaning: Cleaning, slack_s: int) -> None:
     cleaning.rows = cleaning.rows.with_columns(wait_s=pl.when(~pl.col("stuck")).then("wait_s"))
 
 
-def _clean_services(cleaning: Cleaning, slack_s: int, log_columns: set[str]) -> None:
+def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -> None:
     """Use no service that cannot have taken place as it is written."""
     rules = (
         marked("ended up to {} s before the start, as clocks round"),
@@ -263,7 +267,7 @@ def _clean_services(cleaning: Cleaning, slack_s: int, log_columns: set[str]) -> 
     _clean_durations(cleaning, "service_s", slack_s, rules, marked("service times not used"), "ended")
     if "ended" in log_columns:
         without = pl.col("started").is_not_null() & pl.col("ended").is_null()
-        cleaning.note("no end", without, "service times not used")
+        cleaning.flag_rows("no end", without, "service times not used")
     known = cleaning.rows["service_s"].drop_nulls()
     if slack_s == ROUNDING_S and (known == 0).any():
         median_s = known.filter(known > 0).median()
@@ -271,14 +275,16 @@ def _clean_services(cleaning: Cleaning, slack_s: int, log_columns: set[str]) -> 
             _mark_as_reneged(cleaning, slack_s, "a service of 0 s", pl.col("service_s") == 0)
         else:
             is_instant = pl.col("service_s") == 0
-            cleaning.change("services of 0 s", is_instant, "service times not used", service_s=_NULL_DURATION)
+            cleaning.fix_rows(
+                "services of 0 s", is_instant, "service times not used", service_s=_NULL_DURATION
+            )
     _discard_overlaps(cleaning, slack_s)
 
 
-def _mark_as_reneged(cleaning: Cleaning, slack_s: int, what: str, which: pl.Expr) -> None:
+def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Expr) -> None:
     """Take some services for customers who had gone when they were called."""
     waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
-    cleaning.change(
+    cleaning.fix_rows(
         filled("called, but nobody came ({})", filled(what)),
         which,
         "counted as given up some time before the call",
@@ -292,7 +298,7 @@ def _mark_as_reneged(cleaning: Cleaning, slack_s: int, what: str, which: pl.Expr
     )
 
 
-def _discard_overlaps(cleaning: Cleaning, slack_s: int) -> None:
+def _discard_overlaps(cleaning: LogCleaner, slack_s: int) -> None:
     """Use no service that its server was still at when the next one began."""
     rows = cleaning.rows.with_columns(place=pl.int_range(pl.len()))
     # Who was called before arriving was called at another time.
@@ -306,12 +312,12 @@ def _discard_overlaps(cleaning: Cleaning, slack_s: int) -> None:
         return
     overlaps = pl.int_range(pl.len()).is_in(places.implode())
     if len(places) > MAX_OVERLAP_SHARE * known.height:
-        cleaning.note(
+        cleaning.flag_rows(
             "a server with several customers at the same time", overlaps, "kept, as if the server were a team"
         )
         return
     rule = "not yet ended when the same server began the next"
-    cleaning.change(rule, overlaps, "service times not used", service_s=_NULL_DURATION)
+    cleaning.fix_rows(rule, overlaps, "service times not used", service_s=_NULL_DURATION)
 
 
 # -- columns in doubt ------------------------------------------------------------------------------------
@@ -407,9 +413,9 @@ def find_column_ambiguity(
     if read.joined or tickets.is_empty():
         return None
     number = int(read.rows["file"].mode()[0])
-    inferred = read_by_numbers(read.sources.tables[number].cells.head(_SAMPLE_ROWS))
+    inferred = infer_column_mapping(read.sources.tables[number].cells.head(_SAMPLE_ROWS))
     names = read.sources.columns[number]
-    if inferred is None or not inferred.is_sure or inferred.agrees_with(names):
+    if inferred is None or not inferred.is_confident or inferred.agrees_with(names):
         return None
     # Waits end at the call where a log has calls, too.
     columns = {
@@ -419,7 +425,7 @@ def find_column_ambiguity(
     current, alternative = LogSummary.from_tickets(tickets), LogSummary.from_tickets(reread(columns))
     if not current.contradicts(alternative):
         return None
-    names = {key: name for key, name in names.items() if key in (*TIMES, "called")}
+    names = {key: name for key, name in names.items() if key in (*TIME_COLUMNS, "called")}
     answers = tuple(
         tuple(part for key, name in of.items() for part in ("--column", f"{key}={name}"))
         for of in (names, columns)
@@ -441,7 +447,7 @@ def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
 
 
 def check_unusable_rows(
-    read: CleanRows, findings: Sequence[Finding], ambiguity: ColumnAmbiguity | None
+    read: CleanRows, findings: Sequence[QualityFinding], ambiguity: ColumnAmbiguity | None
 ) -> None:
     """Refuse a reading whose numbers contradict it in a third of the rows: a column means something else.
 

@@ -22,10 +22,10 @@ from journeysim.errors import InputError
 from journeysim.files import cannot_write, make_folder, write_whole
 from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
 from journeysim.language import filled, in_a_row, marked
-from journeysim.tables import OWN_NAMES, branch_key
+from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
-_RESERVED_FILES = (SETTINGS_FILE, OWN_NAMES, "behaviour.yaml")
+_RESERVED_FILES = (SETTINGS_FILE, CUSTOM_NAMES_FILE, "behaviour.yaml")
 """YAML files in a bank's folder that the program reads or writes; in lower case, as branch keys are."""
 _WINDOWS_DEVICE = re.compile(r"con|prn|aux|nul|(com|lpt)[0-9¹²³]")
 """Names that Windows reserves for devices, with any extension."""
@@ -46,10 +46,10 @@ def get_generated_folder(path: Path) -> Path:
 def get_map_path(bank: Path, branch: str) -> Path:
     """Return the path of a branch's map, which is none of the program's own files on any system.
 
-    A name that cannot be used as it is gets a suffix after two hyphens, which `branch_key` never produces.
+    A name that cannot be used as it is gets a suffix after two hyphens, which `make_branch_key` never produces.
     A map that is already stored under the plain name keeps it.
     """
-    key = branch_key(branch)
+    key = make_branch_key(branch)
     plain = bank / f"{key}.yaml"
     if len(key.encode()) > _MAX_STEM_BYTES:
         start = key.encode()[:_MAX_STEM_BYTES].decode(errors="ignore").rstrip("-")
@@ -78,7 +78,11 @@ def list_exports(bank: Path) -> list[Path]:
         There are none.
     """
     paths = sorted((bank / RECORDS_DIR).rglob("*"))
-    files = [path for path in paths if path.is_file() and path.name[0] not in ".~" and path.name != OWN_NAMES]
+    files = [
+        path
+        for path in paths
+        if path.is_file() and path.name[0] not in ".~" and path.name != CUSTOM_NAMES_FILE
+    ]
     if not files:
         hint = "put the exports of the ticket machines or the phone system there"
         raise InputError.at(str(bank / RECORDS_DIR), "records are required", filled("an empty folder"), hint)

@@ -63,7 +63,7 @@ from journeysim.journey import Limitation, Trust, load_journey, read_document
 from journeysim.language import LANGUAGES, Language, filled, marked, speaking, spoken_language
 from journeysim.running import pool_for
 from journeysim.scenario import to_yaml
-from journeysim.tables import OWN_NAMES, BranchRows, DateOrder, Finding, rows_by_branch
+from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
 
 T = TypeVar("T")
 _VALIDATION_REPLICATIONS = 5
@@ -131,7 +131,7 @@ class BranchMonth:
     merge: MapMerge | None = None  # what became of the map before; None where there was none
     problem: str = ""  # why its map stays as it is; empty where it was made
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
-    quality: tuple[Finding, ...] = ()  # rules that changed or left out rows of its records
+    quality: tuple[QualityFinding, ...] = ()  # rules that changed or left out rows of its records
 
 
 def read_branch_records(
@@ -194,7 +194,7 @@ def review_branch_month(
     except InputError as error:
         return replace(branch, verdict=verdict, problem=error.problems[0].sentence)
     dates = maps.fit.dates[0], maps.fit.dates[-1]
-    outside = Finding(
+    outside = QualityFinding(
         marked("an arrival outside the map's hours"), maps.fit.days.outside, marked("left out"), ""
     )
     return replace(
@@ -318,11 +318,13 @@ def review_bank_month(
         tables = read_files(
             list_exports(folder),
             zone,
-            lambda files, _: rows_by_branch(files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former),
+            lambda files, _: split_by_branch(files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former),
         )
         # What somebody named holds for the branches that have it.
         missing = [
-            name for name in (columns or {}).values() if not any(of.have(name) for of in tables.values())
+            name
+            for name in (columns or {}).values()
+            if not any(of.has_column(name) for of in tables.values())
         ]
         if missing:
             known = [name for of in tables.values() for table in of.tables for name in table.columns]
@@ -339,7 +341,7 @@ def review_bank_month(
             progress(0, len(tables))
             read_futures = {}
             for number, (name, rows) in enumerate(sorted(tables.items())):
-                own = {key: column for key, column in (columns or {}).items() if rows.have(column)}
+                own = {key: column for key, column in (columns or {}).items() if rows.has_column(column)}
                 read_options = LogReadOptions(columns=own, zone=zone, date_order=date_order)
                 files = _write_branch_records(rows, Path(temp_dir), number)
                 read_futures[name] = pool.executor.submit(
@@ -454,7 +456,7 @@ def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list
     own = folder / str(number)
     own.mkdir()
     if branch.names:
-        (own / OWN_NAMES).write_text(to_yaml(branch.names), encoding="utf-8")
+        (own / CUSTOM_NAMES_FILE).write_text(to_yaml(branch.names), encoding="utf-8")
     files = [own / f"{at}.parquet" for at, _ in enumerate(branch.tables)]
     for file, rows in zip(files, branch.tables, strict=True):
         rows.write_parquet(file)

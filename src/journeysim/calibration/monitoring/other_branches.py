@@ -21,7 +21,7 @@ from journeysim.calibration.estimation.change_points import (
     find_change_point,
 )
 from journeysim.calibration.monitoring.month_causes import MIN_REPORTED_DAYS, ReviewMonth
-from journeysim.tables import CLOSED_AFTER
+from journeysim.tables import CLOSURE_THRESHOLD
 
 _MIN_OTHER_BRANCHES = 2
 """Other branches beside which one is held: of two alone, nobody can tell which has changed."""
@@ -179,9 +179,9 @@ def detect_migrations(arrivals: ArrivalsByBranch) -> Iterator[CustomerMigration]
     """Find branches to which the customers of closed ones go."""
     last_days = {branch: max(days) for branch, days in arrivals.items() if days}
     for closed, last in last_days.items():
-        if max(last_days.values()) - last <= CLOSED_AFTER:
+        if max(last_days.values()) - last <= CLOSURE_THRESHOLD:
             continue
-        others = {name: arrivals[name] for name, day in last_days.items() if day - last > CLOSED_AFTER}
+        others = {name: arrivals[name] for name, day in last_days.items() if day - last > CLOSURE_THRESHOLD}
         levels = _compare_around_closure(others, last)
         for name, usual, now, error in levels.iter_rows():
             # With one other branch nobody can tell its luck from that of all.

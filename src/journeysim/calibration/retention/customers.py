@@ -47,14 +47,14 @@ from journeysim.market import (
 from journeysim.statistics import estimate, ratio_of_means
 from journeysim.tables import (
     Cell,
-    DataFault,
+    DataFileError,
     Sheet,
-    as_polars,
-    known_names,
-    month_meant,
-    place_of_month,
-    plain_name,
+    get_known_names,
+    infer_month_position,
+    normalise_name,
+    parse_month,
     read_sheets,
+    to_polars,
 )
 from journeysim.units import FloatArray
 
@@ -168,7 +168,7 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
         name = " ".join(Path(_describe_source(source)).name.split())
         try:
             estimates, life_tables = _read_source(source, name, notes)
-        except DataFault as fault:
+        except DataFileError as fault:
             problems.append(Problem(_describe_source(source), 0, 0, "", *fault.parts))
             continue
         by_month |= {parameter.path: parameter for parameter in estimates}
@@ -217,19 +217,19 @@ def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedP
             "headings such as month, customers_start, closed; for cohorts, year (from 0) and a column for "
             "each cohort; for one row per customer, tenure_months and churned"
         )
-        raise DataFault("file", "a column with the month is required", headings, hint)
+        raise DataFileError("file", "a column with the month is required", headings, hint)
     return estimates, tables
 
 
 def _read_cells(source: Any) -> list[Sheet]:
     """Return the sheets of a file, or a DataFrame as one sheet."""
     if hasattr(source, "columns"):
-        table = as_polars(source).fill_nan(None)
+        table = to_polars(source).fill_nan(None)
         return [[list(table.columns), *([_to_cell(value) for value in row] for row in table.iter_rows())]]
     if not isinstance(source, str | os.PathLike):
-        raise DataFault("file", "a file or a DataFrame is required")
+        raise DataFileError("file", "a file or a DataFrame is required")
     if not Path(source).is_file():
-        raise DataFault("file", "there is no such file")
+        raise DataFileError("file", "there is no such file")
     return list(read_sheets(Path(source)).values())
 
 
@@ -241,9 +241,9 @@ def _to_cell(value: object) -> Cell:
 
 def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
     """Places of the columns of a table by month, told by their headings."""
-    headings = [plain_name(str(cell or "")) for cell in header]
+    headings = [normalise_name(str(cell or "")) for cell in header]
     at: dict[str, int] = {}
-    for name, words in known_names("customers").items():
+    for name, words in get_known_names("customers").items():
         free = [number for number in range(len(headings)) if number not in at.values()]
         named = [number for number in free if any(word in headings[number] for word in words)]
         at |= {name: named[0]} if named else {}
@@ -265,10 +265,12 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
     Where a column has the share of customers who left in place of their number, ``churn`` has it as well.
     """
     at, rows = _find_monthly_columns(sheet[header]), []
-    month_at = place_of_month([row[at["month"]] for row in sheet[header + 1 :] if at["month"] < len(row)])
+    month_at = infer_month_position(
+        [row[at["month"]] for row in sheet[header + 1 :] if at["month"] < len(row)]
+    )
     for number, row in enumerate(sheet[header + 1 :], start=header + 2):
         cells = {name: row[place] if place < len(row) else None for name, place in at.items()}
-        month = month_meant(cells["month"], month_at)
+        month = parse_month(cells["month"], month_at)
         if all(cell is None for cell in row) or (
             month is None and str(cells["month"] or "").lower().startswith(_TOTAL_LABELS)
         ):
@@ -276,10 +278,10 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
         if month is None:
             shown = filled("nothing") if cells["month"] is None else show(cells["month"])
             problem = filled("row {}: a month is required", number)
-            raise DataFault("file", problem, shown, "for example 2027-01")
+            raise DataFileError("file", problem, shown, "for example 2027-01")
         counts = {name: parse_number(cells.get(name)) for name in _NUMERIC_COLUMNS}
         if wrong := [name for name, value in counts.items() if value is None]:
-            raise DataFault("file", filled("row {}: a number is required", number), show(cells[wrong[0]]))
+            raise DataFileError("file", filled("row {}: a number is required", number), show(cells[wrong[0]]))
         rows.append((month, str(cells.get("segment") or ""), *counts.values()))
     schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_NUMERIC_COLUMNS, pl.Float64)}
     months = pl.DataFrame(rows, schema, orient="row").with_columns(pl.col(_NUMERIC_COLUMNS).fill_nan(None))
@@ -300,7 +302,7 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
     if duplicates.height:
         hint = "write one row per month, or add a column with the segment"
         month, segment = duplicates.row(0)[:2]
-        raise DataFault("file", "the same month twice", f"{month:%Y-%m} {segment}".strip(), hint)
+        raise DataFileError("file", "the same month twice", f"{month:%Y-%m} {segment}".strip(), hint)
     counts = _reconcile_counts(months, notes)
     by_month = counts.group_by("month").agg(pl.col("start", "closed").sum()).sort("month")
     if by_month.height:
@@ -397,7 +399,7 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
         lower_bound = -1.0 if name == "promoter_score" else 0.0
         if np.abs(values).max() > 1 or (name == "satisfied" and values.min() < 0):
             problem = filled("{}: a share or a percentage is required", name)
-            raise DataFault("file", problem, f"{values.min():g}")
+            raise DataFileError("file", problem, f"{values.min():g}")
         mean, span = (
             estimate(_annualise(values) if name == "churn" else values),
             _format_month_range(known["month"]),

@@ -11,7 +11,7 @@ import numpy as np
 from journeysim.errors import show
 from journeysim.language import filled, marked
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import NOBODY, Cell, DataFault, Sheet, cell_text
+from journeysim.tables import BLANK_MARKERS, Cell, DataFileError, Sheet, format_cell
 from journeysim.units import BoolArray, FloatArray
 
 MAX_HEADER_ROWS = 20
@@ -85,7 +85,7 @@ def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable
 
 def parse_number(cell: Cell) -> float | None:
     """Return the number in a cell, NaN if it is empty, None if it holds something else; 84% is 0.84."""
-    if cell is None or str(cell).lower() in NOBODY:
+    if cell is None or str(cell).lower() in BLANK_MARKERS:
         return math.nan
     if isinstance(cell, int | float):
         return float(cell)
@@ -143,10 +143,10 @@ def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
         if (lost < 0).any() or (survivors < 0).any() or not survivors[0] > 0:
             hint = "each column says how many of one group are still customers"
             found = filled("a number larger than the one above it")
-            raise DataFault("file", "a cohort cannot grow", found, hint)
+            raise DataFileError("file", "a cohort cannot grow", found, hint)
         has_counts = survivors[0] not in _FULL_SHARE_VALUES
         size = 1.0 if has_counts else 100 / survivors[0]
-        name = cell_text(heading) or file
+        name = format_cell(heading) or file
         tables.append(
             LifeTable.from_periods(name, period, size * survivors[:-1], size * lost, has_counts=has_counts)
         )
@@ -209,17 +209,17 @@ def _read_customers(
     values, blank = [], 0
     for number, row in enumerate(rows[header + 1 :], start=header + 2):
         cells = [row[at] if at is not None and at < len(row) else None for at in (*columns, entry_at)]
-        if any(cell is None or str(cell).lower() in NOBODY for cell in cells[:2]):
+        if any(cell is None or str(cell).lower() in BLANK_MARKERS for cell in cells[:2]):
             blank += any(cell is not None for cell in row)
             continue
         for cell in (cells[0], cells[2] or 0.0):
             if not isinstance(cell, int | float) or not 0 <= cell < math.inf:
-                raise DataFault(
+                raise DataFileError(
                     "file", filled("row {}: a tenure of 0 or more is required", number), show(cell)
                 )
         if (has_churned := _parse_churned(cells[1])) is None:
             problem = filled("row {}: whether the customer left is required", number)
-            raise DataFault("file", problem, show(cells[1]), "write 1 or 0, or yes or no")
+            raise DataFileError("file", problem, show(cells[1]), "write 1 or 0, or yes or no")
         values.append((cells[0], has_churned, cells[2] or 0.0))
     if blank:
         notes.append(filled("{}: {:,} rows without a tenure or a status are left out.", file, blank))
@@ -227,7 +227,7 @@ def _read_customers(
     unit = _find_unit(headings[columns[0]], tenure, file, notes)
     if unit * tenure.max(initial=0.0) > _MAX_TENURE_MONTHS:
         hint = "name the column tenure_days, tenure_months or tenure_years"
-        raise DataFault("file", "a tenure of at most 120 years is required", f"{tenure.max():g}", hint)
+        raise DataFileError("file", "a tenure of at most 120 years is required", f"{tenure.max():g}", hint)
     return _tabulate(file, unit, tenure, churned > 0, entry)
 
 

@@ -49,20 +49,20 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey
 from journeysim.language import filled, marked
 from journeysim.tables import (
-    UNREAD,
-    Cleaning,
+    UNREADABLE_TIME,
     CleanRows,
     DateOrder,
-    Layout,
-    known_names,
-    leave_out_strays,
-    mend_week_years,
+    LogCleaner,
+    LogLayout,
+    drop_stray_dates,
+    fix_week_years,
+    get_known_names,
     read_log_files,
 )
 from journeysim.units import FloatArray
 
-DISPLAY_LAYOUT = Layout(
-    known_names("displays"), ("at",), "at", marked("the time at which the display was read")
+DISPLAY_LAYOUT = LogLayout(
+    get_known_names("displays"), ("at",), "at", marked("the time at which the display was read")
 )
 _NUMERIC_COLUMNS = ("waiting", "counters_open", "ticket")
 
@@ -106,16 +106,16 @@ def read_snapshots(
         pl.col(names).cast(pl.String).fill_null("any"),
         pl.col(_NUMERIC_COLUMNS).cast(pl.Float64, strict=False).cast(pl.Int64, strict=False),
     )
-    cleaning = Cleaning(normalise_names(rows, "queue"), read.sources)
-    cleaning.leave_out("more cells than the table has headings", pl.col("ragged"))
-    cleaning.leave_out(UNREAD, pl.col("unread") & pl.col("at").is_null())
-    cleaning.leave_out("no time", pl.col("at").is_null())
-    mend_week_years(cleaning, "at", ["at"])
-    leave_out_strays(cleaning, "at")
-    cleaning.leave_out("no number of people waiting", pl.col("waiting").is_null())
-    cleaning.leave_out("a negative number of people waiting", pl.col("waiting") < 0)
+    cleaning = LogCleaner(normalise_names(rows, "queue"), read.sources)
+    cleaning.drop_rows("more cells than the table has headings", pl.col("ragged"))
+    cleaning.drop_rows(UNREADABLE_TIME, pl.col("unread") & pl.col("at").is_null())
+    cleaning.drop_rows("no time", pl.col("at").is_null())
+    fix_week_years(cleaning, "at", ["at"])
+    drop_stray_dates(cleaning, "at")
+    cleaning.drop_rows("no number of people waiting", pl.col("waiting").is_null())
+    cleaning.drop_rows("a negative number of people waiting", pl.col("waiting") < 0)
     is_duplicate = ~pl.struct("place", "queue", "at").is_first_distinct()
-    cleaning.leave_out("the same queue read twice at the same time", is_duplicate)
+    cleaning.drop_rows("the same queue read twice at the same time", is_duplicate)
     cleaning.rows, cutoff_notes = drop_later_rows(
         filter_place(cleaning.rows, place).with_columns(date=pl.col("at").dt.date()), pl.col("date"), until
     )
@@ -126,18 +126,18 @@ def read_snapshots(
     return CleanRows(snapshots, (*read.reading, *cutoff_notes), read.sources, tuple(cleaning.findings))
 
 
-def _note_unused_readings(cleaning: Cleaning) -> None:
+def _note_unused_readings(cleaning: LogCleaner) -> None:
     """Report the readings from which no customers are counted."""
     usable = _difference_readings(cleaning.rows)
     reading = pl.struct("file", "row")
     is_usable = reading.is_in(usable.select(reading).to_series().implode())
-    cleaning.note(
+    cleaning.flag_rows(
         "a ticket number that rises faster than the open counters can call",
         ~is_usable,
         "no customers counted",
     )
     is_used = pl.col("queue").is_in(usable.filter(pl.col("came") > 0)["queue"].unique().implode())
-    cleaning.note("a queue in which nobody drew a ticket", ~is_used, "left out")
+    cleaning.flag_rows("a queue in which nobody drew a ticket", ~is_used, "left out")
 
 
 ASSUMED_GAMMA_SHAPE = 2.0

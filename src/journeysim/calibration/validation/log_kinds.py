@@ -19,9 +19,9 @@ from journeysim.calibration.validation.displays import (
     infer_display_arrivals,
     read_snapshots,
 )
-from journeysim.tables import TICKETS, column_names_of, columns_by_meaning
+from journeysim.tables import TICKET_LAYOUT, match_columns_by_name, read_column_names
 
-LOG_LAYOUTS = (TICKETS, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
+LOG_LAYOUTS = (TICKET_LAYOUT, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
 """Of all logs that can be read."""
 
 
@@ -57,11 +57,13 @@ def kind_of_log(
         return LogKind.STEPS
     names = read_headings(files)
     named = columns or {}
-    if {"case", "activity"} <= set(columns_by_meaning(names, STEP_LAYOUT.known, named)):
+    if {"case", "activity"} <= set(match_columns_by_name(names, STEP_LAYOUT.aliases, named)):
         return LogKind.STEPS
-    display_columns = set(columns_by_meaning(names, DISPLAY_LAYOUT.known, named))
+    display_columns = set(match_columns_by_name(names, DISPLAY_LAYOUT.aliases, named))
     # A ticket is served some time. A display may estimate one, and then says how many counters are open.
-    ticket_columns = {"started", "ended", "service"} & set(columns_by_meaning(names, TICKETS.known, named))
+    ticket_columns = {"started", "ended", "service"} & set(
+        match_columns_by_name(names, TICKET_LAYOUT.aliases, named)
+    )
     is_display = {"at", "waiting"} <= display_columns and (
         "counters_open" in display_columns or not ticket_columns
     )
@@ -73,7 +75,7 @@ def read_headings(paths: str | Path | Iterable[str | Path]) -> list[str]:
     first = to_paths(paths)[:1]
     if _is_xes(first[0]):
         return []
-    return read_files(first, None, lambda files, _: column_names_of(files[0], LOG_LAYOUTS))
+    return read_files(first, None, lambda files, _: read_column_names(files[0], LOG_LAYOUTS))
 
 
 def _is_xes(path: Path) -> bool:

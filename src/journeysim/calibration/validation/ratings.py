@@ -15,7 +15,7 @@ from journeysim.calibration.validation.prediction import choose_replication_coun
 from journeysim.experience import SATISFIED_THRESHOLD, score_replication
 from journeysim.journey import Journey, build_journey, use_recorded_days
 from journeysim.market import default_behaviour
-from journeysim.tables import known_names, plain_name
+from journeysim.tables import get_known_names, normalise_name
 
 _WAIT_BANDS_MIN = (0, 5, 15, 30)
 """Waits from which on satisfaction is compared by itself."""
@@ -52,8 +52,8 @@ def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
     most are satisfied.
     """
     texts = ratings.drop_nulls().value_counts(sort=True)[ratings.name].to_list()
-    known = known_names("ratings")
-    words = {text: plain_name(text) for text in texts}
+    known = get_known_names("ratings")
+    words = {text: normalise_name(text) for text in texts}
     by_word = {
         text: word in known["satisfied"]
         for text, word in words.items()

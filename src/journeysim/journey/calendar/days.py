@@ -35,7 +35,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import filled, marked
-from journeysim.tables import UNTIL, Span, hours_meant, weekday_meant
+from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
 from journeysim.units import A_MONDAY, MINUTES_PER_DAY, WEEKDAYS, show_end, show_time
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
@@ -254,8 +254,8 @@ def _normalise_day_term(text: str) -> tuple[str, ...]:
         return (written,) if _compile_date_predicate(written) is not None else ()
     if (match := _QUALIFIED_DAY.fullmatch(text)) and (match[1] or match[3]):
         return tuple(f"{match[1] or ''}{term}{match[3] or ''}" for term in _normalise_day_term(match[2]))
-    ends = UNTIL.split(text.removeprefix("每").removeprefix("逢"))
-    weekdays = [WEEKDAYS[day] for end in ends if (day := weekday_meant(end)) is not None]
+    ends = RANGE_SEPARATOR.split(text.removeprefix("每").removeprefix("逢"))
+    weekdays = [WEEKDAYS[day] for end in ends if (day := parse_weekday(end)) is not None]
     is_plain = len(weekdays) == len(ends) < 3 and not re.search(r"\d", text)
     return ("-".join(weekdays),) if is_plain else ()
 
@@ -400,7 +400,7 @@ def parse_span(value: object) -> Span:
 def normalise_spans(text: str) -> str | None:
     """What is meant by 8.30 - 17.30, 9 to 17, 9-5 or 9-12 and 14-17, as `parse_spans` reads it; else None."""
     parts = re.split(r"\s*(?:[,;，；、和]|\band\b)\s*|(?<=\d)\s+(?=\d)", text.strip())
-    spans = [span for part in parts if (span := hours_meant(part)) is not None]
+    spans = [span for part in parts if (span := parse_time_range(part)) is not None]
     return ", ".join(map(format_span, spans)) if len(spans) == len(parts) else None
 
 

@@ -15,7 +15,7 @@ from itertools import pairwise
 import polars as pl
 
 from journeysim.journey.calendar.days import REFERENCE_WEEK, OpeningHours
-from journeysim.tables import Grid
+from journeysim.tables import CountGrid
 from journeysim.units import MINUTES_PER_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]
@@ -35,7 +35,7 @@ class WorkingDays:
     Parameters
     ----------
     hours_on : opening hours of a date; None where it is closed.
-    are_weekdays : whether dates stand for weekdays, as in a `Grid`: after its Sunday comes its Monday.
+    are_weekdays : whether dates stand for weekdays, as in a `CountGrid`: after its Sunday comes its Monday.
     """
 
     def __init__(
@@ -74,7 +74,7 @@ class WorkingDays:
         since = minutes - early.cast(pl.Int64) * MINUTES_PER_DAY
         return dates.dt.offset_by("1d").zip_with(early, dates), since
 
-    def of_table(self, grid: Grid) -> Grid:
+    def of_table(self, grid: CountGrid) -> CountGrid:
         """Counts by working day, and which are unknown while the doors are open.
 
         A column is a date or weekday of the calendar, unless more of its counts fall into the opening hours
@@ -153,7 +153,7 @@ class WorkingDays:
             if hours is None or not hours.open_min <= minute < hours.close_min
         )
 
-    def _is_count_missing(self, day: date, minute: int, grid: Grid, counts: CountsByDay) -> bool:
+    def _is_count_missing(self, day: date, minute: int, grid: CountGrid, counts: CountsByDay) -> bool:
         """Whether a count is missing while the doors are open, and not just as a file begins or ends."""
         _, working_day, start = self._locate_minute(day, minute)
         hours = self._hours_on(working_day)
@@ -172,7 +172,7 @@ class WorkingDays:
         return WorkingDays(lambda day: typical[day.weekday()][0][0], are_weekdays=True)
 
 
-def group_by_working_day(grid: Grid) -> Grid:
+def group_by_working_day(grid: CountGrid) -> CountGrid:
     """Counts of a place whose hours are not known, by working day.
 
     Where customers come before and after midnight, a night ends with the longest time of the day without any.

@@ -35,7 +35,7 @@ from journeysim.journey.schema.shift_work import Shift, to_day_keys
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import filled, marked
-from journeysim.tables import Span, date_meant
+from journeysim.tables import Span, parse_loose_date
 from journeysim.units import A_MONDAY, WEEKDAYS, show_end, show_time
 
 MAX_PER_HOUR = 100_000
@@ -189,7 +189,9 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 
 def _to_map_notation(term: str) -> str:
     """What a map calls days that a text names by a word, a month or dates; empty where it does not."""
-    dates = [day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := date_meant(end))]
+    dates = [
+        day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := parse_loose_date(end))
+    ]
     without_year = parse_day_terms(f"{_YEAR}年{term}") if re.match(r"\d+月\d+日", term) else []
     word = _DAY_WORD_TERMS.get(term.lower().removesuffix("s"))
     return word or "..".join(dates) or ", ".join(without_year)

@@ -30,7 +30,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import marked
-from journeysim.tables import DateOrder, Grid
+from journeysim.tables import CountGrid, DateOrder
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 
@@ -272,10 +272,10 @@ class CountsFile(StrictModel):
         description="Sheet of a workbook; by default the first with a table, and those with further dates.",
         examples=["February"],
     )
-    _grid: Grid | None = PrivateAttr(None)
+    _grid: CountGrid | None = PrivateAttr(None)
 
     @property
-    def grid(self) -> Grid | None:
+    def grid(self) -> CountGrid | None:
         """The table, or None before `load_journey` has read the file."""
         return self._grid
 

@@ -39,7 +39,7 @@ from journeysim.journey.yaml.reader import (
 )
 from journeysim.journey.yaml.scalars import is_time_like
 from journeysim.language import filled, marked
-from journeysim.tables import tidied
+from journeysim.tables import normalise_text
 
 REMOVE: Any = object()
 """Value of a patch that deletes what stands at its path."""
@@ -526,7 +526,7 @@ def to_plain_data(value: Any, depth: int = 0) -> Any:
     if isinstance(value, str):
         if any("\ud800" <= char <= "\udfff" for char in value):
             raise ValueError(marked("this text has an incomplete character"))
-        return tidied(value)
+        return normalise_text(value)
     if isinstance(value, int | float):
         if not abs(value) <= 2**63:
             raise ValueError(marked("a usable, finite number is required"))
@@ -534,7 +534,7 @@ def to_plain_data(value: Any, depth: int = 0) -> Any:
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) and key for key in value):
             raise ValueError(marked("keys must be text"))
-        return {tidied(key): to_plain_data(inner, depth + 1) for key, inner in value.items()}
+        return {normalise_text(key): to_plain_data(inner, depth + 1) for key, inner in value.items()}
     if isinstance(value, list | tuple):
         return [to_plain_data(inner, depth + 1) for inner in value]
     return _convert_object(value, depth)

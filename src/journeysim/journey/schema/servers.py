@@ -53,7 +53,7 @@ from journeysim.journey.yaml.scalars import (
     union_tag,
 )
 from journeysim.language import marked
-from journeysim.tables import Span, stands_for_weekday
+from journeysim.tables import Span, is_weekday_placeholder
 from journeysim.units import MINUTES_PER_DAY
 
 _DAYS_PER_WEEK = 7
@@ -69,7 +69,7 @@ class RosterTable:
 
     every_day: StepFunction | None  # where the file has no dates, in its order; else None
     by_date: Mapping[date, StepFunction]  # by date, ascending; empty where the file has no dates
-    doubts: tuple[tuple[str, str], ...] = ()  # what was not taken from the file; see `Grid.doubts`
+    doubts: tuple[tuple[str, str], ...] = ()  # what was not taken from the file; see `CountGrid.doubts`
     # of people whom the file names, by date; they are not in ``by_date``. None: it names nobody.
     shifts: Mapping[date, Mapping[str, Shift]] | None = None
     # dates that the file does not have, though they stand here with the roster of another
@@ -94,7 +94,7 @@ class RosterTable:
     def has(self, day: date) -> bool:
         """Whether the file says of that very date who works, or of its weekday in every week."""
         is_there = day in self.by_date and day not in self.lacking
-        return is_there or any(map(stands_for_weekday, self.dates_like(day)))
+        return is_there or any(map(is_weekday_placeholder, self.dates_like(day)))
 
     def _find_source_date(self, day: date) -> date | None:
         """Date of the file that holds on another: itself, or one of the same weekday; see `roster_on`."""

@@ -30,7 +30,7 @@ from journeysim.journey.yaml.hints import (
     to_half_width,
 )
 from journeysim.language import filled, marked, system_reason
-from journeysim.tables import COPIED_SPACES, tidied
+from journeysim.tables import UNICODE_SPACES, normalise_text
 
 MAX_BYTES = 4_000_000
 MAX_DEPTH = 40
@@ -251,7 +251,7 @@ def _decode_text(text: str | bytes, file_name: str) -> str:
         raise InputError.at(file_name, filled("the file is larger than {} MB", MAX_BYTES // 1_000_000))
     if isinstance(text, bytes):
         text = _decode_bytes(text, file_name)
-    text = text.removeprefix("\ufeff").translate(COPIED_SPACES)
+    text = text.removeprefix("\ufeff").translate(UNICODE_SPACES)
     if bad := _UNPRINTABLE.search(text):
         display_text = f"U+{ord(bad.group()):04X}"
         raise _make_character_error(
@@ -406,7 +406,7 @@ class _YamlReader:
         if event.tag is not None:
             self._add_problem(event, loc, "tags (!) are not allowed", event.tag, "remove it")
         if isinstance(event, yaml.ScalarEvent):
-            event.value = tidied(event.value)
+            event.value = normalise_text(event.value)
             if not event.value.isascii() and any("\ud800" <= char <= "\udfff" for char in event.value):
                 self._fail(event, loc, "this text has an incomplete character")
         return event

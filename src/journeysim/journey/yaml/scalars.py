@@ -33,7 +33,7 @@ from pydantic_core import CoreSchema, PydanticCustomError
 
 from journeysim.errors import InputError
 from journeysim.language import filled, marked
-from journeysim.tables import minute_meant
+from journeysim.tables import parse_time_of_day
 from journeysim.units import show_end
 
 
@@ -187,14 +187,14 @@ def parse_time(value: object) -> int:
     match = _TIME.fullmatch(value) if isinstance(value, str) else None
     if match:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
-    normalised = minute_meant(str(value)) if isinstance(value, str | float | int) else None
+    normalised = parse_time_of_day(str(value)) if isinstance(value, str | float | int) else None
     hint = "for example 09:00" if normalised is None else filled("write {}", show_end(normalised))
     raise make_value_error("a time of day HH:MM is required", hint)
 
 
 def is_time_like(key: str) -> bool:
     """Whether a key is meant as a time of day, rightly written or not; else it names days."""
-    return _TIME_LIKE.fullmatch(key) is not None or minute_meant(key) is not None
+    return _TIME_LIKE.fullmatch(key) is not None or parse_time_of_day(key) is not None
 
 
 def format_map_duration(minutes: float) -> str:

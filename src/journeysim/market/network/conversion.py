@@ -17,7 +17,7 @@ import polars as pl
 from journeysim.errors import InputError, show
 from journeysim.language import filled
 from journeysim.market.network.files import STRENGTHS
-from journeysim.tables import as_polars
+from journeysim.tables import to_polars
 
 _KEY = "market.network"
 _ATTRIBUTES = ("bank", "segment")
@@ -66,12 +66,12 @@ def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str,
     if _is_graph(graph):
         ties, nodes = _split_graph(graph, names["strength"])
     elif _is_table(graph):
-        ties, nodes = _split_table(as_polars(graph), names)
+        ties, nodes = _split_table(to_polars(graph), names)
     else:
         problem = "a networkx graph or a DataFrame is required"
         raise InputError.at(f"{_KEY}.graph", problem, type(graph).__name__)
     if _is_table(form.get("nodes")):
-        nodes = _add_nodes(nodes, as_polars(form.pop("nodes")))
+        nodes = _add_nodes(nodes, to_polars(form.pop("nodes")))
     form["file"] = _add_file("network", _merge_ties(ties), attached)
     if "strength" in ties.columns:
         form["strength"] = "strength"

@@ -16,7 +16,7 @@ from journeysim.journey import Document, Loc, data_fault_to_problem, find_data_f
 from journeysim.language import filled
 from journeysim.market.network.graph import Network, Nodes, build_network_from_pairs
 from journeysim.market.network.schema import NetworkForm, NodesForm
-from journeysim.tables import NOBODY, DataFault, DataFile, Rows, numbers
+from journeysim.tables import BLANK_MARKERS, DataFile, DataFileError, RowReader, parse_numbers
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 MAX_NETWORK_ROWS = 20_000_000
@@ -76,11 +76,11 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
     if form.nodes is not None:
         try:
             nodes, problems = _read_nodes(form.nodes, document)
-        except DataFault as fault:
+        except DataFileError as fault:
             problems = [data_fault_to_problem(document, (*loc, "nodes"), fault)]
     try:
         edges, tie_problems = _read_ties(form, document, nodes)
-    except DataFault as fault:
+    except DataFileError as fault:
         edges, tie_problems = None, [data_fault_to_problem(document, loc, fault)]
     return (None, [*tie_problems, *problems]) if problems else (edges, tie_problems)
 
@@ -94,7 +94,7 @@ def read_network(
         return None, problems
     if edges.size > people:
         problem = filled("a network of at most {} people is required", people)
-        fault = DataFault("file", problem, filled("{} people", edges.size))
+        fault = DataFileError("file", problem, filled("{} people", edges.size))
         return None, [data_fault_to_problem(document, loc, fault)]
     return edges.to_network(people), problems
 
@@ -114,14 +114,16 @@ def _open_file(document: Document, name: str) -> Iterator[DataFile]:
 def _read_nodes(form: NodesForm, document: Document) -> tuple[pl.DataFrame | None, list[Problem]]:
     """Read the column ``id``, and ``bank`` and ``segment`` if named; an empty attribute is null."""
     with _open_file(document, form.file) as file:
-        rows = Rows(file, {"id": form.id, "bank": form.bank, "segment": form.segment}, most=MAX_NETWORK_ROWS)
+        rows = RowReader(
+            file, {"id": form.id, "bank": form.bank, "segment": form.segment}, max_rows=MAX_NETWORK_ROWS
+        )
     ids = _read_ids(rows, "id")
     if not rows.problems:
-        rows.refuse("id", ~ids.is_first_distinct(), "each person can be listed only once")
+        rows.report_rows("id", ~ids.is_first_distinct(), "each person can be listed only once")
     attributes = {
-        key: rows.raw(key).cast(pl.String).str.strip_chars().replace("", None)
+        key: rows.get_raw(key).cast(pl.String).str.strip_chars().replace("", None)
         for key in ("bank", "segment")
-        if rows.has(key)
+        if rows.has_column(key)
     }
     return (None if rows.problems else pl.DataFrame({"id": ids, **attributes})), rows.problems
 
@@ -131,14 +133,16 @@ def _read_ties(
 ) -> tuple[EdgeList | None, list[Problem]]:
     """Read the table of ties and join it with the table of nodes."""
     with _open_file(document, form.file or "") as file:
-        rows = Rows(file, form.columns, most=MAX_NETWORK_ROWS)
+        rows = RowReader(file, form.columns, max_rows=MAX_NETWORK_ROWS)
     ends = [_read_ids(rows, key) for key in ("from", "to")]
     weight = _read_weights(rows)
-    weak = rows.indices("strength", STRENGTHS) if weight is None else None
+    weak = rows.read_indices("strength", STRENGTHS) if weight is None else None
     if rows.problems:
         return None, rows.problems
     if weight is None and form.strong_from is not None:
-        raise DataFault("strong_from", "strong_from needs numeric weights", hint="name them under strength")
+        raise DataFileError(
+            "strong_from", "strong_from needs numeric weights", hint="name them under strength"
+        )
     # Only Parquet can tell the text "7" from the number 7.
     is_text = file.path.suffix.lower() == ".parquet" and ends[0].dtype == pl.String
     listed = [] if nodes is None else [nodes["id"]]
@@ -166,31 +170,31 @@ def _read_ties(
     ), []
 
 
-def _read_ids(rows: Rows, key: str) -> pl.Series:
+def _read_ids(rows: RowReader, key: str) -> pl.Series:
     """Read a column of person ids, as integers or text."""
-    column = rows.raw(key)
+    column = rows.get_raw(key)
     if column.dtype.is_integer():
         missing = column.is_null()
     elif column.dtype.is_float():
-        raise DataFault(key, "a column of whole numbers or text is required", str(column.dtype))
+        raise DataFileError(key, "a column of whole numbers or text is required", str(column.dtype))
     else:
         # Other programs write 7 as 7.0. Of a number such as 1.2E+11 most digits are lost.
-        column = rows.text(key).str.replace(r"^(\d+)\.0+$", "$1")
+        column = rows.read_text(key).str.replace(r"^(\d+)\.0+$", "$1")
         lost = column.str.contains(r"^\d(?:[.,]\d+)?[eE]\+\d+$")
-        missing = (column.str.to_lowercase().is_in(NOBODY) | lost).fill_null(value=True)
-    rows.refuse(key, missing, "a person is required")
+        missing = (column.str.to_lowercase().is_in(BLANK_MARKERS) | lost).fill_null(value=True)
+    rows.report_rows(key, missing, "a person is required")
     return column
 
 
-def _read_weights(rows: Rows) -> FloatArray | None:
+def _read_weights(rows: RowReader) -> FloatArray | None:
     """Read the strength column as numbers; return None if there is none, or if it holds mostly words."""
-    if not rows.has("strength"):
+    if not rows.has_column("strength"):
         return None
-    column = rows.raw("strength")
-    weight = numbers(column if column.dtype.is_numeric() else rows.text("strength"))
+    column = rows.get_raw("strength")
+    weight = parse_numbers(column if column.dtype.is_numeric() else rows.read_text("strength"))
     if not column.dtype.is_numeric() and 2 * weight.count() <= column.count():
         return None
-    rows.refuse("strength", (weight < 0).fill_null(value=True), "a weight of 0 or more is required")
+    rows.report_rows("strength", (weight < 0).fill_null(value=True), "a weight of 0 or more is required")
     return weight.to_numpy()
 
 
@@ -215,7 +219,7 @@ def _group_nodes(names: pl.Series, node: IntArray) -> dict[str, IntArray]:
 
 
 def _find_distinct_ties(
-    rows: Rows, person: IntArray, other: IntArray, strong: BoolArray, nodes: int
+    rows: RowReader, person: IntArray, other: IntArray, strong: BoolArray, nodes: int
 ) -> tuple[IntArray, IntArray]:
     """Return the first row of each tie and the tie of each row; refuse self-loops and repeated rows."""
     pair = np.minimum(person, other) * nodes + np.maximum(person, other)
@@ -229,9 +233,9 @@ def _find_distinct_ties(
     return first_rows, tie
 
 
-def _refuse(rows: Rows, key: str, bad: BoolArray, problem: str) -> None:
+def _refuse(rows: RowReader, key: str, bad: BoolArray, problem: str) -> None:
     if bad.any():
-        rows.refuse(key, pl.Series(bad), problem)
+        rows.report_rows(key, pl.Series(bad), problem)
 
 
 def _mark_first_occurrences(values: IntArray) -> BoolArray:

@@ -10,7 +10,7 @@ from tests.support.records.visits import measures, truth, visits, write
 
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.errors import InputError, OpenQuestion
-from journeysim.tables import OWN_NAMES, keep_answer
+from journeysim.tables import CUSTOM_NAMES_FILE, save_column_answers
 
 SERVED = [visit for visit in visits() if visit.came]
 
@@ -42,10 +42,10 @@ def test_another_meaning_of_the_columns_is_told_and_the_answer_kept(calls: Path)
     assert read_log(calls, columns=taken).doubt is None  # somebody says so
     with pytest.raises(OpenQuestion, match="which meaning of the columns is right"):
         maps_from_log(calls, may_ask=True)
-    own = calls.parent / OWN_NAMES
+    own = calls.parent / CUSTOM_NAMES_FILE
     own.write_text("# ours\ntickets: {need: Reason}\n", encoding="utf-8")
     for columns in (taken, rather):
-        keep_answer(calls.parent, columns)
+        save_column_answers(calls.parent, columns)
     assert own.read_text(encoding="utf-8").startswith("# ours\ntickets: {need: Reason}\nanswered:\n")
     again = read_log(calls)
     assert again.doubt is None
