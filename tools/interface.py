@@ -69,11 +69,11 @@ def interface() -> Interface:
     from journeysim.demo.lesson import lesson_schema
     from journeysim.journey import build_journey_schema, to_json_schema
     from journeysim.market import Behaviour
-    from journeysim.scenario.scenario import scenario_schema
+    from journeysim.scenario.scenario import build_scenario_schema
 
     schemas = {
         "map": build_journey_schema(),
-        "scenario": scenario_schema(),
+        "scenario": build_scenario_schema(),
         "lesson": lesson_schema(),
         "behaviour": to_json_schema(Behaviour, "behaviour"),
     }

@@ -24,7 +24,7 @@ IN_FORMS = {"Distribution", "NetworkForm"}
 """Kinds of mappings with one of several forms, whose keys stand in one table, as most forms share them."""
 TOLD_WHERE_USED = {
     "RecordedArrivalsSection", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
-    "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin", "Until", "QueueThreshold",
+    "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin", "StopRuleForm", "QueueThreshold",
 }  # fmt: skip
 """Kinds of mappings with a key or two, which the line of the key that takes them explains and shows."""
 RANGES = {
@@ -310,11 +310,11 @@ def _usage(name: str, command: Any) -> dict[str, str]:
 def pages() -> dict[str, str]:
     """Text of every page that is made here, by its key in ``PAGES``."""
     from journeysim.journey import build_journey_schema
-    from journeysim.scenario.scenario import scenario_schema
+    from journeysim.scenario.scenario import build_scenario_schema
 
     return {
         "journey": reference(build_journey_schema()),
-        "scenario": reference(scenario_schema()),
+        "scenario": reference(build_scenario_schema()),
         "behaviour": behaviour_reference(),
         "commands": command_reference(),
         "metrics": metric_reference(),

@@ -27,7 +27,7 @@ from journeysim.market.parameters.presets import load_behaviour, load_preset
 from journeysim.report.page_sections import assumed_in
 from journeysim.running.older_runs import RENAMED
 from journeysim.running.store import FORMAT
-from journeysim.scenario import RESULTS, kept_text, to_yaml
+from journeysim.scenario import RESULTS, format_saved_scenario, to_yaml
 
 KEPT = Path("tests/kept").resolve()
 RUNS = sorted(KEPT.glob("*/runs/*"))
@@ -190,7 +190,7 @@ def test_a_scenario_of_today_keeps_what_an_earlier_preset_had(tmp_path):
     own = {**resolved, "behaviour": {**resolved["behaviour"]}, "set": {}}
     own["behaviour"]["leaving"] = {**own["behaviour"]["leaving"], "product": 0.71, "indifferent_staff": 0.95}
     own["behaviour"]["leaving"]["heard"] = 0.9
-    (tmp_path / "kept.yaml").write_text(kept_text(own))
+    (tmp_path / "kept.yaml").write_text(format_saved_scenario(own))
     leaving = journeysim.load_scenario(tmp_path / "kept.yaml").behaviour.behaviour.leaving
     assert (leaving.product, leaving.indifferent_staff, leaving.heard) == (0.71, 0.95, 0.9)
 
@@ -276,7 +276,7 @@ def test_a_scenario_of_a_newer_version_says_so(newer, tmp_path):
     assert [problem.problem for problem in refused.value.problems] == [
         "a newer version of journeysim wrote this"
     ]
-    (tmp_path / "kept.yaml").write_text(kept_text(later))
+    (tmp_path / "kept.yaml").write_text(format_saved_scenario(later))
     with pytest.raises(InputError, match="weather: unknown key"):
         journeysim.load_scenario(tmp_path / "kept.yaml")
 

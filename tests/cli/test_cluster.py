@@ -19,7 +19,7 @@ from tests.support.small_branch import small_scenario
 import journeysim
 from journeysim import InputError, OwnRules, StoppedEarly, VisitSoFar
 from journeysim.running.execution import Execution
-from journeysim.scenario.scenario_loader import parse_scenario, scenario_from
+from journeysim.scenario.scenario_loader import parse_scenario, scenario_from_journey
 from journeysim.search import SelectionRule, select
 
 OPTIONS = """
@@ -82,7 +82,7 @@ def test_a_city_and_own_rules_work_there_and_searches_share_it(dask, scenario, t
     alone = journeysim.run(city, replications=2, jobs=1)
     assert_same(journeysim.run(city, replications=2, cluster=dask.address), alone)
     # The class stands in a module that the workers cannot import.
-    with_rules = scenario_from(journey_of(BUSY))
+    with_rules = scenario_from_journey(journey_of(BUSY))
     assert_same(
         journeysim.run(with_rules, replications=3, rules=Grumble(3), cluster=dask.address),
         journeysim.run(with_rules, replications=3, rules=Grumble(3), jobs=1),

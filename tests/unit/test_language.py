@@ -35,7 +35,7 @@ from journeysim.language import (
 )
 from journeysim.market import PRESETS, load_preset
 from journeysim.running.processes import pool_for
-from journeysim.scenario import drawn_numbers
+from journeysim.scenario import list_sampled_parameters
 
 SOURCE = Path(journeysim.__file__).parent
 MARKS = {"_", "gettext", "ngettext", "plural", "marked", "filled"}
@@ -43,9 +43,9 @@ OTHERS = [language for language in LANGUAGES if language != "en"]
 
 MAKE_ERRORS = {
     "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
-    "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLost", "refused",
+    "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLost", "refused", "build_patch_problem",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
-    "_warn", "_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
+    "_warn", "_warning", "_build_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
     "_mark_as_reneged", "_slip_on", "Conflict",
 }  # fmt: skip
 """Functions whose texts need no mark, as they are translated with the error."""
@@ -150,7 +150,7 @@ def english():
         assumptions = assumptions_of(preset)
         texts = [assumptions.name, assumptions.description]
         texts += [text for constant in assumptions.constants for text in (constant.meaning, constant.source)]
-        texts += [number.source for number in drawn_numbers(preset)]
+        texts += [number.source for number in list_sampled_parameters(preset)]
         found |= {text: (text,) for text in texts}
     return found
 

@@ -13,7 +13,7 @@ import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
 from journeysim.answer.metric_columns import column
 from journeysim.metric_table import _MEANT_BY, METRICS, metric_names, suggest_metric
-from journeysim.scenario import find_effect
+from journeysim.scenario import find_option_effect
 
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
 SMALL = {"options": OPTIONS, "days": 1, "replications": 2}
@@ -187,7 +187,7 @@ def test_telling_is_not_inert_where_a_custom_rule_replaces_the_model_none(tmp_pa
     assert not [each for each in caught if "the model is none" in str(each.message)]
     assert run["Talkative"]["told_bad"] > run["Today"]["told_bad"]
     for each in (run, journeysim.open_run(run.folder)):
-        assert not find_effect(*reversed(each.scenario.options)).is_inert
+        assert not find_option_effect(*reversed(each.scenario.options)).is_inert
 
 
 def test_a_ranking_of_branches_warns_that_it_ignores_variants(tmp_path):

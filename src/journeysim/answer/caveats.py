@@ -32,7 +32,7 @@ from journeysim.journey import (
 from journeysim.language import _, marked, plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import FEWEST_DAYS
-from journeysim.scenario import Option, Scenario, all_journeys
+from journeysim.scenario import Option, Scenario, list_journeys
 from journeysim.statistics import FEWEST_ALIKE
 from journeysim.units import HALF_HOUR_MIN, show_end, show_time
 
@@ -102,8 +102,8 @@ def essentials(run: ComparedRun) -> tuple[str, ...]:
 
 def trust_lines(scenario: Scenario) -> tuple[str, ...]:
     """Return warnings about a scenario's maps: a poor verdict, and what the maps cannot represent."""
-    levels = dict.fromkeys(journey.trust for journey in all_journeys(scenario))
-    limitations = dict.fromkeys(kind for journey in all_journeys(scenario) for kind in journey.limitations)
+    levels = dict.fromkeys(journey.trust for journey in list_journeys(scenario))
+    limitations = dict.fromkeys(kind for journey in list_journeys(scenario) for kind in journey.limitations)
     return (
         *(_(TRUST_TEXTS[trust]) for trust in levels if trust not in (None, "what-ifs")),
         *(_(LIMITATION_TEXTS[kind]) for kind in limitations),

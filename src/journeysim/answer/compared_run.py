@@ -31,7 +31,7 @@ from journeysim.answer.results import (
 from journeysim.journey import Journey, get_nested, split_path
 from journeysim.language import translations
 from journeysim.running import Outcome, of_each, parts_of
-from journeysim.scenario import ONLY_OPTION, Option
+from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import number_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
@@ -105,8 +105,10 @@ class ComparedRun(Outcome):
 
     def named_in(self, language: str) -> Self:
         """The run to show to people: the only option of a bare map, "Today", is named in their language."""
-        name = translations(language).gettext(ONLY_OPTION)
-        if name == ONLY_OPTION or [option.name for option in self.scenario.options] != [ONLY_OPTION]:
+        name = translations(language).gettext(DEFAULT_OPTION_NAME)
+        if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
+            DEFAULT_OPTION_NAME
+        ]:
             return self
         (option,) = self.scenario.options
         scenario = replace(self.scenario, options=(replace(option, name=name),), baseline=name)

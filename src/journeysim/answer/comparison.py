@@ -18,7 +18,7 @@ from journeysim.branch import ExpectedVisits
 from journeysim.language import _, marked
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
-from journeysim.scenario import Option, find_effect
+from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import REAL_BELOW, paired_difference
 from journeysim.units import FloatArray, duration_text
 
@@ -334,7 +334,7 @@ class OptionComparer:
         """Whether an option has the baseline's numbers in every replication, apart from its entered costs."""
         before, after = self.before_and_after(option)
         has_costs = (before.cost_per_year, before.cost_once) != (after.cost_per_year, after.cost_once)
-        is_inert = has_costs and find_effect(after, before).is_inert
+        is_inert = has_costs and find_option_effect(after, before).is_inert
         # Some metrics, such as the cost of steps, exist only for the maps that have them.
         if any(
             bool(option.metrics[name].n) != bool(usual.n) for name, usual in self.baseline.metrics.items()

@@ -30,7 +30,7 @@ from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Exclusion
 from journeysim.answer.side_effects import SideEffects
 from journeysim.language import _, plural, translated
-from journeysim.scenario import find_effect
+from journeysim.scenario import find_option_effect
 
 _PRECEDENCE = {SUCCESS_RATE: 0, SUCCESSES: 0, NET: 1, CONTACTS: 2, DAYS: 2, DAYS_TO_SUCCESS: 2}
 """How a case ends matters more than how long it takes, and both more than a single visit."""
@@ -264,7 +264,7 @@ class Describer(SideEffects):
 
     def _no_effect_sentence(self, option: OptionResult, names: str) -> str:
         before, after = self.before_and_after(option)
-        keys, days = find_effect(after, before), after.days
+        keys, days = find_option_effect(after, before), after.days
         if keys.is_inert:
             sentence = _("{option} cannot affect the simulation: {reason}. Hint: {hint}.")
             return sentence.format(option=names, reason=translated(keys.reason), hint=translated(keys.hint))

@@ -25,7 +25,7 @@ from journeysim.journey import find_changed_unnamed_exits
 from journeysim.language import _
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.running import find_changed_days
-from journeysim.scenario import find_effect
+from journeysim.scenario import find_option_effect
 
 CHANGED_DAYS = "changed_days"
 """Scope of the metrics of the days that an option changes."""
@@ -153,7 +153,7 @@ class Scorecard(OptionComparer):
         before, after = self.before_and_after(option)
         is_saving = self.cost(option) < 0 or self.cost_once(option) < 0
         # A plain saving, such as a lower rent, needs no effect on the simulation to be worth having.
-        if self.changes_nothing(option) and not (is_saving and not find_effect(after, before).inert):
+        if self.changes_nothing(option) and not (is_saving and not find_option_effect(after, before).inert):
             return Exclusion.INERT
         exclusion = self.outcome_exclusion(option)
         # Nobody chooses an event, so its losses are simply reported.

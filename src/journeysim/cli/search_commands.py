@@ -85,10 +85,10 @@ def golden(
     """Find the touchpoint that, improved by one notch, is worth most over three years for its cost."""
     from journeysim.cli.search_texts import budget_text, golden_tables, golden_text
     from journeysim.cli.terminal import execution_in, read_scenario, say_notes, searching
-    from journeysim.scenario import asks_all_branches
+    from journeysim.scenario import is_for_all_branches
     from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search, golden_document
 
-    if budget is not None and asks_all_branches(scenario):
+    if budget is not None and is_for_all_branches(scenario):
         answer_for_branches(
             scenario,
             lang,

@@ -26,7 +26,7 @@ from journeysim.language import (
     translated,
 )
 from journeysim.running import Execution, Pace, Watchers, left_text, list_variant_folders, read_variant_index
-from journeysim.scenario import Scenario, asks_all_branches, load_scenario
+from journeysim.scenario import Scenario, is_for_all_branches, load_scenario
 
 if TYPE_CHECKING:
     from rich.console import Console, RenderableType
@@ -162,7 +162,7 @@ def read_scenario(
     ``months`` of the horizon are one more change, after the others. ``lang`` is the language asked for.
     A note says that variants are not used, unless the command runs ``with_variants``.
     """
-    if asks_all_branches(path):
+    if is_for_all_branches(path):
         hint = "for a question about all branches, use journeysim run, or golden with --budget"
         raise InputError.at(str(path), "a question about one branch is required", "", hint)
     horizon = [] if months is None else [f"market.months={months}"]

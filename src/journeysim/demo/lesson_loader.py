@@ -33,7 +33,7 @@ from journeysim.journey import (
 )
 from journeysim.language import LANGUAGES, Language, filled, marked
 from journeysim.market.dynamics.churn import BASE_REASONS
-from journeysim.scenario import Option, Scenario, extended, scenario_of
+from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
 from journeysim.units import MINUTES_PER_DAY, show_time
 
 KEY = "lesson"
@@ -136,7 +136,7 @@ def lesson_from(
         The lesson is wrong; all its problems, in file order.
     """
     problems_found = list(problems)
-    whole = extended(document, problems_found, KEY)
+    whole = resolve_extends(document, problems_found, KEY)
     file: LessonFile | None = None
     model = GameFile if whole.data.get("page") == GAME else LessonFile
     try:
@@ -168,7 +168,7 @@ def _scenario(
     if original and document.data == _as_scenario(original.document, in_market=in_market).data:
         return original.year if in_market else original.day
     try:
-        return scenario_of(document)
+        return scenario_from_document(document)
     except InputError as error:
         # Places are the lesson's own; paths are to be as well.
         for problem in error.problems:
@@ -216,13 +216,13 @@ def with_options(lesson: Lesson, options: Mapping[str, Mapping[str, Any]]) -> Sc
     scenario = _as_scenario(lesson.document, in_market=lesson.year is not None)
     today = scenario.data["options"][TODAY]
     written = {name: {**today, "set": {**today.get("set", {}), **set_}} for name, set_ in options.items()}
-    return scenario_of(replace(scenario, data={**scenario.data, "options": written}))
+    return scenario_from_document(replace(scenario, data={**scenario.data, "options": written}))
 
 
 def year_by(lesson: Lesson, behaviour: str) -> Scenario:
     """The year of a lesson in which people judge, tell and leave by another behaviour."""
     year = _as_scenario(lesson.document, in_market=True)
-    return scenario_of(replace(year, data={**year.data, "behaviour": behaviour}))
+    return scenario_from_document(replace(year, data={**year.data, "behaviour": behaviour}))
 
 
 def _without_bad_stories(option: dict[str, Any]) -> dict[str, Any]:

@@ -22,7 +22,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey, StepFunction, get_step_value, join_path
 from journeysim.language import filled
 from journeysim.running import Progress
-from journeysim.scenario import Option, run_id
+from journeysim.scenario import Option, compute_run_id
 from journeysim.statistics import paired_difference
 from journeysim.units import NEVER, WEEKDAYS, BoolArray, FloatArray, IntArray, show_time, to_minutes, to_ticks
 
@@ -211,7 +211,7 @@ class Lunch:
         self._options = with_options(
             lesson, {plan: {path: _with_lunches(eaters.roster, plan)} for plan in self.plans}
         )
-        self._identity = run_id(self._options.resolved, self._options.files)
+        self._identity = compute_run_id(self._options.resolved, self._options.files)
         kept = kept_year(lesson)
         self.lost: dict[Plan, float] = kept["lost"] if kept.get("run") == self._identity else {}
         self.done = 0.0

@@ -22,7 +22,7 @@ from journeysim.files import make_folder, write_whole
 from journeysim.language import marked
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.running import Progress
-from journeysim.scenario import Scenario, run_id
+from journeysim.scenario import Scenario, compute_run_id
 
 KEPT_IN = Path("data") / "years.json"
 """File beside the lessons that keeps their years; whatever has become another year is simulated anew."""
@@ -154,7 +154,7 @@ def years_later(lesson: Lesson, progress: Progress | None = None) -> list[YearLa
 
 def _known_year(lesson: Lesson, scenario: Scenario, name: str, progress: Progress | None) -> YearLater:
     """One of a lesson's years, which is kept by its name."""
-    identity = run_id(scenario.resolved, scenario.files)
+    identity = compute_run_id(scenario.resolved, scenario.files)
     asks_why = lesson.file.taught is not None or "{of_100:" in (lesson.file.year or "")
     with contextlib.suppress(TypeError):  # an earlier version kept other numbers
         year = YearLater(**kept_year(lesson, name))

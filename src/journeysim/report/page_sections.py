@@ -35,7 +35,7 @@ from journeysim.experience import ExperienceRules
 from journeysim.journey import get_nested
 from journeysim.language import _, marked, spoken_language, translated
 from journeysim.market import BehaviourParameter
-from journeysim.scenario import Option, Scenario, drawn_numbers
+from journeysim.scenario import Option, Scenario, list_sampled_parameters
 
 
 def template(name: str) -> Template:
@@ -174,7 +174,7 @@ def _drawn_in(scenario: Scenario) -> DataTable:
             else _("{low} to {high}").format(low=f"{number.low:g}", high=f"{number.high:g}"),
             _(number.source),
         )
-        for number in drawn_numbers(scenario)
+        for number in list_sampled_parameters(scenario)
     )
     head = (_("number"), _("range"), _("where the range comes from"))
     caption = _(

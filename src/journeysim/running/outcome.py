@@ -21,7 +21,7 @@ from journeysim.running.recorded_parts import is_without_part, values_by_part
 from journeysim.running.stopping import Stop
 from journeysim.running.store import RunFolder, RunHeader, versions
 from journeysim.running.tasks import WORLD
-from journeysim.scenario import RESULTS, Option, Scenario, run_id
+from journeysim.scenario import RESULTS, Option, Scenario, compute_run_id
 from journeysim.units import TICKS_PER_MINUTE
 
 FEW_VISITS, ENOUGH_VISITS = 25, 100
@@ -301,6 +301,6 @@ def header_of(run: Outcome) -> RunHeader:
     if header is not None:
         return header
     scenario = run.scenario
-    identity = run_id(scenario.resolved, scenario.files)
+    identity = compute_run_id(scenario.resolved, scenario.files)
     ours = versions(run.engine)
     return RunHeader(identity, RESULTS, scenario.name, scenario.seed, run.engine, run.has_steps, ours)

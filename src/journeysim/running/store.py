@@ -46,7 +46,15 @@ from journeysim.files import (
 )
 from journeysim.journey import Document, read_document
 from journeysim.language import filled, marked, one_text
-from journeysim.scenario import NO_PART_OF_ID, RESULTS, Scenario, differing, folder_name, kept_text, run_id
+from journeysim.scenario import (
+    KEYS_EXCLUDED_FROM_ID,
+    RESULTS,
+    Scenario,
+    compute_run_id,
+    find_differences,
+    format_folder_name,
+    format_saved_scenario,
+)
 
 _DAMAGED = marked("a damaged file of a run")
 AGAIN = marked("repeat the command that began the run, with --resume")
@@ -257,7 +265,7 @@ class RunFolder:
 
     def write_scenario(self, resolved: Mapping[str, Any]) -> None:
         """Write the resolved scenario."""
-        write_whole(self.scenario_path, kept_text(resolved).encode())
+        write_whole(self.scenario_path, format_saved_scenario(resolved).encode())
 
     def reopen(self) -> None:
         """Say that the run is unfinished, before more replications are added."""
@@ -457,7 +465,7 @@ def open_folder(out: Path, scenario: Scenario, engine: str, *, steps: bool, resu
     StoppedEarly
         The folder can no longer be written, or what is done in it stopped; it keeps what had finished.
     """
-    identity = run_id(scenario.resolved, scenario.files)
+    identity = compute_run_id(scenario.resolved, scenario.files)
     is_run = (out / "run.json").is_file()
     folder = RunFolder(out if is_run else _place_in(out, scenario.name, identity))
     header = RunHeader(identity, RESULTS, scenario.name, scenario.seed, engine, steps, versions(engine))
@@ -485,8 +493,8 @@ def open_folder(out: Path, scenario: Scenario, engine: str, *, steps: bool, resu
 
 def _place_in(out: Path, name: str, identity: str) -> Path:
     """Where a run lies, or will."""
-    former = out / folder_name(name, identity, former=True)
-    return former if former.exists() else out / folder_name(name, identity)
+    former = out / format_folder_name(name, identity, former=True)
+    return former if former.exists() else out / format_folder_name(name, identity)
 
 
 BEGUN_EARLIER = marked(
@@ -503,7 +511,7 @@ def earlier_runs(out: Path, scenario: Scenario, continued: Path | None = None) -
     out : where the run gets its own folder.
     continued : folder of the run that is to be continued, where it was named.
     """
-    own = _place_in(out, scenario.name, run_id(scenario.resolved, scenario.files))
+    own = _place_in(out, scenario.name, compute_run_id(scenario.resolved, scenario.files))
     if (out / "run.json").exists() or own.exists():
         return
     beside = {header.parent for header in out.glob("*/run.json")}
@@ -591,8 +599,8 @@ def _differences(kept: Document, scenario: Scenario) -> list[tuple[str, Any, Any
     """Path and both values of everything in which the numbers of a scenario may differ from those kept."""
     return [
         (path, before, now)
-        for path, before, now in differing(dict(kept.data), dict(scenario.resolved))
-        if path.partition(".")[0] not in NO_PART_OF_ID
+        for path, before, now in find_differences(dict(kept.data), dict(scenario.resolved))
+        if path.partition(".")[0] not in KEYS_EXCLUDED_FROM_ID
     ]
 
 

@@ -26,7 +26,7 @@ from journeysim.errors import InputError, StoppedEarly, in_shell
 from journeysim.files import make_folder, refuse_unwritable_folder, write_json, write_whole
 from journeysim.language import filled
 from journeysim.running.store import AGAIN, Damaged, RunFolder
-from journeysim.scenario import RESULTS, Scenario, folder_name, run_id
+from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
 
 _INDEX = "variants.json"
 _FORMAT = 1
@@ -45,7 +45,7 @@ class SavedVariant:
 class VariantIndex:
     """The content of ``variants.json``."""
 
-    id: str  # hash of the resolved scenario with its variants, see `run_id`
+    id: str  # hash of the resolved scenario with its variants, see `compute_run_id`
     results: int  # the RESULTS number of the program that began the run
     scenario: str  # the scenario's name
     description: str
@@ -139,8 +139,8 @@ def open_variant_folder(
         The folder is in use, cannot be written, or holds another run.
     """
     resolved, files = scenario.resolve_with_variants()
-    identity = run_id(resolved, {**files, **own_files})
-    saved = RunFolder(out if has_variants(out) else out / folder_name(scenario.name, identity))
+    identity = compute_run_id(resolved, {**files, **own_files})
+    saved = RunFolder(out if has_variants(out) else out / format_folder_name(scenario.name, identity))
     refuse_unwritable_folder(saved.path)
     with saved.held():
         with contextlib.suppress(OSError):
@@ -170,8 +170,9 @@ def open_variant_folder(
 def _make_index(scenario: Scenario, identity: str, own_files: Mapping[str, bytes]) -> VariantIndex:
     variants = {
         each.name: SavedVariant(
-            folder_name(
-                each.scenario.name, run_id(each.scenario.resolved, {**each.scenario.files, **own_files})
+            format_folder_name(
+                each.scenario.name,
+                compute_run_id(each.scenario.resolved, {**each.scenario.files, **own_files}),
             ),
             dict(each.written),
         )

@@ -19,19 +19,25 @@ from journeysim.identity_key import Same
 from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
 from journeysim.language import _, and_listed, filled, marked, says, translated
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
-from journeysim.scenario.key_uses import DESCRIPTIVE, NO_STORIES, Change, Requirement, find_unmet_requirement
+from journeysim.scenario.key_uses import (
+    DESCRIPTIVE,
+    NO_STORIES_REASON,
+    KeyChange,
+    Requirement,
+    find_unmet_requirement,
+)
 from journeysim.scenario.options import is_grid_name
 from journeysim.scenario.scenario import Option, Scenario
 
-_Difference = tuple[Loc, Any, Any]
+_KeyDifference = tuple[Loc, Any, Any]
 """A path, the baseline's value and the option's."""
 _PRICE_KEYS = ("margin_per_year", "sold", "sold_if_satisfied")
-_OUR_BANK_ONLY = (
+_OUR_BANK_KEYS = (
     "money", "worlds", "complaints.recovery", "complaints.harm_left", "complaints.lessons",
     "complaints.lessons_most", "leaving.price", "leaving.branch", "choosing.price", "choosing.another_time",
 )  # fmt: skip
 """Keys of the behaviour that an option changes for our own customers alone."""
-_MOST_NAMES = 3
+_MAX_LISTED_NAMES = 3
 
 
 @dataclass(frozen=True)
@@ -71,7 +77,7 @@ class OptionEffect:
         return self.inert[0].hint if self.inert else filled("under set, write what the option changes")
 
 
-def find_effect(option: Option, baseline: Option) -> OptionEffect:
+def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
     """Return the keys in which an option differs from the baseline, split into effective and inert ones."""
     return _find_effect(Same(option, baseline))
 
@@ -84,7 +90,7 @@ def _find_effect(options: Same) -> OptionEffect:
     for path, before, after in _compare_options(option, baseline):
         # The keys of the maps come first, so they are classified before those of the behaviour.
         is_map_changed = next(iter(effective), ("market",))[0] not in ("behaviour", "market", "new_customers")
-        change = Change(path, before, after, option, baseline, is_map_changed)
+        change = KeyChange(path, before, after, option, baseline, is_map_changed)
         if (requirement := find_unmet_requirement(change)) is None:
             effective[path] = None
         else:
@@ -97,14 +103,14 @@ def allow_custom_spread(scenario: Scenario) -> Scenario:
     return replace(
         scenario,
         options=tuple(replace(option, has_custom_spread=True) for option in scenario.options),
-        warnings=tuple(each for each in scenario.warnings if not says(each.problem, NO_STORIES)),
+        warnings=tuple(each for each in scenario.warnings if not says(each.problem, NO_STORIES_REASON)),
         variants=tuple(
             replace(each, scenario=allow_custom_spread(each.scenario)) for each in scenario.variants
         ),
     )
 
 
-def _compare(before: Any, after: Any, path: Loc) -> Iterator[_Difference]:
+def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
     """Yield the innermost keys in which two validated values differ."""
     if before is after:
         return
@@ -138,7 +144,7 @@ def _are_model_tuples(before: Any, after: Any) -> bool:
     return is_alike and all(isinstance(part, BaseModel) for part in before)
 
 
-def _compare_options(option: Option, baseline: Option) -> Iterator[_Difference]:
+def _compare_options(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
     """Yield every key of the maps, the behaviour and the market in which two options differ."""
     yield from _compare_maps(option, baseline)
     differences = _compare(baseline.behaviour, option.behaviour, ("behaviour",))
@@ -153,19 +159,21 @@ def _compare_options(option: Option, baseline: Option) -> Iterator[_Difference]:
     yield from _compare(joiners[0], joiners[1], ("new_customers",))
 
 
-def _compare_maps(option: Option, baseline: Option) -> Iterator[_Difference]:
+def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
     if option.market is None:
         yield from _compare(baseline.journey, option.journey, ())
         return
     pairs: dict[Same, tuple[Journey, Journey]] = {}
-    for usual, branch in option.branches_beside(baseline):
-        if usual.period is not None:
-            yield from _compare((usual.period, usual.fading), (branch.period, branch.fading), ("period",))
+    for baseline_branch, branch in option.branches_beside(baseline):
+        if baseline_branch.period is not None:
+            yield from _compare(
+                (baseline_branch.period, baseline_branch.fading), (branch.period, branch.fading), ("period",)
+            )
         maps = [
-            (usual.usual or usual.journey, branch.usual or branch.journey),
-            (usual.journey, branch.journey),
+            (baseline_branch.usual or baseline_branch.journey, branch.usual or branch.journey),
+            (baseline_branch.journey, branch.journey),
         ]
-        if _is_outside(option):
+        if _is_outside_horizon(option):
             # A period does not limit prices.
             yield from (each for each in _compare(*maps.pop(), ()) if each[0][-1] in _PRICE_KEYS)
         pairs |= {Same(*pair): pair for pair in maps}
@@ -173,7 +181,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_Difference]:
         yield from _compare(before, after, ())
 
 
-def _is_outside(option: Option) -> bool:
+def _is_outside_horizon(option: Option) -> bool:
     """Return whether an option's period misses both the horizon and the months that count for the NPV."""
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
@@ -181,14 +189,14 @@ def _is_outside(option: Option) -> bool:
     return period.last < first or period.first >= add_months(first, max(option.market.months, NPV_MONTHS))
 
 
-def _compare_markets(market: Market, usual: Market) -> Iterator[_Difference]:
+def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifference]:
     for field in fields(market):
         # The loader refuses another network, and the shares of the segments come from the map.
         if field.name not in ("banks", "network", "segment_share"):
             yield from _compare(
-                getattr(usual, field.name), getattr(market, field.name), ("market", field.name)
+                getattr(baseline, field.name), getattr(market, field.name), ("market", field.name)
             )
-    for before, after in zip(usual.banks[OURS + 1 :], market.banks[OURS + 1 :], strict=True):
+    for before, after in zip(baseline.banks[OURS + 1 :], market.banks[OURS + 1 :], strict=True):
         for key, name in (("score", "scores"), ("heard", "heard"), ("opens", "opens")):
             path = ("market", "rivals", after.name, key)
             yield from _compare(getattr(before, name), getattr(after, name), path)
@@ -215,33 +223,39 @@ def warn_of_inert_changes(
         if option is baseline:
             yield from _warn_of_inert_interventions(scenario, baseline)
             continue
-        effect, patches = find_effect(option, baseline), changes[option.name]
+        effect, patches = find_option_effect(option, baseline), changes[option.name]
         written = [(patch, key) for patch in patches for key in _find_written_keys(patch, effect)]
         if patches and patches[0].loc[0] == "grid":
             for patch, key in written:
-                warning = _warn_at(scenario, ("grid", patch.path), filled(_NO_EFFECT, key.reason), key.hint)
+                warning = _build_key_warning(
+                    scenario, ("grid", patch.path), filled(_NO_EFFECT_MESSAGE, key.reason), key.hint
+                )
                 in_grid.setdefault(patch.path, warning)
             useful_in_grid |= {
-                each.path for each in patches if any(_covers(each, at) for at in effect.effective)
+                each.path for each in patches if any(_covers_path(each, at) for at in effect.effective)
             }
             continue
         problem = filled("option {} cannot affect the simulation", option.name)
         for patch, key in written:
             text = (
-                filled("{}: {}", problem, key.reason) if effect.is_inert else filled(_NO_EFFECT, key.reason)
+                filled("{}: {}", problem, key.reason)
+                if effect.is_inert
+                else filled(_NO_EFFECT_MESSAGE, key.reason)
             )
-            yield _warn_at(scenario, patch.loc, text, key.hint)
+            yield _build_key_warning(scenario, patch.loc, text, key.hint)
         # A grid may include today's value for reference; a period outside the horizon has its own warning.
-        is_meant = (
-            is_grid_name(option.name, patches) or _is_outside(option) or _is_cost_event(option, patches)
+        is_intended = (
+            is_grid_name(option.name, patches)
+            or _is_outside_horizon(option)
+            or _is_cost_event(option, patches)
         )
-        if effect.is_inert and not written and not is_meant:
+        if effect.is_inert and not written and not is_intended:
             text = filled("{}: {}", problem, effect.reason)
-            yield _warn_at(scenario, ("options", option.name), text, _hint_for(effect, patches))
+            yield _build_key_warning(scenario, ("options", option.name), text, _choose_hint(effect, patches))
     yield from (warning for path, warning in in_grid.items() if path not in useful_in_grid)
 
 
-_NO_EFFECT = marked("no effect: {}")
+_NO_EFFECT_MESSAGE = marked("no effect: {}")
 
 
 def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
@@ -249,11 +263,11 @@ def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
     return option.compare_only and not patches and bool(option.cost_per_year or option.cost_once)
 
 
-def _warn_at(scenario: Document, loc: Loc, problem: str, hint: str) -> Problem:
+def _build_key_warning(scenario: Document, loc: Loc, problem: str, hint: str) -> Problem:
     return make_problem(scenario, loc, problem, hint=hint, key=True)
 
 
-def _hint_for(effect: OptionEffect, patches: Sequence[Patch]) -> str:
+def _choose_hint(effect: OptionEffect, patches: Sequence[Patch]) -> str:
     if any(patch.parts[-1:] == ["recorded"] for patch in patches):
         return filled("all options take the usual day if one does: move remove to the top of the scenario")
     return filled("set a value other than the baseline's") if patches and not effect.inert else effect.hint
@@ -263,10 +277,12 @@ def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterat
     """Yield a warning for each programme and event of the baseline that has no effect."""
     for section in ("programmes", "events") if baseline.market is not None else ():
         for name, value in getattr(baseline.market, section).items():
-            change = Change(("market", section, name), None, value, baseline, baseline)
+            change = KeyChange(("market", section, name), None, value, baseline, baseline)
             if (requirement := find_unmet_requirement(change)) is not None:
                 key = InertKey(change.path, requirement, requirement.hint(change))
-                yield _warn_at(scenario, change.path, filled(_NO_EFFECT, key.reason), key.hint)
+                yield _build_key_warning(
+                    scenario, change.path, filled(_NO_EFFECT_MESSAGE, key.reason), key.hint
+                )
 
 
 def _get_parts(patch: Patch) -> list[str]:
@@ -274,7 +290,7 @@ def _get_parts(patch: Patch) -> list[str]:
     return parts[2:] if parts[:1] == ["branches"] else parts
 
 
-def _covers(patch: Patch, path: Loc) -> bool:
+def _covers_path(patch: Patch, path: Loc) -> bool:
     """Return whether a patch sets a key, a section around it or a part of it; it names rules, not numbers."""
     pairs = zip(_get_parts(patch), path, strict=False)
     return all(written == part or isinstance(part, int) for written, part in pairs)
@@ -282,10 +298,10 @@ def _covers(patch: Patch, path: Loc) -> bool:
 
 def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]:
     """Yield the inert keys that a patch spells out, except labels inside a section that has an effect."""
-    has_effect = any(_covers(patch, path) for path in effect.effective)
+    has_effect = any(_covers_path(patch, path) for path in effect.effective)
     for key in effect.inert:
         inside = key.path[len(_get_parts(patch)) :]
-        is_written = _covers(patch, key.path) and get_nested(patch.value, inside) is not None
+        is_written = _covers_path(patch, key.path) and get_nested(patch.value, inside) is not None
         if is_written and not (has_effect and key.requirement is DESCRIPTIVE):
             yield key
 
@@ -297,19 +313,19 @@ def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
         return
     # The rules for scoring a visit only reach rivals that are simulated with a map.
     has_rival_maps = any(bank.branches for bank in baseline.market.banks[OURS + 1 :])
-    ours = (*_OUR_BANK_ONLY, *(() if has_rival_maps else ExperienceRules.model_fields))
+    ours = (*_OUR_BANK_KEYS, *(() if has_rival_maps else ExperienceRules.model_fields))
     names = [
         option.name
         for option in scenario.options
         if any(
             path[0] == "behaviour" and not {path[1], format_loc(path[1:3])} & {*ours}
-            for path in find_effect(option, baseline).effective
+            for path in find_option_effect(option, baseline).effective
         )
     ]
     if not names:
         return
-    if len(names) > _MOST_NAMES + 1:
-        names[_MOST_NAMES:] = [filled("{} other options", len(names) - _MOST_NAMES)]
+    if len(names) > _MAX_LISTED_NAMES + 1:
+        names[_MAX_LISTED_NAMES:] = [filled("{} other options", len(names) - _MAX_LISTED_NAMES)]
     yield _(
         "{options}: changes under behaviour apply to the customers of all banks, rivals included. To change "
         "our bank alone, use market.programmes."

@@ -40,11 +40,11 @@ from journeysim.market import (
     list_parameters,
 )
 
-_MOST_VARIANTS = 20
+_MAX_VARIANTS = 20
 
 DEFAULT_FIRST_DAY = date(2027, 1, 4)
 DEFAULT_REPLICATIONS = 30
-REPLICATIONS_IN_MARKET = HYPERCUBE_SIZE
+DEFAULT_MARKET_REPLICATIONS = HYPERCUBE_SIZE
 DEFAULT_SEED = 1
 DEFAULT_TARGET_WAIT = "10 min"
 
@@ -55,7 +55,7 @@ def _parse_option_name(value: object) -> str:
     return check_name(value)
 
 
-def _some_metric(value: dict[str, float]) -> dict[str, float]:
+def _check_has_metric(value: dict[str, float]) -> dict[str, float]:
     if not value:
         raise make_value_error("at least one metric is required", "for example {wait_mean_min: 0.2}")
     return value
@@ -144,9 +144,9 @@ class VariantFile(StrictModel):
     )
 
 
-def _enough_variants(variants: dict[str, Any]) -> dict[str, Any]:
-    if not 2 <= len(variants) <= _MOST_VARIANTS:
-        problem = filled("from 2 to {} variants are required", _MOST_VARIANTS)
+def _check_variant_count(variants: dict[str, Any]) -> dict[str, Any]:
+    if not 2 <= len(variants) <= _MAX_VARIANTS:
+        problem = filled("from 2 to {} variants are required", _MAX_VARIANTS)
         raise make_value_error(
             problem, "a variant without changes, such as Usual: {}, is the scenario as it is"
         )
@@ -171,10 +171,10 @@ class ContrastFile(StrictModel):
     )
 
 
-class Until(StrictModel):
+class StopRuleForm(StrictModel):
     """Replicate until the numbers are precise enough."""
 
-    until: Annotated[dict[str, Positive], AfterValidator(_some_metric)] = Field(
+    until: Annotated[dict[str, Positive], AfterValidator(_check_has_metric)] = Field(
         description="Half-width that the 95% interval of each metric is to reach, in every option.",
         examples=[{"wait_mean_min": 0.2}],
         json_schema_extra={"minProperties": 1},
@@ -185,10 +185,10 @@ class Until(StrictModel):
 PresetName = Annotated[str, Strict(), WithJsonSchema({"type": "string", "enum": list(PRESETS)})]
 
 
-def _with_paths(schema: dict[str, Any]) -> None:
+def _add_parameter_paths(schema: dict[str, Any]) -> None:
     """Let editors complete the paths of a behaviour; `check` says which values are allowed."""
-    known = list_parameters(default_behaviour())
-    schema["properties"] = {constant.path: {"description": constant.meaning} for constant in known}
+    parameters = list_parameters(default_behaviour())
+    schema["properties"] = {parameter.path: {"description": parameter.meaning} for parameter in parameters}
 
 
 class BehaviourChoice(StrictModel):
@@ -204,7 +204,7 @@ class BehaviourChoice(StrictModel):
         {},
         description="Changes to it: the value replaces what stood at the path.",
         examples=[{"telling.told_bad": 12}],
-        json_schema_extra=_with_paths,
+        json_schema_extra=_add_parameter_paths,
     )
 
 
@@ -212,7 +212,7 @@ BehaviourForm = PresetName | Annotated[Text, Field(pattern=r"\.ya?ml$")] | Behav
 """Forms of a behaviour, for editors; `journeysim.market.parameters.presets` reads it and says what is wrong with it."""
 
 Replications = Annotated[
-    Annotated[PositiveCount, union_tag("number")] | Annotated[Until, union_tag("mapping")],
+    Annotated[PositiveCount, union_tag("number")] | Annotated[StopRuleForm, union_tag("mapping")],
     discriminate_by_shape("a whole number is required", "for example 30"),
 ]
 
@@ -261,7 +261,7 @@ class ScenarioFile(StrictModel):
     replications: Replications | None = Field(
         None,
         description=f"Independent replications of each option; by default {DEFAULT_REPLICATIONS}, or "
-        f"{REPLICATIONS_IN_MARKET} with a market. Or until metrics are precise enough.",
+        f"{DEFAULT_MARKET_REPLICATIONS} with a market. Or until metrics are precise enough.",
         examples=[30, {"until": {"wait_mean_min": 0.2}, "at_most": 200}],
     )
     worlds: SamplingMethod = Field(
@@ -305,7 +305,7 @@ class ScenarioFile(StrictModel):
         "D in `less`.",
         examples=[{"Echo": {"of": ["Bad month", "Today"], "less": ["Bad month, silent", "Silent"]}}],
     )
-    variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_enough_variants)] = Field(
+    variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(
         {},
         description="Models, networks or other assumptions by name. `run` simulates all options under each, "
         "and says whether the best option differs.",

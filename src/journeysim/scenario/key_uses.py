@@ -22,7 +22,7 @@ from journeysim.scenario.scenario import Option
 
 
 @dataclass(frozen=True)
-class Change:
+class KeyChange:
     """A key whose value in an option differs from that in the baseline."""
 
     path: Loc  # as a scenario writes it, without `branches.NAME`
@@ -37,7 +37,7 @@ class Change:
         """The option's market and the baseline's; empty in a scenario without a market."""
         return [each.market for each in (self.option, self.baseline) if each.market is not None]
 
-    def journeys(self) -> Iterator[Journey]:
+    def iter_journeys(self) -> Iterator[Journey]:
         """Yield every map that is simulated in the option, including those of rivals."""
         yield self.option.journey
         for bank in self.option.market.banks if self.option.market is not None else ():
@@ -49,24 +49,24 @@ class Change:
 class Requirement:
     """A condition under which the simulation reads a key of an option."""
 
-    is_met: Callable[[Change], bool]
+    is_met: Callable[[KeyChange], bool]
     reason: str  # why the key is inert otherwise; a marked sentence with the placeholder {key}
-    hint: Callable[[Change], str]  # how to ask what was probably meant
+    hint: Callable[[KeyChange], str]  # how to ask what was probably meant
 
 
-def _hint(text: str) -> Callable[[Change], str]:
+def _make_hint(text: str) -> Callable[[KeyChange], str]:
     return lambda _: filled(text)
 
 
-def _never(_: Change) -> bool:
+def _is_never_met(_: KeyChange) -> bool:
     return False
 
 
-_ADD_MARKET = marked("give the scenario a market, for example {customers: 12000}")
-_CALIBRATES = marked("{key} calibrates the baseline and is not read in other options")
+_ADD_MARKET_HINT = marked("give the scenario a market, for example {customers: 12000}")
+_CALIBRATION_REASON = marked("{key} calibrates the baseline and is not read in other options")
 
 
-def _suggest_programme(change: Change) -> str:
+def _suggest_programme(change: KeyChange) -> str:
     """Return a hint with the programme that lowers or raises our churn as the option's churn rate would."""
     before, after = change.baseline.behaviour.leaving, change.option.behaviour.leaving
     involuntary = before.died + before.moved
@@ -75,20 +75,20 @@ def _suggest_programme(change: Change) -> str:
     # A value that restates the preset's gives no direction.
     example = f"market.programmes.Retention: {{churn: {0.8 if factor == 1 else round(factor, 2):g}}}"
     hint = filled("to change our churn, write a factor on voluntary churn instead, such as {}", example)
-    return hint if change.markets else one_text([hint, filled(_ADD_MARKET)])
+    return hint if change.markets else one_text([hint, filled(_ADD_MARKET_HINT)])
 
 
-def _changes_prices(change: Change) -> bool:
-    market, usual = change.markets
-    return change.baseline.passes or bool((market.prices_beside(usual) != 1).any())
+def _changes_prices(change: KeyChange) -> bool:
+    market, baseline = change.markets
+    return change.baseline.passes or bool((market.prices_beside(baseline) != 1).any())
 
 
-def _spreads_stories(change: Change) -> bool:
+def _spreads_stories(change: KeyChange) -> bool:
     has_model = any(market.word_of_mouth.model != "none" for market in change.markets)
     return has_model or change.option.has_custom_spread
 
 
-def _has_both_kinds_of_ties(change: Change) -> bool:
+def _has_both_kinds_of_ties(change: KeyChange) -> bool:
     network = change.markets[0].network
     if isinstance(network, Network):
         return bool(network.strong.any() and not network.strong.all())
@@ -99,64 +99,66 @@ def _has_both_kinds_of_ties(change: Change) -> bool:
     return form is None or 0 < form.weak_share < 1 or has_weak_shortcuts
 
 
-def _passes_stories_on(change: Change) -> bool:
+def _relays_stories(change: KeyChange) -> bool:
     return change.markets[0].word_of_mouth.model != "threshold" or change.option.has_custom_spread
 
 
-def _any_programme(test: Callable[[Any, Market], bool]) -> Callable[[Change], bool]:
+def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
     """Return a check that the programme of a change passes a test in the option or in the baseline."""
 
-    def is_met(change: Change) -> bool:
+    def is_met(change: KeyChange) -> bool:
         name = str(change.path[2])
         return any(test(each.programmes[name], each) for each in change.markets if name in each.programmes)
 
     return is_met
 
 
-def _months_that_count(market: Market) -> int:
+def _count_relevant_months(market: Market) -> int:
     """Events and programmes after the horizon are still simulated for the NPV."""
     return max(market.months, NPV_MONTHS)
 
 
-def _list_simulated_events(change: Change) -> list[str]:
+def _list_simulated_events(change: KeyChange) -> list[str]:
     return [
         name
         for market in change.markets
         for name, event in market.events.items()
-        if 0 <= count_whole_months(market.first_day, event.date) < _months_that_count(market)
+        if 0 <= count_whole_months(market.first_day, event.date) < _count_relevant_months(market)
     ]
 
 
-def _does_rival_open(change: Change) -> bool:
+def _does_rival_open(change: KeyChange) -> bool:
     banks = (bank for market in change.markets for bank in market.banks[OURS + 1 :])
     return any(bank.opens is not None for bank in banks if bank.name == change.path[2])
 
 
 DESCRIPTIVE = Requirement(
-    _never,
+    _is_never_met,
     marked("{key} only labels or describes and is not simulated"),
-    _hint(marked("to describe an option, use its description; to change the branch, set staff or hours")),
+    _make_hint(
+        marked("to describe an option, use its description; to change the branch, set staff or hours")
+    ),
 )
 _OBSERVED = Requirement(
-    _never,
+    _is_never_met,
     marked("{key} records what was observed and is only shown beside the results"),
-    _hint(marked("change what causes it, such as staff.NAME.count or touchpoints.NAME.service")),
+    _make_hint(marked("change what causes it, such as staff.NAME.count or touchpoints.NAME.service")),
 )
 _ROSTER_RULE = Requirement(
-    _never,
+    _is_never_met,
     marked("{key} is only used to check and plan rosters"),
-    _hint(marked("change staff.NAME.shifts, or plan shifts with journeysim staff")),
+    _make_hint(marked("change staff.NAME.shifts, or plan shifts with journeysim staff")),
 )
-_CHURN_RATE = Requirement(_never, _CALIBRATES, _suggest_programme)
+_CHURN_RATE = Requirement(_is_never_met, _CALIBRATION_REASON, _suggest_programme)
 _CALIBRATION = Requirement(
-    _never,
-    _CALIBRATES,
-    _hint(marked("if it is so today, move it to the scenario's own set, for all options")),
+    _is_never_met,
+    _CALIBRATION_REASON,
+    _make_hint(marked("if it is so today, move it to the scenario's own set, for all options")),
 )
 _SURVEY = Requirement(
-    _never,
-    _CALIBRATES,
-    _hint(
+    _is_never_met,
+    _CALIBRATION_REASON,
+    _make_hint(
         marked(
             "satisfaction is a result: change what causes it, such as staff.NAME.attentive; today's survey "
             "belongs in the scenario's own set"
@@ -164,61 +166,67 @@ _SURVEY = Requirement(
     ),
 )
 _TIERS = Requirement(
-    _never,
+    _is_never_met,
     marked("{key} only sorts customers into loyalty tiers for the tables"),
-    _hint(marked("to change who leaves, use market.programmes")),
+    _make_hint(marked("to change who leaves, use market.programmes")),
 )
 _SHARED = Requirement(
-    _never, marked("{key} is the same in every option"), _hint(marked("compare its values under variants"))
+    _is_never_met,
+    marked("{key} is the same in every option"),
+    _make_hint(marked("compare its values under variants")),
 )
 _MARKET = Requirement(
-    lambda change: bool(change.markets), marked("{key} is only used with a market"), _hint(_ADD_MARKET)
+    lambda change: bool(change.markets),
+    marked("{key} is only used with a market"),
+    _make_hint(_ADD_MARKET_HINT),
 )
 _NO_MARKET = Requirement(
     lambda change: not change.markets,
     marked("{key} is not used with a market"),
-    _hint(marked("ask this in a scenario without a market")),
+    _make_hint(marked("ask this in a scenario without a market")),
 )
 _RATES = Requirement(
     lambda change: any(
-        each.arrivals.per_hour is not None or each.arrivals.counts for each in change.journeys()
+        each.arrivals.per_hour is not None or each.arrivals.counts for each in change.iter_journeys()
     ),
     marked("{key} only applies to arrivals by rates"),
-    _hint(marked("give the map arrivals.per_hour")),
+    _make_hint(marked("give the map arrivals.per_hour")),
 )
 _PRIORITY_QUEUE = Requirement(
     lambda change: any(
-        queue.discipline == "priority" for each in change.journeys() for queue in each.queues.values()
+        queue.discipline == "priority" for each in change.iter_journeys() for queue in each.queues.values()
     ),
     marked("{key} is only used by queues that go by priority, and there is none"),
-    _hint(marked("also set queues.NAME.discipline: priority")),
+    _make_hint(marked("also set queues.NAME.discipline: priority")),
 )
 _SELF_SERVICE = Requirement(
     lambda change: (change.before in SELF_SERVICE_CHANNELS) != (change.after in SELF_SERVICE_CHANNELS),
     marked("{key} only labels a touchpoint, unless it changes to or from self-service or app"),
-    _hint(marked("change the touchpoint's service or queue as well")),
+    _make_hint(marked("change the touchpoint's service or queue as well")),
 )
 _QUEUE_CONDITION = Requirement(
     lambda change: any(
-        change.path[-1] in queue.conditions for each in change.journeys() for queue in each.queues.values()
+        change.path[-1] in queue.conditions
+        for each in change.iter_journeys()
+        for queue in each.queues.values()
     ),
     marked("{key} only applies to queues with this condition, and there is none"),
-    _hint(marked("add the condition to queues.NAME.conditions")),
+    _make_hint(marked("add the condition to queues.NAME.conditions")),
 )
 _CLOSURE = Requirement(
     lambda change: change.is_map_changed,
     marked("{key} only applies where an option changes hours or closes something"),
-    _hint(marked("change hours in the same option")),
+    _make_hint(marked("change hours in the same option")),
 )
 _PRICE_CHANGE = Requirement(
     _changes_prices,
     marked("{key} only applies where an option changes prices"),
-    _hint(marked("change segments.NAME.margin_per_year in the same option")),
+    _make_hint(marked("change segments.NAME.margin_per_year in the same option")),
 )
 _RECOVERY = Requirement(
     lambda change: change.path[-1] == change.option.behaviour.complaints.recovery,
     marked("{key} belongs to a kind of complaint recovery that the option does not use"),
-    _hint(marked("set behaviour.complaints.recovery to this kind")),
+    _make_hint(marked("set behaviour.complaints.recovery to this kind")),
 )
 _NEW_RECOVERY = Requirement(
     lambda change: (
@@ -226,58 +234,62 @@ _NEW_RECOVERY = Requirement(
         and not is_resolving_complaints(change.baseline.behaviour.complaints)
     ),
     marked("{key} only applies where an option resolves complaints and the baseline does not"),
-    _hint(marked("set behaviour.complaints.recovery: fast in the option and none in the baseline")),
+    _make_hint(marked("set behaviour.complaints.recovery: fast in the option and none in the baseline")),
 )
-NO_STORIES = marked("{key} needs word of mouth, and the model is none")
-_CHOOSE_MODEL = _hint(
+NO_STORIES_REASON = marked("{key} needs word of mouth, and the model is none")
+_CHOOSE_MODEL_HINT = _make_hint(
     marked("choose another market.word_of_mouth.model, or run it with a custom spread rule")
 )
 _STORIES = Requirement(
     lambda change: _spreads_stories(change) or bool(_list_simulated_events(change)),
-    NO_STORIES,
-    _CHOOSE_MODEL,
+    NO_STORIES_REASON,
+    _CHOOSE_MODEL_HINT,
 )
-_WORD_OF_MOUTH = Requirement(_spreads_stories, NO_STORIES, _CHOOSE_MODEL)
+_WORD_OF_MOUTH = Requirement(_spreads_stories, NO_STORIES_REASON, _CHOOSE_MODEL_HINT)
 _RELAY = Requirement(
-    _passes_stories_on,
+    _relays_stories,
     marked("{key} is not used by the threshold model"),
-    _hint(marked("compare values of market.word_of_mouth.threshold.retold under variants")),
+    _make_hint(marked("compare values of market.word_of_mouth.threshold.retold under variants")),
 )
 _MIXED_TIES = Requirement(
     _has_both_kinds_of_ties,
     marked("{key} only applies to a network with both strong and weak ties"),
-    _hint(marked("give market.network a weak_share, or a file of ties with a strength")),
+    _make_hint(marked("give market.network a weak_share, or a file of ties with a strength")),
 )
-_OUTSIDE = marked("{key} lies outside the simulated months")
-_MOVE_DATE = _hint(marked("change its dates, first_day or market.months"))
+_OUTSIDE_REASON = marked("{key} lies outside the simulated months")
+_MOVE_DATE_HINT = _make_hint(marked("change its dates, first_day or market.months"))
 _PROGRAMME = (
     Requirement(
-        _any_programme(
+        _make_programme_check(
             lambda each, market: any(
-                is_active(each, market, month) for month in range(_months_that_count(market))
+                is_active(each, market, month) for month in range(_count_relevant_months(market))
             )
         ),
-        _OUTSIDE,
-        _MOVE_DATE,
+        _OUTSIDE_REASON,
+        _MOVE_DATE_HINT,
     ),
     Requirement(
-        _any_programme(lambda each, market: each.stars is None or market.word_of_mouth.reviews is not None),
+        _make_programme_check(
+            lambda each, market: each.stars is None or market.word_of_mouth.reviews is not None
+        ),
         marked("{key} changes reviews, and the market has none"),
-        _hint(marked("add market.word_of_mouth.reviews")),
+        _make_hint(marked("add market.word_of_mouth.reviews")),
     ),
     Requirement(
         lambda change: (
-            _spreads_stories(change) or _any_programme(lambda each, _: each.referral is None)(change)
+            _spreads_stories(change) or _make_programme_check(lambda each, _: each.referral is None)(change)
         ),
-        NO_STORIES,
-        _CHOOSE_MODEL,
+        NO_STORIES_REASON,
+        _CHOOSE_MODEL_HINT,
     ),
 )
-_EVENT = Requirement(lambda change: change.path[2] in _list_simulated_events(change), _OUTSIDE, _MOVE_DATE)
+_EVENT = Requirement(
+    lambda change: change.path[2] in _list_simulated_events(change), _OUTSIDE_REASON, _MOVE_DATE_HINT
+)
 _OPEN_RIVAL = Requirement(
     _does_rival_open,
     marked("{key} belongs to a bank that never opens"),
-    _hint(marked("give the bank a date under opens")),
+    _make_hint(marked("give the bank a date under opens")),
 )
 
 _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (
@@ -357,6 +369,6 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
     return KEY_USES[max(covering, key=len)] if covering else None
 
 
-def find_unmet_requirement(change: Change) -> Requirement | None:
+def find_unmet_requirement(change: KeyChange) -> Requirement | None:
     """Return the first requirement that makes a change inert; None if the change can have an effect."""
     return next((each for each in find_requirements(change.path) or () if not each.is_met(change)), None)

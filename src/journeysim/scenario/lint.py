@@ -27,18 +27,18 @@ from journeysim.market import (
     estimate_degree_statistics,
     reproduction,
 )
-from journeysim.scenario.options import our_customers
+from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.scenario import Option
 from journeysim.units import WEEKDAYS, show_end, show_time
 
-_TOO_LARGE_TO_COMPARE = 0.45
-_SELDOM, _OFTEN = 1 / 3, 40.0
+_DOMINANT_SHARE = 0.45
+_MIN_VISITS_PER_YEAR, _MAX_VISITS_PER_YEAR = 1 / 3, 40.0
 """Visits a year of a customer, beyond which something is wrong with the map or with ``customers``."""
-_WEEKS = 4
+_SAMPLE_WEEKS = 4
 """From the first day on, from which the visits of a year are told."""
 
 
-def doubts(scenario: Document, options: Sequence[Option], baseline: Option) -> Iterator[Problem]:
+def lint_options(scenario: Document, options: Sequence[Option], baseline: Option) -> Iterator[Problem]:
     """Yield a warning for each thing that is doubtful in the options of a scenario."""
     for option in options:
         recorded = option.journey.arrivals.recorded
@@ -52,19 +52,19 @@ def doubts(scenario: Document, options: Sequence[Option], baseline: Option) -> I
                 ),
                 hint="journeysim fit BANK says what came of it",
             )
-        yield from _new_hours(scenario, option, baseline)
+        yield from _check_new_hours(scenario, option, baseline)
         if option.market is not None:
-            yield from _word_of_mouth(scenario, option.market, option.behaviour)
-            yield from _newcomers(scenario, option.market)
+            yield from _check_reproduction(scenario, option.market, option.behaviour)
+            yield from _check_new_banks(scenario, option.market)
             if option is baseline:
-                yield from _strangers(scenario, option.market)
-                yield from _dominance(scenario, option.market, option.behaviour)
-                yield from _visits(scenario, option.market)
+                yield from _check_missing_network(scenario, option.market)
+                yield from _check_dominant_bank(scenario, option.market, option.behaviour)
+                yield from _check_visit_rate(scenario, option.market)
             else:
-                yield from _other_visits(scenario, option, option.market, baseline)
+                yield from _check_demand_change(scenario, option, option.market, baseline)
 
 
-def _strangers(scenario: Document, market: Market) -> Iterator[Problem]:
+def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
     """Warn that a market without a network still has word of mouth."""
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
@@ -76,10 +76,12 @@ def _strangers(scenario: Document, market: Market) -> Iterator[Problem]:
         )
 
 
-def _other_visits(scenario: Document, option: Option, market: Market, baseline: Option) -> Iterator[Problem]:
+def _check_demand_change(
+    scenario: Document, option: Option, market: Market, baseline: Option
+) -> Iterator[Problem]:
     """Warn of an option to which more or fewer come than to the baseline: its customers are the same."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
-    ratio, of_all = expected.ratio, expected.ratio_by_arrivals
+    ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():
         problem = "business that no longer comes is lost to the bank"
         hint = (
@@ -95,14 +97,14 @@ def _other_visits(scenario: Document, option: Option, market: Market, baseline: 
                 more=more,
             )
         yield make_problem(scenario, loc, problem, hint=hint, key=True)
-    elif of_all > 1.01:
-        ours = our_customers(market)
-        new = min(round(ours * (of_all - 1)), market.people - ours)
+    elif total_ratio > 1.01:
+        ours = count_our_customers(market)
+        new = min(round(ours * (total_ratio - 1)), market.people - ours)
         yield make_problem(
             scenario,
             loc,
             filled("the same {:,} customers come more often, which earns nothing more", ours),
-            filled("{:.0%} more visits", of_all - 1),
+            filled("{:.0%} more visits", total_ratio - 1),
             filled("if new people come, write new_customers: {} instead of more arrivals", new)
             if new and not option.passes
             else "",
@@ -110,7 +112,7 @@ def _other_visits(scenario: Document, option: Option, market: Market, baseline: 
         )
 
 
-def _word_of_mouth(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
+def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
     """Warn of word of mouth that feeds itself."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
@@ -121,52 +123,54 @@ def _word_of_mouth(scenario: Document, market: Market, behaviour: Behaviour) -> 
         contagion_months=rules.contagion_months,
         relay=behaviour.telling.relay,
     )
-    yield from (_warning(scenario, text) for text in word_of_mouth.warnings())
+    yield from (_build_warning(scenario, text) for text in word_of_mouth.warnings())
 
 
-def _dominance(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
+def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
     """Warn of a bank so large that it must shrink: more customers leave it than can come to it.
 
     Of L leavers, a part v goes to another bank. A bank with a share s loses ``s L`` and wins at most
     ``(1 - s) v L + (1 - v) L``.
     """
     rules = behaviour.leaving
-    most = 1 / (2 - min((rules.died + rules.moved) / max(compute_annual_hazard(rules), 1e-12), 1.0))
+    max_share = 1 / (2 - min((rules.died + rules.moved) / max(compute_annual_hazard(rules), 1e-12), 1.0))
     for bank in market.banks:
-        if most < bank.share < 1:
-            whose = filled("rival {}", bank.name) if bank.name else filled("our own bank")
+        if max_share < bank.share < 1:
+            bank_label = filled("rival {}", bank.name) if bank.name else filled("our own bank")
             problem = filled(
                 "{} loses customers on the baseline, because more people leave it than leave the other banks",
-                whose,
+                bank_label,
             )
-            yield _warning(
+            yield _build_warning(
                 scenario,
                 problem,
                 filled("share {:.3g}", bank.share),
-                filled("shares up to {:.2f} can last", most),
+                filled("shares up to {:.2f} can last", max_share),
             )
 
 
-def _visits(scenario: Document, market: Market) -> Iterator[Problem]:
+def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
     """Warn of branches whose customers would come nearly every week, or once in years."""
     for branch in market.banks[OURS].branches:
-        days = (market.first_day + timedelta(days=day) for day in range(_WEEKS * 7))
-        visits_a_year = sum(compute_expected_arrivals(branch.on(day), day) for day in days) * 52 / _WEEKS
-        a_year = visits_a_year / branch.customers
-        if not _SELDOM <= a_year <= _OFTEN:
+        days = (market.first_day + timedelta(days=day) for day in range(_SAMPLE_WEEKS * 7))
+        visits_per_year = (
+            sum(compute_expected_arrivals(branch.on(day), day) for day in days) * 52 / _SAMPLE_WEEKS
+        )
+        per_customer = visits_per_year / branch.customers
+        if not _MIN_VISITS_PER_YEAR <= per_customer <= _MAX_VISITS_PER_YEAR:
             problem = "the numbers of customers and visits do not fit together"
-            each = f"{a_year:,.0f}" if a_year > 1 else f"{a_year:.2g}"
-            yield _warning(
+            each = f"{per_customer:,.0f}" if per_customer > 1 else f"{per_customer:.2g}"
+            yield _build_warning(
                 scenario,
                 problem,
                 filled(
-                    "{:,} customers, {:,.0f} visits a year: {} each", branch.customers, visits_a_year, each
+                    "{:,} customers, {:,.0f} visits a year: {} each", branch.customers, visits_per_year, each
                 ),
                 "customers are all who bank here, not those of a day",
             )
 
 
-def _newcomers(scenario: Document, market: Market) -> Iterator[Problem]:
+def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
     """Warn where a bank opens beside one so large that little can be learned about choosing the others.
 
     Nearly all who leave the others come to the large one, whatever they think: what banks are chosen for
@@ -175,58 +179,62 @@ def _newcomers(scenario: Document, market: Market) -> Iterator[Problem]:
     if not any(bank.share == 0 and bank.opens is not None for bank in market.banks):
         return
     for bank in market.banks:
-        if bank.share >= _TOO_LARGE_TO_COMPARE:
-            whose = filled("rival {} has", bank.name) if bank.name else filled("we have")
+        if bank.share >= _DOMINANT_SHARE:
+            bank_label = filled("rival {} has", bank.name) if bank.name else filled("we have")
             problem = filled(
                 "nobody can say how many customers a new bank wins where {} about half of the people or more",
-                whose,
+                bank_label,
             )
-            yield _warning(
+            yield _build_warning(
                 scenario,
                 problem,
                 filled("share {:.3g}", bank.share),
-                filled("shares below {:g}", _TOO_LARGE_TO_COMPARE),
+                filled("shares below {:g}", _DOMINANT_SHARE),
             )
 
 
-def _warning(scenario: Document, problem: str, found: str = "", hint: str = "") -> Problem:
+def _build_warning(scenario: Document, problem: str, found: str = "", hint: str = "") -> Problem:
     return make_problem(scenario, ("market",), problem, found, hint, key=True)
 
 
-_MANY = 5
+_EXAMPLE_RATE = 5
 """Customers an hour in an example."""
 
 
-def _new_hours(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
+def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
     """Warn where an option opens at new times, and its map does not say how many come then."""
     branches: dict[tuple[str, str], list[str]] = {}
-    maps = [(now.name, usual.journey, now.journey) for usual, now in option.branches_beside(baseline)]
-    for name, usual, journey in maps or [("", baseline.journey, option.journey)]:
-        for guess in _guesses(usual, journey, baseline.weeks) if journey is not usual else ():
-            branches.setdefault(guess, []).append(name)
-    for (problem, customers), names in branches.items():
-        of_branch = f"{join_path('branches', names[0])}." if len(names) < option.branches else ""
+    maps = [(now.name, before.journey, now.journey) for before, now in option.branches_beside(baseline)]
+    for name, before, journey in maps or [("", baseline.journey, option.journey)]:
+        for assumption in (
+            _find_assumed_demand(before, journey, baseline.weeks) if journey is not before else ()
+        ):
+            branches.setdefault(assumption, []).append(name)
+    for (problem, example), names in branches.items():
+        prefix = f"{join_path('branches', names[0])}." if len(names) < option.branches else ""
         yield make_problem(
             scenario,
             ("options", option.name),
             problem,
-            hint=filled("say how many come, such as {}", of_branch + customers),
+            hint=filled("say how many come, such as {}", prefix + example),
             key=True,
         )
 
 
-def _guesses(usual: Journey, journey: Journey, weeks: Sequence[date]) -> Iterator[tuple[str, str]]:
+def _find_assumed_demand(
+    baseline_map: Journey, journey: Journey, weeks: Sequence[date]
+) -> Iterator[tuple[str, str]]:
     """What is guessed of new days and times, each with how a map says how many come then.
 
     A new day has as many customers as others, unless a line of the map is for that day alone. It stays closed
     where the map has no customers.
     """
     arrivals, holds = journey.arrivals, journey.calendar.holds
-    before, now = usual.hours_of(weeks), journey.hours_of(weeks)
+    before, now = baseline_map.hours_of(weeks), journey.hours_of(weeks)
     opened = [
         key
         for key, hours in journey.hours.lines.items()
-        if key != "every day" and hours is not None and hours != usual.hours.lines.get(key)
+        if key != "every day" and hours is not None and hours != baseline_map.hours.lines.get(key)
     ]
     lines = {key: key for key in journey.hours.lines}
     still_closed = {
@@ -235,40 +243,42 @@ def _guesses(usual: Journey, journey: Journey, weeks: Sequence[date]) -> Iterato
         if day not in now and get_value_for_date(lines, journey.calendar, day) in opened
     }
     keys = [*get_day_keys(arrivals.per_hour), *arrivals.factors]
-    of_new_days = [key for key in keys if not any(holds(key, day) for day in before)]
-    as_on_others = {
+    new_day_keys = [key for key in keys if not any(holds(key, day) for day in before)]
+    assumed_days = {
         day.weekday()
         for day in now.keys() - before.keys()
-        if arrivals.per_hour is not None and not any(holds(key, day) for key in of_new_days)
+        if arrivals.per_hour is not None and not any(holds(key, day) for key in new_day_keys)
     }
     for problem, weekdays in (
         (marked("it stays closed on {}, because the map has no customers then"), still_closed),
         (
             marked("the map does not say how many come on {}: it takes as many as on other days"),
-            as_on_others,
+            assumed_days,
         ),
     ):
         if weekdays:
-            customers = f"arrivals.day_of_week: {{{WEEKDAYS[min(weekdays)]}: 0.5}}"
-            yield filled(problem, describe_weekdays(sorted(weekdays))), customers
-    yield from _guessed_times(usual, journey, weeks).values()
+            example = f"arrivals.day_of_week: {{{WEEKDAYS[min(weekdays)]}: 0.5}}"
+            yield filled(problem, describe_weekdays(sorted(weekdays))), example
+    yield from _find_assumed_rates(baseline_map, journey, weeks).values()
 
 
-def _guessed_times(usual: Journey, journey: Journey, weeks: Sequence[date]) -> dict[int, tuple[str, str]]:
+def _find_assumed_rates(
+    baseline_map: Journey, journey: Journey, weeks: Sequence[date]
+) -> dict[int, tuple[str, str]]:
     """That nobody comes at new times of a usual day, or as many as before, where no rate is for them.
 
     By the minute at which they begin: weekdays are much alike.
     """
-    guessed: dict[int, tuple[str, str]] = {}
+    assumed: dict[int, tuple[str, str]] = {}
     for day in weeks:
         hours = journey.hours_on(day)
-        if hours is None or usual.hours_on(day) is None or journey.arrivals.per_hour is None:
+        if hours is None or baseline_map.hours_on(day) is None or journey.arrivals.per_hour is None:
             continue
         written = get_value_for_date(journey.arrivals.per_hour, journey.calendar, day)
         times = sorted(map(hours.minute, written)) if isinstance(written, Mapping) else []
-        for start, end, closed_since in journey.newly_open(usual, day):
-            said = [time for time in times if time <= start]
-            if start in guessed or (said and said[-1] >= closed_since):
+        for start, end, closed_since in journey.newly_open(baseline_map, day):
+            earlier = [time for time in times if time <= start]
+            if start in assumed or (earlier and earlier[-1] >= closed_since):
                 continue
             rate = get_step_value(journey.per_hour_on(day), start)
             until = min([end, *(time for time in times if time > start)])
@@ -280,19 +290,19 @@ def _guessed_times(usual: Journey, journey: Journey, weeks: Sequence[date]) -> d
                 texts["rate"] = f"{rate:.3g}"
             else:
                 problem = marked("the map does not say how many come from {start} to {end}: it takes nobody")
-            guessed[start] = filled(problem, **texts), _customers(journey, day, start, until)
-    return guessed
+            assumed[start] = filled(problem, **texts), _format_rate_example(journey, day, start, until)
+    return assumed
 
 
-def _customers(journey: Journey, day: date, start: int, end: int) -> str:
+def _format_rate_example(journey: Journey, day: date, start: int, end: int) -> str:
     """How a map says how many come from a time on."""
     per_hour, hours = journey.arrivals.per_hour, journey.hours_on(day)
     line = [key for key in get_day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
     written = get_value_for_date(per_hour, journey.calendar, day)
     if isinstance(written, Mapping):
-        return f"{join_path('arrivals', 'per_hour', *line, show_time(start))}: {_MANY}"
+        return f"{join_path('arrivals', 'per_hour', *line, show_time(start))}: {_EXAMPLE_RATE}"
     assert hours is not None
     opens = hours.open_min
-    rates = {start: _MANY, end: written} if start == opens else {opens: written, start: _MANY}
+    rates = {start: _EXAMPLE_RATE, end: written} if start == opens else {opens: written, start: _EXAMPLE_RATE}
     shown = ", ".join(f"{show_time(time)}: {rate:g}" for time, rate in rates.items())
     return f"{join_path('arrivals', 'per_hour', *line)}: {{{shown}}}"

@@ -23,16 +23,16 @@ from journeysim.market import (
 )
 from journeysim.units import IntArray
 
-_LOC: Loc = ("market", "network")
-_NEARLY_ALL = 0.99
+_NETWORK_LOC: Loc = ("market", "network")
+_MIN_COVERAGE = 0.99
 """Share of the market that a complete network has at least: the market's size is rounded, and an edge list
 omits people without ties."""
-_SAME_SHARE = 0.02
+_SHARE_TOLERANCE = 0.02
 """Difference in a bank's market share that is too small for a warning."""
 
 
 @dataclass(frozen=True)
-class NetworkInMarket:
+class MarketNetwork:
     """A user's network, and what it implies for the market around it."""
 
     scenario: Document
@@ -76,37 +76,37 @@ class NetworkInMarket:
         known = [name for name, segment in journey.segments.items() if segment.share]
         for name in self.edges.segments:
             if name not in known:
-                yield self._report("a node has an unknown segment", name, nearest(name, known))
+                yield self._build_problem("a node has an unknown segment", name, nearest(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
         """Yield a problem for each bank that is unknown or too small, or else for a market that is."""
         shares = {"": self._our_share} | {name: share for name, share in self.shares.items() if share}
-        least = _count_customers(self.edges.size, self._our_share)
+        min_customers = _count_customers(self.edges.size, self._our_share)
         crowded = []
         for name, nodes in self.edges.banks.items():
             if name not in shares:
                 hint = nearest(name, [known or OUR_BANK_NAME for known in shares])
-                yield self._report("a node has an unknown bank", name, hint)
+                yield self._build_problem("a node has an unknown bank", name, hint)
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)
-                least = max(least, math.ceil(nodes.size / shares[name] * self._our_share))
-        hint = filled("set market.customers to {} or more", least)
+                min_customers = max(min_customers, math.ceil(nodes.size / shares[name] * self._our_share))
+        hint = filled("set market.customers to {} or more", min_customers)
         if self._has_branches:
-            hint = filled("give the branches {} customers or more in all", least)
+            hint = filled("give the branches {} customers or more in all", min_customers)
         for name in crowded:
             found = filled(
                 "{} nodes, {} customers", self.edges.banks[name].size, round(shares[name] * self.people)
             )
-            yield self._report(
+            yield self._build_problem(
                 filled("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
             )
         if not crowded and self.edges.size > self.people:
             problem = filled("a network of at most {} people is required", self.people)
-            yield self._report(problem, filled("{} people", self.edges.size), hint)
+            yield self._build_problem(problem, filled("{} people", self.edges.size), hint)
 
     def _check_coverage(self) -> Iterator[Problem]:
         nodes = self.edges.size
-        if nodes < _NEARLY_ALL * self.people:
+        if nodes < _MIN_COVERAGE * self.people:
             problem = filled(
                 "the network covers only {:,} of the {:,} people in the market ({:.0%}); "
                 "the others have no ties",
@@ -122,10 +122,10 @@ class NetworkInMarket:
                     "market.customers to {}",
                     _count_customers(nodes, self._our_share),
                 )
-            yield self._report(problem, hint=hint)
+            yield self._build_problem(problem, hint=hint)
 
-    def _report(self, problem: str, found: str = "", hint: str = "") -> Problem:
-        loc = _LOC if "network" in self.scenario.data["market"] else _LOC[:1]
+    def _build_problem(self, problem: str, found: str = "", hint: str = "") -> Problem:
+        loc = _NETWORK_LOC if "network" in self.scenario.data["market"] else _NETWORK_LOC[:1]
         return make_problem(self.scenario, loc, problem, found, hint, key=True)
 
 
@@ -135,7 +135,7 @@ def load_network(
     rivals: Mapping[str, RivalFile],
     problems: list[Problem],
     warnings: list[Problem],
-) -> NetworkInMarket | None:
+) -> MarketNetwork | None:
     """Read the user's network and fit the market to it.
 
     Without ``market.customers`` the network is the whole market. If it is the whole market and names the
@@ -154,8 +154,8 @@ def load_network(
     form, shares = market.network, {name: rival.share for name, rival in rivals.items()}
     if not isinstance(form, NetworkForm) or form.file is None:
         return None
-    edges, wrong = read_edge_list(form, scenario, _LOC)
-    problems += wrong
+    edges, errors = read_edge_list(form, scenario, _NETWORK_LOC)
+    problems += errors
     our_share = 1 - sum(shares.values())
     if edges is None or our_share <= 0:
         return None
@@ -163,13 +163,13 @@ def load_network(
     counts = {name: nodes.size for name, nodes in edges.banks.items()}
     stated = sum(branch.customers * branch.count for branch in market.branches.values()) or market.customers
     customers = stated or max(_count_customers(edges.size, our_share), counts.get("", 0))
-    fitted = NetworkInMarket(scenario, edges, customers, shares, defines_banks=False)
+    fitted = MarketNetwork(scenario, edges, customers, shares, defines_banks=False)
     if _defines_banks(market, counts, fitted):
         counted = {name: count / edges.size for name, count in sorted(counts.items()) if name}
-        as_stated, fitted = fitted, NetworkInMarket(scenario, edges, counts[""], counted, defines_banks=True)
+        as_stated, fitted = fitted, MarketNetwork(scenario, edges, counts[""], counted, defines_banks=True)
         warnings += _compare_banks(market, as_stated, fitted)
-    if wrong := list(fitted._check_size()):
-        problems += wrong
+    if errors := list(fitted._check_size()):
+        problems += errors
         return None
     warnings += fitted._check_coverage()
     return fitted
@@ -188,25 +188,23 @@ def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
     return ({"": np.concatenate(ours)} if ours else {}) | rivals
 
 
-def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: NetworkInMarket) -> bool:
+def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: MarketNetwork) -> bool:
     """Whether the nodes are all the customers of all banks, and not a part of the stated market."""
     if market.branches or "" not in counts or len(counts) < 2 or sum(counts.values()) < stated.edges.size:
         return False
     has_new_rivals = not counts.keys() <= {"", *stated.shares}
     if has_new_rivals:
         return market.rivals is None
-    return market.customers is None or stated.edges.size >= _NEARLY_ALL * stated.people
+    return market.customers is None or stated.edges.size >= _MIN_COVERAGE * stated.people
 
 
-def _compare_banks(
-    market: MarketFile, stated: NetworkInMarket, counted: NetworkInMarket
-) -> Iterator[Problem]:
+def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
     """Warn where the counts from the nodes replace numbers that the scenario states."""
     problem = "the network names the bank of every node, so its counts replace those of the scenario"
-    if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SAME_SHARE):
+    if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
         found = filled("{} nodes, {} customers", counted.customers, market.customers)
-        yield counted._report(problem, found, "leave customers out")
+        yield counted._build_problem(problem, found, "leave customers out")
     for name, share in stated.shares.items() if market.rivals else ():
-        if abs(share - counted.shares.get(name, 0)) > _SAME_SHARE:
+        if abs(share - counted.shares.get(name, 0)) > _SHARE_TOLERANCE:
             found = filled("{} has {:.0%} of the nodes, not {:.0%}", name, counted.shares.get(name, 0), share)
-            yield counted._report(problem, found)
+            yield counted._build_problem(problem, found)

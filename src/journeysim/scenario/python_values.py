@@ -18,7 +18,7 @@ Changes = Mapping[str, Any] | Iterable[str]
 """Changes for all options: new values by path, or texts ``PATH=VALUE`` as for ``--set``."""
 
 
-def as_written(value: Any) -> Any:
+def convert_value(value: Any) -> Any:
     """Return a value as a file would hold it; anything else is left for the format's check to refuse.
 
     Raises
@@ -29,12 +29,12 @@ def as_written(value: Any) -> Any:
     with suppress(ValueError):
         return to_plain_data(value)
     if isinstance(value, Mapping):
-        return {normalise_text(str(key)): as_written(inner) for key, inner in value.items()}
+        return {normalise_text(str(key)): convert_value(inner) for key, inner in value.items()}
     if isinstance(value, Path):
         return str(value)
     is_collection = isinstance(value, Sequence | set | frozenset | Iterator | MappingView)
     if (is_collection and not isinstance(value, str | bytes)) or getattr(value, "ndim", None) == 1:
-        return [as_written(inner) for inner in _list_values(value)]
+        return [convert_value(inner) for inner in _list_values(value)]
     return value
 
 
@@ -54,7 +54,7 @@ def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) ->
     """Return the keys of a scenario as plain data; ``attached`` receives the data files of its networks."""
     if isinstance(grid := settings.get("grid"), Mapping):
         settings = {**settings, "grid": {path: _list_levels(levels) for path, levels in grid.items()}}
-    written: dict[str, Any] = as_written(attach_networks(settings, attached))
+    written: dict[str, Any] = convert_value(attach_networks(settings, attached))
     return written
 
 
@@ -69,7 +69,7 @@ def build_document(scenario: Mapping[str, Any]) -> Document:
     attached: dict[str, bytes] = {}
     journey = scenario.get("journey")
     if "scenario" not in scenario and "touchpoints" in scenario:
-        return Document(as_written(scenario), "<map>", Path())
+        return Document(convert_value(scenario), "<map>", Path())
     if not isinstance(journey, Journey):
         data = convert_settings({"scenario": "What if", **scenario}, attached)
         return Document(data, "", Path(), attached=attached)

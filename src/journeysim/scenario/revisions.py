@@ -10,9 +10,9 @@ from typing import Any
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.journey import Document, FilePosition, Journey, NodePosition
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
-from journeysim.scenario.scenario import ONLY_OPTION, Scenario, Source
+from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource
 from journeysim.scenario.scenario_loader import (
-    MAP_REQUIRED,
+    MAP_REQUIRED_MESSAGE,
     is_scenario,
     load_scenario,
     load_source,
@@ -35,9 +35,11 @@ def apply_arguments(
         An argument does not apply to a scenario, or a value is wrong.
     """
     if isinstance(given, Journey) or not (isinstance(given, Scenario) or is_scenario(given)):
-        return what_if(given, {ONLY_OPTION: {}} if options is None else options, **settings)
+        return what_if(given, {DEFAULT_OPTION_NAME: {}} if options is None else options, **settings)
     if options is not None:
-        raise InputError.at("options", MAP_REQUIRED, "", "a scenario has its own options; see what_if")
+        raise InputError.at(
+            "options", MAP_REQUIRED_MESSAGE, "", "a scenario has its own options; see what_if"
+        )
     scenario = given if isinstance(given, Scenario) else load_scenario(given)
     if "days" in settings and scenario.baseline_option.market is not None:
         hint = 'use load_scenario(..., changes={"market.months": 6})'
@@ -84,21 +86,21 @@ def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached)
     paths = [parse_change(change).parts for change in added]
-    kept = [change for change in source.changes if parse_change(change).parts not in paths]
+    remaining = [change for change in source.changes if parse_change(change).parts not in paths]
     document = replace(source.document, attached=attached)
-    return _reload(scenario, replace(source, document=document, changes=(*kept, *added)))
+    return _reload(scenario, replace(source, document=document, changes=(*remaining, *added)))
 
 
 Scenario._add_changes = _add_changes  # the class cannot import the loader, which imports it
 
 
-def _get_source(scenario: Scenario) -> Source:
+def _get_source(scenario: Scenario) -> ScenarioSource:
     if scenario.source is None:
         raise InputError.at("scenario", "a scenario from a file or from what_if is required")
     return scenario.source
 
 
-def _reload(scenario: Scenario, source: Source) -> Scenario:
+def _reload(scenario: Scenario, source: ScenarioSource) -> Scenario:
     return load_source(source).overridden(
         None if scenario.stop_rule else scenario.replications, scenario.seed
     )

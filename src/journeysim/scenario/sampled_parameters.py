@@ -11,7 +11,7 @@ from journeysim.scenario.scenario import Scenario
 
 
 @dataclass(frozen=True)
-class DrawnNumber:
+class SampledParameter:
     """A number that nobody knows."""
 
     unknown: str  # its name in the preset; numbers of one name go together
@@ -23,22 +23,22 @@ class DrawnNumber:
     entered: bool  # whether the scenario has a value of its own, so that it is not drawn
 
 
-def drawn_numbers(subject: Scenario | LoadedBehaviour) -> tuple[DrawnNumber, ...]:
+def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[SampledParameter, ...]:
     """List what nobody knows of a scenario or a behaviour, in the order of the preset."""
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     comments = (
         find_parameter_sources(load_preset(loaded.preset)) if loaded.preset else {}
     ) | find_parameter_sources(loaded)
-    drawn = _drawn_paths(subject)
+    sampled = _find_sampled_paths(subject)
     market = subject.baseline_option.market if isinstance(subject, Scenario) else None
     return tuple(
-        DrawnNumber(
+        SampledParameter(
             unknown=name,
             path=path,
             low=min(ends),
             high=max(ends),
             source=comments.get(format_loc(("worlds", name, path)), NO_SOURCE),
-            entered=path not in drawn,
+            entered=path not in sampled,
         )
         for name, ranges in loaded.behaviour.worlds.items()
         for path, ends in ranges.items()
@@ -46,10 +46,10 @@ def drawn_numbers(subject: Scenario | LoadedBehaviour) -> tuple[DrawnNumber, ...
     )
 
 
-def _drawn_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
+def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
     """Paths of what the baseline draws; without a market, of what it would."""
     if isinstance(subject, Scenario) and (market := subject.baseline_option.market) is not None:
         baseline = MarketOption(subject.baseline, market, subject.baseline_option.behaviour)
-        return {path for unknown in list_uncertain_parameters(baseline) for path in unknown.ranges}
+        return {path for parameter in list_uncertain_parameters(baseline) for path in parameter.ranges}
     behaviour = (subject.behaviour if isinstance(subject, Scenario) else subject).behaviour
     return {path for ranges in behaviour.worlds.values() for path in ranges} - set(behaviour.known)

@@ -24,7 +24,7 @@ from journeysim.journey import (
     sort_problems,
 )
 from journeysim.language import and_listed, filled
-from journeysim.scenario.resolved import FILES, DataFiles
+from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
 from journeysim.scenario.scenario import Scenario, Variant
 
 
@@ -57,7 +57,7 @@ def load_variants(
         # The variant's name comes first, so that it also begins the name of the variant's folder.
         title = f"{name}: {base.name}"
         scenario = replace(scenario, name=title, resolved={**scenario.resolved, "scenario": title})
-        written, files = _write_out(document, name, patches, map_folder, f"variant-{number}")
+        written, files = _resolve_variant(document, name, patches, map_folder, f"variant-{number}")
         variants.append(Variant(name, scenario, written, files))
     if problems:
         raise InputError(sort_problems(_merge_problems(problems, len(document.data["variants"]))))
@@ -97,7 +97,7 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
     ]
 
 
-class _VariantFiles(DataFiles):
+class _VariantFileCollector(DataFileCollector):
     """Collects a variant's data files in a folder of their own.
 
     The files keep their names there, so the saved scenario gives each variant the same identity again.
@@ -108,25 +108,25 @@ class _VariantFiles(DataFiles):
         self._subfolder = subfolder
         self.by_name: dict[str, bytes] = {}
 
-    def _name(self, file: str) -> str:
-        name = super()._name(file)
+    def _add_file(self, file: str) -> str:
+        name = super()._add_file(file)
         if name not in self.content:
             return name
-        moved = f"{FILES}/{self._subfolder}/{Path(name).name}"
-        self.by_name[moved] = self.content[name]
-        return moved
+        new_name = f"{FILES_FOLDER}/{self._subfolder}/{Path(name).name}"
+        self.by_name[new_name] = self.content[name]
+        return new_name
 
 
-def _write_out(
+def _resolve_variant(
     document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
     """Return a variant's entry in the saved scenario, and the data files that the entry names."""
-    of_map = _VariantFiles(map_folder, {}, f"{subfolder}/map")
-    of_market = _VariantFiles(document.folder, document.attached, subfolder)
+    map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
+    market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
     entry = {
         "description": get_nested(document.data, ("variants", name, "description")),
         "set": {
-            patch.path: (of_market if patch.parts[0] == "market" else of_map).moved_patch(
+            patch.path: (market_files if patch.parts[0] == "market" else map_files).relocate_patch(
                 patch.path, patch.value
             )
             for patch in patches
@@ -134,4 +134,4 @@ def _write_out(
         },
         "remove": [patch.path for patch in patches if patch.value is REMOVE],
     }
-    return {key: value for key, value in entry.items() if value}, of_map.by_name | of_market.by_name
+    return {key: value for key, value in entry.items() if value}, map_files.by_name | market_files.by_name

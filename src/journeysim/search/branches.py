@@ -27,7 +27,7 @@ from journeysim.journey import (
 )
 from journeysim.language import filled
 from journeysim.running import Execution, pool_for
-from journeysim.scenario import VARIANTS_IGNORED, Scenario, scenario_of
+from journeysim.scenario import VARIANTS_IGNORED_WARNING, Scenario, scenario_from_document
 from journeysim.search.budget import refused_baseline, refused_sum
 from journeysim.statistics import Estimate
 from journeysim.tables import CLOSURE_THRESHOLD, make_branch_key
@@ -192,7 +192,7 @@ def rank_branches(
     refuse([] if budget is None else refused_sum(budget))
     asked, changes = asked_of_branches(question), tuple(changes)
     if "variants" in read_document(question).data:
-        warnings.warn(VARIANTS_IGNORED, InputWarning, stacklevel=2)
+        warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=2)
     if budget is not None and asked.moves:
         problem = "a budget is for options that name no branch"
         raise InputError.at(
@@ -250,7 +250,7 @@ def _ranking(
     budget: float | None,
 ) -> BranchRanking:
     """What options do in one branch; see `rank_branches`."""
-    scenario = scenario_of(question, changes)
+    scenario = scenario_from_document(question, changes)
     if len(scenario.options) < 2:
         hint = "give two options: Today, and what you want to try"
         raise InputError.at(question.file, "an option beside the baseline is required", "", hint)
@@ -342,7 +342,7 @@ def in_some_branch(question: Path) -> Scenario:
     problems: list[Problem] = []
     for asked in asked_of_branches(question).branches:
         try:
-            return scenario_of(asked.document)
+            return scenario_from_document(asked.document)
         except InputError as error:
             problems += error.problems
     raise InputError(problems)

@@ -40,7 +40,7 @@ from journeysim.journey import (
 from journeysim.language import Language, _, filled, marked, one_after_another, plural, speaking
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
-from journeysim.scenario import Option, Scenario, fresh_seed
+from journeysim.scenario import Option, Scenario, derive_fresh_seed
 from journeysim.search.golden_point import refused_period
 from journeysim.search.parameters import Kind
 from journeysim.search.perturbations import cost_per_year, notch_costs, notches_of, staff_costs
@@ -226,7 +226,7 @@ def spend(
     """
     file = name_in_messages(scenario, name)
     prepared = execution.prepared(scenario)
-    confirming = prepared.overridden(fresh, fresh_seed(prepared.seed, "budget"))
+    confirming = prepared.overridden(fresh, derive_fresh_seed(prepared.seed, "budget"))
     # In one and the same world a few replications tell changes apart; the best is then tried in many worlds.
     usual = _REPLICATIONS if prepared.baseline_option.market is None else _REPLICATIONS_IN_MARKET
     loaded = prepared.with_worlds("none").overridden(replications or usual)

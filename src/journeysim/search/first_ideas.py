@@ -12,7 +12,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
 from journeysim.language import _
 from journeysim.running import Execution
-from journeysim.scenario import ONLY_OPTION, Scenario
+from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.search.ranking import free_name, loaded_again
 from journeysim.search.staffing.targets import served_by_people
 from journeysim.units import HALF_HOUR_MIN, show_end, show_time
@@ -52,7 +52,9 @@ def kept_with_ideas(run: Run) -> Run:
 def _scenario_with_ideas(run: Run) -> Scenario | None:
     """The question that somebody could ask first; None where nothing would help."""
     scenario, journey = run.scenario, run.scenario.baseline_option.journey
-    if [option.name for option in scenario.options] != [ONLY_OPTION] or scenario.baseline_option.market:
+    if [option.name for option in scenario.options] != [
+        DEFAULT_OPTION_NAME
+    ] or scenario.baseline_option.market:
         return None
     if scenario.replications * len(scenario.baseline_option.days) > _MOST_DAYS:
         return None
@@ -61,7 +63,7 @@ def _scenario_with_ideas(run: Run) -> Scenario | None:
     if group is None or sum(late.values()) < _LEAST_LATE:
         return None
     hour, span = _worst(late, 60), _worst(late, _HELP_MIN)
-    options: dict[str, Any] = {_(ONLY_OPTION): {}}
+    options: dict[str, Any] = {_(DEFAULT_OPTION_NAME): {}}
     shift = {"people": 1, "on": _weekdays(journey, span), "hours": format_span(span)}
     texts = {"group": group.replace("_", " "), "start": show_time(span[0]), "end": show_end(span[1])}
     for title, changes in (
@@ -75,7 +77,7 @@ def _scenario_with_ideas(run: Run) -> Scenario | None:
     worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.")
     resolved = {
         **scenario.resolved,
-        "baseline": _(ONLY_OPTION),
+        "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
         "description": worst.format(
             start=show_time(hour[0]), end=show_end(hour[1]), n=f"{_late_in(late, hour):.0f}"

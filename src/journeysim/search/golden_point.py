@@ -27,7 +27,7 @@ from journeysim.answer import (
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.language import Language, _, one_after_another, plural, speaking
 from journeysim.running import DEFAULT_EXECUTION, Execution
-from journeysim.scenario import Option, Scenario, fresh_seed
+from journeysim.scenario import Option, Scenario, derive_fresh_seed
 from journeysim.search.compatibility import takes_found
 from journeysim.search.perturbations import Costs, Notch, cost_per_year, notch_costs, notches_of, staff_costs
 from journeysim.search.ranking import (
@@ -212,7 +212,7 @@ def golden(
                 where=confirmed_on(loaded), titles=listed([notch.title for notch in best], _("and")), n=fresh
             )
         )
-        again = loaded.overridden(fresh, fresh_seed(loaded.seed, "golden point"))
+        again = loaded.overridden(fresh, derive_fresh_seed(loaded.seed, "golden point"))
 
         def result(confirming: Run) -> Golden:
             confirmed, ahead = _gains(confirming, best), ahead_of_second(confirming, best)

@@ -27,7 +27,7 @@ from journeysim.errors import Problem
 from journeysim.journey import MAX_NAME_LENGTH, has_outcome_values, has_outcomes, split_path
 from journeysim.language import Language, _, speaking
 from journeysim.metric_table import METRICS
-from journeysim.scenario import Option, Scenario, changes_with, kept_text, load_scenario
+from journeysim.scenario import Option, Scenario, format_saved_scenario, load_scenario, merge_option_changes
 from journeysim.statistics import (
     Difference,
     difference_of_differences,
@@ -116,7 +116,7 @@ def moved_option(
     written = scenario.resolved["options"].get(option, {})
     cost = written.get("cost_per_year", 0.0) + cost_per_year
     kept = {key: written[key] for key in _KEPT if key in written}
-    return changes_with(written, patches) | ({"cost_per_year": cost} if cost else {}) | kept
+    return merge_option_changes(written, patches) | ({"cost_per_year": cost} if cost else {}) | kept
 
 
 def side_by_side(
@@ -154,7 +154,7 @@ def loaded_again(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> Sce
     """
     with tempfile.TemporaryDirectory(prefix="journeysim-") as name:
         folder = Path(name)
-        for file, content in {**files, "scenario.yaml": kept_text(resolved).encode()}.items():
+        for file, content in {**files, "scenario.yaml": format_saved_scenario(resolved).encode()}.items():
             (folder / file).parent.mkdir(parents=True, exist_ok=True)
             (folder / file).write_bytes(content)
         return load_scenario(folder / "scenario.yaml")

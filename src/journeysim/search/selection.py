@@ -60,7 +60,14 @@ from journeysim.running import (
     spread_by_part,
     work_of,
 )
-from journeysim.scenario import OWN_RULES, Option, Scenario, all_journeys, fresh_seed, rules_text
+from journeysim.scenario import (
+    CUSTOM_RULES_FILE,
+    Option,
+    Scenario,
+    derive_fresh_seed,
+    format_rules_source,
+    list_journeys,
+)
 from journeysim.search.kim_nelson import Selection, SelectionRule
 from journeysim.search.perturbations import staff_costs
 from journeysim.search.ranking import confirmed_on, folder_document, name_in_messages
@@ -230,13 +237,13 @@ def select(
     in_market = loaded.baseline_option.market is not None
     problems = metric_problems(metric, file, "--metric", in_market=in_market)
     problems += [Problem(file, 0, 0, "", fault) for fault in rule.faults(len(loaded.options))]
-    problems += [] if rules is None else check_custom_rules(rules, all_journeys(loaded), in_market=in_market)
+    problems += [] if rules is None else check_custom_rules(rules, list_journeys(loaded), in_market=in_market)
     refuse([*problems, *_short_log_problems(loaded, file)])
     metric = metric_weighed(metric, loaded)
     # The note tells its folder from that of a run.
     files = {**loaded.files, **_NOTE}
     if rules is not None and execution.out is not None:
-        files[OWN_RULES] = rules_text(rules).encode()
+        files[CUSTOM_RULES_FILE] = format_rules_source(rules).encode()
     part = replace(loaded.with_options("selection", loaded.options), files=files)
     selection = Selection(len(loaded.options), rule)
     with speaking(language), execution.workers(), execution.kept(part) as opened:
@@ -254,7 +261,7 @@ def select(
         )
         again = [option for option in loaded.options if option.name in (loaded.baseline, best)]
         fresh = loaded.with_options(_("the best again"), again)
-        fresh = fresh.overridden(seed=fresh_seed(loaded.seed, "selection"))
+        fresh = fresh.overridden(seed=derive_fresh_seed(loaded.seed, "selection"))
         confirmed = run_scenario(fresh, execution, rules=rules)
         candidates, close = _candidates(selection, kept, excluded)
         result = Selected(

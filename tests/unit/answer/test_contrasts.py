@@ -13,7 +13,7 @@ from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
 from journeysim.running.outcome import outcome_of
 from journeysim.running.tasks import METRICS_SCHEMA
-from journeysim.scenario.resolved import run_id
+from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import difference_of_differences, paired_difference
 
@@ -100,7 +100,7 @@ def test_a_scenario_answers_its_contrasts(tmp_path):
 
 def test_contrasts_are_kept_and_change_no_id(tmp_path):
     with_, without = parsed(tmp_path, SCENARIO + CONTRASTS), parsed(tmp_path, SCENARIO)
-    assert run_id(with_.resolved, with_.files) == run_id(without.resolved, without.files)
+    assert compute_run_id(with_.resolved, with_.files) == compute_run_id(without.resolved, without.files)
     first = run(without, jobs=1, out=tmp_path / "runs")
     assert "contrasts" not in first.document
     second = run(with_, jobs=1, out=tmp_path / "runs")

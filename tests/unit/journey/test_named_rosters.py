@@ -9,7 +9,7 @@ import pytest
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, list_daily_work, load_journey
-from journeysim.scenario import with_leave_in_file
+from journeysim.scenario import merge_roster_leave
 
 MONDAY, TUESDAY = date(2027, 2, 1), date(2027, 2, 2)
 MAP = """\
@@ -76,7 +76,7 @@ def test_leave_in_the_workbook_is_leave_on_the_map_and_a_day_off_is_none(tmp_pat
     days = [day for day in (MONDAY, TUESDAY) if advisers.is_away("Farah Aziz", journey.calendar, day)]
     assert days == [TUESDAY]
     # Who writes a roster into the map takes the leave along.
-    assert with_leave_in_file(advisers) == {"2027-02-02": ["Farah Aziz"]}
+    assert merge_roster_leave(advisers) == {"2027-02-02": ["Farah Aziz"]}
 
 
 def test_hours_that_follow_without_a_break_have_none_on_the_map_either(tmp_path: Path) -> None:

@@ -8,7 +8,7 @@ from tests.support.branch.days import BUSY, journey_of
 import journeysim
 from journeysim import JourneySimError, OwnRules, VisitSoFar
 from journeysim.errors import InputError, RuleError
-from journeysim.scenario.scenario_loader import scenario_from
+from journeysim.scenario.scenario_loader import scenario_from_journey
 from journeysim.search import SelectionRule, select
 
 
@@ -36,7 +36,7 @@ class Lost(OwnRules):
 
 @pytest.fixture(scope="module")
 def scenario():
-    return scenario_from(journey_of(BUSY))
+    return scenario_from_journey(journey_of(BUSY))
 
 
 @pytest.mark.slow

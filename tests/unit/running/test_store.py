@@ -18,7 +18,7 @@ from journeysim.answer.finished_run import open_run, run
 from journeysim.cli.guard import guarded
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.running.store import Chunk, RunFolder, RunHeader, open_folder
-from journeysim.scenario import folder_name
+from journeysim.scenario import format_folder_name
 from journeysim.scenario.scenario_loader import parse_scenario
 
 HEADER = RunHeader("a" * 64, 1, "Lunch", 7, "simpy", False, {"python": "3.11"})
@@ -410,7 +410,7 @@ def test_names_of_folders_are_short_and_longer_ones_of_earlier_versions_are_foun
     with open_folder(tmp_path, scenario, "simpy", steps=False, resume=False) as opened:
         path = opened.folder.path
     assert len(path.name) <= 49
-    former = path.rename(path.with_name(folder_name(scenario.name, path.name[-8:], former=True)))
+    former = path.rename(path.with_name(format_folder_name(scenario.name, path.name[-8:], former=True)))
     assert len(former.name) > 90
     with open_folder(tmp_path, scenario, "simpy", steps=False, resume=True) as opened:
         assert opened.folder.path == former

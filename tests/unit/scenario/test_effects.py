@@ -16,7 +16,7 @@ from journeysim.errors import InputWarning
 from journeysim.journey import Journey, parse_journey
 from journeysim.language import speaking
 from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
-from journeysim.scenario import describe_changes_for_all_banks, find_effect, load_scenario, what_if
+from journeysim.scenario import describe_changes_for_all_banks, find_option_effect, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
 from journeysim.search.ranking import loaded_again
 
@@ -134,7 +134,7 @@ def run_quietly(scenario):
 
 def assert_inert(changes, **settings):
     scenario = make_scenario(changes, **settings)
-    effect = find_effect(scenario.options[1], scenario.baseline_option)
+    effect = find_option_effect(scenario.options[1], scenario.baseline_option)
     assert effect.effective == ()
     warned = {warning.path for warning in scenario.warnings if "cannot affect" in warning.problem}
     assert len(warned) == len(changes)
@@ -168,7 +168,7 @@ def test_relay_changes_no_number_under_the_threshold_model():
 def test_the_weight_of_strong_ties_is_not_inert_in_a_network_with_weak_ties(weak):
     network = {"small_world": {"ties": 6, "rewire": 0.2, **weak}}
     scenario = make_scenario({"behaviour.leaving.contagion_strong": 3}, market=MARKET | {"network": network})
-    assert not find_effect(scenario.options[1], scenario.baseline_option).inert
+    assert not find_option_effect(scenario.options[1], scenario.baseline_option).inert
 
 
 @pytest.mark.parametrize(
@@ -188,7 +188,7 @@ def test_the_weight_of_strong_ties_is_not_inert_in_a_network_with_weak_ties(weak
 )
 def test_a_key_is_not_inert_where_its_requirement_is_met(changes):
     scenario = make_scenario(changes, market=MARKET)
-    effect = find_effect(scenario.options[1], scenario.baseline_option)
+    effect = find_option_effect(scenario.options[1], scenario.baseline_option)
     assert (effect.is_inert, effect.inert) == (False, ())
     assert not [each for each in scenario.warnings if "effect" in each.problem or "affect" in each.problem]
 
@@ -204,14 +204,14 @@ def test_a_change_of_unit_alone_is_a_change():
         return {"touchpoints.counter.next.desk.after": {"constant": delay}}
 
     scenario = what_if(SMALL_MAP, {"Today": wait("2 days"), "Other": wait("2 working days")})
-    assert not find_effect(scenario.options[1], scenario.baseline_option).is_inert
+    assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
 
 
 def test_one_inert_key_among_effective_ones_is_named():
     scenario = make_scenario({"staff.tellers.count": 3, "behaviour.survey.satisfied": 0.9}, market=MARKET)
     (warning,) = scenario.warnings
     assert warning.problem.startswith("no effect: behaviour.survey.satisfied calibrates the baseline")
-    assert not find_effect(scenario.options[1], scenario.baseline_option).is_inert
+    assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
 
 
 def test_an_inert_key_does_not_make_a_temporary_change_last_in_the_npv(tmp_path):
@@ -249,7 +249,7 @@ def test_an_option_with_a_period_and_no_effect_gets_one_warning(tmp_path, start,
     scenario = load_scenario(write_market(tmp_path, SCENARIO + option))
     (warning,) = (each for each in scenario.warnings if each.path.startswith("options"))
     assert words in warning.problem
-    assert find_effect(scenario.options[2], scenario.baseline_option).is_inert
+    assert find_option_effect(scenario.options[2], scenario.baseline_option).is_inert
 
 
 def test_a_grid_gets_one_warning_for_an_inert_key_and_none_for_the_present_value():

@@ -13,7 +13,7 @@ from journeysim.answer.finished_run import run
 from journeysim.branch import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import load_journey
-from journeysim.scenario import load_scenario, scenario_from, write_shifts
+from journeysim.scenario import load_scenario, scenario_from_journey, write_shifts
 from journeysim.search.ranking import loaded_again
 from journeysim.search.sensitivity_analysis import planned, ranges_to_try
 
@@ -72,7 +72,7 @@ def test_a_roster_that_is_changed_in_the_map_itself_holds_on_the_recorded_days(p
     (today,) = load_scenario(path).options
     assert today.journey.arrivals.recorded is not None
     assert on_duty(today.journey) == people
-    (today,) = scenario_from(load_journey(path).patched({"arrivals.scale": 2})).options
+    (today,) = scenario_from_journey(load_journey(path).patched({"arrivals.scale": 2})).options
     assert on_duty(today.journey) == people
 
 
@@ -95,7 +95,7 @@ def test_recorded_rosters_hold_where_the_map_does_not_say_what_was_made_of_them(
 )
 def test_more_and_fewer_people_are_counted_from_those_who_were_there(path, count, people):
     changed = load_journey(path).patched({"staff.tellers.count": count})
-    (today,) = scenario_from(changed).options
+    (today,) = scenario_from_journey(changed).options
     assert on_duty(today.journey) == people
     (today,) = load_scenario(path, changes=[f"staff.tellers.count={count}".replace("'", "")]).options
     assert on_duty(today.journey) == people
@@ -124,7 +124,7 @@ def test_options_change_the_usual_shifts_and_with_them_who_was_there(path, chang
     assert [step for at, step in enumerate(roster) if at == 0 or step[1] != roster[at - 1][1]] == monday
     setting, value = change.split("=")
     value = value if value.startswith("+") else int(value)
-    (same,) = scenario_from(load_journey(path).patched({setting: value})).options
+    (same,) = scenario_from_journey(load_journey(path).patched({setting: value})).options
     assert [step for step in same.journey.roster_on("tellers", MONDAY) if step[0] < 720] == roster
 
 
@@ -189,7 +189,7 @@ def test_recorded_customers_come_for_what_an_option_says(of_two_needs, cash, coi
         "needs.cash.share": cash,
         "needs.coins": {"share": coins, "start": "counter"},
     }
-    (same,) = scenario_from(load_journey(of_two_needs).patched(changes)).options
+    (same,) = scenario_from_journey(load_journey(of_two_needs).patched(changes)).options
     assert needs_of(same.journey) == needs_of(machine.journey)
 
 

@@ -17,8 +17,8 @@ from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
 from journeysim.journey import parse_journey
-from journeysim.scenario.resolved import run_id
-from journeysim.scenario.scenario import scenario_schema
+from journeysim.scenario.resolved import compute_run_id
+from journeysim.scenario.scenario import build_scenario_schema
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario, what_if
 
 MAP = """\
@@ -429,7 +429,7 @@ def test_data_files_go_with_the_run(log_folder, tmp_path_factory):
     finished.folder.rename(elsewhere)
     (log_folder / "data" / "log.csv").unlink()
     again = load_scenario(elsewhere / "scenario.yaml")
-    assert run_id(again.resolved, again.files) == run_id(scenario.resolved, scenario.files)
+    assert compute_run_id(again.resolved, again.files) == compute_run_id(scenario.resolved, scenario.files)
     assert run(again, jobs=1).document["options"] == finished.document["options"]
 
 
@@ -439,7 +439,7 @@ def test_the_content_of_a_data_file_is_part_of_the_identity(log_folder):
     path.write_text(path.read_text().replace("09:05", "09:04"))
     after = load_scenario(log_folder / "log.yaml")
     assert after.resolved == before.resolved
-    assert run_id(after.resolved, after.files) != run_id(before.resolved, before.files)
+    assert compute_run_id(after.resolved, after.files) != compute_run_id(before.resolved, before.files)
 
 
 def test_identity_is_of_what_the_numbers_follow_from(folder):
@@ -447,7 +447,7 @@ def test_identity_is_of_what_the_numbers_follow_from(folder):
 
     def identity(text):
         scenario = parse_scenario(text, "s.yaml", folder)
-        return run_id(scenario.resolved, scenario.files)
+        return compute_run_id(scenario.resolved, scenario.files)
 
     assert identity(plain) == identity(
         "# a remark\n" + plain.replace("journey: map.yaml", "journey: 'map.yaml'")
@@ -473,7 +473,7 @@ def test_worlds_drawn_in_another_way_are_part_of_the_identity(folder):
     text = "scenario: S\njourney: map.yaml\nmarket: {customers: 500, months: 1}\nworlds: "
     spread, random = (parse_scenario(text + word, "s.yaml", folder) for word in ("spread", "random"))
     assert list(spread.with_worlds("random").resolved.items()) == list(random.resolved.items())
-    assert run_id(spread.resolved, {}) != run_id(random.resolved, {})
+    assert compute_run_id(spread.resolved, {}) != compute_run_id(random.resolved, {})
 
 
 def test_a_change_on_the_command_line_comes_last(folder):
@@ -506,7 +506,7 @@ def test_a_folder_is_named_after_the_scenario(tmp_path, name, folder):
 
 
 def test_the_schema_accepts_what_is_accepted_and_describes_every_key(folder):
-    schema = scenario_schema()
+    schema = build_scenario_schema()
     jsonschema.Draft202012Validator.check_schema(schema)
     validator = jsonschema.Draft202012Validator(schema)
     scenario = parse_scenario(

@@ -12,7 +12,7 @@ from journeysim.answer.variant_verdict import Choice, judge_choices
 from journeysim.errors import InputError, InputWarning
 from journeysim.language import speaking
 from journeysim.report import notebook_html
-from journeysim.scenario import add_variants, load_scenario, run_id
+from journeysim.scenario import add_variants, compute_run_id, load_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -112,10 +112,11 @@ def test_a_saved_scenario_gives_every_variant_its_identity_and_files_again(tmp_p
     saved = journeysim.run(scenario, out=tmp_path / "runs", steps=False, **QUIET)
     again = load_scenario(saved.folder / "scenario.yaml")
     before, after = (
-        [run_id(v.scenario.resolved, v.scenario.files) for v in each.variants] for each in (scenario, again)
+        [compute_run_id(v.scenario.resolved, v.scenario.files) for v in each.variants]
+        for each in (scenario, again)
     )
     assert before == after
-    assert run_id(*scenario.resolve_with_variants()) == run_id(*again.resolve_with_variants())
+    assert compute_run_id(*scenario.resolve_with_variants()) == compute_run_id(*again.resolve_with_variants())
     assert scenario.variants[0].scenario.files != scenario.variants[1].scenario.files
     assert journeysim.open_run(saved.folder).document == saved.document
 

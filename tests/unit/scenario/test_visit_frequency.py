@@ -8,7 +8,7 @@ from tests.unit.scenario.test_recorded_days import path  # noqa: F401
 
 import journeysim
 from journeysim.journey import Document
-from journeysim.scenario import scenario_of, what_if
+from journeysim.scenario import scenario_from_document, what_if
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -45,7 +45,9 @@ def in_market():
         "Less often from April": {"set": less, "period": {"from": "2027-04-04"}},
         "Fewer have a branch": {"set": {"arrivals.scale": 0.7}},
     }
-    scenario = scenario_of(Document({"scenario": "Visits", "journey": MAP, "options": options, **MARKET}, ""))
+    scenario = scenario_from_document(
+        Document({"scenario": "Visits", "journey": MAP, "options": options, **MARKET}, "")
+    )
     run = simulate(scenario)
     return scenario, {
         each.name: {key: value.mean for key, value in each.metrics.items()} for each in run.options

@@ -13,7 +13,7 @@ from journeysim.answer.results import Comparison
 from journeysim.errors import InputError
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
-from journeysim.scenario.resolved import run_id
+from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search import golden, golden_answer, golden_document
 from journeysim.statistics import Difference
@@ -128,7 +128,9 @@ def test_the_folders_hold_scenarios_that_repeat_the_runs(searched):
     result, _, _ = searched
     for run in (result.screening, result.fresh):
         again = load_scenario(run.folder / "scenario.yaml")
-        assert run_id(again.resolved, again.files) == run_id(run.scenario.resolved, run.scenario.files)
+        assert compute_run_id(again.resolved, again.files) == compute_run_id(
+            run.scenario.resolved, run.scenario.files
+        )
 
 
 def test_a_search_that_was_stopped_is_continued(searched):

@@ -18,7 +18,7 @@ from journeysim.cli.staffing_text import staffing_text
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey
 from journeysim.running import Execution
-from journeysim.scenario import on_other_days, what_if, write_shifts
+from journeysim.scenario import clear_planned_days, what_if, write_shifts
 from journeysim.search import Illness, ShiftRule, Staffing, Target, staff
 from journeysim.search.staffing import RosterViolation
 from journeysim.search.staffing.curves import judged_steps
@@ -232,7 +232,7 @@ def test_a_roster_holds_on_all_days_but_those_that_are_planned(tmp_path: Path, r
     text = MAP[: MAP.index("  clerks:")] + NUMBERS.replace("count: 3", roster) + MAP.partition("queues")[2]
     path.write_text(text, encoding="utf-8")
     before, week = load_journey(path), [MONDAY + timedelta(days=number) for number in range(5)]
-    count, shifts = on_other_days(before, "clerks", [day.isoformat() for day in week])
+    count, shifts = clear_planned_days(before, "clerks", [day.isoformat() for day in week])
     shifts["new"] = {"people": 1, "on": "2027-02-01"}
     written = before.document.data["staff"]["clerks"] | ({"count": count} if count else {})
     after = before.patched({"staff.clerks": {**written, "shifts": shifts}})

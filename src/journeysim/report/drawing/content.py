@@ -28,7 +28,7 @@ from journeysim.report.drawing.planned import (
     plan_of,
     unserved_by_touchpoint,
 )
-from journeysim.scenario import ONLY_OPTION
+from journeysim.scenario import DEFAULT_OPTION_NAME
 from journeysim.statistics import Estimate, paired_difference
 from journeysim.units import FloatArray, show_time
 
@@ -146,7 +146,7 @@ def drawing_content(
         problems += _misfits(run, name, result, journey)
     refuse(problems)
     caption = _("As planned")
-    if option not in (None, ONLY_OPTION):
+    if option not in (None, DEFAULT_OPTION_NAME):
         caption = _("{option}, as planned").format(option=option)
     planned, routes = plan_of(journey)
     worst = lost = None
@@ -221,7 +221,7 @@ def _caption(run: Run, result: OptionResult) -> str:
         length = plural("{n} month", "{n} months", months).format(n=months)
     count = result.replications
     return _("{option}: {replications} of {length}, seed {seed}, {visits} visits a day").format(
-        option=_(ONLY_OPTION) if result.name == ONLY_OPTION else result.name,
+        option=_(DEFAULT_OPTION_NAME) if result.name == DEFAULT_OPTION_NAME else result.name,
         replications=plural("{n} replication", "{n} replications", count).format(n=count),
         length=length,
         seed=run.scenario.seed,

@@ -15,7 +15,7 @@ from journeysim.calibration.validation.judgement import classify_trust
 from journeysim.calibration.validation.verdict import Verdict
 from journeysim.cli.record_texts import fit_text
 from journeysim.journey import TRUST_TEXTS, build_journey, load_journey, read_document, use_recorded_days
-from journeysim.scenario import scenario_from
+from journeysim.scenario import scenario_from_journey
 
 ROSTER = ((9, 2), (12, 4), (14, 3))
 
@@ -154,7 +154,9 @@ def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
     path = maps_from_log([tmp_path / "log.csv"], tmp_path / "branch.yaml").path
     assert "mon-fri: 09:00-13:00, 15:00-17:00" in path.read_text()
     paid = load_journey(path).patched({"staff.people.cost_per_hour": 10})
-    cost = run(scenario_from(paid), replications=1, jobs=1).baseline.metrics["staff_cost_per_day"].mean
+    cost = (
+        run(scenario_from_journey(paid), replications=1, jobs=1).baseline.metrics["staff_cost_per_day"].mean
+    )
     assert cost < 2 * 7 * 10  # two people for six hours, and a little longer until the last has gone
     # A quiet half hour, or a small branch, is not shut.
     few = log.filter(pl.int_range(pl.len()) % 20 == 0).with_columns(came="arrived")

@@ -21,8 +21,8 @@ from journeysim.market import (
     load_behaviour,
     load_preset,
 )
-from journeysim.scenario.resolved import run_id
-from journeysim.scenario.scenario import scenario_schema
+from journeysim.scenario.resolved import compute_run_id
+from journeysim.scenario.scenario import build_scenario_schema
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 
 MAP = SMALL_MAP.replace("per_hour: 40", "per_hour: 30")
@@ -137,10 +137,10 @@ def test_a_resolved_scenario_has_the_behaviour_in_it(folder: Path) -> None:
     again = parse_scenario(to_yaml(dict(scenario.resolved)), "resolved.yaml", folder / "elsewhere")
     assert again.resolved == scenario.resolved
     assert [option.behaviour for option in again.options] == [option.behaviour for option in scenario.options]
-    assert run_id(again.resolved, {}) == run_id(scenario.resolved, {})
+    assert compute_run_id(again.resolved, {}) == compute_run_id(scenario.resolved, {})
     assert scenario.resolved["behaviour"]["telling"]["told_good"] == 3
     plain = parse_scenario(HEAD, "s.yaml", folder)
-    assert run_id(plain.resolved, {}) != run_id(scenario.resolved, {})
+    assert compute_run_id(plain.resolved, {}) != compute_run_id(scenario.resolved, {})
     assert Behaviour.model_validate(plain.resolved["behaviour"]) == default_behaviour()
 
 
@@ -357,10 +357,10 @@ def test_what_a_behaviour_lacks_is_taken_from_its_preset() -> None:
 )
 def test_the_schema_knows_the_forms(behaviour: Any, right: bool) -> None:
     document = {"scenario": "S", "journey": "map.yaml", "behaviour": behaviour}
-    assert jsonschema.Draft202012Validator(scenario_schema()).is_valid(document) is right
+    assert jsonschema.Draft202012Validator(build_scenario_schema()).is_valid(document) is right
 
 
 def test_the_schema_completes_paths() -> None:
-    choice = scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
+    choice = build_scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
     assert choice["properties"]["telling.told_bad"]["description"]
     assert list(choice["properties"]) == [constant.path for constant in list_parameters(default_behaviour())]
