@@ -21,7 +21,7 @@ from pathlib import Path
 import polars as pl
 
 from journeysim.answer import Adviser, Run, recommendation, run
-from journeysim.running import outcome_of
+from journeysim.running import build_run_data
 
 ROOT = Path(__file__).resolve().parents[1]
 RUNS = ROOT / "runs" / "answers"
@@ -47,7 +47,7 @@ def smaller(whole: Run, worlds: int, *, reverse: bool = False) -> Run:
     scenario = whole.scenario.overridden(worlds)
     options = scenario.options[::-1] if reverse else scenario.options
     metrics = whole.metrics.filter(pl.col("replication") < worlds)
-    return outcome_of(Run, replace(scenario, options=options), metrics, engine=whole.engine)
+    return build_run_data(Run, replace(scenario, options=options), metrics, engine=whole.engine)
 
 
 def answer_of(part: Run) -> Answer:

@@ -25,7 +25,7 @@ from journeysim.journey import WriterVersion, get_nested
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import load_behaviour, load_preset
 from journeysim.report.page_sections import assumed_in
-from journeysim.running.older_runs import RENAMED
+from journeysim.running.older_runs import RENAMED_METRICS
 from journeysim.running.store import FORMAT
 from journeysim.scenario import RESULTS, format_saved_scenario, to_yaml
 
@@ -51,7 +51,7 @@ def test_a_run_opens_with_the_numbers_that_were_kept(run):
     result = json.loads((run / "result.json").read_text())
     opened = journeysim.open_run(run)
     in_market = opened.scenario.baseline_option.market is not None
-    of_visits = RENAMED if run.match("1/runs/*") and not in_market else {}
+    of_visits = RENAMED_METRICS if run.match("1/runs/*") and not in_market else {}
     for kept, option in zip(result["options"], opened.options, strict=True):
         assert kept["name"] == option.name
         means = {of_visits.get(name, name): estimate["mean"] for name, estimate in kept["metrics"].items()}

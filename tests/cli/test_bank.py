@@ -43,8 +43,8 @@ def bank(cli):
 @pytest.fixture
 def another_process(monkeypatch):
     """Makes and ranks the branches, on one core as well; started once for all commands of a test."""
-    monkeypatch.setattr(processes, "cores", lambda: 2)
-    with processes.workers_kept(1):
+    monkeypatch.setattr(processes, "count_cores", lambda: 2)
+    with processes.shared_workers(1):
         yield
 
 

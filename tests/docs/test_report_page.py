@@ -6,7 +6,7 @@ from tests.conftest import ROOT
 
 from journeysim.report.page import LEAST_OPTIONS
 from journeysim.report.page_figures import MOST_FIGURES, MOST_LINES
-from journeysim.running.processes import LEAST_REPLICATIONS
+from journeysim.running.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (
     " ".join((ROOT / name).read_text(encoding="utf-8").split())
@@ -20,4 +20,4 @@ def test_limits_are_those_of_the_program() -> None:
     assert f"Of more than {WORDS[MOST_LINES]} options" in REPORT
     assert f"the {WORDS[MOST_LINES - 1]} whose waits" in REPORT
     assert f"With {WORDS[LEAST_OPTIONS]} options or more beside the baseline" in REPORT
-    assert f"{LEAST_REPLICATIONS} at least" in COMMANDS
+    assert f"{MIN_REPLICATIONS} at least" in COMMANDS

@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 import polars as pl
 
 from journeysim.answer.finished_run import Run
-from journeysim.running.outcome import outcome_of
-from journeysim.running.tasks import METRICS_SCHEMA, WORLD
+from journeysim.running.outcome import build_run_data
+from journeysim.running.tasks import METRICS_SCHEMA, PARAMETER_SAMPLE_SCOPE
 from journeysim.scenario.scenario_loader import parse_scenario
 
 MAP = """\
@@ -81,9 +81,12 @@ def made_run(
                 rows.append((option.name, number, scope, name, metric, 0, value + luck + own))
     for name, values in (worlds or {}).items():
         first = scenario.options[0].name
-        rows += [(first, number, WORLD, name, "drawn", 0, value) for number, value in enumerate(values)]
+        rows += [
+            (first, number, PARAMETER_SAMPLE_SCOPE, name, "drawn", 0, value)
+            for number, value in enumerate(values)
+        ]
     columns = ["option", "replication", "scope", "name", "metric", "month", "value"]
     metrics = (
         pl.DataFrame(rows, schema=columns, orient="row").select(list(METRICS_SCHEMA)).cast(METRICS_SCHEMA)
     )
-    return outcome_of(Run, scenario, metrics, engine="compiled")
+    return build_run_data(Run, scenario, metrics, engine="compiled")

@@ -34,7 +34,7 @@ from journeysim.language import (
     translations,
 )
 from journeysim.market import PRESETS, load_preset
-from journeysim.running.processes import pool_for
+from journeysim.running.processes import open_pool
 from journeysim.scenario import list_sampled_parameters
 
 SOURCE = Path(journeysim.__file__).parent
@@ -43,7 +43,7 @@ OTHERS = [language for language in LANGUAGES if language != "en"]
 
 MAKE_ERRORS = {
     "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
-    "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLost", "refused", "build_patch_problem",
+    "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLostError", "refused", "build_patch_problem",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
     "_warn", "_warning", "_build_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
     "_mark_as_reneged", "_slip_on", "Conflict",
@@ -269,7 +269,7 @@ def test_a_new_thread_begins_in_english_and_does_not_disturb_the_others():
 
 
 def test_a_sentence_from_a_worker_process_is_said_in_the_readers_language():
-    with pool_for(2) as pool, speaking("zh"):
+    with open_pool(2) as pool, speaking("zh"):
         problem = pool.executor.submit(filled, "note: {}", filled("yes")).result()
         assert translated(problem) == "说明：是"
 

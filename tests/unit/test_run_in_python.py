@@ -60,7 +60,7 @@ def test_the_pickle_of_a_saved_run_outlives_its_folder(run, tmp_path):
 
 def test_progress_can_be_true_or_false(monkeypatch, capsys):
     monkeypatch.setattr("sys.stderr.isatty", lambda: True)
-    monkeypatch.setattr("journeysim.running.progress.QUIET_SECONDS", 0)
+    monkeypatch.setattr("journeysim.running.progress.BAR_DELAY_SECONDS", 0)
     simulate(BRANCH, **SMALL, progress=False)
     assert not capsys.readouterr().err
     simulate(BRANCH, **SMALL, progress=True)

@@ -31,7 +31,7 @@ from journeysim.journey import (
 )
 from journeysim.language import _, marked, plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
-from journeysim.running import FEWEST_DAYS
+from journeysim.running import MIN_JACKKNIFE_DAYS
 from journeysim.scenario import Option, Scenario, list_journeys
 from journeysim.statistics import FEWEST_ALIKE
 from journeysim.units import HALF_HOUR_MIN, show_end, show_time
@@ -440,7 +440,11 @@ class _CaveatWriter(Adviser):
     def few_recorded_days(self) -> str:
         """That a handful of recorded days says nothing of others, however often they are simulated."""
         option = self.run.scenario.baseline_option
-        if option.journey.arrivals.recorded is None or self.in_market or len(option.days) >= FEWEST_DAYS:
+        if (
+            option.journey.arrivals.recorded is None
+            or self.in_market
+            or len(option.days) >= MIN_JACKKNIFE_DAYS
+        ):
             return ""
         return _("so few days say little about others: even a clear difference may be chance")
 

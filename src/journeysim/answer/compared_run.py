@@ -30,7 +30,7 @@ from journeysim.answer.results import (
 )
 from journeysim.journey import Journey, get_nested, split_path
 from journeysim.language import translations
-from journeysim.running import Outcome, of_each, parts_of
+from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import number_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
@@ -40,7 +40,7 @@ _ROUNDING = 1e-9
 
 
 @dataclass(frozen=True)
-class ComparedRun(Outcome):
+class ComparedRun(RunData):
     """A run whose options are compared."""
 
     @cached_property
@@ -65,8 +65,12 @@ class ComparedRun(Outcome):
         metrics = on_equal_terms(self.metrics, self.scenario)
         if metrics is self.metrics:
             return self
-        by_part = None if self._by_part is None else on_equal_terms(self._by_part, self.scenario)
-        run = replace(self, metrics=metrics, _by_part=by_part)
+        by_part = (
+            None
+            if self._jackknife_samples is None
+            else on_equal_terms(self._jackknife_samples, self.scenario)
+        )
+        run = replace(self, metrics=metrics, _jackknife_samples=by_part)
         # Its numbers are not to be changed twice.
         vars(run)["on_equal_terms"] = run
         return run
@@ -87,13 +91,13 @@ class ComparedRun(Outcome):
         without = np.array([log.value(segment, metric) for log in self._log_without_parts])
         if simulated.shape != without.shape:
             return None
-        gap = paired_difference(simulated, observed - without.mean() + of_each(without))
+        gap = paired_difference(simulated, observed - without.mean() + to_pseudovalues(without))
         return None if math.isnan(gap.low) else gap.low <= _ROUNDING and gap.high >= -_ROUNDING
 
     @cached_property
     def _log_without_parts(self) -> list[Observed]:
-        """What the log says without each part of its days; see `parts_of`."""
-        parts = parts_of(self.scenario)
+        """What the log says without each part of its days; see `assign_jackknife_parts`."""
+        parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
         logs = (observed_in(self.scenario.baseline_option, without) for without in days)
         return [log for log in logs if log is not None]
@@ -117,7 +121,9 @@ class ComparedRun(Outcome):
             self,
             scenario=scenario,
             metrics=self.metrics.with_columns(named),
-            _by_part=None if self._by_part is None else self._by_part.with_columns(named),
+            _jackknife_samples=None
+            if self._jackknife_samples is None
+            else self._jackknife_samples.with_columns(named),
             _steps=None if steps is None else lambda: steps().with_columns(named),
         )
 

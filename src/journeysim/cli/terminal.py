@@ -25,7 +25,14 @@ from journeysim.language import (
     speaking,
     translated,
 )
-from journeysim.running import Execution, Pace, Watchers, left_text, list_variant_folders, read_variant_index
+from journeysim.running import (
+    Execution,
+    RemainingTimeEstimator,
+    Watchers,
+    format_time_left,
+    list_variant_folders,
+    read_variant_index,
+)
 from journeysim.scenario import Scenario, is_for_all_branches, load_scenario
 
 if TYPE_CHECKING:
@@ -95,18 +102,18 @@ def progress_bar(
         transient=True,
     )
     began = time.monotonic()
-    pace = Pace()
+    pace = RemainingTimeEstimator()
     # The bar replaces stdout and stderr with streams of its own, which would pass escape sequences on.
     with bar, escaped_output():
         task = bar.add_task(escape_controls(title), total=None, state="")
 
         def replications(done: int, total: int) -> None:
             now = time.monotonic()
-            left = pace.left(done, total, now)
+            left = pace.estimate_seconds(done, total, now)
             if left is not None and within_s is not None:
                 left = min(left, max(0.0, began + within_s - now))
             count = filled("{}/{} {}", done, total, filled(unit))
-            state = translated(filled("{}{}", count, left_text(left)))
+            state = translated(filled("{}{}", count, format_time_left(left)))
             bar.update(task, completed=done, total=total, state=state, refresh=True)
 
         yield Watchers(replications, answer=answer if so_far is not None else None)

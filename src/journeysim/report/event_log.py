@@ -15,7 +15,7 @@ from journeysim.errors import InputError, Problem, nearest
 from journeysim.journey import Journey
 from journeysim.language import filled
 from journeysim.market import OURS
-from journeysim.running import RunFolder, with_server
+from journeysim.running import RunFolder, add_server_column
 from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY
 
@@ -219,7 +219,7 @@ def all_steps(run: Run) -> pl.LazyFrame:
         raise InputError.at(_where(run), problem, "", hint)
     if run.folder is None:
         return run.steps.lazy()
-    steps = with_server(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
+    steps = add_server_column(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
     return run._add_node_ids(steps.filter(pl.col("replication") < run.scenario.replications))
 
 

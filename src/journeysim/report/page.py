@@ -48,7 +48,7 @@ from journeysim.report.page_sections import (
 )
 from journeysim.report.sheet import font_advice
 from journeysim.report.variant_report import render_variant_page
-from journeysim.running import header_of
+from journeysim.running import get_run_header
 from journeysim.scenario import to_yaml
 
 LEAST_OPTIONS = 6
@@ -213,7 +213,7 @@ def _count_text(comparisons: dict[str, Comparison], baseline: str) -> str:
 
 def _facts(run: Run) -> dict[str, str]:
     """What identifies a run, by name: its id, its seed, the versions it was made with."""
-    header = header_of(run)
+    header = get_run_header(run)
     facts = {
         _("run"): header.id[:16],
         _("seed"): str(run.scenario.seed),

@@ -11,36 +11,52 @@ Must not know what is said of its numbers.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
+from journeysim.former_names import forward_former_names
 from journeysim.running.changed_days import find_changed_days
 from journeysim.running.execution import DEFAULT_EXECUTION, Execution, simulate
 from journeysim.running.older_runs import (
-    with_nobody_moving,
-    with_present_names,
-    with_server,
-    without_gone_words,
+    add_server_column,
+    disable_legacy_demand_shift,
+    drop_removed_parameters,
+    migrate_metric_names,
 )
-from journeysim.running.outcome import Outcome, header_of, outcome_of
-from journeysim.running.processes import TimeLimit, pool_for, run_chunks, workers_kept
-from journeysim.running.progress import Pace, Progress, Watchers, left_text, shown_where_somebody_looks
+from journeysim.running.outcome import RunData, build_run_data, get_run_header
+from journeysim.running.processes import TimeLimit, open_pool, run_chunks, shared_workers
+from journeysim.running.progress import (
+    Progress,
+    RemainingTimeEstimator,
+    Watchers,
+    format_time_left,
+    show_progress_if_interactive,
+)
 from journeysim.running.recorded_parts import (
-    FEWEST_DAYS,
-    is_without_part,
-    of_each,
-    parts_of,
-    spread_by_part,
-    without_each,
+    MIN_JACKKNIFE_DAYS,
+    assign_jackknife_parts,
+    compute_pseudovalue_deviations,
+    is_leave_one_out_row,
+    to_leave_one_out,
+    to_pseudovalues,
 )
-from journeysim.running.stopping import Stop
+from journeysim.running.stopping import StopResult
 from journeysim.running.store import (
-    AGAIN,
-    BEGUN_EARLIER,
-    SELECTION,
+    EARLIER_VERSION_NOTE,
+    RESUME_ADVICE,
+    SELECTION_FILE,
     RunFolder,
     RunHeader,
-    earlier_runs,
+    describe_earlier_version_runs,
     read_chunk,
 )
-from journeysim.running.tasks import ChunkResult, Work, more_work, replay_market, steps_of_branch, work_of
+from journeysim.running.tasks import (
+    ChunkResult,
+    SerialisedTasks,
+    build_extra_tasks,
+    build_tasks,
+    replay_branch_steps,
+    replay_market,
+)
 from journeysim.running.variant_folder import (
     VariantIndex,
     has_variants,
@@ -50,49 +66,52 @@ from journeysim.running.variant_folder import (
 )
 
 __all__ = [
-    "AGAIN",
-    "BEGUN_EARLIER",
     "DEFAULT_EXECUTION",
-    "FEWEST_DAYS",
-    "SELECTION",
+    "EARLIER_VERSION_NOTE",
+    "MIN_JACKKNIFE_DAYS",
+    "RESUME_ADVICE",
+    "SELECTION_FILE",
     "ChunkResult",
     "Execution",
-    "Outcome",
-    "Pace",
     "Progress",
+    "RemainingTimeEstimator",
+    "RunData",
     "RunFolder",
     "RunHeader",
-    "Stop",
+    "SerialisedTasks",
+    "StopResult",
     "TimeLimit",
     "VariantIndex",
     "Watchers",
-    "Work",
-    "earlier_runs",
+    "add_server_column",
+    "assign_jackknife_parts",
+    "build_extra_tasks",
+    "build_run_data",
+    "build_tasks",
+    "compute_pseudovalue_deviations",
+    "describe_earlier_version_runs",
+    "disable_legacy_demand_shift",
+    "drop_removed_parameters",
     "find_changed_days",
+    "format_time_left",
+    "get_run_header",
     "has_variants",
-    "header_of",
-    "is_without_part",
-    "left_text",
+    "is_leave_one_out_row",
     "list_variant_folders",
-    "more_work",
-    "of_each",
+    "migrate_metric_names",
+    "open_pool",
     "open_variant_folder",
-    "outcome_of",
-    "parts_of",
-    "pool_for",
     "read_chunk",
     "read_variant_index",
+    "replay_branch_steps",
     "replay_market",
     "run_chunks",
-    "shown_where_somebody_looks",
+    "shared_workers",
+    "show_progress_if_interactive",
     "simulate",
-    "spread_by_part",
-    "steps_of_branch",
-    "with_nobody_moving",
-    "with_present_names",
-    "with_server",
-    "without_each",
-    "without_gone_words",
-    "work_of",
-    "workers_kept",
+    "to_leave_one_out",
+    "to_pseudovalues",
 ]  # fmt: skip
+
+if not TYPE_CHECKING:
+    __getattr__ = forward_former_names(__name__)

@@ -14,9 +14,9 @@ from journeysim.branch import plan_day
 from journeysim.journey import Journey, parse_day_terms
 from journeysim.scenario import Option, Scenario
 
-_LARGEST_SHARE = 2 / 3
+_MAX_CHANGED_SHARE = 2 / 3
 """Share of the open days above which the mean over all days describes a change well enough."""
-_MOST_SETS = 12
+_MAX_DAY_SETS = 12
 """Different sets of days that are measured; each adds a row to the results for every metric and option."""
 
 
@@ -37,17 +37,17 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
         if option is baseline:
             continue
         shared = sorted({day.date for day in baseline.days} & {day.date for day in option.days})
-        dates = _differing_dates(option, baseline, shared)
-        if not 0 < len(dates) <= _LARGEST_SHARE * len(shared):
+        dates = _find_differing_dates(option, baseline, shared)
+        if not 0 < len(dates) <= _MAX_CHANGED_SHARE * len(shared):
             continue
-        if dates not in known and len(known) < _MOST_SETS:
+        if dates not in known and len(known) < _MAX_DAY_SETS:
             known[dates] = ChangedDays(_name_dates(dates, shared, option.journey), dates)
         if dates in known:
             by_option[option.name] = known[dates]
     return by_option
 
 
-def names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
+def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
     """Return, for each date, the names of the sets of changed days that contain it."""
     names: dict[date, tuple[str, ...]] = {}
     for days in dict.fromkeys(changed.values()):
@@ -56,16 +56,16 @@ def names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, .
     return names
 
 
-def _differing_dates(option: Option, baseline: Option, dates: Sequence[date]) -> frozenset[date]:
+def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date]) -> frozenset[date]:
     branches = option.branches_beside(baseline)
     periods = [
         branch.period
-        for usual, branch in branches
-        if branch.period is not None and branch.period != usual.period
+        for baseline_branch, branch in branches
+        if branch.period is not None and branch.period != baseline_branch.period
     ]
     if periods:
         return frozenset(day for day in dates if any(day in period for period in periods))
-    maps = [(usual.journey, branch.journey) for usual, branch in branches]
+    maps = [(baseline_branch.journey, branch.journey) for baseline_branch, branch in branches]
     return frozenset(
         day
         for before, after in maps or [(baseline.journey, option.journey)]

@@ -24,10 +24,10 @@ from journeysim.scenario import RESULTS
 Client = Any
 """``distributed.Client``, whose own types are not complete."""
 
-ANSWER_SECONDS = 5.0
+CONNECT_TIMEOUT_SECONDS = 5.0
 """In which the scheduler must answer, and have a worker."""
 
-WATCH_SECONDS = 1.0
+POLL_INTERVAL_SECONDS = 1.0
 """How often to look whether all workers are still there."""
 
 STALL_SECONDS = 10.0
@@ -38,11 +38,11 @@ _PACKAGES = ("journeysim", "numpy", "polars", "scipy", "simpy", "cloudpickle", "
 
 _ADDRESS = re.compile(r"((tcp|tls)://)?(\[[0-9a-fA-F:.]+\]|[^\s:/\[\]]+):[0-9]{1,5}/?")
 _LOGGERS = ("distributed", "distributed.client", "tornado.application", "asyncio")
-_CLOSE_SECONDS = 2.0
-_SHOWN_WORKERS = 5
+_CLOSE_TIMEOUT_SECONDS = 2.0
+_MAX_LISTED_WORKERS = 5
 
 
-class WorkersLost(Exception):
+class WorkersLostError(Exception):
     """A worker of the cluster, or its scheduler, has gone; the message says which."""
 
 
@@ -58,13 +58,13 @@ class Cluster:
 
     def __init__(self, address: str, client: Client, workers: Mapping[str, int]) -> None:
         self._address, self._client, self._workers = address, client, dict(workers)
-        self._watched = time.monotonic()
+        self._last_checked = time.monotonic()
         self._stalled_since: float | None = None
         self.threads = sum(self._workers.values())
         # Without pure=False, Dask would hand out the result of an equal call instead of calling.
         self.executor: Executor = client.get_executor(pure=False, workers=list(self._workers))
 
-    def watch(self) -> None:
+    def poll_workers(self) -> None:
         """Look, about once a second however often this is called, whether all workers are still there.
 
         Raises
@@ -72,11 +72,11 @@ class Cluster:
         WorkersLost
             A worker or the scheduler is gone, or the work waits for paused workers.
         """
-        if time.monotonic() < self._watched + WATCH_SECONDS:
+        if time.monotonic() < self._last_checked + POLL_INTERVAL_SECONDS:
             return
-        self.look()
+        self.check_workers()
 
-    def look(self) -> None:
+    def check_workers(self) -> None:
         """Do the same at once."""
         try:
             present = self._client.nthreads() if self._client.status == "running" else None
@@ -84,20 +84,20 @@ class Cluster:
         except (OSError, RuntimeError):
             present = None
         if present is None:
-            raise WorkersLost(filled("the scheduler at {} was lost", self._address))
+            raise WorkersLostError(filled("the scheduler at {} was lost", self._address))
         gone = [worker for worker in self._workers if worker not in present]
         if gone:
             lost = filled("worker {} was", gone[0])
             if len(gone) > 1:
                 lost = filled("workers {} were", ", ".join(gone))
-            raise WorkersLost(filled("{} lost (killed, out of memory, or its machine is gone)", lost))
-        self._watched = time.monotonic()
+            raise WorkersLostError(filled("{} lost (killed, out of memory, or its machine is gone)", lost))
+        self._last_checked = time.monotonic()
         if not stalled:
             self._stalled_since = None
         elif self._stalled_since is None:
-            self._stalled_since = self._watched
-        elif self._watched - self._stalled_since >= STALL_SECONDS:
-            raise WorkersLost(_describe_paused(stalled))
+            self._stalled_since = self._last_checked
+        elif self._last_checked - self._stalled_since >= STALL_SECONDS:
+            raise WorkersLostError(_describe_paused(stalled))
 
     def _find_stalled_workers(self) -> list[str]:
         """Return the paused workers if no worker is executing a task, otherwise an empty list.
@@ -111,7 +111,7 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def connected(address: str) -> Iterator[Cluster]:
+def connect_to_cluster(address: str) -> Iterator[Cluster]:
     """Reach the workers of a cluster and make sure that they compute what this process would.
 
     Parameters
@@ -130,41 +130,47 @@ def connected(address: str) -> Iterator[Cluster]:
         import distributed  # noqa: F401
     except ModuleNotFoundError:
         hint = "install it with: pip install 'journeysim[cluster]'"
-        raise _refusal("a cluster needs the package distributed, which is not installed", "", hint) from None
+        raise _make_cluster_error(
+            "a cluster needs the package distributed, which is not installed", "", hint
+        ) from None
     quietly = {"distributed.admin.large-graph-warning-threshold": "1 TB"}
-    with _quiet(), dask.config.set(quietly):
-        client = _client(address)
+    with _silence_dask_logs(), dask.config.set(quietly):
+        client = _connect_client(address)
         try:
-            workers = _workers(client, address)
-            _refuse_other_versions(client)
+            workers = _wait_for_workers(client, address)
+            _check_versions(client)
             yield Cluster(address, client, workers)
         finally:
             # The scheduler may be gone already.
             with contextlib.suppress(OSError, RuntimeError):
-                client.close(timeout=_CLOSE_SECONDS)
+                client.close(timeout=_CLOSE_TIMEOUT_SECONDS)
 
 
-def results_here() -> int:
+def get_results_version() -> int:
     """Return `RESULTS` of the program that is asked."""
     return RESULTS
 
 
-def _client(address: str) -> Client:
+def _connect_client(address: str) -> Client:
     """Connect in a thread, as Dask's client waits for ever where something else listens."""
     if not _ADDRESS.fullmatch(address):
-        raise _refusal("the address of a Dask scheduler is required", address, "such as tcp://HOST:8786")
-    if address.startswith("tls:") and _certificates() is None:
+        raise _make_cluster_error(
+            "the address of a Dask scheduler is required", address, "such as tcp://HOST:8786"
+        )
+    if address.startswith("tls:") and _find_tls_context() is None:
         hint = "name them in Dask's configuration, under distributed.comm.tls"
-        raise _refusal("this address needs certificates, and none are configured", address, hint)
+        raise _make_cluster_error("this address needs certificates, and none are configured", address, hint)
     clients: list[Client] = []
     late = threading.Event()
 
     def connect() -> None:
         # Whatever goes wrong, nobody usable answers there.
         with contextlib.suppress(Exception):
-            clients.append(_client_class()(address, timeout=ANSWER_SECONDS, set_as_default=False))
+            clients.append(
+                _make_client_class()(address, timeout=CONNECT_TIMEOUT_SECONDS, set_as_default=False)
+            )
             if late.is_set():
-                clients[0].close(timeout=_CLOSE_SECONDS)
+                clients[0].close(timeout=_CLOSE_TIMEOUT_SECONDS)
 
     thread = threading.Thread(target=connect, daemon=True)
     with warnings.catch_warnings():
@@ -172,16 +178,16 @@ def _client(address: str) -> Client:
         warnings.simplefilter("ignore")
         thread.start()
         try:
-            thread.join(ANSWER_SECONDS + 1)
+            thread.join(CONNECT_TIMEOUT_SECONDS + 1)
         finally:
             late.set()
     if not clients:
         hint = "start it with: dask scheduler; the address is what it says under 'Scheduler at'"
-        raise _refusal("no Dask scheduler answered at this address", address, hint)
+        raise _make_cluster_error("no Dask scheduler answered at this address", address, hint)
     return clients[0]
 
 
-def _client_class() -> Any:
+def _make_client_class() -> Any:
     import distributed
 
     class Client(distributed.Client):
@@ -193,7 +199,7 @@ def _client_class() -> Any:
     return Client
 
 
-def _certificates() -> object:
+def _find_tls_context() -> object:
     """Certificates in Dask's configuration; None without any."""
     import distributed
 
@@ -201,15 +207,15 @@ def _certificates() -> object:
     return security().get_connection_args("client").get("ssl_context")
 
 
-def _workers(client: Client, address: str) -> Mapping[str, int]:
+def _wait_for_workers(client: Client, address: str) -> Mapping[str, int]:
     """Number of threads of every worker; waits for the first one."""
     try:
-        client.wait_for_workers(1, timeout=ANSWER_SECONDS)
+        client.wait_for_workers(1, timeout=CONNECT_TIMEOUT_SECONDS)
     except TimeoutError:
         if paused := list(client.nthreads()):  # only running workers were waited for
-            raise _refusal(_describe_paused(paused), "") from None
+            raise _make_cluster_error(_describe_paused(paused), "") from None
         hint = filled("start one or more with: dask worker {} --nthreads 1", address)
-        raise _refusal("the scheduler has no workers", address, hint) from None
+        raise _make_cluster_error("the scheduler has no workers", address, hint) from None
     workers: Mapping[str, int] = client.nthreads()
     return workers
 
@@ -217,20 +223,20 @@ def _workers(client: Client, address: str) -> Mapping[str, int]:
 def _describe_paused(workers: list[str]) -> str:
     return filled(
         "Dask paused {} for lack of memory; restart the workers with a higher --memory-limit",
-        ", ".join(workers[:_SHOWN_WORKERS]),
+        ", ".join(workers[:_MAX_LISTED_WORKERS]),
     )
 
 
-def _refuse_other_versions(client: Client) -> None:
+def _check_versions(client: Client) -> None:
     """Refuse a cluster that runs other versions anywhere: it could compute something else."""
     machines: Any = client.get_versions(packages=list(_PACKAGES))
-    ours = _relevant(machines["client"])
-    results = client.run(results_here, on_error="return")
+    ours = _select_relevant_versions(machines["client"])
+    results = client.run(get_results_version, on_error="return")
     differences = []
-    if other := _differing(_relevant(machines["scheduler"]), ours):
+    if other := _describe_version_differences(_select_relevant_versions(machines["scheduler"]), ours):
         differences.append(filled("the scheduler: {}", other))
     for worker, versions in sorted(machines["workers"].items()):
-        other = _differing(_relevant(versions), ours)
+        other = _describe_version_differences(_select_relevant_versions(versions), ours)
         if not other and results.get(worker) != RESULTS:
             number = results.get(worker)
             theirs = number if isinstance(number, int) else filled("unknown")
@@ -238,26 +244,26 @@ def _refuse_other_versions(client: Client) -> None:
         if other:
             differences.append(filled("worker {}: {}", worker, other))
     if differences:
-        rest = len(differences) - _SHOWN_WORKERS
+        rest = len(differences) - _MAX_LISTED_WORKERS
         more = [filled("and {} more", rest)] if rest > 0 else []
         raise InputError(
-            _problem(
+            _make_cluster_problem(
                 "the same versions are required on all machines",
                 text,
                 "install the same there, and start it again",
             )
-            for text in [*differences[:_SHOWN_WORKERS], *more]
+            for text in [*differences[:_MAX_LISTED_WORKERS], *more]
         )
 
 
-def _relevant(versions: Any) -> dict[str, str | None]:
+def _select_relevant_versions(versions: Any) -> dict[str, str | None]:
     """Versions that matter, of Python the first two numbers: patches change no numbers and no pickles."""
     packages: Mapping[str, str | None] = versions["packages"]
     python = ".".join(str(packages["python"]).split(".")[:2])
     return {"Python": python} | {name: packages.get(name) for name in _PACKAGES}
 
 
-def _differing(theirs: Mapping[str, str | None], ours: Mapping[str, str | None]) -> str:
+def _describe_version_differences(theirs: Mapping[str, str | None], ours: Mapping[str, str | None]) -> str:
     different = [name for name in ours if theirs[name] != ours[name]]
     texts = [
         filled("{} {} there, {} here", name, theirs[name] or filled("missing"), ours[name])
@@ -266,16 +272,16 @@ def _differing(theirs: Mapping[str, str | None], ours: Mapping[str, str | None])
     return one_text(texts) if texts else ""
 
 
-def _refusal(problem: str, found: str, hint: str = "") -> InputError:
-    return InputError([_problem(problem, found, hint)])
+def _make_cluster_error(problem: str, found: str, hint: str = "") -> InputError:
+    return InputError([_make_cluster_problem(problem, found, hint)])
 
 
-def _problem(problem: str, found: str, hint: str) -> Problem:
+def _make_cluster_problem(problem: str, found: str, hint: str) -> Problem:
     return Problem("", 0, 0, "cluster", problem, found, hint)
 
 
 @contextlib.contextmanager
-def _quiet() -> Iterator[None]:
+def _silence_dask_logs() -> Iterator[None]:
     """Silence Dask's loggers: what matters is reported here."""
     loggers = [logging.getLogger(name) for name in _LOGGERS]
     levels = [logger.level for logger in loggers]

@@ -17,21 +17,21 @@ from journeysim.errors import JourneySimError
 from journeysim.journey import Journey
 from journeysim.language import filled
 from journeysim.market import Network, Timeline, list_person_ids
-from journeysim.running.recorded_parts import is_without_part, values_by_part
-from journeysim.running.stopping import Stop
-from journeysim.running.store import RunFolder, RunHeader, versions
-from journeysim.running.tasks import WORLD
+from journeysim.running.recorded_parts import compute_pseudovalues, is_leave_one_out_row
+from journeysim.running.stopping import StopResult
+from journeysim.running.store import RunFolder, RunHeader, get_package_versions
+from journeysim.running.tasks import PARAMETER_SAMPLE_SCOPE
 from journeysim.scenario import RESULTS, Option, Scenario, compute_run_id
 from journeysim.units import TICKS_PER_MINUTE
 
-FEW_VISITS, ENOUGH_VISITS = 25, 100
+FEW_VISITS_THRESHOLD, RECOMMENDED_VISITS = 25, 100
 """Visits in a replication below which intervals of waits are too narrow, and with which they hardly are:
 measured on days of one server, of which 30 replications of 12 visits each held the truth 91% of the time."""
 _NODE_IDS_SINCE = 17
 """First `RESULTS` whose tables show the ids of a user's network. Older runs have no ``node_id``."""
 
 
-_COLUMNS = {
+_ROSTER_SCHEMA = {
     "option": pl.String,
     "branch": pl.String,
     "date": pl.Date,
@@ -43,7 +43,7 @@ _COLUMNS = {
 }
 
 
-def rosters_table(options: Sequence[Option]) -> pl.DataFrame:
+def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
     """Rosters of the open days of a replication, from opening to closing, without what breaks down.
 
     Returns
@@ -55,13 +55,13 @@ def rosters_table(options: Sequence[Option]) -> pl.DataFrame:
     rows = [
         (option.name, branch, day, *span)
         for option in options
-        for branch, day, journey in _maps(option)
-        for span in _spans(journey, day)
+        for branch, day, journey in _iter_daily_maps(option)
+        for span in _iter_roster_spans(journey, day)
     ]
-    return pl.DataFrame(rows, schema=_COLUMNS, orient="row")
+    return pl.DataFrame(rows, schema=_ROSTER_SCHEMA, orient="row")
 
 
-def _maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
+def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
     """The map that holds in each of our branches on each of its open days."""
     if option.market is None:
         yield from ((None, day.date, option.journey) for day in option.days)
@@ -72,7 +72,7 @@ def _maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
             yield branch.name or None, day.date, branch.on(day.date)
 
 
-def _spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float, int]]:
+def _iter_roster_spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float, int]]:
     """Group, kind, start, end and count."""
     plan = plan_day(journey, day)
     if plan is None:
@@ -84,7 +84,7 @@ def _spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float
 
 
 @dataclass(frozen=True)
-class Outcome:
+class RunData:
     """The numbers of a finished run; `journeysim.Run` has the same fields and describes them."""
 
     scenario: Scenario
@@ -93,11 +93,11 @@ class Outcome:
     metrics: pl.DataFrame = field(repr=False)
     asked: int
     notes: tuple[str, ...] = ()
-    stop: Stop | None = None
+    stop: StopResult | None = None
     _steps: Callable[[], pl.DataFrame] | None = field(default=None, repr=False)
-    _own_rules: bool = field(default=False, repr=False)
-    _worlds: pl.DataFrame | None = field(default=None, repr=False)
-    _by_part: pl.DataFrame | None = field(default=None, repr=False)
+    _has_custom_rules: bool = field(default=False, repr=False)
+    _parameter_samples: pl.DataFrame | None = field(default=None, repr=False)
+    _jackknife_samples: pl.DataFrame | None = field(default=None, repr=False)
 
     def __getstate__(self) -> dict[str, Any]:
         """Leave out cached tables, and include the steps themselves: a pickle outlives the run's folder."""
@@ -113,12 +113,12 @@ class Outcome:
         They are those of the replications; of recorded days, those of the parts into which these are cut,
         each as if it were a replication. Means are the same.
         """
-        return self.metrics if self._by_part is None else self._by_part
+        return self.metrics if self._jackknife_samples is None else self._jackknife_samples
 
     @property
     def recorded_days(self) -> int:
         """Days from whose differences intervals come; 0 where they come from those of replications."""
-        return 0 if self._by_part is None else len(self.scenario.baseline_option.days)
+        return 0 if self._jackknife_samples is None else len(self.scenario.baseline_option.days)
 
     @cached_property
     def worlds(self) -> pl.DataFrame:
@@ -127,9 +127,9 @@ class Outcome:
         A row for each replication, from 0, and a column for each unknown, named as in the behaviour's
         ``worlds``: its first constant, or a factor on numbers of the map.
         """
-        if self._worlds is None or not self._worlds.height:
+        if self._parameter_samples is None or not self._parameter_samples.height:
             return pl.DataFrame({"replication": []}, schema={"replication": pl.Int64})
-        return self._worlds.pivot("name", index="replication", values="value").sort("replication")
+        return self._parameter_samples.pivot("name", index="replication", values="value").sort("replication")
 
     @property
     def has_steps(self) -> bool:
@@ -139,7 +139,7 @@ class Outcome:
     @property
     def has_own_rules(self) -> bool:
         """Whether an analyst's own rules decided."""
-        return self._own_rules
+        return self._has_custom_rules
 
     @cached_property
     def months(self) -> pl.DataFrame:
@@ -181,7 +181,7 @@ class Outcome:
         market = self.scenario.baseline_option.market
         if market is None or not isinstance(market.network, Network):
             return steps
-        if header_of(self).results < _NODE_IDS_SINCE:
+        if get_run_header(self).results < _NODE_IDS_SINCE:
             return steps
         ids = list_person_ids(market.network)
         return steps.with_columns(
@@ -203,8 +203,8 @@ class Outcome:
 
     @cached_property
     def rosters(self) -> pl.DataFrame:
-        """Staff on duty through the open days of a replication; see `rosters_table`."""
-        return rosters_table(self.scenario.options)
+        """Staff on duty through the open days of a replication; see `build_rosters_table`."""
+        return build_rosters_table(self.scenario.options)
 
     @property
     def tables(self) -> Mapping[str, pl.DataFrame]:
@@ -224,11 +224,11 @@ class Outcome:
         return document if self.stop is None else document | {"stop": self.stop.document()}
 
 
-Finished = TypeVar("Finished", bound=Outcome)
+RunDataT = TypeVar("RunDataT", bound=RunData)
 
 
-def outcome_of(
-    kind: type[Finished],
+def build_run_data(
+    result_type: type[RunDataT],
     scenario: Scenario,
     metrics: pl.DataFrame,
     *,
@@ -236,71 +236,71 @@ def outcome_of(
     folder: Path | None = None,
     asked: int | None = None,
     notes: tuple[str, ...] = (),
-    stop: Stop | None = None,
+    stop: StopResult | None = None,
     steps: Callable[[], pl.DataFrame] | None = None,
-    own_rules: bool = False,
-) -> Finished:
+    has_custom_rules: bool = False,
+) -> RunDataT:
     """Put together what was simulated.
 
     Parameters
     ----------
-    kind : of outcome, which may also say what the numbers mean.
+    result_type : of outcome, which may also say what the numbers mean.
     scenario : with the number of replications that there are of every option.
     metrics : of those replications, in any order of options.
     engine, folder, notes, stop : see `journeysim.Run`.
     asked : the same; None for the scenario's replications.
     steps : reads the steps; None where they were not kept.
-    own_rules : whether an analyst's own rules decided.
+    has_custom_rules : whether an analyst's own rules decided.
     """
-    of_worlds = pl.col("scope") == WORLD
-    worlds = metrics.filter(of_worlds, pl.col("option") == scenario.baseline)
-    without = metrics.filter(is_without_part())
-    metrics = _in_option_order(metrics.filter(~of_worlds, ~is_without_part()), scenario)
-    return kind(
+    is_parameter_sample = pl.col("scope") == PARAMETER_SAMPLE_SCOPE
+    parameter_samples = metrics.filter(is_parameter_sample, pl.col("option") == scenario.baseline)
+    leave_one_out = metrics.filter(is_leave_one_out_row())
+    metrics = _sort_by_option(metrics.filter(~is_parameter_sample, ~is_leave_one_out_row()), scenario)
+    return result_type(
         scenario,
         engine,
         folder,
         metrics,
         scenario.replications if asked is None else asked,
-        (*notes, *_quiet_notes(scenario, metrics)),
+        (*notes, *_describe_low_volume(scenario, metrics)),
         stop,
-        None if steps is None else lambda: _in_option_order(steps(), scenario),
-        own_rules,
-        worlds,
-        values_by_part(metrics, without) if without.height else None,
+        None if steps is None else lambda: _sort_by_option(steps(), scenario),
+        has_custom_rules,
+        parameter_samples,
+        compute_pseudovalues(metrics, leave_one_out) if leave_one_out.height else None,
     )
 
 
-def _quiet_notes(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[str]:
+def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[str]:
     """Note that intervals are too narrow where so few customers come that waits are skewed."""
     if scenario.baseline_option.market is not None or scenario.replications == 1:
         return
-    of_all = metrics.filter(pl.col("scope") == "all", pl.col("metric") == "visits_per_day")
-    a_day = of_all.group_by("option").agg(pl.col("value").mean())["value"]
+    overall = metrics.filter(pl.col("scope") == "all", pl.col("metric") == "visits_per_day")
+    visits_per_day = overall.group_by("option").agg(pl.col("value").mean())["value"]
     # More days do not help where nobody ever comes.
-    visits = len(scenario.baseline_option.days) * min(filter(None, a_day), default=math.inf)
-    if visits < FEW_VISITS:
+    visits = len(scenario.baseline_option.days) * min(filter(None, visits_per_day), default=math.inf)
+    if visits < FEW_VISITS_THRESHOLD:
         yield filled(
             "with {:.0f} visits in a replication, the 95% intervals of waits contain the truth about 9 "
             "times in 10, not 19 in 20: put more days into each replication, such as days: {}",
             visits,
-            math.ceil(len(scenario.baseline_option.days) * ENOUGH_VISITS / max(visits, 1)),
+            math.ceil(len(scenario.baseline_option.days) * RECOMMENDED_VISITS / max(visits, 1)),
         )
 
 
-def _in_option_order(frame: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
+def _sort_by_option(frame: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
     """Rows in the scenario's order of options."""
     if scenario.options[0].market is None:
         return frame
     return pl.concat([frame.filter(pl.col("option") == option.name) for option in scenario.options])
 
 
-def header_of(run: Outcome) -> RunHeader:
+def get_run_header(run: RunData) -> RunHeader:
     """Return a run's header, from its folder if it has one."""
     header = None if run.folder is None else RunFolder(run.folder).read_header()
     if header is not None:
         return header
     scenario = run.scenario
     identity = compute_run_id(scenario.resolved, scenario.files)
-    ours = versions(run.engine)
+    ours = get_package_versions(run.engine)
     return RunHeader(identity, RESULTS, scenario.name, scenario.seed, run.engine, run.has_steps, ours)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path, PurePosixPath
 
 
-def cores() -> int:
+def count_cores() -> int:
     """Count the cores that this process may use, given its affinity mask and any container's CPU quota."""
     visible = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     return max(1, min([visible, *map(math.ceil, read_cpu_quotas(Path("/")))]))

@@ -19,16 +19,16 @@ from journeysim.language import filled, speaking
 Progress = Callable[[int, int], None]
 """Called with what is done and all there is."""
 
-Tell = Callable[[str], None]
+MessageCallback = Callable[[str], None]
 """Called with what a search is about to do."""
 
-QUIET_SECONDS = 0.5
+BAR_DELAY_SECONDS = 0.5
 """A run that is over sooner shows no bar."""
 
-_SURE_SECONDS = 1.0
+_MIN_MEASUREMENT_SECONDS = 1.0
 _MINUTE = 60
 _HOUR = 3600
-_WIDTH = 20
+_BAR_WIDTH = 20
 
 
 @dataclass(frozen=True)
@@ -36,10 +36,12 @@ class Watchers:
     """Functions to call as the work goes on; None where nobody looks."""
 
     replications: Progress | None = None  # with replications of all options
-    stage: Tell | None = None  # with what a search is about to do, before each of its stages
+    stage: MessageCallback | None = None  # with what a search is about to do, before each of its stages
     # of whom they tell; None: the one that is spoken. A search speaks that of its document.
     language: str | None = None
-    answer: Tell | None = None  # with the best answer so far, which takes the place of the one before
+    answer: MessageCallback | None = (
+        None  # with the best answer so far, which takes the place of the one before
+    )
     # with what a run of the first replications gives, while others are simulated
     first_runs: Callable[[Any], None] | None = None
 
@@ -56,7 +58,7 @@ class Watchers:
                 self.answer(words())
 
 
-class Screen(Protocol):
+class ProgressDisplay(Protocol):
     """Where a bar is shown."""
 
     def show(self, done: int, total: int, text: str) -> None:
@@ -67,20 +69,20 @@ class Screen(Protocol):
 
 
 @contextmanager
-def shown_where_somebody_looks() -> Iterator[Watchers]:
+def show_progress_if_interactive() -> Iterator[Watchers]:
     """Show a bar while the block runs: in a notebook's cell, or on stderr where it is a terminal."""
-    screen = _screen()
+    screen = _detect_display()
     if screen is None:
         yield Watchers()
         return
-    bar = Bar(screen)
+    bar = ReplicationProgressBar(screen)
     try:
-        yield Watchers(bar.replications, lambda text: print(text, file=sys.stderr))
+        yield Watchers(bar.update, lambda text: print(text, file=sys.stderr))
     finally:
         bar.close()
 
 
-class Bar:
+class ReplicationProgressBar:
     """The bar of one run.
 
     Parameters
@@ -89,17 +91,17 @@ class Bar:
     now : the clock, seconds.
     """
 
-    def __init__(self, screen: Screen, now: Callable[[], float] = time.monotonic) -> None:
+    def __init__(self, screen: ProgressDisplay, now: Callable[[], float] = time.monotonic) -> None:
         self._screen = screen
         self._now = now
-        self._began = now()
-        self._pace = Pace()
+        self._start_time = now()
+        self._estimator = RemainingTimeEstimator()
         self._shown = False
 
-    def replications(self, done: int, total: int) -> None:
+    def update(self, done: int, total: int) -> None:
         """Show how far the replications are, and how long the rest takes if it goes on as it went."""
-        left = left_text(self._pace.left(done, total, self._now()))
-        if self._shown or self._now() - self._began >= QUIET_SECONDS:
+        left = format_time_left(self._estimator.estimate_seconds(done, total, self._now()))
+        if self._shown or self._now() - self._start_time >= BAR_DELAY_SECONDS:
             self._shown = True
             self._screen.show(done, total, f"{done}/{total} replications{left}")
 
@@ -109,17 +111,17 @@ class Bar:
             self._screen.clear()
 
 
-class Pace:
+class RemainingTimeEstimator:
     """Estimates how long the rest takes, if possible from the pace after the first replications.
 
     Those also pay for starting processes and for what every process compiles once.
     """
 
     def __init__(self) -> None:
-        self._began: tuple[float, int] | None = None
-        self._warm: tuple[float, int] | None = None
+        self._start: tuple[float, int] | None = None
+        self._after_warm_up: tuple[float, int] | None = None
 
-    def left(self, done: int, total: int, now: float) -> float | None:
+    def estimate_seconds(self, done: int, total: int, now: float) -> float | None:
         """Seconds that the rest takes if it goes on as it went; None before anything is done.
 
         Parameters
@@ -127,23 +129,27 @@ class Pace:
         done, total : replications done, and all there are.
         now : seconds, on any clock.
         """
-        if self._began is None:
-            self._began = (now, done)
-        since, had = self._began
-        if self._warm is None and done > had:
-            self._warm = (now, done)
-        elif self._warm is not None and now - self._warm[0] >= _SURE_SECONDS and done > self._warm[1]:
-            since, had = self._warm
-        return seconds_left(done - had, total - done, now - since)
+        if self._start is None:
+            self._start = (now, done)
+        since, had = self._start
+        if self._after_warm_up is None and done > had:
+            self._after_warm_up = (now, done)
+        elif (
+            self._after_warm_up is not None
+            and now - self._after_warm_up[0] >= _MIN_MEASUREMENT_SECONDS
+            and done > self._after_warm_up[1]
+        ):
+            since, had = self._after_warm_up
+        return estimate_seconds_left(done - had, total - done, now - since)
 
 
-class Terminal:
+class TerminalDisplay:
     """One line of stderr, written over and over."""
 
     def show(self, done: int, total: int, text: str) -> None:
-        """Show the bar; see `Screen`."""
-        full = _WIDTH * done // total if total else 0
-        line = f"{'━' * full}{'─' * (_WIDTH - full)} {text}"
+        """Show the bar; see `ProgressDisplay`."""
+        full = _BAR_WIDTH * done // total if total else 0
+        line = f"{'━' * full}{'─' * (_BAR_WIDTH - full)} {text}"
         self._write(line[: shutil.get_terminal_size().columns - 1])
 
     def clear(self) -> None:
@@ -159,7 +165,7 @@ class Terminal:
             pass
 
 
-class Cell:
+class NotebookDisplay:
     """One output of a notebook's cell, updated in place.
 
     Parameters
@@ -172,7 +178,7 @@ class Cell:
         self._handle: Any = None
 
     def show(self, done: int, total: int, text: str) -> None:
-        """Show the bar; see `Screen`."""
+        """Show the bar; see `ProgressDisplay`."""
         html = f'<progress value="{done}" max="{max(total, 1)}"></progress> {escape(text)}'
         self._update({"text/html": html, "text/plain": text})
 
@@ -187,12 +193,12 @@ class Cell:
             self._handle.update(shown, raw=True)
 
 
-def seconds_left(done: int, left: int, seconds: float) -> float | None:
+def estimate_seconds_left(done: int, left: int, seconds: float) -> float | None:
     """Seconds that the rest takes if it goes on as it went; None before anything is done."""
     return seconds / done * left if done > 0 else None
 
 
-def left_text(seconds: float | None) -> str:
+def format_time_left(seconds: float | None) -> str:
     """How long is left in words, no more exact than is known; empty where nothing is known or left."""
     if seconds is None or seconds < 0.5:
         return ""
@@ -203,11 +209,11 @@ def left_text(seconds: float | None) -> str:
     return filled(", about {:.1f} h left", seconds / _HOUR)
 
 
-def _screen() -> Screen | None:
+def _detect_display() -> ProgressDisplay | None:
     """The screen that somebody looks at; None where nobody does."""
     # Only a program that runs in a kernel has IPython loaded, and it is no dependency of ours.
     ipython = sys.modules.get("IPython")
     shell = ipython.get_ipython() if ipython is not None else None
     if getattr(shell, "kernel", None) is not None:
-        return Cell(sys.modules["IPython.display"].display)
-    return Terminal() if sys.stderr is not None and sys.stderr.isatty() else None
+        return NotebookDisplay(sys.modules["IPython.display"].display)
+    return TerminalDisplay() if sys.stderr is not None and sys.stderr.isatty() else None

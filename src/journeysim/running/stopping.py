@@ -16,15 +16,15 @@ import numpy as np
 import polars as pl
 
 from journeysim.language import _, plural
-from journeysim.running.recorded_parts import is_without_part, spread_by_part
-from journeysim.running.store import Chunk, complete_replications
+from journeysim.running.recorded_parts import compute_pseudovalue_deviations, is_leave_one_out_row
+from journeysim.running.store import Chunk, count_complete_replications
 from journeysim.scenario import StopRule
 from journeysim.statistics import estimate, number_or_none
 from journeysim.units import FloatArray
 
 
 @dataclass(frozen=True)
-class Precision:
+class MetricPrecision:
     """How well a metric is known in the option that is known least."""
 
     metric: str  # its name
@@ -44,12 +44,14 @@ class Precision:
         if math.isinf(self.half_width):
             return _("{metric} has no value in {option}").format(metric=self.metric, option=self.option)
         return _("{metric} ±{half_width} (asked {asked})").format(
-            metric=self.metric, half_width=_distinct(self.half_width, self.asked), asked=f"{self.asked:g}"
+            metric=self.metric,
+            half_width=_format_half_width(self.half_width, self.asked),
+            asked=f"{self.asked:g}",
         )
 
 
 @dataclass(frozen=True)
-class Stop:
+class StopResult:
     """Where a stop rule ended a run, and why."""
 
     replications: int  # of each option
@@ -57,7 +59,7 @@ class Stop:
     # ``days`` (recorded days differ too much, which more would not help either) or ``time`` (there was
     # no more of it)
     reason: str
-    precisions: tuple[Precision, ...]  # of every metric of the rule, at that number of replications
+    precisions: tuple[MetricPrecision, ...]  # of every metric of the rule, at that number of replications
 
     def lines(self) -> list[str]:
         """Say where it stopped and why, then what may surprise."""
@@ -108,10 +110,10 @@ class Stop:
         }
 
     @staticmethod
-    def from_document(document: Mapping[str, Any]) -> Stop:
+    def from_document(document: Mapping[str, Any]) -> StopResult:
         """Read what `document` wrote."""
         precisions = tuple(
-            Precision(
+            MetricPrecision(
                 metric,
                 precision["asked"],
                 math.inf if precision["half_width"] is None else precision["half_width"],
@@ -121,27 +123,27 @@ class Stop:
             )
             for metric, precision in document["until"].items()
         )
-        return Stop(document["replications"], document["reason"], precisions)
+        return StopResult(document["replications"], document["reason"], precisions)
 
 
 @dataclass
-class Watch:
+class StopRuleMonitor:
     """Follows the finished replications and knows how many are wanted."""
 
     rule: StopRule | None  # None for a number of replications that is known from the beginning
-    asked: int  # that number; with a rule its ceiling
+    requested: int  # that number; with a rule its ceiling
     tasks: int  # number of options, or 1 for all options of a market
     options: Sequence[str]  # names of the options
-    stop: Stop | None = None
+    stop: StopResult | None = None
     goal: int = field(init=False)  # replications of each option that are wanted as far as is known
     _done: list[Chunk] = field(default_factory=list)
     _values: dict[tuple[str, str], dict[int, float]] = field(default_factory=dict)
-    _without_parts: list[pl.DataFrame] = field(default_factory=list)
+    _leave_one_out: list[pl.DataFrame] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        self.goal = self.asked if self.rule is None else self.rule.next_look(0)
+        self.goal = self.requested if self.rule is None else self.rule.next_look(0)
 
-    def see(self, chunks: Iterable[Chunk], metrics: pl.DataFrame) -> None:
+    def record_chunks(self, chunks: Iterable[Chunk], metrics: pl.DataFrame) -> None:
         """Take note of finished chunks, in whatever order they ended, and look where there is enough to.
 
         Parameters
@@ -152,72 +154,77 @@ class Watch:
         if self.rule is None:
             return
         self._done += chunks
-        of_rule = metrics.filter(pl.col("scope") == "all", pl.col("metric").is_in(list(self.rule.until)))
-        self._without_parts.append(of_rule.filter(is_without_part()))
-        named = of_rule.filter(pl.col("month") == 0)
+        rule_metrics = metrics.filter(pl.col("scope") == "all", pl.col("metric").is_in(list(self.rule.until)))
+        self._leave_one_out.append(rule_metrics.filter(is_leave_one_out_row()))
+        named = rule_metrics.filter(pl.col("month") == 0)
         for option, metric, replication, value in named.select(
             "option", "metric", "replication", "value"
         ).iter_rows():
             if value is not None:
                 self._values.setdefault((option, metric), {})[replication] = value
-        complete = complete_replications(self._done, self.tasks)
+        complete = count_complete_replications(self._done, self.tasks)
         while self.stop is None and complete >= self.goal:
-            self._look()
+            self._evaluate_rule()
 
-    def ended(self, complete: int) -> Stop | None:
+    def get_stop_result(self, complete: int) -> StopResult | None:
         """Return where the run ended, given its complete replications; None without a rule."""
         if self.rule is None or self.stop is not None:
             return self.stop
-        return Stop(complete, "time", self._precisions(complete))
+        return StopResult(complete, "time", self._compute_precisions(complete))
 
-    def _look(self) -> None:
+    def _evaluate_rule(self) -> None:
         assert self.rule is not None
-        precisions = self._precisions(self.goal)
+        precisions = self._compute_precisions(self.goal)
         if all(precision.reached for precision in precisions):
             reason = "reached"
         elif self.goal >= self.rule.first_look and any(
             math.isinf(precision.half_width) for precision in precisions
         ):
             reason = "unobserved"
-        elif self._by_part():
+        elif self._compute_jackknife_values():
             reason = "days"
         elif self.goal >= self.rule.at_most:
             reason = "ceiling"
         else:
             self.goal = self.rule.next_look(self.goal)
             return
-        self.stop = Stop(self.goal, reason, precisions)
+        self.stop = StopResult(self.goal, reason, precisions)
 
-    def _by_part(self) -> dict[tuple[str, str], FloatArray]:
+    def _compute_jackknife_values(self) -> dict[tuple[str, str], FloatArray]:
         """Values by part of recorded days, by option and metric; empty where days are not recorded."""
-        if not self._without_parts:
+        if not self._leave_one_out:
             return {}
-        without = pl.concat(self._without_parts)
-        spreads = spread_by_part(without).group_by("option", "metric").agg("value")
+        without = pl.concat(self._leave_one_out)
+        spreads = compute_pseudovalue_deviations(without).group_by("option", "metric").agg("value")
         return {(option, metric): np.array(values) for option, metric, values in spreads.iter_rows()}
 
-    def _precisions(self, replications: int) -> tuple[Precision, ...]:
+    def _compute_precisions(self, replications: int) -> tuple[MetricPrecision, ...]:
         assert self.rule is not None
         return tuple(
-            self._precision(metric, half_width, replications)
+            self._compute_precision(metric, half_width, replications)
             for metric, half_width in self.rule.until.items()
         )
 
-    def _precision(self, metric: str, asked: float, replications: int) -> Precision:
-        halves, missing, by_part = [], [], self._by_part()
+    def _compute_precision(self, metric: str, asked: float, replications: int) -> MetricPrecision:
+        half_widths, missing, by_part = [], [], self._compute_jackknife_values()
         for option in self.options:
             known = self._values.get((option, metric), {})
             values = np.array([known.get(number, math.nan) for number in range(replications)])
             half = estimate(by_part.get((option, metric), values)).half_width
-            halves.append(math.inf if math.isnan(half) else half)
+            half_widths.append(math.inf if math.isnan(half) else half)
             missing.append(int(np.isnan(values).sum()))
-        widest, emptiest = int(np.argmax(halves)), int(np.argmax(missing))
-        return Precision(
-            metric, asked, halves[widest], self.options[widest], missing[emptiest], self.options[emptiest]
+        widest, emptiest = int(np.argmax(half_widths)), int(np.argmax(missing))
+        return MetricPrecision(
+            metric,
+            asked,
+            half_widths[widest],
+            self.options[widest],
+            missing[emptiest],
+            self.options[emptiest],
         )
 
 
-def _distinct(half_width: float, asked: float) -> str:
+def _format_half_width(half_width: float, asked: float) -> str:
     """A half-width with enough digits to see whether it is above or below ``asked``."""
     for digits in range(2, 17):
         text = f"{half_width:.{digits}g}"

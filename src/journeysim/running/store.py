@@ -56,14 +56,14 @@ from journeysim.scenario import (
     format_saved_scenario,
 )
 
-_DAMAGED = marked("a damaged file of a run")
-AGAIN = marked("repeat the command that began the run, with --resume")
-SELECTION = "files/selection.txt"
+_DAMAGED_MESSAGE = marked("a damaged file of a run")
+RESUME_ADVICE = marked("repeat the command that began the run, with --resume")
+SELECTION_FILE = "files/selection.txt"
 """A file beside the replications by which `select` chose, which `run` cannot go on with."""
 FORMAT = 3
 """Raised when a folder is laid out in another way than before, or means something else. Older ones are still
 read; those without a number, from before there was one, are read alike."""
-_TO_EARLIER_VERSIONS = "a newer version of journeysim made this run: update journeysim"
+_OLD_VERSION_GUARD_KEY = "a newer version of journeysim made this run: update journeysim"
 """A key of ``run.json`` for versions without formats: they refuse a run by the first key unknown to them."""
 _CHUNK_NAME = re.compile(r"(metrics|steps)-(\d+)-(\d+)-(\d+)\.parquet")
 
@@ -101,7 +101,7 @@ class RunHeader:
     format: int = FORMAT  # of the folder; see `FORMAT`
 
 
-class Damaged(InputError):
+class DamagedRunError(InputError):
     """A file of a run that cannot be read, and is written or simulated again with ``--resume``."""
 
 
@@ -143,7 +143,7 @@ class RunFolder:
                 raise
             ours = f"{self.path}{os.sep}"
             raise InputError(
-                replace(problem, hint=AGAIN) if problem.file.startswith(ours) else problem
+                replace(problem, hint=RESUME_ADVICE) if problem.file.startswith(ours) else problem
                 for problem in error.problems
             ) from None
 
@@ -216,7 +216,7 @@ class RunFolder:
         except FileNotFoundError:
             return None
         except ValueError as error:
-            raise Damaged.at(str(path), _DAMAGED, str(error), AGAIN) from None
+            raise DamagedRunError.at(str(path), _DAMAGED_MESSAGE, str(error), RESUME_ADVICE) from None
         except (OSError, TypeError) as error:
             raise InputError.at(str(path), "this is no run of journeysim", str(error)) from None
         for name, number, ours in (("format", header.format, FORMAT), ("RESULTS", header.results, RESULTS)):
@@ -247,7 +247,7 @@ class RunFolder:
         files : content of the data files that the scenario names, by their path below the folder.
         """
         if self.read_header() is None:
-            write_json(self.path / "run.json", {_TO_EARLIER_VERSIONS: FORMAT, **asdict(header)})
+            write_json(self.path / "run.json", {_OLD_VERSION_GUARD_KEY: FORMAT, **asdict(header)})
         for name, content in files.items():
             if not self.holds(name, content):
                 make_folder((self.path / name).parent)
@@ -288,7 +288,7 @@ class RunFolder:
         for path in self.tables.glob("*.parquet"):
             try:
                 read_chunk(path)
-            except Damaged:
+            except DamagedRunError:
                 delete(path)
                 self.reopen()
         notes = []
@@ -297,7 +297,7 @@ class RunFolder:
                 path = self.chunks / f"{kind}-{chunk.label}.parquet"
                 try:
                     read_chunk(path)
-                except Damaged:
+                except DamagedRunError:
                     notes.append(filled("{} cannot be read: its replications are simulated again", path))
                     # The mark that the chunk is done; steps without it go by themselves.
                     delete(self.chunks / f"metrics-{chunk.label}.parquet")
@@ -306,11 +306,11 @@ class RunFolder:
 
     def committed(self) -> list[Chunk]:
         """Chunks that are done, by option and replication."""
-        return sorted(self._found("metrics"))
+        return sorted(self._list_chunks("metrics"))
 
     def has_steps(self) -> bool:
         """Whether steps are kept."""
-        return bool(self._found("steps"))
+        return bool(self._list_chunks("steps"))
 
     def next_task(self) -> int:
         """Number above the tasks of all chunks done, for tasks whose files need names of their own."""
@@ -318,19 +318,19 @@ class RunFolder:
 
     def drop_uncommitted(self) -> None:
         """Delete the steps of chunks that were killed before their metrics were written."""
-        done = set(self._found("metrics"))
-        for chunk in self._found("steps"):
+        done = set(self._list_chunks("metrics"))
+        for chunk in self._list_chunks("steps"):
             if chunk not in done:
                 with contextlib.suppress(OSError):
                     delete(self.chunks / f"steps-{chunk.label}.parquet")
 
     def read_metrics(self, replications: int) -> pl.DataFrame:
         """Metrics of the first replications of every option, in order of option and replication."""
-        return self._read("metrics", replications)
+        return self._read_chunks("metrics", replications)
 
     def read_steps(self, replications: int) -> pl.DataFrame:
         """Steps of the first replications of every option, in order of option and replication."""
-        return self._read("steps", replications)
+        return self._read_chunks("steps", replications)
 
     def steps_files(self) -> list[Path]:
         """Files that hold the steps, each step in exactly one of them."""
@@ -359,16 +359,16 @@ class RunFolder:
         try:
             content = json.loads(self.result_path.read_text(encoding="utf-8"))
         except (OSError, ValueError) as error:
-            raise self._no_result(str(error)) from None
+            raise self._make_result_error(str(error)) from None
         if not isinstance(content, dict):
-            raise self._no_result("")
+            raise self._make_result_error("")
         return content
 
-    def _no_result(self, found: str) -> Damaged:
+    def _make_result_error(self, found: str) -> DamagedRunError:
         problem = "this is no result of journeysim"
-        return Damaged.at(str(self.result_path), problem, found, AGAIN)
+        return DamagedRunError.at(str(self.result_path), problem, found, RESUME_ADVICE)
 
-    def _found(self, kind: str) -> list[Chunk]:
+    def _list_chunks(self, kind: str) -> list[Chunk]:
         chunks = []
         for path in self.chunks.glob(f"{kind}-*.parquet"):
             match = _CHUNK_NAME.fullmatch(path.name)
@@ -377,7 +377,7 @@ class RunFolder:
                 chunks.append(Chunk(task, first, last - first + 1))
         return chunks
 
-    def _read(self, kind: str, replications: int) -> pl.DataFrame:
+    def _read_chunks(self, kind: str, replications: int) -> pl.DataFrame:
         frames = [
             read_chunk(self.chunks / f"{kind}-{chunk.label}.parquet")
             for chunk in self.committed()
@@ -398,10 +398,10 @@ def read_chunk(path: Path) -> pl.DataFrame:
         return pl.read_parquet(path, glob=False)
     except (pl.exceptions.PolarsError, pl.exceptions.PanicException, OSError) as error:
         reason = (str(error).splitlines() or ["unreadable"])[0]
-        raise Damaged.at(str(path), _DAMAGED, reason, AGAIN) from None
+        raise DamagedRunError.at(str(path), _DAMAGED_MESSAGE, reason, RESUME_ADVICE) from None
 
 
-def complete_replications(done: Sequence[Chunk], tasks: int) -> int:
+def count_complete_replications(done: Sequence[Chunk], tasks: int) -> int:
     """Count the replications, from the first on without a gap, that every task has.
 
     Parameters
@@ -410,11 +410,11 @@ def complete_replications(done: Sequence[Chunk], tasks: int) -> int:
     tasks : number of options, or 1 for all options of a market.
     """
     most = max((chunk.first + chunk.count for chunk in done), default=0)
-    missing = missing_replications(done, tasks, most)
+    missing = find_missing_replications(done, tasks, most)
     return min((gaps[0].start if gaps else most for gaps in missing), default=0)
 
 
-def missing_replications(done: Sequence[Chunk], tasks: int, replications: int) -> list[list[range]]:
+def find_missing_replications(done: Sequence[Chunk], tasks: int, replications: int) -> list[list[range]]:
     """Replications of each task that are still to be simulated, as ranges in ascending order.
 
     Parameters
@@ -433,11 +433,11 @@ def missing_replications(done: Sequence[Chunk], tasks: int, replications: int) -
     return missing
 
 
-_SHOWN_DIFFERENCES = 5
+_MAX_LISTED_DIFFERENCES = 5
 
 
 @dataclass(frozen=True)
-class Opened:
+class LockedRunFolder:
     """A folder whose lock is held and whose run is the scenario's."""
 
     folder: RunFolder  # where the run is kept
@@ -446,7 +446,9 @@ class Opened:
 
 
 @contextlib.contextmanager
-def open_folder(out: Path, scenario: Scenario, engine: str, *, steps: bool, resume: bool) -> Iterator[Opened]:
+def open_run_folder(
+    out: Path, scenario: Scenario, engine: str, *, steps: bool, resume: bool
+) -> Iterator[LockedRunFolder]:
     """Open and lock the folder of a scenario's run, a new one if need be.
 
     Parameters
@@ -467,43 +469,47 @@ def open_folder(out: Path, scenario: Scenario, engine: str, *, steps: bool, resu
     """
     identity = compute_run_id(scenario.resolved, scenario.files)
     is_run = (out / "run.json").is_file()
-    folder = RunFolder(out if is_run else _place_in(out, scenario.name, identity))
-    header = RunHeader(identity, RESULTS, scenario.name, scenario.seed, engine, steps, versions(engine))
+    folder = RunFolder(out if is_run else _locate_run_folder(out, scenario.name, identity))
+    header = RunHeader(
+        identity, RESULTS, scenario.name, scenario.seed, engine, steps, get_package_versions(engine)
+    )
     refuse_unwritable_folder(folder.path)
-    with folder.held(), _naming_what_is_kept(folder):
-        begun = _begun(folder, header, resume=resume)
+    with folder.held(), _add_folder_to_errors(folder):
+        existing = _recover_header(folder, header, resume=resume)
         notes: tuple[str, ...] = ()
-        if begun is not None:
-            _refuse_another(folder, begun, header, scenario)
+        if existing is not None:
+            _check_same_run(folder, existing, header, scenario)
             if folder.result_path.exists():
                 try:
                     folder.read_result()
-                except Damaged:
+                except DamagedRunError:
                     folder.reopen()
             if not folder.result_path.exists() and not resume:
                 raise folder.refusal(
                     "there is an unfinished run of this scenario here", "add --resume to continue it"
                 )
-            damaged = folder.drop_damaged(steps=begun.steps) if resume else []
-            notes = (*_version_notes(begun, header), *damaged)
-        _begin(folder, begun or header, scenario)
+            damaged = folder.drop_damaged(steps=existing.steps) if resume else []
+            notes = (*_describe_version_changes(existing, header), *damaged)
+        _initialise_folder(folder, existing or header, scenario)
         folder.drop_uncommitted()
-        yield Opened(folder, header.steps if begun is None else begun.steps, notes)
+        yield LockedRunFolder(folder, header.steps if existing is None else existing.steps, notes)
 
 
-def _place_in(out: Path, name: str, identity: str) -> Path:
+def _locate_run_folder(out: Path, name: str, identity: str) -> Path:
     """Where a run lies, or will."""
     former = out / format_folder_name(name, identity, former=True)
     return former if former.exists() else out / format_folder_name(name, identity)
 
 
-BEGUN_EARLIER = marked(
+EARLIER_VERSION_NOTE = marked(
     "an earlier version began this run in {}. Its results cannot be continued, so everything is simulated "
     "again; {} shows them"
 )
 
 
-def earlier_runs(out: Path, scenario: Scenario, continued: Path | None = None) -> Iterator[str]:
+def describe_earlier_version_runs(
+    out: Path, scenario: Scenario, continued: Path | None = None
+) -> Iterator[str]:
     """Say of a run that is to be continued that it is one of an earlier version.
 
     Parameters
@@ -511,44 +517,50 @@ def earlier_runs(out: Path, scenario: Scenario, continued: Path | None = None) -
     out : where the run gets its own folder.
     continued : folder of the run that is to be continued, where it was named.
     """
-    own = _place_in(out, scenario.name, compute_run_id(scenario.resolved, scenario.files))
+    own = _locate_run_folder(out, scenario.name, compute_run_id(scenario.resolved, scenario.files))
     if (out / "run.json").exists() or own.exists():
         return
-    beside = {header.parent for header in out.glob("*/run.json")}
-    for path in sorted(beside if continued is None else {continued}):
+    siblings = {header.parent for header in out.glob("*/run.json")}
+    for path in sorted(siblings if continued is None else {continued}):
         folder = RunFolder(path)
-        if folder.is_of_earlier_version(scenario.name) and folder.committed() and _is_same(folder, scenario):
-            yield filled(BEGUN_EARLIER, path, in_shell(["journeysim", "run", str(path)]))
+        if (
+            folder.is_of_earlier_version(scenario.name)
+            and folder.committed()
+            and _has_same_scenario(folder, scenario)
+        ):
+            yield filled(EARLIER_VERSION_NOTE, path, in_shell(["journeysim", "run", str(path)]))
 
 
-def _is_same(folder: RunFolder, scenario: Scenario) -> bool:
+def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
     """Whether a run of an earlier version has a scenario; it may lack keys and have other constants."""
-    document = _kept_scenario(folder)
+    document = _read_saved_scenario(folder)
     return document is not None and all(
         path.startswith("behaviour.") or (before is None and not path.startswith(("set", "options")))
-        for path, before, _now in _differences(document, scenario)
+        for path, before, _now in _find_scenario_differences(document, scenario)
     )
 
 
-def _begun(folder: RunFolder, wanted: RunHeader, *, resume: bool) -> RunHeader | None:
+def _recover_header(folder: RunFolder, requested: RunHeader, *, resume: bool) -> RunHeader | None:
     """The header of the run that lies in a folder; None where there is none.
 
     One that was lost is that of the run wanted, if the folder's name says so.
     """
     try:
-        begun = folder.read_header()
-    except Damaged:
-        if not resume or folder.path != _place_in(folder.path.parent, wanted.scenario, wanted.id):
+        existing = folder.read_header()
+    except DamagedRunError:
+        if not resume or folder.path != _locate_run_folder(
+            folder.path.parent, requested.scenario, requested.id
+        ):
             raise
         delete(folder.path / "run.json")
-        begun = None
-    if begun is None and folder.committed():
-        return replace(wanted, steps=folder.has_steps())
-    return begun
+        existing = None
+    if existing is None and folder.committed():
+        return replace(requested, steps=folder.has_steps())
+    return existing
 
 
 @contextlib.contextmanager
-def _naming_what_is_kept(folder: RunFolder) -> Iterator[None]:
+def _add_folder_to_errors(folder: RunFolder) -> Iterator[None]:
     try:
         yield
     except (StoppedEarly, MemoryError) as error:
@@ -558,26 +570,26 @@ def _naming_what_is_kept(folder: RunFolder) -> Iterator[None]:
             reason = filled(error.args[0])
         else:
             raise
-        kept = filled("{}; what had finished is kept in {}", reason, folder.path)
-        raise StoppedEarly(kept, folder.path) from error
+        message = filled("{}; what had finished is kept in {}", reason, folder.path)
+        raise StoppedEarly(message, folder.path) from error
 
 
-def _begin(folder: RunFolder, header: RunHeader, scenario: Scenario) -> None:
+def _initialise_folder(folder: RunFolder, header: RunHeader, scenario: Scenario) -> None:
     folder.begin(header, scenario.files)
-    document = _kept_scenario(folder)
-    if document is None or _differences(document, scenario):
+    document = _read_saved_scenario(folder)
+    if document is None or _find_scenario_differences(document, scenario):
         # Lost or damaged: the run is the one that is wanted.
         folder.reopen()
     if not folder.result_path.exists():
         folder.write_scenario(scenario.resolved)
     elif scenario.stop_rule is None:
         # How far a stop rule goes is known only at the end.
-        ask_finished(folder, scenario)
+        extend_finished_run(folder, scenario)
 
 
-def ask_finished(folder: RunFolder, scenario: Scenario) -> None:
+def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
     """Give a finished run a scenario that asks for more than it has answered, and reopen it."""
-    document = _kept_scenario(folder)
+    document = _read_saved_scenario(folder)
     have = 0 if document is None else document.data.get("replications", 0)
     contrasts = scenario.resolved.get("contrasts")
     other_contrasts = document is not None and document.data.get("contrasts") != contrasts
@@ -588,59 +600,61 @@ def ask_finished(folder: RunFolder, scenario: Scenario) -> None:
         folder.reopen()
 
 
-def _kept_scenario(folder: RunFolder) -> Document | None:
+def _read_saved_scenario(folder: RunFolder) -> Document | None:
     """The scenario as it was kept; None where it cannot be read."""
     with contextlib.suppress(InputError):
         return read_document(folder.scenario_path)
     return None
 
 
-def _differences(kept: Document, scenario: Scenario) -> list[tuple[str, Any, Any]]:
+def _find_scenario_differences(saved: Document, scenario: Scenario) -> list[tuple[str, Any, Any]]:
     """Path and both values of everything in which the numbers of a scenario may differ from those kept."""
     return [
         (path, before, now)
-        for path, before, now in find_differences(dict(kept.data), dict(scenario.resolved))
+        for path, before, now in find_differences(dict(saved.data), dict(scenario.resolved))
         if path.partition(".")[0] not in KEYS_EXCLUDED_FROM_ID
     ]
 
 
-def _refuse_another(folder: RunFolder, begun: RunHeader, wanted: RunHeader, scenario: Scenario) -> None:
-    if begun.results != wanted.results:
-        numbers = filled("RESULTS {}, now {}", begun.results, wanted.results)
+def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader, scenario: Scenario) -> None:
+    if existing.results != requested.results:
+        numbers = filled("RESULTS {}, now {}", existing.results, requested.results)
         problem = filled("another version made these numbers, so nothing can be added to them: {}", numbers)
         shown = in_shell(["journeysim", "run", str(folder.path)])
         raise folder.refusal(
             problem,
             filled("{} shows what is there; with another --out, everything is simulated again", shown),
         )
-    if begun.id != wanted.id:
-        document = _kept_scenario(folder)
+    if existing.id != requested.id:
+        document = _read_saved_scenario(folder)
         texts = [
-            filled("{}: {} there, {} here", path, _shown(before), _shown(now))
-            for path, before, now in (_differences(document, scenario) if document else ())
+            filled("{}: {} there, {} here", path, _format_value(before), _format_value(now))
+            for path, before, now in (_find_scenario_differences(document, scenario) if document else ())
         ]
-        rest = len(texts) - _SHOWN_DIFFERENCES
+        rest = len(texts) - _MAX_LISTED_DIFFERENCES
         more = [filled("and {} more", rest)] if rest > 0 else []
         if not texts and folder.data_files() == scenario.files:
             # What is wanted was read from this folder.
-            raise folder.refusal("files of this run were changed or damaged since it began", AGAIN)
-        difference = one_text([*texts[:_SHOWN_DIFFERENCES], *more] or [filled("the content of a data file")])
+            raise folder.refusal("files of this run were changed or damaged since it began", RESUME_ADVICE)
+        difference = one_text(
+            [*texts[:_MAX_LISTED_DIFFERENCES], *more] or [filled("the content of a data file")]
+        )
         problem = filled("there is another run here, which differs in {}", difference)
         raise folder.refusal(problem, "choose another --out")
-    if begun.engine != wanted.engine:
-        problem = filled("the run was begun with engine {}, now {}", begun.engine, wanted.engine)
+    if existing.engine != requested.engine:
+        problem = filled("the run was begun with engine {}, now {}", existing.engine, requested.engine)
         raise folder.refusal(problem, "choose another --out")
-    if wanted.steps and not begun.steps:
+    if requested.steps and not existing.steps:
         raise folder.refusal(
             "the run was begun without --steps", "leave --steps out, or choose another --out"
         )
 
 
-def _version_notes(begun: RunHeader, wanted: RunHeader) -> tuple[str, ...]:
+def _describe_version_changes(existing: RunHeader, requested: RunHeader) -> tuple[str, ...]:
     changed = [
-        filled("{} was {}, and is now {}", name, begun.versions.get(name, filled("unknown")), version)
-        for name, version in wanted.versions.items()
-        if begun.versions.get(name) != version
+        filled("{} was {}, and is now {}", name, existing.versions.get(name, filled("unknown")), version)
+        for name, version in requested.versions.items()
+        if existing.versions.get(name) != version
     ]
     if not changed:
         return ()
@@ -649,7 +663,7 @@ def _version_notes(begun: RunHeader, wanted: RunHeader) -> tuple[str, ...]:
 
 
 @functools.cache
-def versions(engine: str) -> Mapping[str, str]:
+def get_package_versions(engine: str) -> Mapping[str, str]:
     """Versions of this program, Python and the packages that the numbers of an engine depend on."""
     numbers = {
         "python": platform.python_version(),
@@ -660,5 +674,5 @@ def versions(engine: str) -> Mapping[str, str]:
     return numbers | ({"simpy": importlib.metadata.version("simpy")} if engine == "simpy" else {})
 
 
-def _shown(value: object) -> str:
+def _format_value(value: object) -> str:
     return filled("nothing") if value is None else show(value)

@@ -25,10 +25,10 @@ from pydantic import TypeAdapter
 from journeysim.errors import InputError, StoppedEarly, in_shell
 from journeysim.files import make_folder, refuse_unwritable_folder, write_json, write_whole
 from journeysim.language import filled
-from journeysim.running.store import AGAIN, Damaged, RunFolder
+from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
 
-_INDEX = "variants.json"
+_INDEX_FILE = "variants.json"
 _FORMAT = 1
 """Raised when the folder is laid out in another way."""
 
@@ -56,7 +56,7 @@ class VariantIndex:
 
 def has_variants(folder: Path) -> bool:
     """Return whether a path is the folder of a run with variants."""
-    return (folder / _INDEX).is_file()
+    return (folder / _INDEX_FILE).is_file()
 
 
 def read_variant_index(folder: Path) -> VariantIndex | None:
@@ -67,7 +67,7 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
     InputError
         The index is damaged, or a newer version wrote it.
     """
-    path = folder / _INDEX
+    path = folder / _INDEX_FILE
     if not has_variants(folder):
         return None
     try:
@@ -80,7 +80,7 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
         index = None
     names = [] if index is None else [variant.folder for variant in index.variants.values()]
     if not names or any(name in ("", "..") or Path(name).name != name for name in names):
-        raise Damaged.at(str(path), "a damaged file of a run", "", AGAIN)
+        raise DamagedRunError.at(str(path), "a damaged file of a run", "", RESUME_ADVICE)
     return index
 
 
@@ -115,7 +115,7 @@ class VariantFolder:
         """Write the tables and the document of the finished run, unless it holds a larger one."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
-            write_json(self.path / _INDEX, asdict(replace(self.index, replications=replications)))
+            write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))
             for name, table in tables.items():
                 RunFolder(self.path).write_table(name, table)
             RunFolder(self.path).write_result(document)
@@ -123,14 +123,14 @@ class VariantFolder:
 
 @contextlib.contextmanager
 def open_variant_folder(
-    out: Path, scenario: Scenario, own_files: Mapping[str, bytes], *, resume: bool
+    out: Path, scenario: Scenario, extra_files: Mapping[str, bytes], *, resume: bool
 ) -> Iterator[VariantFolder]:
     """Open and lock the folder of a scenario with variants, a new one if necessary.
 
     Parameters
     ----------
     out : folder in which the run gets its own folder, or the run's folder itself.
-    own_files : further files that identify the run of every variant, such as custom rules.
+    extra_files : further files that identify the run of every variant, such as custom rules.
     resume : whether a damaged index may be written again.
 
     Raises
@@ -139,40 +139,40 @@ def open_variant_folder(
         The folder is in use, cannot be written, or holds another run.
     """
     resolved, files = scenario.resolve_with_variants()
-    identity = compute_run_id(resolved, {**files, **own_files})
+    identity = compute_run_id(resolved, {**files, **extra_files})
     saved = RunFolder(out if has_variants(out) else out / format_folder_name(scenario.name, identity))
     refuse_unwritable_folder(saved.path)
     with saved.held():
         with contextlib.suppress(OSError):
             saved.chunks.rmdir()  # only the variants have chunks
         before = None
-        with contextlib.suppress(*([Damaged] if resume else [])):
+        with contextlib.suppress(*([DamagedRunError] if resume else [])):
             before = read_variant_index(saved.path)
         if before is not None and before.id != identity:
             raise saved.refusal("there is another run with variants here", "choose another --out")
-        index = _make_index(scenario, identity, own_files)
-        had = before.replications if before is not None and saved.result_path.exists() else 0
-        if scenario.replications >= had:
-            if scenario.replications > had:
+        index = _make_index(scenario, identity, extra_files)
+        saved_replications = before.replications if before is not None and saved.result_path.exists() else 0
+        if scenario.replications >= saved_replications:
+            if scenario.replications > saved_replications:
                 saved.reopen()
             for name, content in files.items():
                 make_folder((saved.path / name).parent)
                 write_whole(saved.path / name, content)
             saved.write_scenario(resolved)
-            write_json(saved.path / _INDEX, asdict(index))
+            write_json(saved.path / _INDEX_FILE, asdict(index))
         try:
-            yield VariantFolder(saved.path, index, is_outdated=scenario.replications >= had)
+            yield VariantFolder(saved.path, index, is_outdated=scenario.replications >= saved_replications)
         except StoppedEarly as error:
             # The whole run is to be continued, not the variant that was stopped.
             raise StoppedEarly(error.args[0], saved.path) from None
 
 
-def _make_index(scenario: Scenario, identity: str, own_files: Mapping[str, bytes]) -> VariantIndex:
+def _make_index(scenario: Scenario, identity: str, extra_files: Mapping[str, bytes]) -> VariantIndex:
     variants = {
         each.name: SavedVariant(
             format_folder_name(
                 each.scenario.name,
-                compute_run_id(each.scenario.resolved, {**each.scenario.files, **own_files}),
+                compute_run_id(each.scenario.resolved, {**each.scenario.files, **extra_files}),
             ),
             dict(each.written),
         )

@@ -31,7 +31,7 @@ T = TypeVar("T")
 CAN_FORK = sys.platform == "linux"
 """Elsewhere the system's own libraries do not survive it."""
 _PARENT_POLL_SECONDS = 0.5
-_BEGIN = """
+_BOOTSTRAP_CODE = """
 import pickle, sys
 try:
     sys.path[:] = pickle.load(sys.stdin.buffer)
@@ -59,15 +59,15 @@ class SerialExecutor(Executor):
 
 
 @dataclass(frozen=True)
-class _Worker:
+class _WorkerProcess:
     """A process, the way to it and the way back."""
 
-    end: Callable[[], None]
+    terminate: Callable[[], None]
     requests: IO[bytes]
-    answers: IO[bytes]
+    responses: IO[bytes]
 
 
-class Workers(Executor):
+class WorkerExecutor(Executor):
     """Processes that each do one thing at a time; one that is lost breaks the executor.
 
     Parameters
@@ -83,14 +83,14 @@ class Workers(Executor):
 
     def __init__(self, number: int, *, forked: bool = False) -> None:
         self._calls: SimpleQueue[tuple[Future[Any], bytes] | None] = SimpleQueue()
-        self._workers: list[_Worker] = []
+        self._workers: list[_WorkerProcess] = []
         self._is_broken = False
         try:
-            with _ctrl_c_waiting():
+            with _defer_sigint():
                 for _ in range(number):
-                    self._workers.append(_forked() if forked else _started())
+                    self._workers.append(_fork_worker() if forked else _spawn_worker())
             for worker in self._workers:
-                threading.Thread(target=self._serve, args=(worker,), daemon=True).start()
+                threading.Thread(target=self._dispatch_calls, args=(worker,), daemon=True).start()
         except BaseException:
             self.shutdown()
             raise
@@ -105,13 +105,13 @@ class Workers(Executor):
         """End all workers at once, whatever they are at."""
         self._is_broken = True
         for worker in self._workers:
-            worker.end()
+            worker.terminate()
             self._calls.put(None)
         self._workers = []
 
-    def _serve(self, worker: _Worker) -> None:
+    def _dispatch_calls(self, worker: _WorkerProcess) -> None:
         """Hand calls to a worker, in a thread of this process."""
-        with contextlib.suppress(OSError), worker.requests, worker.answers:
+        with contextlib.suppress(OSError), worker.requests, worker.responses:
             while (call := self._calls.get()) is not None:
                 future, packed = call
                 if not future.set_running_or_notify_cancel():
@@ -120,7 +120,7 @@ class Workers(Executor):
                     if self._is_broken:
                         raise EOFError
                     _send(worker.requests, packed)
-                    result, error = pickle.loads(pickle.load(worker.answers))  # noqa: S301 -- from our child
+                    result, error = pickle.loads(pickle.load(worker.responses))  # noqa: S301 -- from our child
                 except (OSError, EOFError, pickle.UnpicklingError):
                     self._is_broken = True
                     result, error = None, BrokenExecutor("a worker process was lost")
@@ -133,10 +133,10 @@ class Workers(Executor):
 
 
 @contextlib.contextmanager
-def _ctrl_c_waiting() -> Iterator[None]:
+def _defer_sigint() -> Iterator[None]:
     """Let a Ctrl-C wait for the end of the block; who is born in it never hears of one."""
     if sys.platform == "win32":
-        yield  # `_started` sees to it
+        yield  # `_spawn_worker` sees to it
         return
     before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
     try:
@@ -145,8 +145,8 @@ def _ctrl_c_waiting() -> Iterator[None]:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
 
 
-def _forked() -> _Worker:
-    parent, (asked, asks), (answered, answers) = os.getpid(), os.pipe(), os.pipe()
+def _fork_worker() -> _WorkerProcess:
+    parent, (request_read, request_write), (response_read, response_write) = os.getpid(), os.pipe(), os.pipe()
     with warnings.catch_warnings():
         # Python warns of threads that a copy lacks: it needs none of them.
         warnings.simplefilter("ignore", DeprecationWarning)
@@ -154,24 +154,24 @@ def _forked() -> _Worker:
     if child == 0:
         try:
             gc.freeze()
-            _work(os.fdopen(asked, "rb"), os.fdopen(answers, "wb"), parent)
+            _run_worker_loop(os.fdopen(request_read, "rb"), os.fdopen(response_write, "wb"), parent)
         finally:
             os._exit(0)
-    os.close(asked)
-    os.close(answers)
+    os.close(request_read)
+    os.close(response_write)
 
-    def end() -> None:
+    def terminate() -> None:
         with contextlib.suppress(ProcessLookupError, ChildProcessError):  # somebody else has looked after it
             os.kill(child, signal.SIGKILL)
             os.waitpid(child, 0)
 
-    return _Worker(end, os.fdopen(asks, "wb"), os.fdopen(answered, "rb"))
+    return _WorkerProcess(terminate, os.fdopen(request_write, "wb"), os.fdopen(response_read, "rb"))
 
 
-def _started() -> _Worker:
+def _spawn_worker() -> _WorkerProcess:
     process = subprocess.Popen(  # noqa: S603
         # Without -P, a user's types.py in the working folder would shadow the standard library.
-        [sys.executable, "-P", "-c", _BEGIN.format(parent=os.getpid())],
+        [sys.executable, "-P", "-c", _BOOTSTRAP_CODE.format(parent=os.getpid())],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         env=os.environ | _ENVIRONMENT,
@@ -181,27 +181,27 @@ def _started() -> _Worker:
     assert process.stdin is not None
     assert process.stdout is not None
 
-    def end() -> None:
+    def terminate() -> None:
         process.kill()
         process.wait()
 
     pickle.dump(sys.path, process.stdin)
-    return _Worker(end, process.stdin, process.stdout)
+    return _WorkerProcess(terminate, process.stdin, process.stdout)
 
 
 def begin_worker(parent: int) -> None:
     """Work for the process that started this one, through standard input and output."""
-    answers = os.fdopen(os.dup(1), "wb")
+    responses = os.fdopen(os.dup(1), "wb")
     os.dup2(2, 1)  # what an analyst's rules print must not get between the answers
-    _work(sys.stdin.buffer, answers, parent)
+    _run_worker_loop(sys.stdin.buffer, responses, parent)
 
 
-def _work(requests: IO[bytes], answers: IO[bytes], parent: int) -> None:
+def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> None:
     """Answer calls until nobody asks any more."""
     signal.signal(signal.SIGTERM, signal.SIG_DFL)  # whoever is forked has the parent's way to answer it
     # What is imported stays: Python need not search it for garbage.
     gc.set_threshold(500_000)
-    threading.Thread(target=_end_with_parent, args=(parent,), daemon=True).start()
+    threading.Thread(target=_exit_with_parent, args=(parent,), daemon=True).start()
     while True:
         try:
             packed = pickle.load(requests)  # noqa: S301 -- from our parent
@@ -209,11 +209,11 @@ def _work(requests: IO[bytes], answers: IO[bytes], parent: int) -> None:
             return
         try:
             function, args, kwargs = pickle.loads(packed)  # noqa: S301 -- likewise
-            answer = cloudpickle.dumps((function(*args, **kwargs), None))
+            response = cloudpickle.dumps((function(*args, **kwargs), None))
         except Exception as error:  # noqa: BLE001 -- handed to whoever asks for the result
             error.add_note(f"In a worker process:\n{traceback.format_exc()}")
-            answer = cloudpickle.dumps((None, error))
-        _send(answers, answer)
+            response = cloudpickle.dumps((None, error))
+        _send(responses, response)
 
 
 def _send(stream: IO[bytes], packed: bytes) -> None:
@@ -222,7 +222,7 @@ def _send(stream: IO[bytes], packed: bytes) -> None:
     stream.flush()
 
 
-def _end_with_parent(parent: int) -> None:
+def _exit_with_parent(parent: int) -> None:
     if sys.platform == "win32":
         # There a process goes on naming its parent when that has ended.
         import _winapi

@@ -26,7 +26,7 @@ from journeysim.journey import (
     split_path,
 )
 from journeysim.language import filled
-from journeysim.running import Execution, pool_for
+from journeysim.running import Execution, open_pool
 from journeysim.scenario import VARIANTS_IGNORED_WARNING, Scenario, scenario_from_document
 from journeysim.search.budget import refused_baseline, refused_sum
 from journeysim.statistics import Estimate
@@ -209,7 +209,7 @@ def rank_branches(
         for one in asked.branches
         if one.closed_after
     ]
-    with pool_for(jobs) as pool:
+    with open_pool(jobs) as pool:
         futures = [
             (one, pool.executor.submit(_ranking, one.document, changes, replications, seed, budget))
             for one in asked.branches

@@ -47,18 +47,18 @@ from journeysim.market import OURS
 from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import (
     DEFAULT_EXECUTION,
-    SELECTION,
+    SELECTION_FILE,
     ChunkResult,
     Execution,
     RunFolder,
-    Work,
-    is_without_part,
-    more_work,
-    outcome_of,
+    SerialisedTasks,
+    build_extra_tasks,
+    build_run_data,
+    build_tasks,
+    compute_pseudovalue_deviations,
+    is_leave_one_out_row,
     read_chunk,
     run_chunks,
-    spread_by_part,
-    work_of,
 )
 from journeysim.scenario import (
     CUSTOM_RULES_FILE,
@@ -75,7 +75,7 @@ from journeysim.statistics import Estimate, estimate
 from journeysim.units import FloatArray
 
 _NOTE = {
-    SELECTION: b"Replications by which `journeysim select` chose: options have different numbers of them.\n"
+    SELECTION_FILE: b"Replications by which `journeysim select` chose: options have different numbers of them.\n"
 }
 _LEAST_STAGE = 10
 
@@ -421,12 +421,12 @@ class KeptReplications:
         metrics = pl.concat(self._first_stage).unique(
             ["option", "replication", "metric", "month"], maintain_order=True
         )
-        return outcome_of(Run, self.scenario, metrics, engine=ENGINES[0])
+        return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
     def by_part(self) -> dict[str, FloatArray]:
         """How each option's values by part of recorded days lie about its mean; empty of other days."""
         without = pl.concat(self._without_parts).unique(["option", "replication", "month"])
-        spreads = spread_by_part(without).group_by("option").agg("value")
+        spreads = compute_pseudovalue_deviations(without).group_by("option").agg("value")
         return {option: np.array(values) for option, values in spreads.iter_rows()}
 
     def simulate(self, options: Sequence[Option], replications: int) -> None:
@@ -439,7 +439,7 @@ class KeptReplications:
         missing: list[list[range]] = []
         for alike, group in groupby(range(replications), lacking):
             if alike:
-                numbers, tasks = [*group], more_work(self._work, alike)
+                numbers, tasks = [*group], build_extra_tasks(self._work, alike)
                 packed += tasks
                 missing += [[range(numbers[0], numbers[-1] + 1)]] * len(tasks)
         if not packed:
@@ -466,8 +466,8 @@ class KeptReplications:
         run_chunks(packed, missing, self.execution.jobs, commit)
 
     @cached_property
-    def _work(self) -> Work:
-        return work_of(self.scenario, ENGINES[0], steps=False, rules=self._rules)
+    def _work(self) -> SerialisedTasks:
+        return build_tasks(self.scenario, ENGINES[0], steps=False, rules=self._rules)
 
     def _remember(self, metrics: pl.DataFrame) -> None:
         """Remember the metric from a table of all."""
@@ -477,7 +477,7 @@ class KeptReplications:
         factor = pl.col("option").replace_strict(self._factors, default=1.0, return_dtype=pl.Float64)
         metrics = metrics.with_columns(value=factor * pl.col("value") - cost)
         is_metric = (pl.col("scope") == "all") & (pl.col("metric") == self.metric)
-        self._without_parts.append(metrics.filter(is_metric, is_without_part()))
+        self._without_parts.append(metrics.filter(is_metric, is_leave_one_out_row()))
         values = (
             metrics.filter(pl.col("month") == 0)
             .group_by("option", "replication")

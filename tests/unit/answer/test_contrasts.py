@@ -11,7 +11,7 @@ from tests.support.small_branch import SMALL_MAP
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
-from journeysim.running.outcome import outcome_of
+from journeysim.running.outcome import build_run_data
 from journeysim.running.tasks import METRICS_SCHEMA
 from journeysim.scenario.resolved import compute_run_id
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -47,7 +47,7 @@ def by_hand(folder, **values):
         for month in (0, 1)
     ]
     table = pl.DataFrame(rows, schema=METRICS_SCHEMA, orient="row")
-    result = outcome_of(
+    result = build_run_data(
         Run, parsed(folder, SCENARIO.partition("options:")[0] + options), table, engine="compiled"
     )
     return result.contrasts.filter(metric="wait_mean_min").sort("month").to_dicts()

@@ -67,13 +67,13 @@ class Versions:
 
 def told(versions: Versions) -> list[str]:
     with pytest.raises(InputError) as refused:
-        cluster._refuse_other_versions(versions)
+        cluster._check_versions(versions)
     return [problem.found for problem in refused.value.problems]
 
 
 def test_equal_versions_are_taken() -> None:
     patched = HERE | {"python": "3.11.9.final.0"}
-    cluster._refuse_other_versions(Versions({"tcp://a:1": HERE, "tcp://a:2": patched}))
+    cluster._check_versions(Versions({"tcp://a:1": HERE, "tcp://a:2": patched}))
 
 
 def test_every_difference_is_named_with_its_worker() -> None:
@@ -126,23 +126,23 @@ class FakeCluster:
     lose_after: int = 10**9
     done: int = 0
 
-    def watch(self) -> None:
+    def poll_workers(self) -> None:
         if self.done >= self.lose_after:
-            raise cluster.WorkersLost("worker tcp://a:1 was lost")
+            raise cluster.WorkersLostError("worker tcp://a:1 was lost")
         future, (fn, args) = self.executor.held.pop(0)
         future.set_result(fn(*args))
         self.done += 1
 
-    def look(self) -> None: ...
+    def check_workers(self) -> None: ...
 
 
 @pytest.fixture
 def fake(monkeypatch):
     monkeypatch.setattr(pools, "Cluster", FakeCluster)
     cluster = FakeCluster(Counting(), threads=3)
-    token = pools._kept.set(cluster)
+    token = pools._shared_workers.set(cluster)
     yield cluster
-    pools._kept.reset(token)
+    pools._shared_workers.reset(token)
 
 
 @pytest.mark.parametrize(("jobs", "most"), [(None, 6), (1, 2), (50, 6)])

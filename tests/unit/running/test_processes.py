@@ -14,17 +14,17 @@ from tests.support.small_branch import small_scenario
 
 from journeysim.running import Watchers, execution, processes
 from journeysim.running.execution import Execution, simulate
-from journeysim.running.outcome import Outcome
-from journeysim.running.processes import Cutter, TimeLimit
-from journeysim.running.store import Chunk, complete_replications, missing_replications
-from journeysim.running.workers import CAN_FORK, Workers
+from journeysim.running.outcome import RunData
+from journeysim.running.processes import ChunkScheduler, TimeLimit
+from journeysim.running.store import Chunk, count_complete_replications, find_missing_replications
+from journeysim.running.workers import CAN_FORK, WorkerExecutor
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
 
 
 def test_what_is_missing():
     done = [Chunk(0, 0, 2), Chunk(0, 3, 1), Chunk(2, 0, 9)]
-    assert missing_replications(done, 3, 5) == [[range(2, 3), range(4, 5)], [range(5)], []]
+    assert find_missing_replications(done, 3, 5) == [[range(2, 3), range(4, 5)], [range(5)], []]
 
 
 @pytest.mark.parametrize(
@@ -38,36 +38,36 @@ def test_what_is_missing():
     ],
 )
 def test_replications_count_as_far_as_all_options_have_them(done, tasks, complete):
-    assert complete_replications(done, tasks) == complete
+    assert count_complete_replications(done, tasks) == complete
 
 
 def test_chunks_cover_what_is_missing_once():
-    cutter = Cutter([[range(3), range(5, 7)], [], [range(3, 5)]], {0: 0.07, 2: 0.001})
+    cutter = ChunkScheduler([[range(3), range(5, 7)], [], [range(3, 5)]], {0: 0.07, 2: 0.001})
     chunks = []
     while (chunk := cutter.next_chunk(1)) is not None:
         chunks.append(chunk)
     assert sorted(chunks) == [Chunk(0, 0, 3), Chunk(0, 5, 2), Chunk(2, 3, 2)]
-    assert cutter.left() == 0
+    assert cutter.count_remaining() == 0
 
 
 def test_chunks_are_small_until_measured_and_share_the_end():
-    cutter = Cutter([[range(100)]])
+    cutter = ChunkScheduler([[range(100)]])
     assert cutter.next_chunk(2) == Chunk(0, 0, 1)
     cutter.seconds[0] = 0.1
     assert cutter.next_chunk(2) == Chunk(0, 1, 10)
-    cutter = Cutter([[range(8)]], {0: 0.001})
+    cutter = ChunkScheduler([[range(8)]], {0: 0.001})
     assert cutter.next_chunk(2) == Chunk(0, 0, 2)
 
 
 def test_no_more_is_handed_out_than_wanted():
     goal = [20]
-    cutter = Cutter([[range(500)], [range(5, 500)]], {0: 0.01, 1: 0.01}, goal=lambda: goal[0])
-    assert cutter.left() == 35
+    cutter = ChunkScheduler([[range(500)], [range(5, 500)]], {0: 0.01, 1: 0.01}, goal=lambda: goal[0])
+    assert cutter.count_remaining() == 35
     while cutter.next_chunk(2) is not None:
         pass
     assert [gaps[0].start for gaps in cutter.missing] == [20, 20]
     goal[0] = 30
-    assert cutter.left() == 20
+    assert cutter.count_remaining() == 20
 
 
 class Clock:
@@ -95,33 +95,33 @@ def handed_out(cutter):
 
 
 def test_nothing_is_begun_that_would_end_too_late(clock):
-    cutter = Cutter([[range(20)]], {0: 10.0}, TimeLimit(16.5))
+    cutter = ChunkScheduler([[range(20)]], {0: 10.0}, TimeLimit(16.5))
     # Replication 0 may begin at second 1, ..., 5 at second 6; at 7 there are 9.5 seconds left.
     assert handed_out(cutter) == [Chunk(0, first, 1) for first in range(6)]
 
 
 def test_a_chunk_shrinks_to_what_fits(clock):
-    cutter = Cutter([[range(20)]], {0: 0.01}, TimeLimit(1.055))
+    cutter = ChunkScheduler([[range(20)]], {0: 0.01}, TimeLimit(1.055))
     assert handed_out(cutter) == [Chunk(0, 0, 5)]
 
 
 def test_two_are_run_of_every_option_however_late_it_is(clock):
     clock.now = 1e6
-    chunks = handed_out(Cutter([[range(20)], [range(20)]], {}, TimeLimit(0.0)))
+    chunks = handed_out(ChunkScheduler([[range(20)], [range(20)]], {}, TimeLimit(0.0)))
     assert sorted(chunks) == [Chunk(0, 0, 1), Chunk(0, 1, 1), Chunk(1, 0, 1), Chunk(1, 1, 1)]
-    assert handed_out(Cutter([[range(7, 9)], [range(7, 9)]], {}, TimeLimit(0.0))) == []
+    assert handed_out(ChunkScheduler([[range(7, 9)], [range(7, 9)]], {}, TimeLimit(0.0))) == []
 
 
 @pytest.mark.parametrize("forked", [True, False])
 def test_this_process_does_it_where_no_others_can_be_had(monkeypatch, forked):
     monkeypatch.setattr("os.fork" if forked else "subprocess.Popen", mock.Mock(side_effect=OSError))
-    with processes.pool_for(2, forked=forked) as pool:
+    with processes.open_pool(2, forked=forked) as pool:
         assert pool.executor.submit(abs, -3).result() == 3
 
 
 @pytest.fixture(params=[True, False], ids=["forked", "started"])
 def workers(request):
-    workers = Workers(2, forked=request.param)
+    workers = WorkerExecutor(2, forked=request.param)
     yield workers
     workers.shutdown()
 
@@ -142,7 +142,7 @@ def test_a_lost_worker_breaks_the_others_off(workers):
 
 
 def test_workers_end_whatever_they_are_at():
-    workers = Workers(1, forked=CAN_FORK)
+    workers = WorkerExecutor(1, forked=CAN_FORK)
     at_work = workers.submit(time.sleep, 600)
     workers.shutdown()
     with pytest.raises(BrokenExecutor):
@@ -151,11 +151,11 @@ def test_workers_end_whatever_they_are_at():
 
 @pytest.mark.parametrize("kept", [False, True])
 def test_first_runs_are_told_while_others_are_simulated(monkeypatch, tmp_path, kept):
-    monkeypatch.setattr(execution, "_WORTH_TELLING_SECONDS", 0.0)
+    monkeypatch.setattr(execution, "_MIN_PREVIEW_SECONDS", 0.0)
     monkeypatch.setattr(processes, "CHUNK_SECONDS", 0.0)
     scenario, told = parse_scenario(small_scenario("days: 1\nreplications: 16\n")), []
     how = Execution(jobs=1, out=tmp_path if kept else None, watchers=Watchers(first_runs=told.append))
-    everything = simulate(scenario, how, Outcome)
+    everything = simulate(scenario, how, RunData)
     assert [run.scenario.replications for run in told] == [4, 8]
     assert all(run.asked == 16 for run in told)
     for run in told:
@@ -175,11 +175,11 @@ def test_forked_workers_never_call_polars(monkeypatch):
 
     for kind, name in ((pl.DataFrame, "__init__"), (pl.Series, "__init__"), (pl.LazyFrame, "collect")):
         monkeypatch.setattr(kind, name, only_here(getattr(kind, name)))
-    with processes.pool_for(2, forked=True) as pool, pytest.raises(AssertionError):
+    with processes.open_pool(2, forked=True) as pool, pytest.raises(AssertionError):
         pool.executor.submit(pl.DataFrame, {"a": [1]}).result(60)
     for rest in ("days: 1\n", "market: {customers: 50, months: 1, burn_in_months: 1}\n"):
         scenario = parse_scenario(small_scenario(f"replications: 2\n{rest}"))
-        assert simulate(scenario, Execution(jobs=2), Outcome).metrics["replication"].n_unique() == 2
+        assert simulate(scenario, Execution(jobs=2), RunData).metrics["replication"].n_unique() == 2
 
 
 def test_all_stages_of_a_search_share_their_processes(monkeypatch):
@@ -190,7 +190,7 @@ def test_all_stages_of_a_search_share_their_processes(monkeypatch):
         started.append(jobs)
         yield processes.SerialExecutor()
 
-    monkeypatch.setattr(processes, "_processes", counted)
+    monkeypatch.setattr(processes, "_start_processes", counted)
     scenario = parse_scenario(small_scenario("days: 1\noptions: {Today: {}, Same: {}}\n"))
     select(scenario, "wait_mean_min", SelectionRule(1), execution=Execution(jobs=2))
     assert started == [2]
@@ -200,5 +200,5 @@ def test_new_workers_ignore_modules_in_the_working_folder(tmp_path, monkeypatch)
     for name in ("types", "pickle"):
         (tmp_path / f"{name}.py").write_text("ANSWER = 42\n")
     monkeypatch.chdir(tmp_path)
-    with Workers(1) as workers:
+    with WorkerExecutor(1) as workers:
         assert workers.submit(pow, 2, 5).result(timeout=60) == 32

@@ -39,4 +39,4 @@ def test_a_system_without_control_groups_has_no_quota(tmp_path):
 def test_the_tightest_limit_decides(monkeypatch, quotas, expected):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(64)), raising=False)
     monkeypatch.setattr(processors, "read_cpu_quotas", lambda _: quotas)
-    assert processors.cores() == expected
+    assert processors.count_cores() == expected

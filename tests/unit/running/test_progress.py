@@ -14,7 +14,13 @@ from journeysim.cli.guard import continuing
 from journeysim.cli.terminal import SoFar, progress_bar
 from journeysim.language import _, speaking
 from journeysim.running import Watchers
-from journeysim.running.progress import Bar, Cell, Pace, left_text, shown_where_somebody_looks
+from journeysim.running.progress import (
+    NotebookDisplay,
+    RemainingTimeEstimator,
+    ReplicationProgressBar,
+    format_time_left,
+    show_progress_if_interactive,
+)
 
 
 @pytest.mark.parametrize(
@@ -30,22 +36,22 @@ from journeysim.running.progress import Bar, Cell, Pace, left_text, shown_where_
     ],
 )
 def test_time_left_is_said_no_more_exactly_than_it_is_known(seconds, text):
-    assert left_text(seconds) == text
+    assert format_time_left(seconds) == text
 
 
 def test_what_is_paid_once_is_not_expected_again():
-    pace = Pace()
-    assert pace.left(0, 1000, 0.0) is None
+    pace = RemainingTimeEstimator()
+    assert pace.estimate_seconds(0, 1000, 0.0) is None
     # Two processes started and compiled for ten seconds.
-    assert pace.left(1, 1000, 10.0) == 10.0 * 999
-    assert pace.left(2, 1000, 10.1) > 1000
-    assert pace.left(101, 1000, 12.0) == pytest.approx(899 / 50)
+    assert pace.estimate_seconds(1, 1000, 10.0) == 10.0 * 999
+    assert pace.estimate_seconds(2, 1000, 10.1) > 1000
+    assert pace.estimate_seconds(101, 1000, 12.0) == pytest.approx(899 / 50)
 
 
 def test_what_was_done_before_says_nothing_of_the_pace():
-    pace = Pace()
-    assert pace.left(500, 1000, 0.0) is None
-    assert pace.left(510, 1000, 5.0) == 245.0
+    pace = RemainingTimeEstimator()
+    assert pace.estimate_seconds(500, 1000, 0.0) is None
+    assert pace.estimate_seconds(510, 1000, 5.0) == 245.0
 
 
 @pytest.fixture
@@ -110,15 +116,15 @@ class Screen:
 def test_a_bar_appears_only_where_there_is_something_to_wait_for():
     clock = iter([0.0, 0.1, 0.1, 1.1, 1.1])
     screen = Screen()
-    bar = Bar(screen, lambda: next(clock))
-    bar.replications(0, 10)
+    bar = ReplicationProgressBar(screen, lambda: next(clock))
+    bar.update(0, 10)
     assert screen.shown == []
-    bar.replications(5, 10)
+    bar.update(5, 10)
     assert screen.shown == ["5/10 replications, about 1 s left"]
     bar.close()
     assert screen.shown[-1] == ""
     quick = Screen()
-    Bar(quick, lambda: 0.0).close()
+    ReplicationProgressBar(quick, lambda: 0.0).close()
     assert quick.shown == []
 
 
@@ -132,7 +138,7 @@ def test_a_bar_in_a_notebook_is_one_output_that_empties_itself():
         shown.append(data)
         return handle
 
-    cell = Cell(display)
+    cell = NotebookDisplay(display)
     cell.show(1, 4, "<1> of 4")
     cell.show(2, 4, "2 of 4")
     cell.clear()
@@ -145,7 +151,7 @@ def test_a_bar_in_a_notebook_is_one_output_that_empties_itself():
 def test_a_bar_is_for_terminals_and_notebooks(monkeypatch, terminal, seen):
     monkeypatch.delitem(sys.modules, "IPython", raising=False)
     monkeypatch.setattr(sys, "stderr", SimpleNamespace(isatty=lambda: terminal))
-    with shown_where_somebody_looks() as watchers:
+    with show_progress_if_interactive() as watchers:
         assert (watchers.replications is not None) == seen
 
 

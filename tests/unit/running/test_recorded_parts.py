@@ -49,9 +49,9 @@ def scenario(tmp_path_factory):
 
 def test_days_that_follow_each_other_go_together(scenario, monkeypatch):
     loaded = journeysim.load_scenario(scenario)
-    assert list(recorded_parts.parts_of(loaded).values()) == [1, 2, 3, 4, 5, 6]
-    monkeypatch.setattr(recorded_parts, "MOST_PARTS", 3)
-    assert list(recorded_parts.parts_of(loaded).values()) == [1, 1, 2, 2, 3, 3]
+    assert list(recorded_parts.assign_jackknife_parts(loaded).values()) == [1, 2, 3, 4, 5, 6]
+    monkeypatch.setattr(recorded_parts, "MAX_JACKKNIFE_PARTS", 3)
+    assert list(recorded_parts.assign_jackknife_parts(loaded).values()) == [1, 1, 2, 2, 3, 3]
 
 
 def test_somebody_who_comes_on_some_recorded_days_has_to_be_paid(scenario):
@@ -121,9 +121,9 @@ def test_nobody_waits_on_recorded_days_without_a_queue(scenario):
 def test_products_of_metrics_are_made_of_what_they_are_without_each_day():
     counts, shares = np.array([30.0, 42.0, 36.0, 60.0]), np.full(4, 0.01)
     without = (counts.sum() - counts) / 3
-    np.testing.assert_allclose(recorded_parts.of_each(without), counts)
-    np.testing.assert_allclose(recorded_parts.without_each(counts), without)
-    np.testing.assert_allclose(recorded_parts.of_each(without * shares), counts * shares)
+    np.testing.assert_allclose(recorded_parts.to_pseudovalues(without), counts)
+    np.testing.assert_allclose(recorded_parts.to_leave_one_out(counts), without)
+    np.testing.assert_allclose(recorded_parts.to_pseudovalues(without * shares), counts * shares)
 
 
 def test_more_replications_of_the_same_days_do_not_make_them_surer(scenario):

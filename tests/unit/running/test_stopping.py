@@ -14,7 +14,7 @@ from tests.support.small_branch import small_scenario
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.metric_table import metric_names
-from journeysim.running.stopping import Watch
+from journeysim.running.stopping import StopRuleMonitor
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import METRICS_SCHEMA
 from journeysim.scenario.scenario import StopRule
@@ -47,9 +47,9 @@ def rows(values, option="Today", metric=WAIT, first=0):
 
 def watched(values, rule, **more):
     """A watch that saw one option's values, one by one."""
-    watch = Watch(rule, rule.at_most, 1, ["Today"], **more)
+    watch = StopRuleMonitor(rule, rule.at_most, 1, ["Today"], **more)
     for at, value in enumerate(values):
-        watch.see([Chunk(0, at, 1)], rows([value], first=at))
+        watch.record_chunks([Chunk(0, at, 1)], rows([value], first=at))
     return watch
 
 
@@ -83,28 +83,28 @@ def test_what_ran_ahead_and_in_what_order_changes_nothing():
     values = np.random.default_rng(5).normal(10, 1, 200)
     rule = StopRule({WAIT: 0.3}, 200)
     in_order = watched(values, rule).stop
-    watch = Watch(rule, 200, 1, ["Today"])
+    watch = StopRuleMonitor(rule, 200, 1, ["Today"])
     for at in reversed(range(200)):
-        watch.see([Chunk(0, at, 1)], rows([values[at]], first=at))
+        watch.record_chunks([Chunk(0, at, 1)], rows([values[at]], first=at))
     assert watch.stop == in_order
     assert 20 < in_order.replications < 200
 
 
 def test_all_options_are_looked_at_together_and_on_every_metric():
     rule = StopRule({WAIT: 0.5, "served_fraction": 0.5}, 60)
-    watch = Watch(rule, 60, 2, ["Today", "More"])
+    watch = StopRuleMonitor(rule, 60, 2, ["Today", "More"])
     data = {
         ("Today", WAIT): spread(60, 0.1), ("More", WAIT): spread(60, 0.1),
         ("Today", "served_fraction"): spread(60, 0.1), ("More", "served_fraction"): spread(60, 0.49),
     }  # fmt: skip
     for (option, metric), values in data.items():
         if option == "Today":
-            watch.see([], rows(values, option, metric))
-    watch.see([Chunk(0, 0, 60)], rows([], "Today"))
+            watch.record_chunks([], rows(values, option, metric))
+    watch.record_chunks([Chunk(0, 0, 60)], rows([], "Today"))
     assert watch.stop is None
     assert watch.goal == 20
     more = [rows(values, *key) for key, values in data.items() if key[0] == "More"]
-    watch.see([Chunk(1, 0, 60)], pl.concat(more))
+    watch.record_chunks([Chunk(1, 0, 60)], pl.concat(more))
     assert watch.stop.replications == 60
     assert [precision.option for precision in watch.stop.precisions][1] == "More"
     assert watch.stop.reason == "reached"

@@ -17,7 +17,7 @@ from journeysim import files
 from journeysim.answer.finished_run import open_run, run
 from journeysim.cli.guard import guarded
 from journeysim.errors import InputError, StoppedEarly
-from journeysim.running.store import Chunk, RunFolder, RunHeader, open_folder
+from journeysim.running.store import Chunk, RunFolder, RunHeader, open_run_folder
 from journeysim.scenario import format_folder_name
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -315,7 +315,7 @@ def test_a_link_within_a_run_is_refused(tmp_path, name):
 
 def test_memory_that_runs_out_stops_a_run_and_keeps_what_had_finished(tmp_path):
     scenario = parse_scenario(small_scenario("days: 1\n"))
-    opened = open_folder(tmp_path, scenario, "compiled", steps=False, resume=False)
+    opened = open_run_folder(tmp_path, scenario, "compiled", steps=False, resume=False)
     with pytest.raises(StoppedEarly, match=r"the memory ran out: .*; what had finished") as error, opened:
         raise MemoryError
     assert error.value.kept_in is not None
@@ -407,10 +407,10 @@ def test_a_full_disk_stops_the_run_and_keeps_what_finished(two_options, tmp_path
 def test_names_of_folders_are_short_and_longer_ones_of_earlier_versions_are_found(tmp_path):
     text = small_scenario("options: {Today: {}}")
     scenario = parse_scenario(text.replace("Small", "Ein langer Name" + " und mehr" * 9, 1))
-    with open_folder(tmp_path, scenario, "simpy", steps=False, resume=False) as opened:
+    with open_run_folder(tmp_path, scenario, "simpy", steps=False, resume=False) as opened:
         path = opened.folder.path
     assert len(path.name) <= 49
     former = path.rename(path.with_name(format_folder_name(scenario.name, path.name[-8:], former=True)))
     assert len(former.name) > 90
-    with open_folder(tmp_path, scenario, "simpy", steps=False, resume=True) as opened:
+    with open_run_folder(tmp_path, scenario, "simpy", steps=False, resume=True) as opened:
         assert opened.folder.path == former

@@ -61,7 +61,7 @@ from journeysim.errors import InputError, nearest
 from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
 from journeysim.language import LANGUAGES, Language, filled, marked, speaking, spoken_language
-from journeysim.running import pool_for
+from journeysim.running import open_pool
 from journeysim.scenario import to_yaml
 from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
 
@@ -330,7 +330,7 @@ def review_bank_month(
             known = [name for of in tables.values() for table in of.tables for name in table.columns]
             problem = "no export has such a column"
             raise InputError.at("--column", problem, missing[0], nearest(missing[0], [*dict.fromkeys(known)]))
-        with pool_for(None) as pool:
+        with open_pool(None) as pool:
 
             def collect_results(futures: Mapping[str, Future[T]]) -> dict[str, T]:
                 for done, _ in enumerate(as_completed(futures.values()), 1):

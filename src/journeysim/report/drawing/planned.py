@@ -25,7 +25,7 @@ from journeysim.journey import (
     compute_case_state_steps,
     to_target_shares,
 )
-from journeysim.running import of_each, steps_of_branch, without_each
+from journeysim.running import replay_branch_steps, to_leave_one_out, to_pseudovalues
 from journeysim.units import FloatArray
 
 NAN = math.nan
@@ -199,7 +199,7 @@ def unserved_by_touchpoint(
     values = {key: np.nan_to_num(value) for key, value in values_by_metric(counted, option).items()}
     if run.recorded_days:
         # Products are those of all days but one, not of what a single day adds.
-        values = {key: without_each(value) for key, value in values.items()}
+        values = {key: to_leave_one_out(value) for key, value in values.items()}
     visits = np.maximum(values[MetricKey("all", "", "visits_per_day")], 1e-9)
     stays_unserved = _stay_unserved(journey, routes)
     unserved = {}
@@ -212,7 +212,7 @@ def unserved_by_touchpoint(
         )
         steps = values.get(MetricKey("touchpoint", name, "visits_per_day"), 0.0)
         of_100 = 100 * steps * fraction / visits
-        unserved[name] = of_each(of_100) if run.recorded_days else of_100
+        unserved[name] = to_pseudovalues(of_100) if run.recorded_days else of_100
     return unserved
 
 
@@ -263,7 +263,7 @@ def lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> Lost
         steps = run.steps.filter(pl.col("option") == option, pl.col("replication") == replication)
     else:
         chosen = next(each for each in run.scenario.options if each.name == option)
-        steps = steps_of_branch(run.scenario, chosen, replication)
+        steps = replay_branch_steps(run.scenario, chosen, replication)
     ends = steps[
         find_deciding_steps(
             steps["step"].to_numpy(),

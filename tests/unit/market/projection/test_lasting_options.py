@@ -11,7 +11,7 @@ from tests.support.market.small_markets import scenario_of
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
 from journeysim.journey import Journey
-from journeysim.running.tasks import _alternatives
+from journeysim.running.tasks import _build_alternatives
 from journeysim.scenario.scenario import Option
 from journeysim.units import FloatArray
 
@@ -69,7 +69,7 @@ def test_newcomers_of_a_campaign_come_in_its_weeks_and_queue_as_well():
     campaign = {"new_customers": 100, "new_customers_come": weeks}
     found = market_run({"Campaign": campaign}, months=4)
     # The last two of its 30 days are nearer to April 4 than to March 4.
-    assert _alternatives(found.scenario.options, None, "auto")[1].joiners_by_month == (0, 0, 93, 7)
+    assert _build_alternatives(found.scenario.options, None, "auto")[1].joiners_by_month == (0, 0, 93, 7)
     more = by_month(found, "Campaign", "customers") - by_month(found, "Today", "customers")
     assert more[0] == more[1] == 0
     assert more[2] > 80

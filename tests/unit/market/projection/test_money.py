@@ -11,7 +11,7 @@ from tests.support.market.small_markets import scenario_of
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.money import extrapolate_rates, smooth_perception
 from journeysim.market.projection.months_ahead import OptionOutlook
-from journeysim.running.tasks import _alternatives
+from journeysim.running.tasks import _build_alternatives
 
 TELLERS = "staff.tellers.count"
 TODAY = 1.1 ** (-np.arange(1, 37) / 12)
@@ -21,7 +21,7 @@ TODAY = 1.1 ** (-np.arange(1, 37) / 12)
 def months_of(months: int = 12, **options: dict[str, Any]) -> dict[str, OptionOutlook]:
     """The months ahead of each option of the small branch: two tellers for two hours at 60."""
     scenario = scenario_of({"Today": {}, **options}, {"months": months})
-    baseline, *others = _alternatives(scenario.options, None, "auto")
+    baseline, *others = _build_alternatives(scenario.options, None, "auto")
     return {option.name: OptionOutlook.from_option(option, baseline) for option in (baseline, *others)}
 
 
