@@ -20,7 +20,7 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.answer import Adviser, Run, recommendation, run
+from journeysim.answer import Adviser, Run, recommend_option, run
 from journeysim.running import build_run_data
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -52,12 +52,12 @@ def smaller(whole: Run, worlds: int, *, reverse: bool = False) -> Run:
 
 def answer_of(part: Run) -> Answer:
     """What a run recommends, and what it rules out: all options where it keeps the baseline."""
-    advice, adviser = recommendation(part), Adviser(part)
+    advice, adviser = recommend_option(part), Adviser(part)
     is_kept = advice.option is None and advice.undecided is None
     ruled_out = {
         option.name
-        for option in adviser.choices
-        if is_kept or (adviser.in_market and adviser.in_worlds(option).pays is False)
+        for option in adviser.ranked_options
+        if is_kept or (adviser.has_market and adviser.get_gain_distribution(option).pays_off is False)
     }
     recommended = frozenset[str]() if advice.option is None else frozenset({advice.option})
     return Answer(recommended, frozenset(ruled_out))
@@ -80,11 +80,13 @@ def faults(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
         if against:
             yield f"{name}: recommended by some of the answers, ruled out by {against}"
     advisers = [Adviser(whole) for whole in runs]
-    if not advisers[0].in_market:
+    if not advisers[0].has_market:
         return
-    for option in advisers[0].choices:
-        results = [(adviser, adviser.result(option.name)) for adviser in advisers]
-        if all(result and (adviser.in_worlds(result).gains > 0).all() for adviser, result in results):
+    for option in advisers[0].ranked_options:
+        results = [(adviser, adviser.get_result(option.name)) for adviser in advisers]
+        if all(
+            result and (adviser.get_gain_distribution(result).gains > 0).all() for adviser, result in results
+        ):
             silent = sum(not answer.recommended for answer in answers)
             if silent:
                 yield f"{option.name}: a clear winner, and answers that recommend nothing: {silent}"
@@ -118,7 +120,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         recommended = Counter(name for answer in answers for name in answer.recommended)
         ruled_out = Counter(name for answer in answers for name in answer.ruled_out)
         print(f"\n{name}: {len(answers)} answers\n{'recommended':>13}{'ruled out':>11}")
-        for option in Adviser(runs[0]).choices:
+        for option in Adviser(runs[0]).ranked_options:
             print(f"{recommended[option.name]:13}{ruled_out[option.name]:11}  {option.name}")
         for fault in faults(runs, answers):
             wrong += 1

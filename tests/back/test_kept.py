@@ -18,8 +18,8 @@ from python_calamine import CalamineWorkbook
 from tests.support.commands import journeysim as command
 
 import journeysim
-from journeysim.answer.headline import headline_table
-from journeysim.answer.recommendation import recommendation
+from journeysim.answer.headline import build_headline_table
+from journeysim.answer.recommendation import recommend_option
 from journeysim.errors import InputError
 from journeysim.journey import WriterVersion, get_nested
 from journeysim.market.parameters.behaviour import Behaviour
@@ -87,15 +87,15 @@ def test_what_a_run_never_said_is_not_made_up():
     run = journeysim.open_run(A_YEAR)
     assert "11 constants of its scenario are no longer used" in run.notes[1]
     assert "worth_3_years" not in run.baseline.metrics
-    assert recommendation(run).option is None
-    assert recommendation(run).sentences == (
+    assert recommend_option(run).option is None
+    assert recommend_option(run).sentences == (
         (
             "Third teller: it adds 6 customers (+5 to +8 in the 2 simulations), which may be random "
             "variation, with a gain in 2 of 2 simulations."
         ),
         "So few runs cannot tell whether a change helps: ask for more replications.",
     )
-    assert not any("worth" in heading for heading in headline_table(run).head)
+    assert not any("worth" in heading for heading in build_headline_table(run).head)
     assumed = assumed_in(run)
     listed = {row[0] for row in assumed.every.rows}
     assert "leaving.contagion_months" in listed

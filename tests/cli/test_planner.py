@@ -10,7 +10,7 @@ import sys
 import pytest
 from tests.support.commands import Terminal, journeysim
 
-from journeysim.answer import open_run, recommendation
+from journeysim.answer import open_run, recommend_option
 from journeysim.cli.new_branch import new
 from journeysim.cli.starter_map import _ask, _number
 from journeysim.journey import load_journey
@@ -45,9 +45,9 @@ def test_staff_writes_the_shifts_into_the_map(searched, shared_cli):
 
 def test_a_report_on_the_run_begins_with_what_staff_answered(searched, shared_cli):
     run = open_run(next((shared_cli.folder / "runs").glob("*shifts*")))
-    assert " ".join(searched.split()).startswith(f"Answer {recommendation(run).sentences[0]}")
+    assert " ".join(searched.split()).startswith(f"Answer {recommend_option(run).sentences[0]}")
     with speaking("zh"):
-        assert recommendation(run).sentences[0].startswith("新排班能达到全部目标")
+        assert recommend_option(run).sentences[0].startswith("新排班能达到全部目标")
 
 
 def test_staff_prints_one_document(cli):

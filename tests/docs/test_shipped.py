@@ -15,7 +15,7 @@ from tests.conftest import ROOT
 from tests.support.commands import journeysim
 
 from journeysim.answer.finished_run import Run, run
-from journeysim.answer.recommendation import recommendation
+from journeysim.answer.recommendation import recommend_option
 from journeysim.journey import Journey, load_journey
 from journeysim.language import Language, speaking
 from journeysim.report.first_page import first_page
@@ -211,7 +211,7 @@ def test_on_pension_day_a_helping_hand_is_worth_more_than_a_machine() -> None:
     assert in_time["加一台智能柜员机"].high < 0.01
     assert in_time["贵宾室柜员支援柜台"].low > 0.03
     assert in_time["上午加派一位大堂经理"].low > 0.03
-    assert recommendation(done).option == "贵宾室柜员支援柜台"
+    assert recommend_option(done).option == "贵宾室柜员支援柜台"
 
 
 def test_call_centre_thanks_its_source() -> None:

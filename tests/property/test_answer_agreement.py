@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 from tests.support import synthetic_runs
 
-from journeysim.answer import headline_table, main_effects, recommendation
+from journeysim.answer import build_headline_table, describe_main_effects, recommend_option
 from journeysim.report.first_page import first_page
 
 NAMES = ("Alpha", "Beta", "Gamma", "Event")
@@ -77,10 +77,10 @@ def random_run(seed, months, with_outcomes):
 def sentences_by_option(run):
     """Yield the sentences of the recommendation and of the options' answers, each after its option's name."""
     option = None
-    for sentence in recommendation(run).sentences:
+    for sentence in recommend_option(run).sentences:
         option = next((name for name in NAMES if sentence.startswith(name)), option)
         yield option, sentence
-    yield from main_effects(run).items()
+    yield from describe_main_effects(run).items()
 
 
 def value_of(text):
@@ -107,7 +107,7 @@ def test_sentences_quote_the_numbers_of_the_table(months, with_outcomes):
     checked = Counter()
     for seed in range(8):
         run = random_run(seed, months, with_outcomes=with_outcomes)
-        table = headline_table(run)
+        table = build_headline_table(run)
         for option, sentence in sentences_by_option(run):
             for column in table.columns:
                 pattern = next(
@@ -127,7 +127,7 @@ def test_sentences_quote_the_numbers_of_the_table(months, with_outcomes):
 def test_the_first_page_shows_the_numbers_of_the_table(months):
     for seed in range(4):
         run = random_run(seed, months, with_outcomes=False)
-        table, changes = headline_table(run), first_page(run).changes
+        table, changes = build_headline_table(run), first_page(run).changes
         start = "3-year NPV" if months else "served in" if "Served" in changes.head[2] else "satisfied"
         column = next(column for column in table.columns if column.heading.startswith(start))
         cost = next(column for column in table.columns if column.heading.startswith("cost a"))
@@ -156,5 +156,5 @@ def test_no_option_that_clearly_loses_successes_is_recommended_unless_it_earns_m
             )
             if count.real and count.difference.difference < -0.05 and net.difference.difference <= 0:
                 losers += 1
-                assert recommendation(run).option != option.name
+                assert recommend_option(run).option != option.name
     assert losers >= 2

@@ -10,7 +10,7 @@ from hypothesis import given, strategies as st
 from tests.conftest import ROOT
 from tests.property.test_journey_mangled import TOKENS, VALUES, spots
 
-from journeysim.answer.remarks import assumptions_of
+from journeysim.answer.remarks import collect_assumptions
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
 from journeysim.market import PRESETS, list_parameters, load_behaviour, load_preset
@@ -64,7 +64,7 @@ def test_mangled_file_is_read_or_refused(tmp_path_factory: pytest.TempPathFactor
         well_told(error)
         return
     right(loaded.behaviour)
-    assert len(assumptions_of(loaded).constants) == len(PATHS)
+    assert len(collect_assumptions(loaded).parameters) == len(PATHS)
 
 
 @given(st.data())

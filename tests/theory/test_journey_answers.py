@@ -6,7 +6,7 @@ import pytest
 from tests.support.mortgage import ACCEPTABLE, AFTER, DROPS, PATIENCE, mortgage
 
 import journeysim
-from journeysim.answer import OptionComparer, recommendation
+from journeysim.answer import OptionComparer, recommend_option
 
 pytestmark = pytest.mark.slow
 
@@ -27,12 +27,12 @@ def means(finished, metric):
 def test_losing_applicants_is_not_recommended(remove):
     finished = run(mortgage(TWO_ADVISERS, [PATIENCE, *remove]), DROP_OUTS, days=60)
     assert means(finished, "successes_per_day") == pytest.approx([8.4, 10.8, 1.2], abs=0.5)
-    assert recommendation(finished).option == "Fewer drop out"
+    assert recommend_option(finished).option == "Fewer drop out"
 
 
 def test_losing_applicants_is_not_ranked_while_the_exit_has_no_name():
     journey = mortgage(TWO_ADVISERS, [PATIENCE, "touchpoints.talk.next.drops.outcome", "outcomes.declined"])
-    advice = recommendation(run(journey, DROP_OUTS, days=10))
+    advice = recommend_option(run(journey, DROP_OUTS, days=10))
     assert advice.option in (None, "Today")
     assert "Not ranked" in " ".join(advice.sentences)
 
@@ -51,7 +51,7 @@ def test_weeks_of_waiting_are_felt():
     assert means(finished, "success_fraction") == pytest.approx(expected, abs=0.025)
     today, a_week, eight_weeks, three_days = means(finished, "good_visits_fraction")
     assert eight_weeks + 0.03 < today < min(a_week, three_days) - 0.03
-    assert recommendation(finished).option in ("A week", "Three days")
+    assert recommend_option(finished).option in ("A week", "Three days")
 
 
 def test_losing_applicants_loses_money_in_a_market():
@@ -63,7 +63,7 @@ def test_losing_applicants_loses_money_in_a_market():
     assert [fewer - today, nine_in_ten - today] == pytest.approx(
         [2.4 * a_signature_a_day, -7.2 * a_signature_a_day], rel=0.15
     )
-    assert recommendation(finished).option == "Fewer drop out"
+    assert recommend_option(finished).option == "Fewer drop out"
 
 
 def test_an_attentive_greeter_does_not_lower_scores():
@@ -89,6 +89,6 @@ def test_a_step_cost_in_only_one_map_is_compared_with_none(today, changed):
     journey = mortgage({"touchpoints": {"talk": talk}}, ["outcomes"])
     finished = run(journey, {"Today": {}, "Changed": {"touchpoints.talk.cost": changed}})
     comparer = OptionComparer(finished)
-    before, after = map(comparer.total_cost, finished.options)
+    before, after = map(comparer.compute_total_cost, finished.options)
     assert after - before == pytest.approx((changed - today) * means(finished, "visits_per_day")[0])
-    assert recommendation(finished).sentences
+    assert recommend_option(finished).sentences

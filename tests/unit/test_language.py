@@ -17,7 +17,7 @@ from jinja2.ext import extract_from_ast
 from tests.conftest import ROOT
 
 import journeysim
-from journeysim.answer import assumptions_of
+from journeysim.answer import collect_assumptions
 from journeysim.cli.app import paragraphs
 from journeysim.cli.help_texts import BEGINNINGS, EXIT_CODES, HELP
 from journeysim.language import (
@@ -147,9 +147,9 @@ def english():
         lines = [line.strip() for text in texts for paragraph, _ in paragraphs(text) for line in paragraph]
         found |= {line: (line,) for line in lines}
     for preset in map(load_preset, PRESETS):
-        assumptions = assumptions_of(preset)
+        assumptions = collect_assumptions(preset)
         texts = [assumptions.name, assumptions.description]
-        texts += [text for constant in assumptions.constants for text in (constant.meaning, constant.source)]
+        texts += [text for constant in assumptions.parameters for text in (constant.meaning, constant.source)]
         texts += [number.source for number in list_sampled_parameters(preset)]
         found |= {text: (text,) for text in texts}
     return found

@@ -11,7 +11,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 
 import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
-from journeysim.answer.metric_columns import column
+from journeysim.answer.metric_columns import build_column
 from journeysim.metric_table import _MEANT_BY, METRICS, metric_names, suggest_metric
 from journeysim.scenario import find_option_effect
 
@@ -129,7 +129,7 @@ def test_text_and_figures_show_nps_from_minus_100_to_100_and_tables_keep_the_fra
     assert axes.get_ylabel() == "net promoter score, −100…100"
     assert axes.lines[-1].get_ydata()[0] == pytest.approx(100 * nps)
     for metric in ("net_promoter_score", "visit_promoter_score"):
-        shown = column(metric)
+        shown = build_column(metric)
         assert shown.factor == 100
         assert "%" not in shown.heading + search.unit_text(shown, difference=False)
 

@@ -11,30 +11,30 @@ from dataclasses import replace
 from functools import cached_property
 
 from journeysim.answer.adviser import Adviser, Recommendation
-from journeysim.answer.comparable_metrics import NET, PAYBACK_YEARS
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
 from journeysim.answer.comparison import (
     CONTACTS,
-    DAYS,
+    DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
-    GOOD_VISITS,
-    IN_TIME,
-    LEAST_SHARE,
+    MIN_SHARE_CHANGE,
+    OUTCOME_VALUE,
+    SATISFIED_VISITS,
     SERVED,
+    SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
-    VALUE,
 )
-from journeysim.answer.descriptions import importance
-from journeysim.answer.effects import MEAN_WAIT, Effect, Size
+from journeysim.answer.descriptions import get_importance_key
+from journeysim.answer.effects import MEAN_WAIT, EffectSize, MetricEffect
 from journeysim.answer.results import OptionResult
 from journeysim.language import _
 
-_OF_VISITS = (IN_TIME, GOOD_VISITS)
-_MORE_REPLICATIONS = 4
+_VISIT_METRICS = (SERVICE_LEVEL, SATISFIED_VISITS)
+_REPLICATION_FACTOR = 4
 """Factor on the replications that halves a confidence interval."""
-_LEAST_PAID_FOR = 0.05
+_MIN_PAID_DAY_GAIN = 0.05
 """Gain in the service level of some days that is worth paying for on all days (assumption)."""
-_BEYOND_WAITS = 2.0
+_MAX_SATISFACTION_FROM_WAITS = 2.0
 """Satisfaction follows the service level; a gain more than this many times as large has another cause."""
 
 
@@ -43,271 +43,320 @@ class BranchChooser(Adviser):
 
     def choose_for_branch(self) -> Recommendation:
         """Return the recommended option with its sentences, or why none is recommended."""
-        of_visits = [self._by_service_level, self._by_satisfaction]
+        visit_criteria = [self._choose_by_service_level, self._choose_by_satisfaction]
         leading = [
-            gain for gain in map(self._leading_gain, self._harmless) if gain and gain.key.metric in _OF_VISITS
+            gain
+            for gain in map(self._find_leading_gain, self._harmless_options)
+            if gain and gain.key.metric in _VISIT_METRICS
         ]
-        if leading and min(leading, key=importance).key.metric == GOOD_VISITS:
-            of_visits.reverse()
+        if leading and min(leading, key=get_importance_key).key.metric == SATISFIED_VISITS:
+            visit_criteria.reverse()
         criteria = (
-            self._by_net_result, self._by_successes, self._by_contacts, *of_visits, self._by_some_days,
-            self._by_duration, self._as_trade_off, self._as_undecided, self._as_small,
+            self._choose_by_net_result, self._choose_by_successes, self._choose_by_contacts, *visit_criteria, self._choose_by_day_effect,
+            self._choose_by_duration, self._report_trade_off, self._report_undecided, self._report_small_gain,
         )  # fmt: skip
-        found = next(filter(None, (criterion() for criterion in criteria)), None)
-        return found or Recommendation(None, (self.keep_baseline(),))
+        advice = next(filter(None, (criterion() for criterion in criteria)), None)
+        return advice or Recommendation(None, (self.advise_keeping_baseline(),))
 
-    def runners_up(self, advice: Recommendation, others: Sequence[OptionResult]) -> list[OptionResult]:
+    def find_runners_up(self, advice: Recommendation, others: Sequence[OptionResult]) -> list[OptionResult]:
         """Return the option with the largest gain that the answer does not yet account for, if there is one.
 
         Without a recommendation, a small but certain gain is worth a sentence, too.
         """
-        subject = self.result(advice.subject)
+        subject = self.get_result(advice.subject)
         gains = [
             (gain, option)
             for option in others
-            if (gain := self._leading_gain(option))
-            and (advice.option is None or gain.key.metric != advice.metric or self.losses(option))
-            and (subject is None or gain.gain >= self.effect(subject, gain.key.metric).gain + gain.threshold)
+            if (gain := self._find_leading_gain(option))
+            and (advice.option is None or gain.key.metric != advice.metric or self.list_losses(option))
+            and (
+                subject is None
+                or gain.gain >= self.get_effect(subject, gain.key.metric).gain + gain.threshold
+            )
         ]
         if not gains and advice.option is None and advice.undecided is not None:
-            gains = self._small_gains(others)
-        return [min(gains, key=lambda pair: importance(pair[0]))[1]] if gains else []
+            gains = self._list_small_gains(others)
+        return [min(gains, key=lambda pair: get_importance_key(pair[0]))[1]] if gains else []
 
-    def _leading_gain(self, option: OptionResult) -> Effect | None:
+    def _find_leading_gain(self, option: OptionResult) -> MetricEffect | None:
         """Return an option's most important gain, not counting satisfaction that comes from shorter waits."""
-        from_waits = _BEYOND_WAITS * self.effect(option, IN_TIME).gain
-        has_service_gain = self.effect(option, IN_TIME).is_gain
-        gains = self.gains(option)
-        own = (
+        from_waits = _MAX_SATISFACTION_FROM_WAITS * self.get_effect(option, SERVICE_LEVEL).gain
+        has_service_gain = self.get_effect(option, SERVICE_LEVEL).is_gain
+        gains = self.list_gains(option)
+        direct_gains = (
             gain
             for gain in gains
-            if gain.key.metric != GOOD_VISITS or not has_service_gain or gain.gain > from_waits
+            if gain.key.metric != SATISFIED_VISITS or not has_service_gain or gain.gain > from_waits
         )
-        return next(own, None)
+        return next(direct_gains, None)
 
-    def _recommend(self, option: OptionResult, reason: Effect, *alternatives: OptionResult) -> Recommendation:
-        named = (option, *alternatives)
+    def _recommend(
+        self, option: OptionResult, reason: MetricEffect, *alternatives: OptionResult
+    ) -> Recommendation:
+        shortlist = (option, *alternatives)
         sentences = self.describe(option, reason)
         for other in alternatives:
-            sentences += self.describe(other, self.effect(other, reason.key.metric))
+            sentences += self.describe(other, self.get_effect(other, reason.key.metric))
         return Recommendation(
             option.name,
             tuple(sentences),
             metric=reason.key.metric,
-            described=tuple(each.name for each in named),
+            described=tuple(each.name for each in shortlist),
         )
 
     # Who can be recommended
 
     @cached_property
-    def _eligible(self) -> list[OptionResult]:
+    def _eligible_options(self) -> list[OptionResult]:
         """Options that neither turn customers away nor save money by leaving more of them unserved."""
         return [
             option
-            for option in self.choices
-            if not self.turns_away(option) and not self.saves_on_service(option)
+            for option in self.ranked_options
+            if not self.turns_customers_away(option) and not self.saves_by_serving_fewer(option)
         ]
 
     @cached_property
-    def _harmless(self) -> list[OptionResult]:
+    def _harmless_options(self) -> list[OptionResult]:
         """Eligible options that do not clearly lower the service level or the share served."""
         return [
             option
-            for option in self._eligible
-            if not any(self.effect(option, metric).is_loss for metric in (IN_TIME, SERVED))
+            for option in self._eligible_options
+            if not any(self.get_effect(option, metric).is_loss for metric in (SERVICE_LEVEL, SERVED))
         ]
 
     def _shifts_no_burden(self, option: OptionResult) -> bool:
         """Whether nobody else pays for a higher service level, by waiting longer or leaving unserved."""
-        wait, in_time, served = (self.effect(option, metric) for metric in (MEAN_WAIT, IN_TIME, SERVED))
-        is_disliked = (
-            self.effect(option, GOOD_VISITS).is_loss and self.effect(option, GOOD_VISITS).gain < -in_time.gain
+        wait, service_level, served = (
+            self.get_effect(option, metric) for metric in (MEAN_WAIT, SERVICE_LEVEL, SERVED)
         )
-        return wait.gain > -wait.threshold and in_time.gain >= -served.gain and not is_disliked
+        is_disliked = (
+            self.get_effect(option, SATISFIED_VISITS).is_loss
+            and self.get_effect(option, SATISFIED_VISITS).gain < -service_level.gain
+        )
+        return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
         """Whether the confidence intervals rule out that notably fewer are served, in time or at all."""
-        return min(self.change(option, metric).difference.low for metric in (IN_TIME, SERVED)) > -LEAST_SHARE
+        return (
+            min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))
+            > -MIN_SHARE_CHANGE
+        )
 
     # Criteria that recommend
 
-    def _by_net_result(self) -> Recommendation | None:
+    def _choose_by_net_result(self) -> Recommendation | None:
         """Return the highest clear gain after costs, among the options that change the value of outcomes."""
         better = [
             option
-            for option in self._eligible
-            if self.effect(option, VALUE).is_significant
-            and (net := self.effect(option, NET)).is_significant
+            for option in self._eligible_options
+            if self.get_effect(option, OUTCOME_VALUE).is_significant
+            and (net := self.get_effect(option, DAILY_NET_VALUE)).is_significant
             and net.gain > 0
         ]
         if not better:
             return None
-        best = max(better, key=lambda option: self.effect(option, NET).gain)
-        advice = self._recommend(best, self.effect(best, NET))
-        if not self.cost_once(best):
+        best = max(better, key=lambda option: self.get_effect(option, DAILY_NET_VALUE).gain)
+        advice = self._recommend(best, self.get_effect(best, DAILY_NET_VALUE))
+        if not self.compute_one_off_cost(best):
             return advice
         spread = _("The net result spreads the one-off cost over {years} years.").format(years=PAYBACK_YEARS)
         return replace(advice, sentences=(*advice.sentences, spread))
 
-    def _by_successes(self) -> Recommendation | None:
+    def _choose_by_successes(self) -> Recommendation | None:
         """Return the option with the most successes, unless it costs more than their values bring."""
         better = [
             (option, gain)
-            for option in self._eligible
-            for gain in self.gains(option)
+            for option in self._eligible_options
+            for gain in self.list_gains(option)
             if gain.key.metric in (SUCCESS_RATE, SUCCESSES)
-            and not (self.effect(option, VALUE).size is not Size.SAME and self.effect(option, NET).gain < 0)
+            and not (
+                self.get_effect(option, OUTCOME_VALUE).size is not EffectSize.SAME
+                and self.get_effect(option, DAILY_NET_VALUE).gain < 0
+            )
         ]
         if not better:
             return None
-        return self._recommend(*max(better, key=lambda pair: self.effect(pair[0], SUCCESSES).gain))
+        return self._recommend(*max(better, key=lambda pair: self.get_effect(pair[0], SUCCESSES).gain))
 
-    def _by_contacts(self) -> Recommendation | None:
-        return self._by_largest_gain(self._eligible if self.has_cases else [], CONTACTS)
+    def _choose_by_contacts(self) -> Recommendation | None:
+        return self._choose_by_largest_gain(
+            self._eligible_options if self.has_multi_contact_cases else [], CONTACTS
+        )
 
-    def _by_satisfaction(self) -> Recommendation | None:
-        return self._by_largest_gain(self._harmless, GOOD_VISITS)
+    def _choose_by_satisfaction(self) -> Recommendation | None:
+        return self._choose_by_largest_gain(self._harmless_options, SATISFIED_VISITS)
 
-    def _by_duration(self) -> Recommendation | None:
-        options = [option for option in self._harmless if not self.losses(option)]
-        return self._by_largest_gain(options, DAYS_TO_SUCCESS if self.has_outcomes else DAYS)
+    def _choose_by_duration(self) -> Recommendation | None:
+        options = [option for option in self._harmless_options if not self.list_losses(option)]
+        return self._choose_by_largest_gain(
+            options, DAYS_TO_SUCCESS if self.has_outcomes else DAYS_TO_RESOLUTION
+        )
 
-    def _by_largest_gain(self, options: Sequence[OptionResult], metric: str) -> Recommendation | None:
-        better = [option for option in options if self.effect(option, metric) in self.gains(option)]
+    def _choose_by_largest_gain(self, options: Sequence[OptionResult], metric: str) -> Recommendation | None:
+        better = [option for option in options if self.get_effect(option, metric) in self.list_gains(option)]
         if not better:
             return None
-        best = max(better, key=lambda option: self.effect(option, metric).gain)
-        return self._recommend(best, self.effect(best, metric))
+        best = max(better, key=lambda option: self.get_effect(option, metric).gain)
+        return self._recommend(best, self.get_effect(best, metric))
 
-    def _by_service_level(self) -> Recommendation | None:
+    def _choose_by_service_level(self) -> Recommendation | None:
         """Return a free improvement or a harmless saving first, then what more money buys."""
 
-        def level(option: OptionResult) -> Effect:
-            return self.effect(option, IN_TIME)
+        def get_level_effect(option: OptionResult) -> MetricEffect:
+            return self.get_effect(option, SERVICE_LEVEL)
 
         good = [
-            option for option in self._eligible if level(option).is_gain and self._shifts_no_burden(option)
+            option
+            for option in self._eligible_options
+            if get_level_effect(option).is_gain and self._shifts_no_burden(option)
         ]
         free = [option for option in good if not self.costs_more(option)]
         savings = [
-            option for option in self._eligible if self.cost(option) < 0 and self._serves_no_fewer(option)
+            option
+            for option in self._eligible_options
+            if self.compute_extra_cost(option) < 0 and self._serves_no_fewer(option)
         ]
-        named = (
-            [max(free, key=lambda option: level(option).gain)] if free else sorted(savings, key=self.cost)[:1]
+        shortlist = (
+            [max(free, key=lambda option: get_level_effect(option).gain)]
+            if free
+            else sorted(savings, key=self.compute_extra_cost)[:1]
         )
         paid = [
             option
             for option in good
             if self.costs_more(option)
-            and all(self.beats(option, first, IN_TIME, LEAST_SHARE) for first in named)
+            and all(
+                self.is_clearly_better(option, first, SERVICE_LEVEL, MIN_SHARE_CHANGE) for first in shortlist
+            )
         ]
         if paid:
-            cheapest = self.cheapest_as_good(paid, IN_TIME, LEAST_SHARE)
-            for option in (*self._bargain(cheapest, paid), cheapest):
+            cheapest = self.find_cheapest_near_best(paid, SERVICE_LEVEL, MIN_SHARE_CHANGE)
+            for option in (*self._find_cheaper_alternative(cheapest, paid), cheapest):
                 # Nobody pays more for a number that reads the same.
-                if all(level(option).cell != level(other).cell for other in named):
-                    named.append(option)
-        return self._recommend(named[0], level(named[0]), *named[1:]) if named else None
+                if all(
+                    get_level_effect(option).cell_text != get_level_effect(other).cell_text
+                    for other in shortlist
+                ):
+                    shortlist.append(option)
+        return (
+            self._recommend(shortlist[0], get_level_effect(shortlist[0]), *shortlist[1:])
+            if shortlist
+            else None
+        )
 
-    def _bargain(self, option: OptionResult, others: Sequence[OptionResult]) -> list[OptionResult]:
+    def _find_cheaper_alternative(
+        self, option: OptionResult, others: Sequence[OptionResult]
+    ) -> list[OptionResult]:
         """The best option with at least half the gain for at most half the cost; empty if there is none."""
 
-        def gain(each: OptionResult) -> float:
-            return self.effect(each, IN_TIME).gain
+        def get_gain(each: OptionResult) -> float:
+            return self.get_effect(each, SERVICE_LEVEL).gain
 
-        cheap = [other for other in others if self.cost(other) <= self.cost(option) / 2]
-        return sorted((other for other in cheap if gain(other) >= gain(option) / 2), key=gain)[-1:]
+        cheap = [
+            other for other in others if self.compute_extra_cost(other) <= self.compute_extra_cost(option) / 2
+        ]
+        return sorted((other for other in cheap if get_gain(other) >= get_gain(option) / 2), key=get_gain)[
+            -1:
+        ]
 
-    def _by_some_days(self) -> Recommendation | None:
+    def _choose_by_day_effect(self) -> Recommendation | None:
         """Return the option that raises the service level most on the days on which it acts."""
         better = [
             (option, day)
-            for option in self._eligible
-            if (day := self.day_effect(option))
+            for option in self._eligible_options
+            if (day := self.find_day_effect(option))
             and day.is_gain
-            and day.gain >= self._least_on_some_days(option)
+            and day.gain >= self._get_day_gain_threshold(option)
             and self._serves_no_fewer(option)
         ]
         return self._recommend(*max(better, key=lambda pair: pair[1].gain)) if better else None
 
-    def _least_on_some_days(self, option: OptionResult) -> float:
-        return _LEAST_PAID_FOR if self.costs_more(option) else LEAST_SHARE
+    def _get_day_gain_threshold(self, option: OptionResult) -> float:
+        return _MIN_PAID_DAY_GAIN if self.costs_more(option) else MIN_SHARE_CHANGE
 
     # Answers that recommend nothing
 
-    def _as_trade_off(self) -> Recommendation | None:
+    def _report_trade_off(self) -> Recommendation | None:
         """Return the option with the largest clear gain, if that exceeds what it makes worse."""
         mixed = [
             (gains[0], option)
-            for option in self._eligible
-            if (gains := self.gains(option)) and self.losses(option) and not self.is_outweighed(option)
+            for option in self._eligible_options
+            if (gains := self.list_gains(option))
+            and self.list_losses(option)
+            and not self.is_outweighed(option)
         ]
         if not mixed:
             return None
-        gain, option = min(mixed, key=lambda pair: importance(pair[0]))
+        gain, option = min(mixed, key=lambda pair: get_importance_key(pair[0]))
         sentences = (
             *self.describe(option),
             _("Whether that is better depends on which matters more to you."),
         )
         return Recommendation(None, sentences, option.name, gain.key.metric, (option.name,))
 
-    def _as_undecided(self) -> Recommendation | None:
+    def _report_undecided(self) -> Recommendation | None:
         """Return the option for which more replications may show an improvement that matters."""
         savings = [
             option
-            for option in self._eligible
-            if self.cost(option) < 0
-            and min(self.change(option, metric).difference.high for metric in (IN_TIME, SERVED))
-            > -LEAST_SHARE
-            and not self.losses(option)
+            for option in self._eligible_options
+            if self.compute_extra_cost(option) < 0
+            and min(self.get_comparison(option, metric).difference.high for metric in (SERVICE_LEVEL, SERVED))
+            > -MIN_SHARE_CHANGE
+            and not self.list_losses(option)
         ]
-        hopes = [
+        possible_gains = [
             (effect, option)
-            for option in self._harmless
+            for option in self._harmless_options
             if self._shifts_no_burden(option)
-            for effect, least in self._open_effects(option)
-            if max(effect.measure.better * end for end in (effect.low, effect.high)) >= least
+            for effect, threshold in self._list_uncertain_effects(option)
+            if max(effect.display.direction * end for end in (effect.low, effect.high)) >= threshold
         ]
-        if self._small_gains(self._harmless):
+        if self._list_small_gains(self._harmless_options):
             # A certain small gain is a better answer than a difference that is not even visible.
-            hopes = [(effect, option) for effect, option in hopes if effect.size is not Size.SAME]
+            possible_gains = [
+                (effect, option) for effect, option in possible_gains if effect.size is not EffectSize.SAME
+            ]
         if savings:
-            option = min(savings, key=self.cost)
-            effect = self.effect(option, IN_TIME)
-            doubt = _("These simulations cannot rule out that fewer customers are served in time.")
-            sentences = [*self.describe(option), doubt]
-        elif hopes:
-            effect, option = min(hopes, key=lambda pair: (-pair[0].size, importance(pair[0])))
-            sentences = [self.may_help_sentence(option, effect), *self.remarks(option)]
+            option = min(savings, key=self.compute_extra_cost)
+            effect = self.get_effect(option, SERVICE_LEVEL)
+            warning = _("These simulations cannot rule out that fewer customers are served in time.")
+            sentences = [*self.describe(option), warning]
+        elif possible_gains:
+            effect, option = min(
+                possible_gains, key=lambda pair: (-pair[0].size, get_importance_key(pair[0]))
+            )
+            sentences = [self.describe_possible_gain(option, effect), *self.describe_side_effects(option)]
         else:
             return None
-        sentences[1:1] = self.interval_sentence(effect)
-        if not self.goes_on:
-            sentences.append(self.ask_for_replications(_MORE_REPLICATIONS * self.baseline.replications))
+        sentences[1:1] = self.describe_interval(effect)
+        if not self.has_pending_replications:
+            sentences.append(self.suggest_replications(_REPLICATION_FACTOR * self.baseline.replications))
         return Recommendation(None, tuple(sentences), option.name, effect.key.metric, (option.name,))
 
-    def _open_effects(self, option: OptionResult) -> list[tuple[Effect, float]]:
+    def _list_uncertain_effects(self, option: OptionResult) -> list[tuple[MetricEffect, float]]:
         """Return the effects that are not significant, each with the gain from which it would matter."""
-        effects = [(effect, effect.threshold) for effect in self.key_effects(option)]
-        day, least = self.day_effect(option), self._least_on_some_days(option)
-        if day is not None and day.gain >= least / 2:
-            effects.append((day, least))
+        effects = [(effect, effect.threshold) for effect in self.list_key_effects(option)]
+        day, threshold = self.find_day_effect(option), self._get_day_gain_threshold(option)
+        if day is not None and day.gain >= threshold / 2:
+            effects.append((day, threshold))
         return [
-            (effect, least) for effect, least in effects if not effect.is_significant and effect.gain >= 0
+            (effect, threshold)
+            for effect, threshold in effects
+            if not effect.is_significant and effect.gain >= 0
         ]
 
-    def _as_small(self) -> Recommendation | None:
+    def _report_small_gain(self) -> Recommendation | None:
         """Return the largest gain that is certain but too small to recommend."""
-        small = self._small_gains(self._harmless)
+        small = self._list_small_gains(self._harmless_options)
         if not small:
             return None
-        effect, option = min(small, key=lambda pair: importance(pair[0]))
+        effect, option = min(small, key=lambda pair: get_importance_key(pair[0]))
         return Recommendation(None, tuple(self.describe(option)), None, effect.key.metric, (option.name,))
 
-    def _small_gains(self, options: Sequence[OptionResult]) -> list[tuple[Effect, OptionResult]]:
+    def _list_small_gains(self, options: Sequence[OptionResult]) -> list[tuple[MetricEffect, OptionResult]]:
         return [
             (effects[0], option)
             for option in options
-            if not self.gains(option) and not self.losses(option)
-            if (effects := self.small_effects(option)) and effects[0].gain > 0
+            if not self.list_gains(option) and not self.list_losses(option)
+            if (effects := self.list_small_effects(option)) and effects[0].gain > 0
         ]

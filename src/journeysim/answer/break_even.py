@@ -15,10 +15,10 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer.comparison import WORTH, OptionComparer
-from journeysim.answer.results import MetricKey, OptionResult, values_by_metric
-from journeysim.answer.scorecard import Spread
-from journeysim.answer.uncertainty import InWorlds
+from journeysim.answer.comparison import NPV, OptionComparer
+from journeysim.answer.results import MetricKey, OptionResult, group_values_by_metric
+from journeysim.answer.scorecard import FormattedRange
+from journeysim.answer.uncertainty import GainDistribution
 from journeysim.language import _, marked
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_added_programmes
@@ -27,7 +27,7 @@ from journeysim.units import FloatArray
 
 _FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
 """The best that each kind of programme can do."""
-_PAYS_OFF_IF = {
+_BREAK_EVEN_TEMPLATES = {
     "churn": marked("{option} pays off if it cuts switching by more than {size}{range}."),
     "win_back": marked("{option} pays off if more than {size} of leavers are won back{range}."),
     "referral": marked("{option} pays off if more than {size} of recommendations win a customer{range}."),
@@ -35,7 +35,7 @@ _PAYS_OFF_IF = {
 }
 
 
-class Status(StrEnum):
+class BreakEvenStatus(StrEnum):
     """Whether an option has a break-even, or why not."""
 
     FOUND = auto()
@@ -54,20 +54,20 @@ class BreakEven:
     npv_without_effect: FloatArray
 
     @property
-    def status(self) -> Status:
+    def status(self) -> BreakEvenStatus:
         """Whether there is a break-even."""
         gain = self.npv - self.npv_without_effect
         is_clear = (gain > 0).all() or paired_difference(self.npv, self.npv_without_effect).low > 0
-        if not is_clear or not 0 < self._largest_fraction < math.inf:
-            return Status.UNCLEAR
+        if not is_clear or not 0 < self._max_fraction < math.inf:
+            return BreakEvenStatus.UNCLEAR
         if self._fraction <= 0:
-            return Status.ALWAYS
-        return Status.FOUND if self._fraction <= self._largest_fraction else Status.NEVER
+            return BreakEvenStatus.ALWAYS
+        return BreakEvenStatus.FOUND if self._fraction <= self._max_fraction else BreakEvenStatus.NEVER
 
     @property
     def is_found(self) -> bool:
         """Whether the NPV crosses zero at a possible effect."""
-        return self.status is Status.FOUND
+        return self.status is BreakEvenStatus.FOUND
 
     @property
     def _fraction(self) -> float:
@@ -75,62 +75,64 @@ class BreakEven:
         return float(-self.npv_without_effect.mean() / (self.npv - self.npv_without_effect).mean())
 
     @property
-    def _largest_fraction(self) -> float:
+    def _max_fraction(self) -> float:
         """The fraction at which the first programme has its full effect; negative if one does harm."""
         fractions = (
-            (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _change(each)
+            (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _compute_effect_size(each)
             for each in self.programmes.values()
-            if _change(each)
+            if _compute_effect_size(each)
         )
         return min(fractions, default=math.inf)
 
     @property
-    def _range(self) -> tuple[float, float] | None:
+    def _fraction_range(self) -> tuple[float, float] | None:
         """The range of the fraction over the simulations; None if too many of them have no break-even."""
-        gain, beyond = self.npv - self.npv_without_effect, 1000 * self._largest_fraction
-        fractions = np.divide(-self.npv_without_effect, gain, out=np.full(gain.size, beyond), where=gain > 0)
-        low, high = InWorlds(np.maximum(fractions, 0.0)).range
-        return (low, high) if high <= self._largest_fraction else None
+        gain, unreachable = self.npv - self.npv_without_effect, 1000 * self._max_fraction
+        fractions = np.divide(
+            -self.npv_without_effect, gain, out=np.full(gain.size, unreachable), where=gain > 0
+        )
+        low, high = GainDistribution(np.maximum(fractions, 0.0)).range
+        return (low, high) if high <= self._max_fraction else None
 
-    def format_spread(self) -> Spread:
+    def format_range(self) -> FormattedRange:
         """Return the break-even and its range as text."""
-        low, high = self._range or (self._fraction, self._fraction)
-        return Spread(*map(self._format, (self._fraction, low, high)))
+        low, high = self._fraction_range or (self._fraction, self._fraction)
+        return FormattedRange(*map(self._format_fraction, (self._fraction, low, high)))
 
-    def _format(self, fraction: float) -> str:
+    def _format_fraction(self, fraction: float) -> str:
         """Return a fraction of the assumed effect in the programme's own unit, to two significant digits."""
-        only, *others = self.programmes.values()
-        size = fraction if others else abs(fraction * _change(only))
-        factor, unit = (1, "") if only.effect == "stars" and not others else (100, "%")
+        first, *others = self.programmes.values()
+        size = fraction if others else abs(fraction * _compute_effect_size(first))
+        factor, unit = (1, "") if first.effect == "stars" and not others else (100, "%")
         digits = 3 if fraction == 1 else 2
         return np.format_float_positional(size * factor, digits, fractional=False, trim="-") + unit
 
-    def write_sentences(self, range_text: str) -> list[str]:
+    def describe(self, range_text: str) -> list[str]:
         """Return the break-even in words, followed by the warning that the effect is assumed."""
-        only, *others = self.programmes.values()
+        first, *others = self.programmes.values()
         if self.is_found:
             several = _("{option} pays off if its programmes have more than {size} of their effects{range}.")
-            sentence = several if others else _(_PAYS_OFF_IF[only.effect])
-        elif self.status is Status.ALWAYS:
+            sentence = several if others else _(_BREAK_EVEN_TEMPLATES[first.effect])
+        elif self.status is BreakEvenStatus.ALWAYS:
             sentence = _("{option} needs no minimum effect to pay off.")
-        elif self.status is Status.NEVER:
+        elif self.status is BreakEvenStatus.NEVER:
             sentence = _("{option} does not pay off even with the largest possible effect.")
         else:
             sentence = _("{option} has no break-even: its effect does not clearly raise the NPV.")
-        size = self._format(self._fraction) if self.is_found else ""
+        size = self._format_fraction(self._fraction) if self.is_found else ""
         assumed = (
             _("These effects are your own assumptions.")
             if others
             else _("The effect is your own assumption.")
         )
-        if self.is_found and not others and only.effect != "stars":
-            assumed = _("The effect of {size} is your own assumption.").format(size=self._format(1))
+        if self.is_found and not others and first.effect != "stars":
+            assumed = _("The effect of {size} is your own assumption.").format(size=self._format_fraction(1))
         return [sentence.format(option=self.option, size=size, range=range_text), assumed]
 
     def to_document(self) -> dict[str, Any]:
         """Return the entry ``break_even`` of an option in the JSON document."""
         fraction = self._fraction if self.is_found else None
-        ends = (self._range if self.is_found else None) or (None, None)
+        ends = (self._fraction_range if self.is_found else None) or (None, None)
         return {
             "status": self.status.value,
             "fraction_of_assumed": fraction,
@@ -142,7 +144,7 @@ class BreakEven:
                     **{
                         key: None
                         if part is None
-                        else NEUTRAL_EFFECT_SIZES[each.effect] + part * _change(each)
+                        else NEUTRAL_EFFECT_SIZES[each.effect] + part * _compute_effect_size(each)
                         for key, part in zip(
                             ("break_even", "easiest", "hardest"), (fraction, *ends), strict=True
                         )
@@ -153,7 +155,7 @@ class BreakEven:
         }
 
 
-def _change(programme: Programme) -> float:
+def _compute_effect_size(programme: Programme) -> float:
     """Return how far a programme's effect is from none."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
@@ -161,14 +163,14 @@ def _change(programme: Programme) -> float:
 def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven | None:
     """Return an option's break-even; None if it has no programme of its own, or the map has no margins."""
     key = MetricKey(*NPV_WITHOUT_EFFECT)
-    before, after = comparer.before_and_after(option)
-    if key not in option.estimates or not comparer.in_money or before.market is None or after.market is None:
+    before, after = comparer.get_definition_pair(option)
+    if key not in option.estimates or not comparer.uses_npv or before.market is None or after.market is None:
         return None
-    rows = comparer.compared.samples.filter(pl.col("scope") == key.scope)
-    usual = comparer.values(comparer.baseline, WORTH)
+    rows = comparer.comparable_run.samples.filter(pl.col("scope") == key.scope)
+    baseline_npv = comparer.get_samples(comparer.baseline, NPV)
     return BreakEven(
         option.name,
         find_added_programmes(after.market, before.market),
-        comparer.values(option, WORTH) - usual,
-        values_by_metric(rows, option.name)[key] - usual,
+        comparer.get_samples(option, NPV) - baseline_npv,
+        group_values_by_metric(rows, option.name)[key] - baseline_npv,
     )

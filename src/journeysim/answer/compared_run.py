@@ -16,17 +16,17 @@ from typing import Any, Self
 import numpy as np
 import polars as pl
 
-from journeysim.answer.comparable_metrics import on_equal_terms
+from journeysim.answer.comparable_metrics import make_metrics_comparable
 from journeysim.answer.results import (
     ContrastResult,
     MetricKey,
     OptionResult,
-    contrasted,
-    contrasts_frame,
-    differences_frame,
-    summarise,
-    summary_frame,
-    values_by_metric,
+    build_contrasts_frame,
+    build_differences_frame,
+    build_summary_frame,
+    compute_contrasts,
+    group_values_by_metric,
+    summarise_options,
 )
 from journeysim.journey import Journey, get_nested, split_path
 from journeysim.language import translations
@@ -35,7 +35,7 @@ from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import number_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
-_ROUNDING = 1e-9
+_ROUNDING_TOLERANCE = 1e-9
 """Difference between a log and its simulation that is none, as files round numbers."""
 
 
@@ -47,7 +47,7 @@ class ComparedRun(RunData):
     def options(self) -> tuple[OptionResult, ...]:
         """Estimates and comparisons of each option, in the order of the scenario."""
         descriptions = {option.name: option.description for option in self.scenario.options}
-        return summarise(
+        return summarise_options(
             self.samples,
             list(descriptions),
             self.scenario.baseline,
@@ -62,13 +62,13 @@ class ComparedRun(RunData):
         Who wants to come and never gets in counts as not served, and what is counted a day is counted for
         each day on which the baseline is open.
         """
-        metrics = on_equal_terms(self.metrics, self.scenario)
+        metrics = make_metrics_comparable(self.metrics, self.scenario)
         if metrics is self.metrics:
             return self
         by_part = (
             None
             if self._jackknife_samples is None
-            else on_equal_terms(self._jackknife_samples, self.scenario)
+            else make_metrics_comparable(self._jackknife_samples, self.scenario)
         )
         run = replace(self, metrics=metrics, _jackknife_samples=by_part)
         # Its numbers are not to be changed twice.
@@ -76,9 +76,9 @@ class ComparedRun(RunData):
         return run
 
     @cached_property
-    def observed(self) -> Observed | None:
+    def observed(self) -> ObservedMetrics | None:
         """What the log of recorded arrivals says; None without one."""
-        return observed_in(self.scenario.baseline_option)
+        return compute_observed_metrics(self.scenario.baseline_option)
 
     def agrees_with_log(self, metric: str, segment: str = "") -> bool | None:
         """Whether the baseline is as near the log as chance explains; None where nobody can tell."""
@@ -87,25 +87,31 @@ class ComparedRun(RunData):
         key = MetricKey(scope, segment, metric)
         if not self.recorded_days:
             return self.baseline.estimates[key].contains(observed)
-        simulated = values_by_metric(self.samples, self.baseline.name)[key]
-        without = np.array([log.value(segment, metric) for log in self._log_without_parts])
-        if simulated.shape != without.shape:
+        simulated = group_values_by_metric(self.samples, self.baseline.name)[key]
+        leave_one_out = np.array([log.value(segment, metric) for log in self._leave_one_out_logs])
+        if simulated.shape != leave_one_out.shape:
             return None
-        gap = paired_difference(simulated, observed - without.mean() + to_pseudovalues(without))
-        return None if math.isnan(gap.low) else gap.low <= _ROUNDING and gap.high >= -_ROUNDING
+        gap = paired_difference(simulated, observed - leave_one_out.mean() + to_pseudovalues(leave_one_out))
+        return (
+            None
+            if math.isnan(gap.low)
+            else gap.low <= _ROUNDING_TOLERANCE and gap.high >= -_ROUNDING_TOLERANCE
+        )
 
     @cached_property
-    def _log_without_parts(self) -> list[Observed]:
+    def _leave_one_out_logs(self) -> list[ObservedMetrics]:
         """What the log says without each part of its days; see `assign_jackknife_parts`."""
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
-        logs = (observed_in(self.scenario.baseline_option, without) for without in days)
+        logs = (
+            compute_observed_metrics(self.scenario.baseline_option, excluded_days) for excluded_days in days
+        )
         return [log for log in logs if log is not None]
 
     @cached_property
     def contrasted(self) -> tuple[ContrastResult, ...]:
         """Answers to the scenario's contrasts, in its order."""
-        return contrasted(self.samples, self.scenario.contrasts)
+        return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
         """The run to show to people: the only option of a bare map, "Today", is named in their language."""
@@ -141,11 +147,11 @@ class ComparedRun(RunData):
         journey = self.scenario.baseline_option.journey
         opens_min = min(hours.open_min for hours in map(journey.hours_on, journey.open_dates) if hours)
         names = {60 * int(name[:2]) + int(name[3:]): name for name in self.baseline.by("half_hour")}
-        since = {
+        by_start = {
             clock + MINUTES_PER_DAY * (clock + HALF_HOUR_MIN <= opens_min): name
             for clock, name in names.items()
         }
-        return dict(sorted(since.items()))
+        return dict(sorted(by_start.items()))
 
     @cached_property
     def summary(self) -> pl.DataFrame:
@@ -154,7 +160,7 @@ class ComparedRun(RunData):
         Columns ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`; ``mean``; ``low``
         and ``high``, ends of its 95% interval, null with one replication; ``n``, replications with a value.
         """
-        return summary_frame(self.options)
+        return build_summary_frame(self.options)
 
     @cached_property
     def option_values(self) -> pl.DataFrame:
@@ -173,7 +179,7 @@ class ComparedRun(RunData):
             path: [
                 value if value is None or isinstance(value, str | int | float) else json.dumps(value)
                 for value in (
-                    values[path] if path in values else _value_in(journey, path)
+                    values[path] if path in values else _get_map_value(journey, path)
                     for values, journey in zip(changes.values(), maps, strict=True)
                 )
             ]
@@ -190,15 +196,15 @@ class ComparedRun(RunData):
         Holm's over the options; ``variance_removed_fraction``, what sharing luck took off the difference's
         variance; ``n``, replications with both; ``real``, whether ``p_adjusted`` lies below .05.
         """
-        return differences_frame(self.options)
+        return build_differences_frame(self.options)
 
     @cached_property
     def contrasts(self) -> pl.DataFrame:
-        """Differences of differences, of whole replications and of months; see `contrasts_frame`."""
-        return contrasts_frame(self.contrasted)
+        """Differences of differences, of whole replications and of months; see `build_contrasts_frame`."""
+        return build_contrasts_frame(self.contrasted)
 
 
-def _value_in(journey: Journey, path: str) -> Any:
+def _get_map_value(journey: Journey, path: str) -> Any:
     """What a map says at a path, or what holds where it says nothing; None where that is no single value."""
     parts = split_path(path)
     written = get_nested(journey.document.data, parts)
@@ -210,13 +216,13 @@ def _value_in(journey: Journey, path: str) -> Any:
     return value if isinstance(value, str | int | float) else None
 
 
-_NEVER_JOINED = ("balked", "rejected")
-_AT_ONCE_MIN, _RARELY = 0.5, 0.01
+_UNQUEUED_OUTCOMES = ("balked", "rejected")
+_CALL_DELAY_MIN, _ZERO_WAIT_SHARE_THRESHOLD = 0.5, 0.01
 """Where hardly any recorded wait is 0, machines take so long between a ticket and its call for everybody."""
 
 
 @dataclass(frozen=True)
-class Observed:
+class ObservedMetrics:
     """Metrics of a log of recorded arrivals, named and defined like the simulated ones."""
 
     metrics: Mapping[str, float]  # over all arrivals of the simulated days; NaN where the log does not tell
@@ -229,13 +235,15 @@ class Observed:
     def document(self) -> dict[str, Any]:
         """Entry ``observed`` of the JSON document."""
         return {
-            "metrics": _or_none(self.metrics),
-            "by_segment": {name: _or_none(metrics) for name, metrics in self.by_segment.items()},
+            "metrics": _replace_nan_with_none(self.metrics),
+            "by_segment": {
+                name: _replace_nan_with_none(metrics) for name, metrics in self.by_segment.items()
+            },
         }
 
 
-def observed_in(option: Option, without: Collection[date] = ()) -> Observed | None:
-    """Metrics of the log for the days that an option simulates, ``without`` some; None without such a log.
+def compute_observed_metrics(option: Option, excluded_days: Collection[date] = ()) -> ObservedMetrics | None:
+    """Metrics of the log for the days that an option simulates, ``excluded_days`` some; None without such a log.
 
     Metrics: ``visits_per_day``; ``wait_mean_min`` and ``waited_fraction`` over those who joined a queue and
     whose wait was noted (a few seconds between ticket and call are none); ``reneged_fraction`` over those
@@ -248,34 +256,36 @@ def observed_in(option: Option, without: Collection[date] = ()) -> Observed | No
         or (log.observed_wait_min is None and log.observed_outcome is None)
     ):
         return None
-    used = [day.log_day for day in option.days if day.log_day is not None and day.date not in without]
+    used = [day.log_day for day in option.days if day.log_day is not None and day.date not in excluded_days]
     rows = np.isin(log.day, used)
     wait = np.full(log.minute.shape, math.nan) if log.observed_wait_min is None else log.observed_wait_min
     outcome = np.array(log.observed_outcome or [""] * log.minute.size)
     by_segment: dict[str, dict[str, float]] = {}
     if log.segment is not None:
         for number, name in enumerate(option.journey.segments):
-            by_segment[name] = _metrics(wait, outcome, rows & (log.segment == number), len(used))
-    return Observed(_metrics(wait, outcome, rows, len(used)), by_segment)
+            by_segment[name] = _compute_log_metrics(wait, outcome, rows & (log.segment == number), len(used))
+    return ObservedMetrics(_compute_log_metrics(wait, outcome, rows, len(used)), by_segment)
 
 
-def _metrics(
+def _compute_log_metrics(
     wait: FloatArray, outcome: np.ndarray[Any, np.dtype[np.str_]], rows: BoolArray, days: int
 ) -> dict[str, float]:
-    joined = rows & ~np.isnan(wait) & ~np.isin(outcome, _NEVER_JOINED)
+    joined = rows & ~np.isnan(wait) & ~np.isin(outcome, _UNQUEUED_OUTCOMES)
     known = rows & (outcome != "")
-    at_once_min = _AT_ONCE_MIN if _share(joined & (wait == 0), joined) < _RARELY else 0.0
+    zero_wait_limit_min = (
+        _CALL_DELAY_MIN if _compute_share(joined & (wait == 0), joined) < _ZERO_WAIT_SHARE_THRESHOLD else 0.0
+    )
     return {
         "visits_per_day": float(rows.sum()) / days,
-        "reneged_fraction": _share(known & (outcome == "reneged"), known),
+        "reneged_fraction": _compute_share(known & (outcome == "reneged"), known),
         "wait_mean_min": float(wait[joined].mean()) if joined.any() else math.nan,
-        "waited_fraction": _share(joined & (wait > at_once_min), joined),
+        "waited_fraction": _compute_share(joined & (wait > zero_wait_limit_min), joined),
     }
 
 
-def _share(part: BoolArray, total: BoolArray) -> float:
+def _compute_share(part: BoolArray, total: BoolArray) -> float:
     return float(part.sum() / total.sum()) if total.any() else math.nan
 
 
-def _or_none(metrics: Mapping[str, float]) -> dict[str, float | None]:
+def _replace_nan_with_none(metrics: Mapping[str, float]) -> dict[str, float | None]:
     return {metric: number_or_none(value) for metric, value in metrics.items()}

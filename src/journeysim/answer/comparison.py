@@ -9,11 +9,11 @@ from typing import Literal
 import numpy as np
 import polars as pl
 
-from journeysim.answer.comparable_metrics import NET, WEEKS_A_YEAR, open_days_a_year
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, WEEKS_PER_YEAR, count_open_days_per_year
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.metric_columns import DECIMALS, money, money_scale
-from journeysim.answer.results import Comparison, MetricKey, OptionResult, values_by_metric
-from journeysim.answer.uncertainty import InWorlds, in_worlds, only_prices
+from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, format_money
+from journeysim.answer.results import Comparison, MetricKey, OptionResult, group_values_by_metric
+from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, marked
 from journeysim.market import CALIBRATED_PRESET_LABEL
@@ -22,50 +22,54 @@ from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import REAL_BELOW, paired_difference
 from journeysim.units import FloatArray, duration_text
 
-IN_TIME, SATISFIED, CUSTOMERS = "wait_within_target_fraction", "satisfied_fraction", "customers_end"
-ALL_IN_TIME = "wait_all_within_target_fraction"
-"""The same as `IN_TIME` of all who come, whether they need a queue or not."""
-WORTH, GAVE_UP, GOOD_VISITS = "worth_3_years", "reneged_fraction", "good_visits_fraction"
+SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
+    "wait_within_target_fraction",
+    "satisfied_fraction",
+    "customers_end",
+)
+ALL_VISIT_SERVICE_LEVEL = "wait_all_within_target_fraction"
+"""The same as `SERVICE_LEVEL` of all who come, whether they need a queue or not."""
+NPV, ABANDONMENT_RATE, SATISFIED_VISITS = "worth_3_years", "reneged_fraction", "good_visits_fraction"
 SERVED = "served_fraction"
 
-SEEN = 0.0005
+MIN_VISIBLE_SHARE = 0.0005
 """The smallest share worth mentioning."""
-LEAST_SHARE = 0.01
+MIN_SHARE_CHANGE = 0.01
 """The smallest change that a table in whole percent shows."""
 CONTACTS = "contacts_per_case"
-DAYS = "days_to_resolution_mean"
-SUCCESSES, SUCCESS_RATE, VALUE = "successes_per_day", "success_fraction", "value_per_day"
+DAYS_TO_RESOLUTION = "days_to_resolution_mean"
+SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
 DAYS_TO_SUCCESS, _STEP_COST = "days_to_success_mean", "step_cost_per_day"
-_WITH_ENTERED_COSTS = (
-    WORTH, "worth", NET, "net_value_per_year", "option_cost_per_year", "option_cost_once",
+_METRICS_WITH_OPTION_COSTS = (
+    NPV, "worth", DAILY_NET_VALUE, "net_value_per_year", "option_cost_per_year", "option_cost_once",
 )  # fmt: skip
 """Metrics that contain the costs entered for an option."""
-_SEVERAL = 1.5
+_MULTI_CONTACT_THRESHOLD = 1.5
 """Contacts a case from which on options are judged by them."""
-_LEAST_COST = 0.5
-_OVERTIME = 0.001
+_MIN_COST_CHANGE = 0.5
+_STAFF_COST_TOLERANCE = 0.001
 """Changes of the staff cost below this share are a few minutes at closing, and count as none."""
-LEAST_CUSTOMERS = 0.5
+MIN_CUSTOMER_CHANGE = 0.5
 """The smallest change in customers a day, or a week, worth mentioning."""
 _MINUS = "\N{MINUS SIGN}"
 
 
-TAUGHT = "Rules of thumb"
-_RULES = {
-    TAUGHT: marked("rules of thumb"),
+RULES_OF_THUMB_PRESET = "Rules of thumb"
+_PRESET_LABELS = {
+    RULES_OF_THUMB_PRESET: marked("rules of thumb"),
     CALIBRATED_PRESET_LABEL: marked("rules of thumb with the bank's own counts"),
     "Evidence": marked("published research"),
 }
 """Names of the presets in a sentence."""
 
 
-Reader = Literal["terminal", "page"]
-MOST_MEASURED_RISE = 0.2
+OutputMedium = Literal["terminal", "page"]
+MAX_MEASURED_PRICE_RISE = 0.2
 """Part by which prices rose where anybody has looked at who left: beyond it nothing is recommended."""
-_LEAST_PRICE_CHANGE = 0.0005
+_MIN_PRICE_CHANGE = 0.0005
 
 
-def programme_cost(option: OptionResult) -> float:
+def get_programme_cost(option: OptionResult) -> float:
     """Return the mean annual cost of an option's programmes over the three years of the NPV."""
     estimate = option.estimates.get(MetricKey(*PROGRAMME_COST))
     return 0.0 if estimate is None else estimate.mean
@@ -80,33 +84,33 @@ class OptionComparer:
     reader : whether commands can be advised, or only what to find out and where it is entered.
     """
 
-    def __init__(self, run: ComparedRun, reader: Reader = "terminal") -> None:
+    def __init__(self, run: ComparedRun, reader: OutputMedium = "terminal") -> None:
         journey = run.scenario.baseline_option.journey
         self.run, self.reader = run, reader
-        self.compared = run.on_equal_terms
-        self.options = self.compared.options
-        self.baseline = self.compared.baseline
+        self.comparable_run = run.on_equal_terms
+        self.options = self.comparable_run.options
+        self.baseline = self.comparable_run.baseline
         self.others = [option for option in self.options if option is not self.baseline]
-        self.scenario_option = {option.name: option for option in run.scenario.options}
-        self.in_market = run.scenario.baseline_option.market is not None
+        self.definitions = {option.name: option for option in run.scenario.options}
+        self.has_market = run.scenario.baseline_option.market is not None
         self.currency = journey.currency
-        self.target = duration_text(run.scenario.target_wait_min)
+        self.target_label = duration_text(run.scenario.target_wait_min)
 
-    def result(self, name: str | None) -> OptionResult | None:
+    def get_result(self, name: str | None) -> OptionResult | None:
         """The results of an option by its name; None where none has it."""
         return next((option for option in self.options if option.name == name), None)
 
     # Numbers
 
     @cached_property
-    def in_money(self) -> bool:
+    def uses_npv(self) -> bool:
         """Whether options can be judged by money: without margins every change would only cost.
 
         Runs of earlier versions do not say what an option is worth.
         """
         margin = self.baseline.metrics.get("margin_per_year")
-        has_money = (margin is not None and margin.mean > 0) or self.has_values
-        return has_money and WORTH in self.baseline.metrics
+        has_money = (margin is not None and margin.mean > 0) or self.has_outcome_values
+        return has_money and NPV in self.baseline.metrics
 
     @cached_property
     def has_outcomes(self) -> bool:
@@ -115,166 +119,191 @@ class OptionComparer:
         return successes is not None and not math.isnan(successes.mean)
 
     @cached_property
-    def has_values(self) -> bool:
+    def has_outcome_values(self) -> bool:
         """Whether the outcomes bring or cost money in any option."""
-        return self.has_outcomes and any(abs(option.metrics[VALUE].mean) > 0 for option in self.options)
+        return self.has_outcomes and any(
+            abs(option.metrics[OUTCOME_VALUE].mean) > 0 for option in self.options
+        )
 
-    def _step_costs(self, option: OptionResult) -> FloatArray:
-        """Return the cost of the steps in a `span`, for each replication; a map without any has 0."""
+    def _compute_step_costs(self, option: OptionResult) -> FloatArray:
+        """Return the cost of the steps in a `cost_period`, for each replication; a map without any has 0."""
         if _STEP_COST not in option.metrics or math.isnan(option.metrics[_STEP_COST].mean):
             return np.zeros(option.replications)
-        return np.nan_to_num(self.values(option, _STEP_COST)) * self._open_days_a_year / self.spans_a_year
+        return (
+            np.nan_to_num(self.get_samples(option, _STEP_COST))
+            * self._open_days_per_year
+            / self.periods_per_year
+        )
 
-    def _extra_step_cost(self, option: OptionResult) -> float:
-        """Return the difference in the cost of steps in a `span`; 0 if it may be random variation."""
-        change = paired_difference(self._step_costs(option), self._step_costs(self.baseline))
+    def _compute_extra_step_cost(self, option: OptionResult) -> float:
+        """Return the difference in the cost of steps in a `cost_period`; 0 if it may be random variation."""
+        change = paired_difference(self._compute_step_costs(option), self._compute_step_costs(self.baseline))
         return 0.0 if change.low <= 0 <= change.high else change.difference
 
     @cached_property
-    def has_cases(self) -> bool:
+    def has_multi_contact_cases(self) -> bool:
         """Whether a case takes several contacts, as a mortgage does."""
         contacts = self.baseline.metrics.get(CONTACTS)
-        return contacts is not None and contacts.mean >= _SEVERAL
+        return contacts is not None and contacts.mean >= _MULTI_CONTACT_THRESHOLD
 
-    def change(self, option: OptionResult, metric: str, scope: str = "all", name: str = "") -> Comparison:
+    def get_comparison(
+        self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
+    ) -> Comparison:
         """The difference from the baseline; 0 and not real if the option lacks the metric."""
         comparison = option.comparisons.get(MetricKey(scope, name, metric))
         return comparison or Comparison(paired_difference(np.zeros(1), np.zeros(1)), math.nan, real=False)
 
-    def in_worlds(self, option: OptionResult, metric: str | None = None) -> InWorlds:
+    def get_gain_distribution(self, option: OptionResult, metric: str | None = None) -> GainDistribution:
         """How an option does in each world of a market, by its worth or as ``metric`` says."""
         metric = metric or self.market_metric
-        if (option.name, metric) not in self._in_worlds:
-            gains = self.values(option, metric) - self.values(self.baseline, metric)
-            worlds = self.run.worlds if self.in_money else self._without_money(self.run.worlds)
-            moved = [self.change(option, name).difference for name in (CUSTOMERS, SATISFIED)]
-            moves_nobody = not any(change.difference or change.low < change.high for change in moved)
-            self._in_worlds[option.name, metric] = in_worlds(
-                gains, worlds, is_sure=self.change(option, metric).real, moves_nobody=moves_nobody
+        if (option.name, metric) not in self._gain_distributions:
+            gains = self.get_samples(option, metric) - self.get_samples(self.baseline, metric)
+            parameter_samples = (
+                self.run.worlds if self.uses_npv else self._drop_money_parameters(self.run.worlds)
             )
-        return self._in_worlds[option.name, metric]
+            customer_changes = [
+                self.get_comparison(option, name).difference for name in (CUSTOMERS, SATISFIED_CUSTOMERS)
+            ]
+            is_money_only = not any(
+                change.difference or change.low < change.high for change in customer_changes
+            )
+            self._gain_distributions[option.name, metric] = summarise_gains(
+                gains,
+                parameter_samples,
+                is_significant=self.get_comparison(option, metric).real,
+                is_money_only=is_money_only,
+            )
+        return self._gain_distributions[option.name, metric]
 
     @cached_property
-    def _in_worlds(self) -> dict[tuple[str, str], InWorlds]:
+    def _gain_distributions(self) -> dict[tuple[str, str], GainDistribution]:
         return {}
 
-    def _without_money(self, worlds: pl.DataFrame) -> pl.DataFrame:
+    def _drop_money_parameters(self, parameter_samples: pl.DataFrame) -> pl.DataFrame:
         """Worlds without what only prices customers: it tells nothing of their number."""
         ranges = self.run.scenario.behaviour.behaviour.worlds
-        return worlds.drop([name for name, paths in ranges.items() if only_prices(paths)], strict=False)
+        return parameter_samples.drop(
+            [name for name, paths in ranges.items() if affects_only_money(paths)], strict=False
+        )
 
     @property
     def market_metric(self) -> str:
         """The metric that decides in a market: the NPV, or the number of customers if nothing has a price."""
-        return WORTH if self.in_money else CUSTOMERS
+        return NPV if self.uses_npv else CUSTOMERS
 
-    def beats(self, option: OptionResult, other: OptionResult, metric: str, least: float) -> bool:
+    def is_clearly_better(
+        self, option: OptionResult, other: OptionResult, metric: str, min_difference: float
+    ) -> bool:
         """Whether an option is clearly ahead of another, with Bonferroni's adjustment for all options."""
-        difference = paired_difference(self.values(option, metric), self.values(other, metric))
-        return difference.difference >= least and difference.p * len(self.others) < REAL_BELOW
+        difference = paired_difference(self.get_samples(option, metric), self.get_samples(other, metric))
+        return difference.difference >= min_difference and difference.p * len(self.others) < REAL_BELOW
 
-    def values(self, option: OptionResult, metric: str) -> FloatArray:
+    def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
         """An option's values of a metric, from whose spread intervals come."""
-        rows = self.compared.samples.filter(pl.col("metric") == metric)
-        return values_by_metric(rows, option.name)[MetricKey("all", "", metric)]
+        rows = self.comparable_run.samples.filter(pl.col("metric") == metric)
+        return group_values_by_metric(rows, option.name)[MetricKey("all", "", metric)]
 
     @cached_property
-    def span(self) -> Literal["year", "week", "day"]:
+    def cost_period(self) -> Literal["year", "week", "day"]:
         """Period that costs and customers are given for.
 
         A year in a market, else a day; a week where options are open on other days than the baseline.
         """
-        if self.in_market:
+        if self.has_market:
             return "year"
-        days = len(self.scenario_option[self.baseline.name].days)
+        days = len(self.definitions[self.baseline.name].days)
         differ = any(len(option.days) != days for option in self.run.scenario.options)
-        return "week" if differ and days >= round(self._open_days_a_year / WEEKS_A_YEAR) else "day"
+        return "week" if differ and days >= round(self._open_days_per_year / WEEKS_PER_YEAR) else "day"
 
     @cached_property
-    def spans_a_year(self) -> float:
+    def periods_per_year(self) -> float:
         """How many such periods a year has."""
-        return {"year": 1.0, "week": WEEKS_A_YEAR, "day": self._open_days_a_year}[self.span]
+        return {"year": 1.0, "week": WEEKS_PER_YEAR, "day": self._open_days_per_year}[self.cost_period]
 
     @property
-    def days_in_span(self) -> float:
+    def days_per_period(self) -> float:
         """Open days of the baseline in a week, or in a day; 1 in a market."""
-        return 1.0 if self.in_market else self._open_days_a_year / self.spans_a_year
+        return 1.0 if self.has_market else self._open_days_per_year / self.periods_per_year
 
     @cached_property
-    def _open_days_a_year(self) -> float:
-        return open_days_a_year(self.scenario_option[self.baseline.name])
+    def _open_days_per_year(self) -> float:
+        return count_open_days_per_year(self.definitions[self.baseline.name])
 
     @property
-    def a_day(self) -> str:
-        """How a sentence names a day, or a week where that is the `span`."""
-        return _("a week") if self.span == "week" else _("a day")
+    def period_label(self) -> str:
+        """How a sentence names a day, or a week where that is the `cost_period`."""
+        return _("a week") if self.cost_period == "week" else _("a day")
 
-    def cost(self, option: OptionResult) -> float:
-        """Extra cost of an option over the baseline in a `span`."""
-        before, after = self.before_and_after(option)
-        metric = "staff_cost_per_year" if self.in_market else "staff_cost_per_day"
-        staff = self.change(option, metric)
+    def compute_extra_cost(self, option: OptionResult) -> float:
+        """Extra cost of an option over the baseline in a `cost_period`."""
+        before, after = self.get_definition_pair(option)
+        metric = "staff_cost_per_year" if self.has_market else "staff_cost_per_day"
+        staff = self.get_comparison(option, metric)
         # A cost that is the same in all replications is certain, though so few of them give no interval.
         # So is that of a roster, though recorded days differ.
-        is_alike = staff.difference.n > 1 and not staff.difference.low < staff.difference.high
-        is_planned = self.run.recorded_days > 0 and self.rosters_differently(option)
-        known = staff.real or is_alike or is_planned
+        is_constant = staff.difference.n > 1 and not staff.difference.low < staff.difference.high
+        is_planned = self.run.recorded_days > 0 and self.changes_roster(option)
+        known = staff.real or is_constant or is_planned
         extra = staff.difference.difference if known else 0.0
-        if abs(extra) < _OVERTIME * self.baseline.metrics[metric].mean:
+        if abs(extra) < _STAFF_COST_TOLERANCE * self.baseline.metrics[metric].mean:
             extra = 0.0
-        of_option = (after.cost_per_year - before.cost_per_year) / self.spans_a_year
-        of_option += self._extra_step_cost(option) + programme_cost(option) - programme_cost(self.baseline)
-        total = (0.0 if math.isnan(extra) else extra * self.days_in_span) + of_option
-        return total if abs(total) >= _LEAST_COST else 0.0
+        option_cost = (after.cost_per_year - before.cost_per_year) / self.periods_per_year
+        option_cost += (
+            self._compute_extra_step_cost(option)
+            + get_programme_cost(option)
+            - get_programme_cost(self.baseline)
+        )
+        total = (0.0 if math.isnan(extra) else extra * self.days_per_period) + option_cost
+        return total if abs(total) >= _MIN_COST_CHANGE else 0.0
 
-    def cost_once(self, option: OptionResult) -> float:
-        """What an option costs once more than the baseline; it stands apart from costs in a `span`."""
-        before, after = self.before_and_after(option)
+    def compute_one_off_cost(self, option: OptionResult) -> float:
+        """What an option costs once more than the baseline; it stands apart from costs in a `cost_period`."""
+        before, after = self.get_definition_pair(option)
         return after.cost_once - before.cost_once
 
     def costs_more(self, option: OptionResult) -> bool:
-        """Whether an option costs more than the baseline, in a `span` or once."""
-        cost = self.cost(option)
-        return cost > 0 or (cost == 0 and self.cost_once(option) > 0)
+        """Whether an option costs more than the baseline, in a `cost_period` or once."""
+        cost = self.compute_extra_cost(option)
+        return cost > 0 or (cost == 0 and self.compute_one_off_cost(option) > 0)
 
-    def rosters_differently(self, option: OptionResult) -> bool:
+    def changes_roster(self, option: OptionResult) -> bool:
         """Whether an option changes when staff whose cost is entered work, or whom they serve."""
         before, after = (
             [
                 (group.count, group.shifts, group.people, group.more, group.serves)
-                for group in defined.journey.staff.values()
+                for group in definition.journey.staff.values()
                 if group.cost_per_hour
             ]
-            for defined in self.before_and_after(option)
+            for definition in self.get_definition_pair(option)
         )
         return before != after
 
-    def expected(self, option: OptionResult) -> ExpectedVisits:
+    def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
         """Who comes to an option in a week, or no longer does."""
-        before, after = self.before_and_after(option)
+        before, after = self.get_definition_pair(option)
         return after.expected_beside(before)
 
-    def price_changes(self, option: OptionResult) -> dict[str, float]:
+    def compute_price_changes(self, option: OptionResult) -> dict[str, float]:
         """Return the relative price change by segment, for the segments whose price an option changes."""
-        before, after = (defined.market for defined in self.before_and_after(option))
+        before, after = (definition.market for definition in self.get_definition_pair(option))
         if before is None or after is None:
             return {}
         changes = zip(after.segments, (after.prices_beside(before) - 1).tolist(), strict=True)
-        return {segment: change for segment, change in changes if abs(change) >= _LEAST_PRICE_CHANGE}
+        return {segment: change for segment, change in changes if abs(change) >= _MIN_PRICE_CHANGE}
 
-    def mean_price_change(self, option: OptionResult) -> float:
+    def compute_mean_price_change(self, option: OptionResult) -> float:
         """Return the relative price change of an option, averaged over the baseline's customers."""
-        market, changes = self.run.scenario.baseline_option.market, self.price_changes(option)
+        market, changes = self.run.scenario.baseline_option.market, self.compute_price_changes(option)
         if market is None:
             return 0.0
         by_segment = [changes.get(segment, 0.0) for segment in market.segments]
         return float(np.average(by_segment, weights=market.segment_share))
 
-    def largest_price_rise(self, option: OptionResult) -> float:
+    def compute_max_price_rise(self, option: OptionResult) -> float:
         """Return the largest relative price rise of any segment; 0 if no price rises."""
-        return max([0.0, *self.price_changes(option).values()])
+        return max([0.0, *self.compute_price_changes(option).values()])
 
-    def includes(self, option: OptionResult, event: OptionResult) -> bool:
+    def includes_event(self, option: OptionResult, event: OptionResult) -> bool:
         """Whether an option has all changes of an event, and for the same time."""
         written = self.run.scenario.resolved["options"]
         ours, others = (written.get(each.name, {}) for each in (option, event))
@@ -285,119 +314,123 @@ class OptionComparer:
             and (not (changes or removed) or ours.get("period") == others.get("period"))
         )
 
-    def has_no_place_for_some(self, option: OptionResult) -> bool:
+    def displaces_customers(self, option: OptionResult) -> bool:
         """Whether customers find an option closed at their time, or get no appointment."""
-        expected = self.expected(option)
-        return float((expected.missed + expected.unbooked).sum()) >= LEAST_CUSTOMERS
+        expected = self.get_expected_visits(option)
+        return float((expected.missed + expected.unbooked).sum()) >= MIN_CUSTOMER_CHANGE
 
-    def turns_away(self, option: OptionResult) -> bool:
+    def turns_customers_away(self, option: OptionResult) -> bool:
         """Whether some of them never come."""
-        return self.expected(option).turned_away >= LEAST_CUSTOMERS
+        return self.get_expected_visits(option).turned_away >= MIN_CUSTOMER_CHANGE
 
-    def customers(self, option: OptionResult) -> float:
-        """Customers in a `span`; NaN in a market, and where cases take several visits."""
+    def count_customers(self, option: OptionResult) -> float:
+        """Customers in a `cost_period`; NaN in a market, and where cases take several visits."""
         contacts = option.metrics.get("contacts_per_case")
-        if self.in_market or (contacts is not None and contacts.mean > 1):
+        if self.has_market or (contacts is not None and contacts.mean > 1):
             return math.nan
-        return self.visited_like(option).metrics["visits_per_day"].mean * self.days_in_span
+        return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
 
-    def visited_like(self, option: OptionResult) -> OptionResult:
+    def get_demand_reference(self, option: OptionResult) -> OptionResult:
         """The option itself, or the baseline where as many come as far as can be told."""
         visits = "visits_per_day"
-        is_other = self.change(option, visits).real or math.isnan(option.metrics[visits].mean)
-        return option if is_other else self.baseline
+        differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
+        return option if differs else self.baseline
 
-    def who_came(self, option: OptionResult) -> OptionResult:
+    def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
         """The results of an option by its metrics as they are: of those who came."""
         return next(result for result in self.run.options if result.name == option.name)
 
-    def left_unserved(self, option: OptionResult) -> float:
-        """Customers who come and leave unserved, a day; a week where that is the `span`."""
-        served = self.who_came(option).metrics[SERVED].mean
-        return option.metrics["visits_per_day"].mean * self.days_in_span * (1 - served)
+    def count_unserved(self, option: OptionResult) -> float:
+        """Customers who come and leave unserved, a day; a week where that is the `cost_period`."""
+        served = self.get_unadjusted_result(option).metrics[SERVED].mean
+        return option.metrics["visits_per_day"].mean * self.days_per_period * (1 - served)
 
     @cached_property
-    def as_many_come(self) -> bool:
+    def has_equal_demand(self) -> bool:
         """Whether every option has as many customers as the baseline."""
-        usual = self.customers(self.baseline)
-        return not any(abs(self.customers(option) - usual) >= LEAST_CUSTOMERS for option in self.others)
+        baseline_customers = self.count_customers(self.baseline)
+        return not any(
+            abs(self.count_customers(option) - baseline_customers) >= MIN_CUSTOMER_CHANGE
+            for option in self.others
+        )
 
-    def more_unserved(self, option: OptionResult) -> int:
+    def count_extra_unserved(self, option: OptionResult) -> int:
         """How many more people leave unserved with an option beyond chance; 0 where no more do."""
-        served = self.who_came(option).versus_baseline.get(SERVED)
+        served = self.get_unadjusted_result(option).versus_baseline.get(SERVED)
         if served is None or not served.real or served.difference.difference >= 0:
             return 0
         # Where fewer come, a larger share may be fewer people.
-        return max(round(self.left_unserved(option) - self.left_unserved(self.baseline)), 0)
+        return max(round(self.count_unserved(option) - self.count_unserved(self.baseline)), 0)
 
     def changes_nothing(self, option: OptionResult) -> bool:
         """Whether an option has the baseline's numbers in every replication, apart from its entered costs."""
-        before, after = self.before_and_after(option)
+        before, after = self.get_definition_pair(option)
         has_costs = (before.cost_per_year, before.cost_once) != (after.cost_per_year, after.cost_once)
         is_inert = has_costs and find_option_effect(after, before).is_inert
         # Some metrics, such as the cost of steps, exist only for the maps that have them.
         if any(
-            bool(option.metrics[name].n) != bool(usual.n) for name, usual in self.baseline.metrics.items()
+            bool(option.metrics[name].n) != bool(baseline_estimate.n)
+            for name, baseline_estimate in self.baseline.metrics.items()
         ):
             return False
         for key, comparison in option.comparisons.items():
             change = comparison.difference
-            is_costed = has_costs and key.metric in _WITH_ENTERED_COSTS
+            is_costed = has_costs and key.metric in _METRICS_WITH_OPTION_COSTS
             if not change.n or (is_costed and is_inert):
                 continue
             if change.low < change.high or (change.difference and not is_costed):
                 return False
         return True
 
-    def total_cost(self, option: OptionResult) -> float:
-        """Cost of staff and option in a `span`; 0 where the map has no costs."""
-        staff_cost = option.metrics.get("staff_cost_per_year" if self.in_market else "staff_cost_per_day")
+    def compute_total_cost(self, option: OptionResult) -> float:
+        """Cost of staff and option in a `cost_period`; 0 where the map has no costs."""
+        staff_cost = option.metrics.get("staff_cost_per_year" if self.has_market else "staff_cost_per_day")
         staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
-        option_cost = self.scenario_option[option.name].cost_per_year / self.spans_a_year
-        option_cost += programme_cost(option)
-        return staff * self.days_in_span + option_cost + float(self._step_costs(option).mean())
+        option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
+        option_cost += get_programme_cost(option)
+        return staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).mean())
 
-    def before_and_after(self, option: OptionResult) -> tuple[Option, Option]:
+    def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
         """The baseline and an option as the scenario defines them."""
-        return self.scenario_option[self.baseline.name], self.scenario_option[option.name]
+        return self.definitions[self.baseline.name], self.definitions[option.name]
 
     # Words
 
-    def share(self, option: OptionResult, metric: str) -> str:
+    def format_share(self, option: OptionResult, metric: str) -> str:
         """A share of an option in whole percent."""
         return f"{option.metrics[metric].mean:.0%}"
 
-    def scale(self, largest: float) -> tuple[float, int, str]:
+    def choose_money_scale(self, largest: float) -> tuple[float, int, str]:
         """Factor, decimals and unit for amounts up to ``largest``."""
-        factor, unit = money_scale(largest, self.currency)
-        return factor, DECIMALS.get(factor, 0), unit
+        factor, unit = choose_money_unit(largest, self.currency)
+        return factor, MONEY_DECIMALS.get(factor, 0), unit
 
-    def column_scale(self, largest: float) -> tuple[float, int, str]:
-        """`scale` for a column, where millions have two decimals: smaller amounts stand there, too."""
-        factor, decimals, unit = self.scale(largest)
+    def choose_column_scale(self, largest: float) -> tuple[float, int, str]:
+        """`choose_money_scale` for a column, where millions have two decimals: smaller amounts stand there, too."""
+        factor, decimals, unit = self.choose_money_scale(largest)
         return factor, decimals + (factor == 1e-6), unit
 
     @cached_property
-    def worth_scale(self) -> tuple[float, int, str]:
+    def npv_scale(self) -> tuple[float, int, str]:
         """Factor, decimals and unit for what the options of a market are worth."""
-        return self.column_scale(
-            max(abs(end) for option in self.others for end in self.in_worlds(option).range)
+        return self.choose_column_scale(
+            max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
         )
 
-    def amount(self, value: float) -> str:
+    def format_amount(self, value: float) -> str:
         """An amount of money with its unit, without its sign."""
-        return money(value, self.currency)
+        return format_money(value, self.currency)
 
-    def rules(self, behaviour: str) -> str:
+    def format_preset_name(self, behaviour: str) -> str:
         """Name of a behaviour, as it stands in a sentence."""
-        return _(_RULES[behaviour]) if behaviour in _RULES else behaviour
+        return _(_PRESET_LABELS[behaviour]) if behaviour in _PRESET_LABELS else behaviour
 
-    def readable(self, key: str) -> str:
+    def format_key(self, key: str) -> str:
         """A key of the map as people would write it."""
         return key.replace("_", " ")
 
 
-def signed(value: float, decimals: int = 0) -> str:
+def format_signed(value: float, decimals: int = 0) -> str:
     """Number with its sign; plain 0 if it rounds to that."""
     text = f"{abs(value):,.{decimals}f}"
     if not any(digit in text for digit in "123456789"):

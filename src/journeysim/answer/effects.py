@@ -1,6 +1,6 @@
 """The measures by which options are judged, and the effect of an option on one of them.
 
-An `Effect` decides once whether a difference counts and how its numbers are rounded. Table cells and
+An `MetricEffect` decides once whether a difference counts and how its numbers are rounded. Table cells and
 sentences both take their text from it.
 """
 
@@ -11,34 +11,34 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
 
-from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.comparison import (
+    ABANDONMENT_RATE,
     CONTACTS,
     CUSTOMERS,
-    DAYS,
+    DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
-    GAVE_UP,
-    GOOD_VISITS,
-    IN_TIME,
-    LEAST_SHARE,
-    SATISFIED,
+    MIN_SHARE_CHANGE,
+    OUTCOME_VALUE,
+    SATISFIED_CUSTOMERS,
+    SATISFIED_VISITS,
     SERVED,
+    SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
-    VALUE,
-    signed,
+    format_signed,
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.language import _, marked
 
-MEAN_WAIT, LONG_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
+MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
 UNCERTAIN_MARK = "?"
 """Follows a number in the table whose difference from the baseline may be random variation."""
-_SMALLEST_SHOWN, _SMALLEST_UNCERTAIN = 0.2, 0.5
+_MIN_SIGNIFICANT_FRACTION, _MIN_UNCERTAIN_FRACTION = 0.2, 0.5
 """Fractions of a measure's threshold below which a significant or an uncertain difference counts as none."""
 
 
-class Size(IntEnum):
+class EffectSize(IntEnum):
     """How much an effect counts."""
 
     SAME = 0  # no difference worth showing; no sentence may quote it
@@ -48,17 +48,17 @@ class Size(IntEnum):
 
 
 @dataclass(frozen=True)
-class Measure:
+class MetricDisplay:
     """How the answer shows a metric, and which change of it matters."""
 
     heading: str  # of its table column; may contain a line break, ``{target}`` and ``{unit}``
     phrase: str = ""  # its clause in a sentence, with ``{after}`` and ``{before}``, or with ``{change}``
-    better: int = 1  # 1 if more is better, -1 if less is
+    direction: int = 1  # 1 if more is better, -1 if less is
     factor: float = 100.0  # from the metric to the displayed number; 100 for percentages
     decimals: tuple[int, int] = (0, 1)  # the fewest and the most decimals of its column
-    threshold: float = LEAST_SHARE  # the smallest change that matters, in the unit of the metric
+    threshold: float = MIN_SHARE_CHANGE  # the smallest change that matters, in the unit of the metric
     relative_threshold: float = 0.0  # the same as a fraction of the baseline; the larger of the two applies
-    as_change: bool = False  # whether the table shows options as differences from the baseline
+    is_shown_as_change: bool = False  # whether the table shows options as differences from the baseline
 
     @property
     def is_share(self) -> bool:
@@ -66,55 +66,63 @@ class Measure:
         return self.factor == 100
 
 
-def _count(heading: str, phrase: str, better: int, threshold: float, relative: float = 0.0) -> Measure:
-    return Measure(heading, phrase, better, 1.0, (1, 3), threshold, relative)
+def _build_count_display(
+    heading: str, phrase: str, direction: int, threshold: float, relative: float = 0.0
+) -> MetricDisplay:
+    return MetricDisplay(heading, phrase, direction, 1.0, (1, 3), threshold, relative)
 
 
-def _money(heading: str, phrase: str) -> Measure:
-    return Measure(heading, phrase, 1, 1.0, (0, 0), 1.0, 0.01, as_change=True)
+def _build_money_display(heading: str, phrase: str) -> MetricDisplay:
+    return MetricDisplay(heading, phrase, 1, 1.0, (0, 0), 1.0, 0.01, is_shown_as_change=True)
 
 
-MEASURES: Mapping[str, Measure] = {
-    SUCCESS_RATE: Measure(marked("success\nrate %"), marked("{after} of cases succeed, not {before}")),
-    SUCCESSES: _count(
+METRIC_DISPLAYS: Mapping[str, MetricDisplay] = {
+    SUCCESS_RATE: MetricDisplay(marked("success\nrate %"), marked("{after} of cases succeed, not {before}")),
+    SUCCESSES: _build_count_display(
         marked("successes\nper day"), marked("{after} cases a day succeed, not {before}"), 1, 0.01, 0.01
     ),
-    DAYS_TO_SUCCESS: _count(
+    DAYS_TO_SUCCESS: _build_count_display(
         marked("days to\nsuccess"), marked("a success takes {after} days, not {before}"), -1, 0.1, 0.05
     ),
-    VALUE: _money(marked("value a day\n{unit}"), marked("the value of outcomes changes by {change} a day")),
-    NET: _money(marked("net a day\n{unit}"), marked("the result after costs changes by {change} a day")),
-    CONTACTS: _count(
+    OUTCOME_VALUE: _build_money_display(
+        marked("value a day\n{unit}"), marked("the value of outcomes changes by {change} a day")
+    ),
+    DAILY_NET_VALUE: _build_money_display(
+        marked("net a day\n{unit}"), marked("the result after costs changes by {change} a day")
+    ),
+    CONTACTS: _build_count_display(
         marked("contacts\na case"), marked("a case takes {after} contacts, not {before}"), -1, 0.1
     ),
-    DAYS: _count(
+    DAYS_TO_RESOLUTION: _build_count_display(
         marked("days\na case"), marked("cases close after {after} days, not {before}"), -1, 0.1, 0.05
     ),
-    IN_TIME: Measure(
+    SERVICE_LEVEL: MetricDisplay(
         marked("served in\n{target} %"), marked("{after} are served within {target}, not {before}")
     ),
-    SENT_HOME: Measure(marked("sent\nhome %"), better=-1, decimals=(1, 1), threshold=LEAST_SHARE / 2),
-    SERVED: Measure(marked("served\n%"), marked("{after} are served at all, not {before}")),
-    GAVE_UP: Measure(
+    SENT_HOME: MetricDisplay(
+        marked("sent\nhome %"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
+    ),
+    SERVED: MetricDisplay(marked("served\n%"), marked("{after} are served at all, not {before}")),
+    ABANDONMENT_RATE: MetricDisplay(
         marked("gave\nup %"), marked("{after} abandon the queue, not {before}"), -1, decimals=(1, 1)
     ),
-    MEAN_WAIT: _count("", marked("the mean wait is {after} min, not {before}"), -1, 0.1),
-    LONG_WAIT: Measure(marked("9 of 10 wait\nat most, min"), better=-1, factor=1.0, threshold=1.0),
-    GOOD_VISITS: Measure(
+    MEAN_WAIT: _build_count_display("", marked("the mean wait is {after} min, not {before}"), -1, 0.1),
+    P90_WAIT: MetricDisplay(marked("9 of 10 wait\nat most, min"), direction=-1, factor=1.0, threshold=1.0),
+    SATISFIED_VISITS: MetricDisplay(
         marked("satisfied\nvisits %"), marked("{after} of visits end satisfied, not {before}")
     ),
-    SATISFIED: Measure(
+    SATISFIED_CUSTOMERS: MetricDisplay(
         marked("satisfied\ncustomers %"), marked("{after} of customers are satisfied, not {before}")
     ),
-    CUSTOMERS: Measure(
-        marked("customers\nat the end"), factor=1.0, decimals=(0, 0), threshold=1.0, as_change=True
+    CUSTOMERS: MetricDisplay(
+        marked("customers\nat the end"), factor=1.0, decimals=(0, 0), threshold=1.0, is_shown_as_change=True
     ),
 }
 """The measures by metric name. The thresholds are assumptions about what a planner would act on."""
 
 
 @dataclass(frozen=True)
-class Effect:
+class MetricEffect:
     """The difference between an option and the baseline in one measure."""
 
     key: MetricKey  # the metric, and the visits or days that it covers
@@ -122,70 +130,70 @@ class Effect:
     after: float  # mean of the option; NaN if it has none
     low: float  # lower end of the 95% confidence interval of the difference; NaN without one
     high: float  # upper end of that interval
-    size: Size
+    size: EffectSize
     decimals: int  # shared by all options, so that a column is uniform
 
     @property
-    def measure(self) -> Measure:
+    def display(self) -> MetricDisplay:
         """The measure of the effect's metric."""
-        return MEASURES[self.key.metric]
+        return METRIC_DISPLAYS[self.key.metric]
 
     @property
     def threshold(self) -> float:
         """The smallest change that matters, in the unit of the metric."""
-        return max(self.measure.threshold, self.measure.relative_threshold * abs(self.before))
+        return max(self.display.threshold, self.display.relative_threshold * abs(self.before))
 
     @property
     def gain(self) -> float:
         """The improvement in the unit of the metric; negative for a loss, 0 if either mean is missing."""
-        gain = self.measure.better * (self.after - self.before)
+        gain = self.display.direction * (self.after - self.before)
         return 0.0 if math.isnan(gain) else gain
 
     @property
     def magnitude(self) -> float:
         """The size of the change in percentage points for a share, else in percent of the baseline."""
         return (
-            100 * abs(self.gain) / (1.0 if self.measure.is_share else max(abs(self.before), self.threshold))
+            100 * abs(self.gain) / (1.0 if self.display.is_share else max(abs(self.before), self.threshold))
         )
 
     @property
     def is_gain(self) -> bool:
         """Whether the option is clearly better, by an amount that matters."""
-        return self.size is Size.CLEAR and self.gain > 0
+        return self.size is EffectSize.CLEAR and self.gain > 0
 
     @property
     def is_loss(self) -> bool:
         """Whether the option is clearly worse, by an amount that matters."""
-        return self.size is Size.CLEAR and self.gain < 0
+        return self.size is EffectSize.CLEAR and self.gain < 0
 
     @property
     def is_significant(self) -> bool:
         """Whether the difference is statistically significant and large enough to be shown."""
-        return self.size >= Size.SMALL
+        return self.size >= EffectSize.SMALL
 
     def format(self, value: float) -> str:
         """Format a value of the metric as in the table; empty for NaN."""
-        return "" if math.isnan(value) else f"{value * self.measure.factor:,.{self.decimals}f}"
+        return "" if math.isnan(value) else f"{value * self.display.factor:,.{self.decimals}f}"
 
     @property
     def change_text(self) -> str:
         """The signed difference; for levels it is that of the two rounded numbers, so that they add up."""
-        after, before = (value * self.measure.factor for value in (self.after, self.before))
-        if not self.measure.as_change:
+        after, before = (value * self.display.factor for value in (self.after, self.before))
+        if not self.display.is_shown_as_change:
             after, before = round(after, self.decimals), round(before, self.decimals)
-        return signed(after - before, self.decimals)
+        return format_signed(after - before, self.decimals)
 
     @property
-    def cell(self) -> str:
+    def cell_text(self) -> str:
         """The option's cell in the table."""
         if math.isnan(self.after) or math.isnan(self.before):
             return self.format(self.after)
-        if self.size is Size.SAME:
+        if self.size is EffectSize.SAME:
             return _("same")
-        text = self.change_text if self.measure.as_change else self.format(self.after)
-        return text + UNCERTAIN_MARK * (self.size is Size.UNCERTAIN)
+        text = self.change_text if self.display.is_shown_as_change else self.format(self.after)
+        return text + UNCERTAIN_MARK * (self.size is EffectSize.UNCERTAIN)
 
-    def clause(self, target: str, currency: str) -> str:
+    def format_clause(self, target: str, currency: str) -> str:
         """Return the effect as a clause, such as "89% are served within 10 min, not 86%".
 
         Raises
@@ -193,10 +201,10 @@ class Effect:
         ValueError
             The table says "same" for this effect.
         """
-        if self.size is Size.SAME:
+        if self.size is EffectSize.SAME:
             raise ValueError(f"{self.key.metric}: an effect that the table calls same cannot be quoted")
-        percent = "%" * self.measure.is_share
-        return _(self.measure.phrase).format(
+        percent = "%" * self.display.is_share
+        return _(self.display.phrase).format(
             after=self.format(self.after) + percent,
             before=self.format(self.before) + percent,
             change=f"{self.change_text} {currency}".rstrip(),
@@ -206,39 +214,40 @@ class Effect:
 
 def compare_options(
     key: MetricKey, baseline: OptionResult, others: Sequence[OptionResult]
-) -> dict[str, Effect]:
-    """Return the effect of every option on one measure, by option name; the baseline's own is `Size.SAME`."""
-    fewest, most = MEASURES[key.metric].decimals
+) -> dict[str, MetricEffect]:
+    """Return the effect of every option on one measure, by option name; the baseline's own is `EffectSize.SAME`."""
+    min_decimals, max_decimals = METRIC_DISPLAYS[key.metric].decimals
     effects = {option.name: _measure_effect(key, baseline, option) for option in (baseline, *others)}
     changes = [
-        abs(effect.gain) * effect.measure.factor for effect in effects.values() if effect.is_significant
+        abs(effect.gain) * effect.display.factor for effect in effects.values() if effect.is_significant
     ]
-    needed = max((math.ceil(-math.log10(change) - 1e-9) for change in changes), default=fewest)
+    needed = max((math.ceil(-math.log10(change) - 1e-9) for change in changes), default=min_decimals)
     rounded = {
-        name: replace(effect, decimals=min(max(needed, fewest), most)) for name, effect in effects.items()
+        name: replace(effect, decimals=min(max(needed, min_decimals), max_decimals))
+        for name, effect in effects.items()
     }
     return {
-        name: replace(effect, size=Size.SAME) if effect.change_text == "0" else effect
+        name: replace(effect, size=EffectSize.SAME) if effect.change_text == "0" else effect
         for name, effect in rounded.items()
     }
 
 
-def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult) -> Effect:
+def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult) -> MetricEffect:
     before, after = (
         each.estimates[key].mean if key in each.estimates else math.nan for each in (baseline, option)
     )
-    effect = Effect(key, before, after, math.nan, math.nan, Size.SAME, 0)
+    effect = MetricEffect(key, before, after, math.nan, math.nan, EffectSize.SAME, 0)
     comparison = option.comparisons.get(key)
     if comparison is None:
         return effect
-    size = _classify(comparison, abs(effect.gain) / effect.threshold)
+    size = _classify_effect_size(comparison, abs(effect.gain) / effect.threshold)
     return replace(effect, low=comparison.difference.low, high=comparison.difference.high, size=size)
 
 
-def _classify(comparison: Comparison, thresholds: float) -> Size:
+def _classify_effect_size(comparison: Comparison, thresholds: float) -> EffectSize:
     """Classify a difference whose size is given in multiples of the measure's threshold."""
     if not comparison.real:
-        return Size.UNCERTAIN if thresholds >= _SMALLEST_UNCERTAIN else Size.SAME
+        return EffectSize.UNCERTAIN if thresholds >= _MIN_UNCERTAIN_FRACTION else EffectSize.SAME
     if thresholds >= 1 - 1e-9:
-        return Size.CLEAR
-    return Size.SMALL if thresholds >= _SMALLEST_SHOWN else Size.SAME
+        return EffectSize.CLEAR
+    return EffectSize.SMALL if thresholds >= _MIN_SIGNIFICANT_FRACTION else EffectSize.SAME

@@ -14,7 +14,7 @@ from journeysim.answer.tables import DataTable
 from journeysim.branch import format_exit_name, format_unserved_cause
 from journeysim.language import _, marked
 
-Kind = Literal["reached", "success", "loss", "unnamed"]
+FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
 
 _OPTIONS_PER_TABLE = 4
 _HEADING_WIDTH = 15
@@ -35,7 +35,7 @@ class FunnelRow:
     """A step, or one way in which cases end at the step above."""
 
     label: str
-    kind: Kind
+    kind: FunnelRowKind
     cases_per_day: tuple[float, ...]  # by option
     shares: tuple[float, ...]  # by option, of all its cases
 
@@ -60,10 +60,12 @@ def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Fun
     """Return the funnels of some options of a run, a few per table; none without outcomes."""
     shown = [option for option in options if _CASES in option.metrics and option.metrics[_CASES].mean > 0]
     groups = (shown[first : first + _OPTIONS_PER_TABLE] for first in range(0, len(shown), _OPTIONS_PER_TABLE))
-    return [Funnel(tuple(option.name for option in group), tuple(_rows(run, group))) for group in groups]
+    return [
+        Funnel(tuple(option.name for option in group), tuple(_build_rows(run, group))) for group in groups
+    ]
 
 
-def funnel_note() -> str:
+def describe_funnel() -> str:
     """Return the sentences that explain a funnel."""
     return _(
         "Mean cases per open day, and their share of all cases. A case counts once at each step that it "
@@ -71,7 +73,7 @@ def funnel_note() -> str:
     )
 
 
-def funnel_tables(run: ComparedRun) -> list[DataTable]:
+def build_funnel_tables(run: ComparedRun) -> list[DataTable]:
     """Return the funnels of all options as tables of text."""
     funnels = build_funnels(run, run.options)
     return [
@@ -85,19 +87,19 @@ def funnel_tables(run: ComparedRun) -> list[DataTable]:
                 )
                 for row in funnel.rows
             ),
-            (funnel_note(),) if funnel is funnels[-1] else (),
+            (describe_funnel(),) if funnel is funnels[-1] else (),
         )
         for funnel in funnels
     ]
 
 
-def _rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[FunnelRow]:
+def _build_rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[FunnelRow]:
     reached, ended = ([option.by(scope) for option in options] for scope in ("funnel", "exit"))
-    of_one_branch = tuple(f"{name}: " for option in options for name in option.by("branch"))
-    steps = dict.fromkeys(name for each in reached for name in each if not name.startswith(of_one_branch))
-    causes = list(_causes(run))
+    branch_prefixes = tuple(f"{name}: " for option in options for name in option.by("branch"))
+    steps = dict.fromkeys(name for each in reached for name in each if not name.startswith(branch_prefixes))
+    causes = list(_list_exit_causes(run))
     for step in steps:
-        parts: list[tuple[str, Kind, str]] = [(step, "reached", step)]
+        parts: list[tuple[str, FunnelRowKind, str]] = [(step, "reached", step)]
         parts += [(label, kind, format_exit_name(step, cause)) for cause, label, kind in causes]
         for label, kind, name in parts:
             estimates = reached if kind == "reached" else ended
@@ -107,7 +109,7 @@ def _rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[FunnelR
                 yield FunnelRow(label, kind, tuple(cases), tuple(shares))
 
 
-def _causes(run: ComparedRun) -> Iterator[tuple[str, str, Kind]]:
+def _list_exit_causes(run: ComparedRun) -> Iterator[tuple[str, str, FunnelRowKind]]:
     """Yield the stored name, label and kind of each way in which a case can end."""
     maps = [option.journey for option in (*run.scenario.options, run.scenario.baseline_option)]
     kinds = {name: outcome.kind for journey in maps for name, outcome in journey.outcomes.items()}

@@ -15,11 +15,11 @@ from journeysim.language import _, marked, spoken_language
 from journeysim.metric_table import METRICS
 from journeysim.statistics import REAL_BELOW, Difference, Estimate, ends_of
 
-MISSING = "-"
+MISSING_CELL = "-"
 
 
 @dataclass(frozen=True)
-class Column:
+class MetricColumn:
     """A metric as a column."""
 
     metric: str  # name of the metric
@@ -37,77 +37,77 @@ class Column:
         return _(self.heading)
 
 
-def column(metric: str, **changes: Any) -> Column:
+def build_column(metric: str, **changes: Any) -> MetricColumn:
     """Column for a metric, with heading and factor from the table of metrics."""
     entry = METRICS[metric]
-    return replace(Column(metric, entry.headings["en"], entry.factor), **changes)
+    return replace(MetricColumn(metric, entry.headings["en"], entry.factor), **changes)
 
 
-CONTACTS = column("contacts_per_case", only_if_seen=True, usual=1.0)
-WAIT = column("wait_mean_min")
-P90 = column("wait_p90_min")
-SERVED = column("served_fraction")
-WITHIN = column("wait_within_target_fraction")
-RENEGED = column("reneged_fraction", only_if_seen=True)
-BALKED = column("balked_fraction", only_if_seen=True)
-REJECTED = column("rejected_fraction", only_if_seen=True)
-CLOSED = column("closed_fraction", only_if_seen=True)
-FAILED = column("failed_fraction", only_if_seen=True)
-BUSY = column("utilisation")
-AWAY = column("away_fraction", only_if_seen=True)
-COST = column("staff_cost_per_day", only_if_seen=True, decimals=0)
-CASE_DAYS = column("days_to_resolution_mean", only_if_seen=True)
-SCORE = column("score_mean", decimals=3)
-SATISFIED = column("good_visits_fraction")
-PROMOTERS = column("visit_promoter_score")
-VISITS = column("visits_per_day")
-LINE = column("queue_length_mean")
-OVERTIME = column("overtime_min_per_day")
-WAITED = column("waited_fraction")
-WAIT_SCORE = column("wait_score_mean")
-ENCOUNTER_SCORE = column("encounter_score_mean")
+CONTACTS = build_column("contacts_per_case", only_if_seen=True, usual=1.0)
+WAIT = build_column("wait_mean_min")
+WAIT_P90 = build_column("wait_p90_min")
+SERVED = build_column("served_fraction")
+WITHIN_TARGET = build_column("wait_within_target_fraction")
+RENEGED = build_column("reneged_fraction", only_if_seen=True)
+BALKED = build_column("balked_fraction", only_if_seen=True)
+REJECTED = build_column("rejected_fraction", only_if_seen=True)
+CLOSED = build_column("closed_fraction", only_if_seen=True)
+FAILED = build_column("failed_fraction", only_if_seen=True)
+UTILISATION = build_column("utilisation")
+AWAY = build_column("away_fraction", only_if_seen=True)
+COST = build_column("staff_cost_per_day", only_if_seen=True, decimals=0)
+CASE_DAYS = build_column("days_to_resolution_mean", only_if_seen=True)
+SCORE = build_column("score_mean", decimals=3)
+SATISFIED = build_column("good_visits_fraction")
+PROMOTERS = build_column("visit_promoter_score")
+VISITS = build_column("visits_per_day")
+QUEUE_LENGTH = build_column("queue_length_mean")
+OVERTIME = build_column("overtime_min_per_day")
+WAITED = build_column("waited_fraction")
+WAIT_SCORE = build_column("wait_score_mean")
+ENCOUNTER_SCORE = build_column("encounter_score_mean")
 
-SATISFIED_CUSTOMERS = column("satisfied_fraction")
-RETAINED = column("retained_fraction")
-CUSTOMERS_END = column("customers_end")
-WORTH_COLUMN = column("worth_3_years", only_if_seen=True, decimals=1)
-NET_VALUE = column("net_value_per_year", only_if_seen=True, decimals=1)
-LOST = column("lost")
-ACQUIRED = column("acquired")
+SATISFIED_CUSTOMERS = build_column("satisfied_fraction")
+RETAINED = build_column("retained_fraction")
+CUSTOMERS_END = build_column("customers_end")
+NPV_COLUMN = build_column("worth_3_years", only_if_seen=True, decimals=1)
+NET_VALUE = build_column("net_value_per_year", only_if_seen=True, decimals=1)
+LOST = build_column("lost")
+ACQUIRED = build_column("acquired")
 
-_SHOWN_ORDER = (
-    VISITS, CONTACTS, CASE_DAYS, WAIT, P90, WITHIN, SERVED, RENEGED, BALKED, REJECTED, CLOSED,
-    FAILED, LINE, SCORE, WAIT_SCORE, ENCOUNTER_SCORE, SATISFIED, PROMOTERS, BUSY, AWAY, OVERTIME, COST,
+_DISPLAY_ORDER = (
+    VISITS, CONTACTS, CASE_DAYS, WAIT, WAIT_P90, WITHIN_TARGET, SERVED, RENEGED, BALKED, REJECTED, CLOSED,
+    FAILED, QUEUE_LENGTH, SCORE, WAIT_SCORE, ENCOUNTER_SCORE, SATISFIED, PROMOTERS, UTILISATION, AWAY, OVERTIME, COST,
 )  # fmt: skip
 """Order in which a branch's columns stand."""
 
 # Columns of each table by importance: the last are left out where not all fit.
-OF_VISITS = (
-    CONTACTS, CASE_DAYS, AWAY, WAIT, SERVED, SCORE, SATISFIED, PROMOTERS, COST, WITHIN, P90, BUSY, RENEGED,
+VISIT_COLUMNS = (
+    CONTACTS, CASE_DAYS, AWAY, WAIT, SERVED, SCORE, SATISFIED, PROMOTERS, COST, WITHIN_TARGET, WAIT_P90, UTILISATION, RENEGED,
     BALKED, CLOSED, REJECTED, FAILED,
 )  # fmt: skip
 """For options without a market."""
-OF_TOUCHPOINTS = (
-    SCORE, VISITS, WAIT, P90, WAIT_SCORE, ENCOUNTER_SCORE, RENEGED, FAILED, WITHIN, LINE, SERVED,
+TOUCHPOINT_COLUMNS = (
+    SCORE, VISITS, WAIT, WAIT_P90, WAIT_SCORE, ENCOUNTER_SCORE, RENEGED, FAILED, WITHIN_TARGET, QUEUE_LENGTH, SERVED,
     BALKED, REJECTED,
 )  # fmt: skip
-OF_SEGMENTS = (
-    VISITS, CONTACTS, CASE_DAYS, WAIT, SCORE, SATISFIED, SERVED, WITHIN, PROMOTERS, P90, RENEGED,
+SEGMENT_COLUMNS = (
+    VISITS, CONTACTS, CASE_DAYS, WAIT, SCORE, SATISFIED, SERVED, WITHIN_TARGET, PROMOTERS, WAIT_P90, RENEGED,
     BALKED, CLOSED, REJECTED, FAILED,
 )  # fmt: skip
-OF_SEGMENTS_IN_MARKET = tuple(column for column in OF_SEGMENTS if column not in (SATISFIED, PROMOTERS))
+MARKET_SEGMENT_COLUMNS = tuple(column for column in SEGMENT_COLUMNS if column not in (SATISFIED, PROMOTERS))
 """In a market another table shows satisfaction, by customer instead of by visit."""
-OF_STAFF = (BUSY, OVERTIME, COST)
+STAFF_COLUMNS = (UTILISATION, OVERTIME, COST)
 # The visits are those of the log by construction.
-OF_OBSERVED = (WAIT, WAITED, replace(RENEGED, only_if_seen=False))
-OF_CUSTOMERS = (
+OBSERVED_COLUMNS = (WAIT, WAITED, replace(RENEGED, only_if_seen=False))
+CUSTOMER_COLUMNS = (
     CUSTOMERS_END, RETAINED, SATISFIED_CUSTOMERS,
-    column("net_promoter_score"), LOST, ACQUIRED,
-    column("customer_lifetime_value", only_if_seen=True, decimals=0),
+    build_column("net_promoter_score"), LOST, ACQUIRED,
+    build_column("customer_lifetime_value", only_if_seen=True, decimals=0),
 )  # fmt: skip
 
-_MONEY = tuple(
-    column(metric, only_if_seen=True)
+_MONEY_COLUMNS = tuple(
+    build_column(metric, only_if_seen=True)
     for metric in (
         "margin_per_year", "acquisition_cost_per_year", "retention_cost_per_year", "staff_cost_per_year",
         "option_cost_per_year", "option_cost_once", "net_value_per_year", "worth_3_years",
@@ -115,12 +115,12 @@ _MONEY = tuple(
 )  # fmt: skip
 
 
-def shown_order(columns: Sequence[Column]) -> Sequence[Column]:
+def get_display_order(columns: Sequence[MetricColumn]) -> Sequence[MetricColumn]:
     """Columns in their usual order, or as given if some have no place in it."""
-    return _SHOWN_ORDER if all(column in _SHOWN_ORDER for column in columns) else columns
+    return _DISPLAY_ORDER if all(column in _DISPLAY_ORDER for column in columns) else columns
 
 
-def is_seen(column: Column, rows: Mapping[str, Estimates]) -> bool:
+def has_values_to_show(column: MetricColumn, rows: Mapping[str, Estimates]) -> bool:
     """Whether a column has anything to show."""
     values = [estimates[column.metric].mean for estimates in rows.values() if column.metric in estimates]
     if column.only_if_seen:
@@ -128,62 +128,64 @@ def is_seen(column: Column, rows: Mapping[str, Estimates]) -> bool:
     return any(not math.isnan(value) for value in values)
 
 
-def estimate_cells(column: Column, estimates: Sequence[Estimate | None]) -> list[str]:
+def format_estimate_cells(column: MetricColumn, estimates: Sequence[Estimate | None]) -> list[str]:
     """Cells of a column, all with the same number of decimals."""
-    halves = [estimate.half_width * column.factor for estimate in estimates if estimate is not None]
-    digits = digits_for(halves, column.decimals)
+    half_widths = [estimate.half_width * column.factor for estimate in estimates if estimate is not None]
+    digits = choose_decimals(half_widths, column.decimals)
     return [
-        MISSING if estimate is None else estimate_text(estimate, column.factor, digits)
+        MISSING_CELL if estimate is None else format_estimate(estimate, column.factor, digits)
         for estimate in estimates
     ]
 
 
-def estimate_text(estimate: Estimate, factor: float, digits: int) -> str:
+def format_estimate(estimate: Estimate, factor: float, digits: int) -> str:
     """Mean ± half its interval."""
     if math.isnan(estimate.mean):
-        return MISSING
+        return MISSING_CELL
     mean = f"{estimate.mean * factor:,.{digits}f}"
     # What does not vary, such as the arrivals of a log, is no estimate.
-    return mean if estimate.half_width == 0 else _with_half(mean, estimate.half_width * factor, digits)
+    return (
+        mean if estimate.half_width == 0 else _append_half_width(mean, estimate.half_width * factor, digits)
+    )
 
 
-def difference_text(difference: Difference, column: Column, mark: str) -> str:
+def format_difference(difference: Difference, column: MetricColumn, mark: str) -> str:
     """Difference with its sign ± half its interval, then ``mark``."""
     if math.isnan(difference.difference):
-        return MISSING
-    half = (difference.high - difference.low) / 2 * column.factor
+        return MISSING_CELL
+    half_width = (difference.high - difference.low) / 2 * column.factor
     # One more than an estimate, but no parts of a sum of money.
-    digits = digits_for([half], most=column.decimals + bool(column.decimals))
+    digits = choose_decimals([half_width], max_decimals=column.decimals + bool(column.decimals))
     text = f"{difference.difference * column.factor:+,.{digits}f}"
     if not any(digit in text for digit in "123456789"):
         text = text.replace("-", "+")
-    return _with_half(text, half, digits) + mark
+    return _append_half_width(text, half_width, digits) + mark
 
 
-def comparison_text(comparison: Comparison | None, column: Column) -> str:
+def format_comparison(comparison: Comparison | None, column: MetricColumn) -> str:
     """Difference from the baseline, with a star if it is real."""
     if comparison is None:
-        return MISSING
-    return difference_text(comparison.difference, column, "*" if comparison.real else " ")
+        return MISSING_CELL
+    return format_difference(comparison.difference, column, "*" if comparison.real else " ")
 
 
-def comparison_cells(column: Column, options: Sequence[OptionResult]) -> list[str]:
+def format_comparison_cells(column: MetricColumn, options: Sequence[OptionResult]) -> list[str]:
     """Differences of options from the baseline, as one column."""
-    return [comparison_text(option.versus_baseline.get(column.metric), column) for option in options]
+    return [format_comparison(option.versus_baseline.get(column.metric), column) for option in options]
 
 
-def contrast_cells(column: Column, contrasts: Sequence[ContrastResult]) -> list[str]:
+def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResult]) -> list[str]:
     """Differences of differences as one column, with a star where p is below .05."""
     differences = [result.metrics.get(column.metric) for result in contrasts]
     return [
-        MISSING
+        MISSING_CELL
         if difference is None
-        else difference_text(difference, column, "*" if difference.p < REAL_BELOW else " ")
+        else format_difference(difference, column, "*" if difference.p < REAL_BELOW else " ")
         for difference in differences
     ]
 
 
-def rows_by_option(options: Sequence[OptionResult], baseline: str) -> dict[str, Estimates]:
+def build_option_rows(options: Sequence[OptionResult], baseline: str) -> dict[str, Estimates]:
     """Estimates by option, with "(baseline)" after the baseline's name."""
     return {
         _("{option} (baseline)").format(option=option.name)
@@ -193,45 +195,45 @@ def rows_by_option(options: Sequence[OptionResult], baseline: str) -> dict[str, 
     }
 
 
-def number_text(value: float, digits: int) -> str:
+def format_number(value: float, digits: int) -> str:
     """A number without an interval."""
-    return MISSING if math.isnan(value) else f"{value:,.{digits}f}"
+    return MISSING_CELL if math.isnan(value) else f"{value:,.{digits}f}"
 
 
-def digits_for(halves: Sequence[float], most: int = 2) -> int:
+def choose_decimals(half_widths: Sequence[float], max_decimals: int = 2) -> int:
     """Decimals that show the first digit of a typical half-width."""
-    real = sorted(half for half in halves if half > 0)
-    if not real:
+    positive = sorted(half_width for half_width in half_widths if half_width > 0)
+    if not positive:
         return 1
-    return min(most, max(0, math.ceil(-math.log10(real[len(real) // 2]))))
+    return min(max_decimals, max(0, math.ceil(-math.log10(positive[len(positive) // 2]))))
 
 
-def _with_half(mean: str, half: float, digits: int) -> str:
-    return mean if math.isnan(half) else f"{mean} ±{half:,.{digits}f}"
+def _append_half_width(mean: str, half_width: float, digits: int) -> str:
+    return mean if math.isnan(half_width) else f"{mean} ±{half_width:,.{digits}f}"
 
 
-def headline_columns(
-    options: Sequence[OptionResult], currency: str, *, in_market: bool
-) -> tuple[Column, ...]:
+def select_headline_columns(
+    options: Sequence[OptionResult], currency: str, *, has_market: bool
+) -> tuple[MetricColumn, ...]:
     """Columns by which options are judged, in order of importance.
 
     Parameters
     ----------
     options : all options in the table.
     currency : of the map; may be empty.
-    in_market : whether a market was simulated.
+    has_market : whether a market was simulated.
     """
-    if not in_market:
-        return OF_VISITS
-    factor, unit = money_scale(largest_amount((NET_VALUE, WORTH_COLUMN), options), currency)
+    if not has_market:
+        return VISIT_COLUMNS
+    factor, unit = choose_money_unit(find_largest_amount((NET_VALUE, NPV_COLUMN), options), currency)
     # On three lines: the differences of a narrower column fit beside the others.
     heading = _("net value\na year")
     value = replace(NET_VALUE, heading=f"{heading}\n{unit}".rstrip(), factor=factor)
-    worth = replace(WORTH_COLUMN, heading=f"{WORTH_COLUMN.heading_in()}\n{unit}", factor=factor)
-    return (WAIT, SATISFIED_CUSTOMERS, RETAINED, CUSTOMERS_END, value, worth, SCORE)
+    npv = replace(NPV_COLUMN, heading=f"{NPV_COLUMN.heading_in()}\n{unit}", factor=factor)
+    return (WAIT, SATISFIED_CUSTOMERS, RETAINED, CUSTOMERS_END, value, npv, SCORE)
 
 
-def differences_first(columns: Sequence[Column]) -> list[Column]:
+def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[MetricColumn]:
     """Order columns of differences by importance: where not all fit, the last are left out.
 
     The number of customers comes late: the share retained and the option's sentence cover it, and what
@@ -239,14 +241,14 @@ def differences_first(columns: Sequence[Column]) -> list[Column]:
 
     Parameters
     ----------
-    columns : of `headline_columns`.
+    columns : of `select_headline_columns`.
     """
-    in_market = any(column.metric == WORTH_COLUMN.metric for column in columns)
-    later = (CUSTOMERS_END.metric, SCORE.metric) if in_market else ()
+    has_market = any(column.metric == NPV_COLUMN.metric for column in columns)
+    later = (CUSTOMERS_END.metric, SCORE.metric) if has_market else ()
     return sorted(columns, key=lambda column: later.index(column.metric) + 1 if column.metric in later else 0)
 
 
-def largest_amount(columns: Sequence[Column], options: Sequence[OptionResult]) -> float:
+def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[OptionResult]) -> float:
     """The largest change of an amount by any option, which decides the unit.
 
     If nothing changes, the largest amount itself; 0 if there is none.
@@ -268,7 +270,9 @@ def largest_amount(columns: Sequence[Column], options: Sequence[OptionResult]) -
     return 0.0
 
 
-def money_columns(options: Sequence[OptionResult], currency: str) -> tuple[tuple[Column, ...], str]:
+def build_money_columns(
+    options: Sequence[OptionResult], currency: str
+) -> tuple[tuple[MetricColumn, ...], str]:
     """Columns of money on one scale, and a title for them; none where there is no money.
 
     Parameters
@@ -277,48 +281,48 @@ def money_columns(options: Sequence[OptionResult], currency: str) -> tuple[tuple
     currency : of the map; may be empty.
     """
     rows = {option.name: option.metrics for option in options}
-    if not any(is_seen(column, rows) for column in _MONEY):
+    if not any(has_values_to_show(column, rows) for column in _MONEY_COLUMNS):
         return (), ""
-    factor, unit = money_scale(largest_amount(_MONEY, options), currency)
+    factor, unit = choose_money_unit(find_largest_amount(_MONEY_COLUMNS, options), currency)
     title = _("Money a year{unit}; the worth over three years is in today's money").format(
         unit=_(", {unit}").format(unit=unit) if unit else ""
     )
-    return tuple(replace(column, factor=factor) for column in _MONEY), title
+    return tuple(replace(column, factor=factor) for column in _MONEY_COLUMNS), title
 
 
-def visited(option: OptionResult, scope: str) -> list[str]:
+def list_visited_parts(option: OptionResult, scope: str) -> list[str]:
     """Names of the parts of a scope that have visits."""
     return [name for name, estimates in option.by(scope).items() if VISITS.metric in estimates]
 
 
-_UNITS = ((999_500, 1e-6, marked("million")), (1e4, 1e-3, marked("thousand")), (0.0, 1.0, ""))
+_MONEY_UNITS = ((999_500, 1e-6, marked("million")), (1e4, 1e-3, marked("thousand")), (0.0, 1.0, ""))
 """From which amount on, the factor, and the word; what would be rounded to 1,000 thousand is a million."""
-_CHINESE_UNITS = ((1e8, 1e-8, "亿"), (1e4, 1e-4, "万"), (0.0, 1.0, ""))
+_CHINESE_MONEY_UNITS = ((1e8, 1e-8, "亿"), (1e4, 1e-4, "万"), (0.0, 1.0, ""))
 """Chinese counts in ten thousands."""
 
-DECIMALS = {1e-8: 2, 1e-4: 1, 1e-6: 1}
+MONEY_DECIMALS = {1e-8: 2, 1e-4: 1, 1e-6: 1}
 """Of an amount, by the factor of its unit; none in any other."""
 
 
-def money_scale(largest: float, currency: str) -> tuple[float, str]:
+def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
     """Factor and unit of amounts of money up to ``largest``."""
     in_chinese = spoken_language() == "zh"
-    units = _CHINESE_UNITS if in_chinese else _UNITS
-    factor, word = next((factor, word) for least, factor, word in units if largest >= least)
+    units = _CHINESE_MONEY_UNITS if in_chinese else _MONEY_UNITS
+    factor, word = next((factor, word) for threshold, factor, word in units if largest >= threshold)
     if in_chinese and currency in ("CNY", "RMB"):
         return factor, f"{word}元"
     return factor, f"{word} {currency}".strip()
 
 
-def currency_text(currency: str) -> str:
+def format_currency(currency: str) -> str:
     """What people call the currency of a map, which may be empty."""
-    return money_scale(0.0, currency)[1]
+    return choose_money_unit(0.0, currency)[1]
 
 
-def money(value: float, currency: str) -> str:
+def format_money(value: float, currency: str) -> str:
     """An amount with its unit, without its sign."""
-    factor, unit = money_scale(abs(value), currency)
-    return f"{abs(value) * factor:,.{DECIMALS.get(factor, 0)}f} {unit}".rstrip()
+    factor, unit = choose_money_unit(abs(value), currency)
+    return f"{abs(value) * factor:,.{MONEY_DECIMALS.get(factor, 0)}f} {unit}".rstrip()
 
 
 def amount(value: float) -> str:
@@ -328,15 +332,15 @@ def amount(value: float) -> str:
     return text.replace("-", "\N{MINUS SIGN}")
 
 
-def as_sentence(clause: str) -> str:
+def add_full_stop(clause: str) -> str:
     """Give a clause its full stop."""
     return _("{clause}.").format(clause=clause)
 
 
-def listed(names: Sequence[str], word: str = "and") -> str:
+def join_names(names: Sequence[str], conjunction: str = "and") -> str:
     """Names with commas, and a word such as "and" before the last."""
     comma, gap = ("、", "") if spoken_language() == "zh" else (", ", " ")
-    return f"{gap}{word}{gap}".join([comma.join(names[:-1]), names[-1]] if len(names) > 1 else names)
+    return f"{gap}{conjunction}{gap}".join([comma.join(names[:-1]), names[-1]] if len(names) > 1 else names)
 
 
 PART_NAMES = (
@@ -348,51 +352,53 @@ PART_NAMES = (
 """Rungs of loyalty, reasons to leave and banks that the program names itself."""
 
 
-def part_text(name: str) -> str:
+def format_part_name(name: str) -> str:
     """A rung of loyalty, a reason to leave or a bank as people write it."""
     words = name.replace("_", " ")
     return _(words) if words in PART_NAMES else name
 
 
-_AS_USUAL = 0.0005
+_DEFAULT_VALUE_TOLERANCE = 0.0005
 
 
 @dataclass(frozen=True)
-class Phrase:
+class MetricPhrase:
     """A metric as part of a sentence."""
 
     metric: str  # name of the metric
     text: str  # with ``{}`` where the number stands
     factor: float = 1.0  # 100 for shares shown in percent
-    usual: float = math.nan  # value that is left out; NaN for none
+    omitted_value: float = math.nan  # value that is left out; NaN for none
 
 
 _BRANCH_PHRASES = (
-    Phrase("wait_mean_min", marked("the mean wait is {} min")),
-    Phrase("wait_p90_min", marked("one in ten waits longer than {} min")),
-    Phrase("served_fraction", marked("{} of visits are served"), 100),
-    Phrase("contacts_per_case", marked("a case takes {} contacts"), usual=1.0),
-    Phrase("good_visits_fraction", marked("{} of visits leave the customer satisfied"), 100),
+    MetricPhrase("wait_mean_min", marked("the mean wait is {} min")),
+    MetricPhrase("wait_p90_min", marked("one in ten waits longer than {} min")),
+    MetricPhrase("served_fraction", marked("{} of visits are served"), 100),
+    MetricPhrase("contacts_per_case", marked("a case takes {} contacts"), omitted_value=1.0),
+    MetricPhrase("good_visits_fraction", marked("{} of visits leave the customer satisfied"), 100),
 )
 """Main results of a branch without a market."""
 
 _MARKET_PHRASES = (
-    Phrase("wait_mean_min", marked("the mean wait is {} min")),
-    Phrase("contacts_per_case", marked("a case takes {} contacts"), usual=1.0),
-    Phrase("satisfied_fraction", marked("{} of customers are satisfied at the end"), 100),
-    Phrase("retained_fraction", marked("{} of the customers at the start are still there at the end"), 100),
-    Phrase("customers_end", marked("the bank has {} customers at the end")),
+    MetricPhrase("wait_mean_min", marked("the mean wait is {} min")),
+    MetricPhrase("contacts_per_case", marked("a case takes {} contacts"), omitted_value=1.0),
+    MetricPhrase("satisfied_fraction", marked("{} of customers are satisfied at the end"), 100),
+    MetricPhrase(
+        "retained_fraction", marked("{} of the customers at the start are still there at the end"), 100
+    ),
+    MetricPhrase("customers_end", marked("the bank has {} customers at the end")),
 )
 """Main results of a market."""
 
 
-def standing(option: OptionResult, *, in_market: bool) -> str:
+def describe_main_results(option: OptionResult, *, has_market: bool) -> str:
     """Main results of an option, with 95% intervals where there are some.
 
     Parameters
     ----------
     option : any option.
-    in_market : whether a market was simulated.
+    has_market : whether a market was simulated.
 
     Returns
     -------
@@ -401,33 +407,36 @@ def standing(option: OptionResult, *, in_market: bool) -> str:
     """
     metrics = option.metrics
     parts = [
-        _(phrase.text).format(number_with_interval(metrics[phrase.metric], phrase.factor))
-        for phrase in (_MARKET_PHRASES if in_market else _BRANCH_PHRASES)
-        if phrase.metric in metrics and _is_worth_saying(phrase, metrics[phrase.metric])
+        _(phrase.text).format(format_with_interval(metrics[phrase.metric], phrase.factor))
+        for phrase in (_MARKET_PHRASES if has_market else _BRANCH_PHRASES)
+        if phrase.metric in metrics and _is_informative(phrase, metrics[phrase.metric])
     ]
     return _("; ").join(parts)
 
 
-def number_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
+def format_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
     """Mean with no more digits than are known, then its interval in brackets if it has one."""
     ends = (estimate.low, estimate.high)
-    half = estimate.half_width * factor
-    digits = digits_for([] if math.isnan(half) else [half])
+    half_width = estimate.half_width * factor
+    digits = choose_decimals([] if math.isnan(half_width) else [half_width])
     percent = "%" if factor == 100 else ""
     mean = f"{estimate.mean * factor:,.{digits}f}{percent}"
-    if math.isnan(half) or estimate.low == estimate.high:
+    if math.isnan(half_width) or estimate.low == estimate.high:
         return mean
     low, high = (f"{end * factor:,.{digits}f}" for end in ends)
     return _("{middle} ({low} to {high})").format(middle=mean, low=low, high=high)
 
 
-def few(names: Sequence[str]) -> str:
+def format_name_preview(names: Sequence[str]) -> str:
     """The first three names, and how many more there are."""
     if (more := len(names) - 3) > 0:
         return _("{names} and {n} more").format(names=_(", ").join(names[:3]), n=more)
-    return listed(names, _("and"))
+    return join_names(names, _("and"))
 
 
-def _is_worth_saying(phrase: Phrase, estimate: Estimate) -> bool:
+def _is_informative(phrase: MetricPhrase, estimate: Estimate) -> bool:
     # Written with `not`, so that a `usual` of NaN leaves nothing out.
-    return not math.isnan(estimate.mean) and not abs(estimate.mean - phrase.usual) < _AS_USUAL
+    return (
+        not math.isnan(estimate.mean)
+        and not abs(estimate.mean - phrase.omitted_value) < _DEFAULT_VALUE_TOLERANCE
+    )

@@ -10,19 +10,21 @@ from journeysim.market.projection.long_horizon import needs_long_horizon
 from journeysim.scenario import Scenario
 
 
-def list_long_options(scenario: Scenario) -> list[str]:
+def list_long_horizon_options(scenario: Scenario) -> list[str]:
     """Return the names of the options whose NPV comes from a simulation of all 36 months."""
-    usual = scenario.baseline_option.market
+    baseline_market = scenario.baseline_option.market
     return [
         option.name
         for option in scenario.options
-        if usual is not None and option.market is not None and needs_long_horizon(option.market, usual)
+        if baseline_market is not None
+        and option.market is not None
+        and needs_long_horizon(option.market, baseline_market)
     ]
 
 
 def note_long_horizon(scenario: Scenario) -> Iterator[str]:
     """Yield the note, if any option was simulated beyond its horizon."""
-    names, market = list_long_options(scenario), scenario.baseline_option.market
+    names, market = list_long_horizon_options(scenario), scenario.baseline_option.market
     if names and market is not None:
         yield _(
             "{options}: {all} months were simulated for the NPV only, because events, programmes and slow "

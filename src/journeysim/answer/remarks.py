@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.metric_columns import currency_text, listed
+from journeysim.answer.metric_columns import format_currency, join_names
 from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.branch import (
     GapExplanation,
@@ -37,19 +37,19 @@ from journeysim.scenario import Scenario
 from journeysim.statistics import CONFIDENCE, FEWEST_ALIKE
 from journeysim.units import FloatArray, duration_text
 
-LEAST_MONTHS = 4
-_QUICKEST, _SLOWEST = 0.02, 3.0
+MIN_FIT_MONTHS = 4
+_MIN_TIME_CONSTANT, _MAX_TIME_CONSTANT = 0.02, 3.0
 """Time constants that are tried, in horizons; a slower one leaves the final effect a guess."""
-_TRIED = 10_000
-_AT_THE_BOUND = 0.95
+_FIT_GRID_SIZE = 10_000
+_UPPER_BOUND_FRACTION = 0.95
 """A constant above this part of the slowest one counts as the slowest."""
-_MOST_UNEXPLAINED = 0.1
+_MAX_UNEXPLAINED_SHARE = 0.1
 """Share of the path's sum of squares beyond which the curve does not describe it."""
-_MOST_APART = 0.1
+_MAX_TAIL_DEVIATION = 0.1
 """How far the last third of the months may lie off the curve, as a part of it; if further, it still moves."""
 
 
-def shown_of_final(differences: FloatArray) -> float | None:
+def estimate_realised_fraction(differences: FloatArray) -> float | None:
     """Part of a final effect that is reached by the end of a horizon, 0..1.
 
     A curve that levels off, D (1 - exp(-t/T)), is fitted to the path by least squares: for a given T the best
@@ -73,43 +73,43 @@ def shown_of_final(differences: FloatArray) -> float | None:
     exact for exponential smoothing, which is what each visit does to its visitor's satisfaction.
     """
     count = differences.size
-    if count < LEAST_MONTHS or np.isnan(differences).any() or not differences.any():
+    if count < MIN_FIT_MONTHS or np.isnan(differences).any() or not differences.any():
         return None
-    months = np.geomspace(_QUICKEST * count, _SLOWEST * count, _TRIED)
-    shapes = -np.expm1(-np.arange(1, count + 1) / months[:, np.newaxis])
+    time_constants = np.geomspace(_MIN_TIME_CONSTANT * count, _MAX_TIME_CONSTANT * count, _FIT_GRID_SIZE)
+    shapes = -np.expm1(-np.arange(1, count + 1) / time_constants[:, np.newaxis])
     final = shapes @ differences / (shapes**2).sum(axis=1)
     curves = final[:, np.newaxis] * shapes
     unexplained = ((differences - curves) ** 2).sum(axis=1)
     best = int(np.argmin(unexplained))
     last = max(2, count // 3)
-    at_the_end = curves[best, -last:].mean()
+    fitted_tail = curves[best, -last:].mean()
     if (
-        unexplained[best] > _MOST_UNEXPLAINED * (differences**2).sum()
-        or abs(differences[-last:].mean() - at_the_end) > _MOST_APART * abs(at_the_end)
-        or months[best] > _AT_THE_BOUND * months[-1]
+        unexplained[best] > _MAX_UNEXPLAINED_SHARE * (differences**2).sum()
+        or abs(differences[-last:].mean() - fitted_tail) > _MAX_TAIL_DEVIATION * abs(fitted_tail)
+        or time_constants[best] > _UPPER_BOUND_FRACTION * time_constants[-1]
     ):
         return None
     return float(shapes[best, -1])
 
 
-REAL = marked("real: p < .05 after Holm's adjustment for the number of options")
+SIGNIFICANCE_NOTE = marked("real: p < .05 after Holm's adjustment for the number of options")
 """What the star beside a difference means."""
 
-UNADJUSTED = marked("p < .05, not adjusted for the number of contrasts")
+UNADJUSTED_NOTE = marked("p < .05, not adjusted for the number of contrasts")
 """What the star beside a difference of differences means."""
 
-_OPINION = "satisfaction_mean"
-_ALL_OF_IT = 0.995
-_MONTHS_A_YEAR = 12
+_MEAN_SATISFACTION = "satisfaction_mean"
+_FULL_EFFECT_THRESHOLD = 0.995
+_MONTHS_PER_YEAR = 12
 
 
-def sampling_text(run: ComparedRun) -> str:
+def describe_sampling(run: ComparedRun) -> str:
     """How many replications the numbers come from, and their seed."""
     count = run.options[0].replications
     sampled = plural("{n} replication", "{n} replications", count).format(n=count)
     if run.asked > count:
-        kept = _("{replications} (the time was not enough for all {asked})")
-        sampled = kept.format(replications=sampled, asked=run.asked)
+        template = _("{replications} (the time was not enough for all {asked})")
+        sampled = template.format(replications=sampled, asked=run.asked)
     option = run.scenario.baseline_option
     if option.market is None:
         span = plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
@@ -134,7 +134,7 @@ def sampling_text(run: ComparedRun) -> str:
     )
 
 
-def few_text(replications: int, recorded_days: int = 0) -> str:
+def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
     """Warn of too few replications; empty where there are enough, or where recorded days make intervals.
 
     Parameters
@@ -158,7 +158,7 @@ def few_text(replications: int, recorded_days: int = 0) -> str:
     return ""
 
 
-def pairing_text(others: Sequence[OptionResult]) -> str:
+def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
     """How much variance sharing luck removed from the difference in waits; empty with few replications.
 
     Parameters
@@ -181,22 +181,24 @@ def pairing_text(others: Sequence[OptionResult]) -> str:
     ).format(share=saved)
 
 
-def lasting(run: ComparedRun) -> list[OptionResult]:
+def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
     """Options whose changes last, without the baseline; a change for some days has no final effect."""
     names = {option.name for option in run.scenario.options if not option.passes}
     return [option for option in run.options if option.name in names and option.name != run.scenario.baseline]
 
 
-def effect_shown(option: OptionResult, months: int) -> float | None:
+def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
     """Part of an option's final effect on satisfaction that a horizon shows; None if unknown or all of it."""
-    path = [MetricKey("all", "", _OPINION, month) for month in range(1, months + 1)]
+    path = [MetricKey("all", "", _MEAN_SATISFACTION, month) for month in range(1, months + 1)]
     if not (last := option.comparisons.get(path[-1])) or not last.real:
         return None
-    shown = shown_of_final(np.array([option.comparisons[key].difference.difference for key in path]))
-    return None if shown is None or shown >= _ALL_OF_IT else shown
+    realised = estimate_realised_fraction(
+        np.array([option.comparisons[key].difference.difference for key in path])
+    )
+    return None if realised is None or realised >= _FULL_EFFECT_THRESHOLD else realised
 
 
-def horizon_text(options: Sequence[OptionResult], months: int) -> str:
+def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
     """Say what part of an option's final effect on satisfaction the horizon shows.
 
     Parameters
@@ -210,14 +212,14 @@ def horizon_text(options: Sequence[OptionResult], months: int) -> str:
     """
     parts: list[str] = []
     for option in options:
-        shown = effect_shown(option, months)
-        if shown is not None:
+        realised = estimate_realised_effect(option, months)
+        if realised is not None:
             part = (
                 _("{share} of that of {option}")
                 if parts
                 else _("{share} of the final effect on satisfaction of {option}")
             )
-            parts.append(part.format(share=f"{shown:.0%}", option=option.name))
+            parts.append(part.format(share=f"{realised:.0%}", option=option.name))
     if not parts:
         return ""
     return _("A horizon of {n} months shows about {shares}: opinions take months to follow").format(
@@ -225,18 +227,18 @@ def horizon_text(options: Sequence[OptionResult], months: int) -> str:
     )
 
 
-def year_text(months: int) -> str:
+def describe_annualisation(months: int) -> str:
     """How a year's money is computed from another horizon; empty for a horizon of a year."""
-    if months == _MONTHS_A_YEAR:
+    if months == _MONTHS_PER_YEAR:
         return ""
     return plural(
         "Money for a year is that of the one month times {year}/{n}",
         "Money for a year is that of the {n} months times {year}/{n}",
         months,
-    ).format(n=months, year=_MONTHS_A_YEAR)
+    ).format(n=months, year=_MONTHS_PER_YEAR)
 
 
-def behaviour_text(scenario: Scenario) -> str:
+def describe_behaviour(scenario: Scenario) -> str:
     """Which behaviour a market follows, and how far to trust it; no full stop."""
     name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
@@ -245,7 +247,7 @@ def behaviour_text(scenario: Scenario) -> str:
     ).format(name=_("{behaviour}, with changes").format(behaviour=_(name)) if changed else _(name))
 
 
-def name_days(name: str) -> str:
+def format_days_phrase(name: str) -> str:
     """Return a set of days as an adverbial, such as "on the 1st" or "from 2027-03-04 to 2027-04-03"."""
     if span := re.fullmatch(r"([\d-]{10})\.\.([\d-]{10})( \((\d+)/\d+\))?", name):
         text = _("on {n} days from {first} to {last}") if span[3] else _("from {first} to {last}")
@@ -254,9 +256,9 @@ def name_days(name: str) -> str:
     return _("on {days}").format(days=f"the {name}" if is_ordinal else format_days_heading(name))
 
 
-def cost_texts(scenario: Scenario) -> list[str]:
+def describe_option_costs(scenario: Scenario) -> list[str]:
     """A sentence without its full stop for each cost or saving that an option has beside its staff."""
-    unit = currency_text(scenario.baseline_option.journey.currency)
+    unit = format_currency(scenario.baseline_option.journey.currency)
     texts = []
     for option in scenario.options:
         yearly, once = option.cost_per_year, option.cost_once
@@ -275,12 +277,12 @@ SET_BY_SCENARIO = marked("set by the scenario"), marked("set by the scenario, in
 """Source of a constant that a scenario has changed, where nothing stood before, and where something did."""
 
 
-def source_text(source: str) -> str:
+def format_source(source: str) -> str:
     """Where a constant comes from, in the language that is spoken; comments of own files stay as they are."""
     return translated(filled(source))
 
 
-_ASSUMPTION, _TRAINING = "assumption", "service training"
+_ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
 
 
 class SourceKind(StrEnum):
@@ -294,21 +296,21 @@ class SourceKind(StrEnum):
     NONE = marked("no source given")
 
 
-def kind_of(source: str) -> SourceKind:
+def classify_source(source: str) -> SourceKind:
     """Kind of a constant's source, by how comments in behaviour files begin, or as the program says it."""
     if any(says(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO
     if source == NO_SOURCE:
         return SourceKind.NONE
-    if source.startswith(_ASSUMPTION):
+    if source.startswith(_ASSUMPTION_PREFIX):
         return SourceKind.ASSUMPTION
-    if source.startswith(_TRAINING):
+    if source.startswith(_TRAINING_PREFIX):
         return SourceKind.TRAINING
-    return SourceKind.PARTLY if _ASSUMPTION in source else SourceKind.PUBLISHED
+    return SourceKind.PARTLY if _ASSUMPTION_PREFIX in source else SourceKind.PUBLISHED
 
 
 @dataclass(frozen=True)
-class Changed:
+class ParameterChange:
     """A constant that an option changes."""
 
     option: str  # the option's name
@@ -318,16 +320,16 @@ class Changed:
 
 
 @dataclass(frozen=True)
-class Assumptions:
+class BehaviourAssumptions:
     """Assumptions about how people behave."""
 
     # name, description: of the behaviour
     name: str
     description: str
-    constants: tuple[BehaviourParameter, ...]  # all, in the order of the behaviour file
-    changes: tuple[Changed, ...] = ()  # constants that options change, option by option
+    parameters: tuple[BehaviourParameter, ...]  # all, in the order of the behaviour file
+    changes: tuple[ParameterChange, ...] = ()  # constants that options change, option by option
 
-    def document(self) -> dict[str, Any]:
+    def to_document(self) -> dict[str, Any]:
         """The same as plain data, as ``--json`` prints it."""
         options: dict[str, list[dict[str, Any]]] = {}
         for change in self.changes:
@@ -336,58 +338,60 @@ class Assumptions:
         return {
             "behaviour": self.name,
             "description": self.description,
-            "constants": [asdict(constant) for constant in self.constants],
+            "constants": [asdict(parameter) for parameter in self.parameters],
             "options": [{"name": name, "changes": changes} for name, changes in options.items()],
         }
 
 
-def assumptions_of(subject: Scenario | LoadedBehaviour) -> Assumptions:
+def collect_assumptions(subject: Scenario | LoadedBehaviour) -> BehaviourAssumptions:
     """Return what a scenario or a behaviour assumes.
 
     The source of a constant that the scenario sets for all options is the scenario, with the former value.
     """
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     rows = tuple(
-        _with_setting(constant, loaded)
-        for constant in list_parameters(loaded.behaviour, find_parameter_sources(loaded))
+        _mark_scenario_override(parameter, loaded)
+        for parameter in list_parameters(loaded.behaviour, find_parameter_sources(loaded))
     )
-    changes = _changes(subject, rows) if isinstance(subject, Scenario) else ()
+    changes = _list_parameter_changes(subject, rows) if isinstance(subject, Scenario) else ()
     behaviour = loaded.behaviour
-    return Assumptions(behaviour.behaviour, behaviour.description, rows, changes)
+    return BehaviourAssumptions(behaviour.behaviour, behaviour.description, rows, changes)
 
 
-def _with_setting(constant: BehaviourParameter, loaded: LoadedBehaviour) -> BehaviourParameter:
-    loc = tuple(constant.path.split("."))
+def _mark_scenario_override(parameter: BehaviourParameter, loaded: LoadedBehaviour) -> BehaviourParameter:
+    loc = tuple(parameter.path.split("."))
     if loaded.document.where(loc) == loaded.base.where(loc):
-        return constant
+        return parameter
     before = get_nested(loaded.base.data, loc)
-    anew, in_place = SET_BY_SCENARIO
-    source = filled(anew) if before is None else filled(in_place, value=show(before))
-    return replace(constant, source=source)
+    newly_set, overridden = SET_BY_SCENARIO
+    source = filled(newly_set) if before is None else filled(overridden, value=show(before))
+    return replace(parameter, source=source)
 
 
-def _changes(scenario: Scenario, common: tuple[BehaviourParameter, ...]) -> tuple[Changed, ...]:
+def _list_parameter_changes(
+    scenario: Scenario, common: tuple[BehaviourParameter, ...]
+) -> tuple[ParameterChange, ...]:
     return tuple(
-        Changed(option.name, before, after)
+        ParameterChange(option.name, before, after)
         for option in scenario.options
         for before, after in zip(common, list_parameters(option.behaviour), strict=True)
         if before.value != after.value
     )
 
 
-def measured_lines(journey: Journey) -> tuple[str, ...]:
+def describe_measured_gaps(journey: Journey) -> tuple[str, ...]:
     """Lines without a full stop on every measured number of a map; none where nothing was measured."""
-    return tuple(map(_line, compare_with_measurements(journey)))
+    return tuple(map(_describe_measured_gap, compare_with_measurements(journey)))
 
 
-def _line(beside: MeasurementComparison) -> str:
+def _describe_measured_gap(comparison: MeasurementComparison) -> str:
     """How far the map is from a number, and what would explain it."""
-    number = beside.measurement
+    measurement = comparison.measurement
     texts = {
-        "place": number.touchpoint.replace("_", " "),
-        "measured": _value(number, number.value),
-        "found": _value(number, beside.simulated),
-        "target": duration_text(number.within_min),
+        "place": measurement.touchpoint.replace("_", " "),
+        "measured": _format_measured_value(measurement, measurement.value),
+        "found": _format_measured_value(measurement, comparison.simulated),
+        "target": duration_text(measurement.within_min),
     }
     line = {
         MeasuredQuantity.WAIT: _("{place}: the mean wait was {measured}, but the map gives {found}"),
@@ -395,22 +399,22 @@ def _line(beside: MeasurementComparison) -> str:
             "{place}: {measured} were served within {target}, but the map gives {found}"
         ),
         MeasuredQuantity.ABANDONED: _("{place}: {measured} gave up, but the map gives {found}"),
-    }[number.quantity].format(**texts)
-    if beside.is_consistent:
+    }[measurement.quantity].format(**texts)
+    if comparison.is_consistent:
         return _("{line}, which may be chance").format(line=line)
-    if not beside.explanations:
+    if not comparison.explanations:
         more = _(
             "{line}; neither service times, nor customers, nor people on duty explain that by themselves"
         )
         return more.format(line=line)
-    reasons = [_reason(beside, explanation) for explanation in beside.explanations]
+    reasons = [_format_explanation(comparison, explanation) for explanation in comparison.explanations]
     more = _("{line}; it would give {measured} {reasons}")
-    return more.format(line=line, reasons=listed(reasons, _("or")), **texts)
+    return more.format(line=line, reasons=join_names(reasons, _("or")), **texts)
 
 
-def _reason(beside: MeasurementComparison, explanation: GapExplanation) -> str:
+def _format_explanation(comparison: MeasurementComparison, explanation: GapExplanation) -> str:
     if explanation.parameter == "service":
-        before, after = map(_mean_text, (explanation.before, explanation.after))
+        before, after = map(_format_mean_duration, (explanation.before, explanation.after))
         return _("if a service took {after} instead of {before}").format(after=after, before=before)
     if explanation.parameter == "customers":
         text = (
@@ -424,17 +428,20 @@ def _reason(beside: MeasurementComparison, explanation: GapExplanation) -> str:
         if explanation.after > 0
         else _("with {n} fewer on duty in {group} ({value})")
     )
-    group, value = explanation.group.replace("_", " "), _value(beside.measurement, explanation.value)
+    group, value = (
+        explanation.group.replace("_", " "),
+        _format_measured_value(comparison.measurement, explanation.value),
+    )
     return text.format(n=f"{abs(explanation.after):.0f}", group=group, value=value)
 
 
-def _value(number: TouchpointMeasurement, value: float) -> str:
+def _format_measured_value(measurement: TouchpointMeasurement, value: float) -> str:
     """A value of the measured number in the words in which it is known."""
-    if number.quantity == MeasuredQuantity.WAIT:
-        return _mean_text(value)
-    return f"{1 - value if number.quantity == MeasuredQuantity.LATE else value:.0%}"
+    if measurement.quantity == MeasuredQuantity.WAIT:
+        return _format_mean_duration(value)
+    return f"{1 - value if measurement.quantity == MeasuredQuantity.LATE else value:.0%}"
 
 
-def _mean_text(minutes: float) -> str:
+def _format_mean_duration(minutes: float) -> str:
     """A mean duration, to the second below a minute and to a tenth of a minute above."""
     return duration_text(round(60 * minutes) / 60 if minutes < 1 else round(minutes, 1))

@@ -27,7 +27,7 @@ from journeysim.units import FloatArray
 
 Estimates = Mapping[str, Estimate]
 
-_PARTS = {
+_SCOPE_KEYS = {
     "touchpoint": "by_touchpoint",
     "segment": "by_segment",
     "staff": "by_staff",
@@ -37,7 +37,7 @@ _PARTS = {
     "funnel": "by_funnel_step",
     "exit": "by_exit",
 }
-_MARKET_PARTS = {
+_MARKET_SCOPE_KEYS = {
     "branch": "by_branch",
     "rung": "by_rung",
     "reason": "by_reason",
@@ -99,13 +99,13 @@ class OptionResult:
     @cached_property
     def payback_month(self) -> int | None:
         """First month from which the option's worth stays clearly above 0; None if it never does."""
-        worth = {
+        npv = {
             int(key.name): comparison.difference
             for key, comparison in self.comparisons.items()
             if key.scope == "ahead"
         }
-        last_unpaid = max((month for month, difference in worth.items() if not difference.low > 0), default=0)
-        return last_unpaid + 1 if last_unpaid + 1 in worth else None
+        last_unpaid = max((month for month, difference in npv.items() if not difference.low > 0), default=0)
+        return last_unpaid + 1 if last_unpaid + 1 in npv else None
 
     def by(self, scope: str) -> dict[str, dict[str, Estimate]]:
         """Estimates for each part of a scope such as ``touchpoint``, by name and metric."""
@@ -128,7 +128,7 @@ class OptionResult:
         return by_metric
 
 
-def summarise(
+def summarise_options(
     metrics: pl.DataFrame,
     options: Sequence[str],
     baseline: str,
@@ -145,9 +145,9 @@ def summarise(
     descriptions : of the options that have one, by name.
     replications : behind the metrics; None: as many as there are values.
     """
-    observed = values_by_option(metrics)
+    observed = group_values_by_option(metrics)
     values = {option: observed.get(option, {}) for option in options}
-    comparisons = _compared(values, baseline)
+    comparisons = _compare_with_baseline(values, baseline)
     return tuple(
         OptionResult(
             name=option,
@@ -160,17 +160,17 @@ def summarise(
     )
 
 
-def summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
+def build_summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
     """Estimates as a table, a row for each option and metric; null where nothing was observed."""
     rows = [
         (option.name, *key, estimate.mean, estimate.low, estimate.high, estimate.n)
         for option in options
         for key, estimate in option.estimates.items()
     ]
-    return _table(rows, ("mean", "low", "high"), {"n": pl.Int64})
+    return _build_frame(rows, ("mean", "low", "high"), {"n": pl.Int64})
 
 
-def differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
+def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
     """Comparisons with the baseline as a table, a row for each option and metric."""
     rows = [
         (
@@ -182,46 +182,46 @@ def differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
         for difference in (comparison.difference,)
     ]  # fmt: skip
     numbers = ("difference", "low", "high", "p", "p_adjusted", "variance_removed_fraction")
-    return _table(rows, numbers, {"n": pl.Int64, "real": pl.Boolean})
+    return _build_frame(rows, numbers, {"n": pl.Int64, "real": pl.Boolean})
 
 
-def option_document(option: OptionResult) -> dict[str, Any]:
+def serialise_option(option: OptionResult) -> dict[str, Any]:
     """One entry of ``options`` in the JSON document."""
     document: dict[str, Any] = {
         "name": option.name,
         "replications": option.replications,
-        "metrics": _estimates_document(option.metrics),
+        "metrics": _serialise_estimates(option.metrics),
     }
-    for scope, part in _PARTS.items():
+    for scope, part in _SCOPE_KEYS.items():
         document[part] = {
-            name: _estimates_document(estimates) for name, estimates in option.by(scope).items()
+            name: _serialise_estimates(estimates) for name, estimates in option.by(scope).items()
         }
     if changed_days := option.by("changed_days"):
         document["by_changed_days"] = {
-            name: _estimates_document(estimates) for name, estimates in changed_days.items()
+            name: _serialise_estimates(estimates) for name, estimates in changed_days.items()
         }
     months = option.by_month()
     if months:
-        for scope, part in _MARKET_PARTS.items():
+        for scope, part in _MARKET_SCOPE_KEYS.items():
             document[part] = {
-                name: _estimates_document(estimates) for name, estimates in option.by(scope).items()
+                name: _serialise_estimates(estimates) for name, estimates in option.by(scope).items()
             }
         document["by_month"] = {
-            metric: [estimate_document(estimate) for estimate in estimates]
+            metric: [serialise_estimate(estimate) for estimate in estimates]
             for metric, estimates in months.items()
         }
         document["payback_month"] = option.payback_month
     document["versus_baseline"] = {
-        metric: comparison_document(comparison) for metric, comparison in option.versus_baseline.items()
+        metric: serialise_comparison(comparison) for metric, comparison in option.versus_baseline.items()
     }
     return document
 
 
-def _estimates_document(estimates: Estimates) -> dict[str, Any]:
-    return {metric: estimate_document(estimate) for metric, estimate in estimates.items()}
+def _serialise_estimates(estimates: Estimates) -> dict[str, Any]:
+    return {metric: serialise_estimate(estimate) for metric, estimate in estimates.items()}
 
 
-def estimate_document(estimate: Estimate) -> dict[str, Any]:
+def serialise_estimate(estimate: Estimate) -> dict[str, Any]:
     """An estimate in a JSON document; null where nothing was observed."""
     return {
         "mean": number_or_none(estimate.mean),
@@ -231,7 +231,7 @@ def estimate_document(estimate: Estimate) -> dict[str, Any]:
     }
 
 
-def difference_document(difference: Difference) -> dict[str, Any]:
+def serialise_difference(difference: Difference) -> dict[str, Any]:
     """A difference in a JSON document; null where there is none."""
     return {
         "difference": number_or_none(difference.difference),
@@ -241,21 +241,21 @@ def difference_document(difference: Difference) -> dict[str, Any]:
     }
 
 
-def comparison_document(comparison: Comparison) -> dict[str, Any]:
+def serialise_comparison(comparison: Comparison) -> dict[str, Any]:
     """A comparison in a JSON document: the difference, with its p adjusted for the number of options."""
-    return difference_document(comparison.difference) | {
+    return serialise_difference(comparison.difference) | {
         "p_adjusted": number_or_none(comparison.p_adjusted),
         "real": comparison.real,
         "variance_removed_fraction": number_or_none(comparison.difference.variance_removed),
     }
 
 
-def values_by_metric(metrics: pl.DataFrame, option: str) -> dict[MetricKey, FloatArray]:
+def group_values_by_metric(metrics: pl.DataFrame, option: str) -> dict[MetricKey, FloatArray]:
     """Values of each metric over the replications of an option, in order of replication."""
-    return values_by_option(metrics.filter(pl.col("option") == option)).get(option, {})
+    return group_values_by_option(metrics.filter(pl.col("option") == option)).get(option, {})
 
 
-def values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, FloatArray]]:
+def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, FloatArray]]:
     """Values of each metric over the replications, in their order, by option; NaN where there is none."""
     keys = ("option", "scope", "name", "metric", "month")
     place = pl.col("replication").rank("dense") - 1
@@ -276,21 +276,23 @@ def values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, FloatAr
     for (option, *key), row in zip(by_metric.select(keys).iter_rows(), values, strict=True):
         by_option.setdefault(option, {})[MetricKey._make(key)] = row
     # A branch that is closed for good has no visits to measure.
-    of_all = dict.fromkeys(key for by_key in by_option.values() for key in by_key if key.of_all)
-    nothing = np.full(values.shape[1], math.nan)
+    overall_keys = dict.fromkeys(key for by_key in by_option.values() for key in by_key if key.of_all)
+    missing = np.full(values.shape[1], math.nan)
     return {
-        option: by_key | {key: nothing for key in of_all if key not in by_key}
+        option: by_key | {key: missing for key in overall_keys if key not in by_key}
         for option, by_key in by_option.items()
     }
 
 
-def _compared(
+def _compare_with_baseline(
     values: Mapping[str, Mapping[MetricKey, FloatArray]], baseline: str
 ) -> dict[str, dict[MetricKey, Comparison]]:
     """Compare every option with the baseline, with Holm's p over the options for each metric."""
     reference = values[baseline]
     differences = {
-        option: _differences(by_key, reference) for option, by_key in values.items() if option != baseline
+        option: _compute_differences(by_key, reference)
+        for option, by_key in values.items()
+        if option != baseline
     }
     p = [
         [changes[key].p if key in changes else math.nan for changes in differences.values()]
@@ -300,15 +302,15 @@ def _compared(
     by_option = zip(differences.items(), adjusted.T.tolist(), is_real(adjusted).T.tolist(), strict=True)
     return {baseline: {}} | {
         option: {
-            key: Comparison(changes[key], p_adjusted, is_beyond_chance)
-            for key, p_adjusted, is_beyond_chance in zip(reference, option_p, option_real, strict=True)
+            key: Comparison(changes[key], p_adjusted, significant)
+            for key, p_adjusted, significant in zip(reference, option_p, option_significant, strict=True)
             if key in changes
         }
-        for (option, changes), option_p, option_real in by_option
+        for (option, changes), option_p, option_significant in by_option
     }
 
 
-def _differences(
+def _compute_differences(
     option: Mapping[MetricKey, FloatArray], baseline: Mapping[MetricKey, FloatArray]
 ) -> dict[MetricKey, Difference]:
     """Difference from the baseline in every metric that both have."""
@@ -317,7 +319,7 @@ def _differences(
     return dict(zip(keys, paired_differences(*both), strict=True))
 
 
-def _table(
+def _build_frame(
     rows: Sequence[tuple[Any, ...]], numbers: Sequence[str], others: Mapping[str, Any], first: str = "option"
 ) -> pl.DataFrame:
     """Rows as a table; NaN among the ``numbers`` becomes null."""
@@ -343,7 +345,7 @@ class ContrastResult:
         return {key.metric: difference for key, difference in self.differences.items() if key.of_all}
 
 
-def contrasted(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> tuple[ContrastResult, ...]:
+def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> tuple[ContrastResult, ...]:
     """Compute every contrast for all metrics that its four options share, paired by replication.
 
     Parameters
@@ -352,19 +354,19 @@ def contrasted(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> tuple[Co
     contrasts : between options in ``metrics``.
     """
     names = dict.fromkeys(name for contrast in contrasts for name in (*contrast.of, *contrast.less))
-    values = {name: values_by_metric(metrics, name) for name in names}
+    values = {name: group_values_by_metric(metrics, name) for name in names}
     results = []
     for contrast in contrasts:
-        four = [values[name] for name in (*contrast.of, *contrast.less)]
-        keys = [key for key in four[0] if all(key in option for option in four)]
+        option_values = [values[name] for name in (*contrast.of, *contrast.less)]
+        keys = [key for key in option_values[0] if all(key in option for option in option_values)]
         differences = differences_of_differences(
-            *(np.array([option[key] for key in keys]) for option in four)
+            *(np.array([option[key] for key in keys]) for option in option_values)
         )
         results.append(ContrastResult(contrast, dict(zip(keys, differences, strict=True))))
     return tuple(results)
 
 
-def contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
+def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
     """Contrasts as a table: contrast, scope, name, metric, month, difference, low, high, p, n.
 
     Null where there is no value; ``month`` is 0 for a whole replication.
@@ -378,17 +380,17 @@ def contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
         for key, difference in result.differences.items()
     ]  # fmt: skip
     numbers = ("difference", "low", "high", "p", "variance_removed_fraction")
-    return _table(rows, numbers, {"n": pl.Int64}, first="contrast")
+    return _build_frame(rows, numbers, {"n": pl.Int64}, first="contrast")
 
 
-def contrasts_document(results: Sequence[ContrastResult]) -> dict[str, Any]:
+def serialise_contrasts(results: Sequence[ContrastResult]) -> dict[str, Any]:
     """Entry ``contrasts`` of the JSON document: the four options and the differences, by contrast."""
     return {
         result.contrast.name: {
             "of": list(result.contrast.of),
             "less": list(result.contrast.less),
             "metrics": {
-                metric: difference_document(difference) for metric, difference in result.metrics.items()
+                metric: serialise_difference(difference) for metric, difference in result.metrics.items()
             },
         }
         for result in results

@@ -7,18 +7,18 @@ from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
-from journeysim.answer.comparable_metrics import NET
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.comparison import (
-    IN_TIME,
-    MOST_MEASURED_RISE,
+    MAX_MEASURED_PRICE_RISE,
+    OUTCOME_VALUE,
+    SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
-    VALUE,
     OptionComparer,
-    signed,
+    format_signed,
 )
-from journeysim.answer.effects import Effect, Size, compare_options
-from journeysim.answer.metric_columns import currency_text
+from journeysim.answer.effects import EffectSize, MetricEffect, compare_options
+from journeysim.answer.metric_columns import format_currency
 from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.branch import ShortLog, detect_short_log
 from journeysim.journey import find_changed_unnamed_exits
@@ -29,12 +29,12 @@ from journeysim.scenario import find_option_effect
 
 CHANGED_DAYS = "changed_days"
 """Scope of the metrics of the days that an option changes."""
-_ACQUISITION = "acquisition_cost_per_year"
-_NOTABLE_ACQUISITION = 0.5
+_ACQUISITION_COST = "acquisition_cost_per_year"
+_ACQUISITION_THRESHOLD = 0.5
 """Acquisition cost, as a fraction of an option's NPV, from which it is reported for any option."""
-_SMALLEST_IN_UNIT = 0.1
+_MIN_AMOUNT_IN_UNIT = 0.1
 """A sentence uses a smaller unit than the table for amounts below this many of the table's unit."""
-_CONCENTRATED = 2.0
+_DAY_CONCENTRATION_FACTOR = 2.0
 """How many times its overall effect an option must have on one kind of day for that day to be reported."""
 
 
@@ -55,7 +55,7 @@ class Exclusion(StrEnum):
 
 
 @dataclass(frozen=True)
-class Spread:
+class FormattedRange:
     """The formatted mean and range of a difference over the simulations of a market."""
 
     mean: str
@@ -73,10 +73,12 @@ class Scorecard(OptionComparer):
     """Every figure that the answer shows about an option, and whether the option can be recommended.
 
     The terminal, the notebook, the report and the workbook all format these figures, and none computes its
-    own. A sentence can quote an effect only if the table shows it; see `Effect.clause`.
+    own. A sentence can quote an effect only if the table shows it; see `MetricEffect.format_clause`.
     """
 
-    def effect(self, option: OptionResult, metric: str, scope: str = "all", name: str = "") -> Effect:
+    def get_effect(
+        self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
+    ) -> MetricEffect:
         """Return the effect of an option on a metric of `MEASURES`, over all visits or a part of them."""
         key = MetricKey(scope, name, metric)
         if key not in self._effects:
@@ -84,34 +86,34 @@ class Scorecard(OptionComparer):
         return self._effects[key][option.name]
 
     @cached_property
-    def _effects(self) -> dict[MetricKey, dict[str, Effect]]:
+    def _effects(self) -> dict[MetricKey, dict[str, MetricEffect]]:
         return {}
 
-    def quote(self, effect: Effect) -> str:
+    def format_effect(self, effect: MetricEffect) -> str:
         """Return an effect as a clause of a sentence."""
-        return effect.clause(self.target, currency_text(self.currency))
+        return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
         """Whether contacts per case say anything: a lost case needs fewer than one that succeeds."""
-        return self.has_cases and not self.effect(option, SUCCESS_RATE).is_significant
+        return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
-    def day_effect(self, option: OptionResult) -> Effect | None:
+    def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
         """Return the effect on the service level on the days where the option acts, if it acts on some only.
 
         These are the days that it changes, or else the kind of day on which its effect is concentrated.
         """
         if name := self._changed_days.get(option.name):
-            effect = self.effect(option, IN_TIME, CHANGED_DAYS, name)
-            return None if effect.size is Size.SAME else effect
-        overall = self.effect(option, IN_TIME)
-        by_kind = [self.effect(option, IN_TIME, "day", kind) for kind in self.baseline.by("day")]
+            effect = self.get_effect(option, SERVICE_LEVEL, CHANGED_DAYS, name)
+            return None if effect.size is EffectSize.SAME else effect
+        overall = self.get_effect(option, SERVICE_LEVEL)
+        by_kind = [self.get_effect(option, SERVICE_LEVEL, "day", kind) for kind in self.baseline.by("day")]
         concentrated = [
             effect
             for effect in by_kind
-            if effect.size in (Size.UNCERTAIN, Size.CLEAR)
-            and abs(effect.gain) >= max(effect.threshold, _CONCENTRATED * abs(overall.gain))
+            if effect.size in (EffectSize.UNCERTAIN, EffectSize.CLEAR)
+            and abs(effect.gain) >= max(effect.threshold, _DAY_CONCENTRATION_FACTOR * abs(overall.gain))
         ]
-        if overall.size is Size.CLEAR:
+        if overall.size is EffectSize.CLEAR:
             return None
         return max(concentrated, key=lambda effect: (effect.size, effect.magnitude), default=None)
 
@@ -125,7 +127,7 @@ class Scorecard(OptionComparer):
     # Which options are ranked
 
     @cached_property
-    def choices(self) -> list[OptionResult]:
+    def ranked_options(self) -> list[OptionResult]:
         """The options that may be recommended, sorted by name so that the order of the file breaks no tie."""
         ranked = [option for option in self.proposals if option.name not in self.exclusions]
         return sorted(ranked, key=lambda option: option.name)
@@ -133,14 +135,14 @@ class Scorecard(OptionComparer):
     @cached_property
     def proposals(self) -> list[OptionResult]:
         """The options that a planner could choose, in the order of the scenario; the others are events."""
-        is_event = self.scenario_option[self.baseline.name].compare_only
+        is_event = self.definitions[self.baseline.name].compare_only
         return [
             option
             for option in self.others
-            if not self.scenario_option[option.name].compare_only
-            and self.largest_price_rise(option) <= MOST_MEASURED_RISE
+            if not self.definitions[option.name].compare_only
+            and self.compute_max_price_rise(option) <= MAX_MEASURED_PRICE_RISE
             # What happens to the branch in the baseline cannot be chosen away.
-            and (not is_event or self.includes(option, self.baseline))
+            and (not is_event or self.includes_event(option, self.baseline))
         ]
 
     @cached_property
@@ -150,144 +152,153 @@ class Scorecard(OptionComparer):
         return {name: reason for name, reason in reasons.items() if reason is not None}
 
     def _find_exclusion(self, option: OptionResult) -> Exclusion | None:
-        before, after = self.before_and_after(option)
-        is_saving = self.cost(option) < 0 or self.cost_once(option) < 0
+        before, after = self.get_definition_pair(option)
+        is_saving = self.compute_extra_cost(option) < 0 or self.compute_one_off_cost(option) < 0
         # A plain saving, such as a lower rent, needs no effect on the simulation to be worth having.
         if self.changes_nothing(option) and not (is_saving and not find_option_effect(after, before).inert):
             return Exclusion.INERT
-        exclusion = self.outcome_exclusion(option)
+        exclusion = self.find_outcome_exclusion(option)
         # Nobody chooses an event, so its losses are simply reported.
-        is_event = self.scenario_option[option.name].compare_only
+        is_event = self.definitions[option.name].compare_only
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
-    def outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
+    def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
         """Return why the outcomes of cases rule an option out, if they do; searches apply this, too."""
         if self.short_log is not None:
             return Exclusion.SHORT_LOG
-        if self.changed_exits(option):
+        if self.find_changed_exits(option):
             return Exclusion.UNNAMED_EXIT
-        if self.lost_successes(option) and not self._earns_more(option):
+        if self.find_success_losses(option) and not self._earns_more(option):
             return Exclusion.LOSES_SUCCESSES
         return None
 
     @cached_property
     def short_log(self) -> ShortLog | None:
         """The lengths of the recorded log and of the warm-up, if the log is too short to count outcomes."""
-        if self.in_market or not self.has_outcomes:
+        if self.has_market or not self.has_outcomes:
             return None
         logs = (detect_short_log(option.journey, option.days) for option in self.run.scenario.options)
         return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
 
-    def changed_exits(self, option: OptionResult) -> tuple[str, ...]:
+    def find_changed_exits(self, option: OptionResult) -> tuple[str, ...]:
         """Return the touchpoints at which an option changes how many cases end without a named outcome."""
-        before, after = self.before_and_after(option)
-        maps = [(usual.journey, branch.journey) for usual, branch in after.branches_beside(before)]
+        before, after = self.get_definition_pair(option)
+        maps = [
+            (baseline_branch.journey, branch.journey)
+            for baseline_branch, branch in after.branches_beside(before)
+        ]
         exits = (find_changed_unnamed_exits(*pair) for pair in maps or [(before.journey, after.journey)])
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
-    def lost_successes(self, option: OptionResult) -> list[Effect]:
+    def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
         """Return the effects that show that an option loses successes or their value; empty if it does not.
 
         The unadjusted confidence interval decides, so that adding options cannot hide a loss.
         """
         if not self.has_outcomes:
             return []
-        rate, count, value = (self.effect(option, metric) for metric in (SUCCESS_RATE, SUCCESSES, VALUE))
+        rate, count, value = (
+            self.get_effect(option, metric) for metric in (SUCCESS_RATE, SUCCESSES, OUTCOME_VALUE)
+        )
         # More applicants may succeed in a smaller share of the cases.
         effects = (count, value) if count.is_significant and count.gain > 0 else (rate, count, value)
-        return [effect for effect in effects if effect.size is not Size.SAME and effect.high < 0]
+        return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
         """Whether an option's outcomes are worth less although no fewer cases succeed, as with a discount."""
-        return [effect.key.metric for effect in self.lost_successes(option)] == [VALUE]
+        return [effect.key.metric for effect in self.find_success_losses(option)] == [OUTCOME_VALUE]
 
     @cached_property
-    def _is_priced(self) -> bool:
+    def _has_priced_successes(self) -> bool:
         """Whether every kind of success has a value."""
-        outcomes = self.scenario_option[self.baseline.name].journey.outcomes.values()
-        return self.has_values and all(each.value for each in outcomes if each.kind == "success")
+        outcomes = self.definitions[self.baseline.name].journey.outcomes.values()
+        return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
     def has_unpriced_gain(self, option: OptionResult) -> bool:
         """Whether an option raises the success rate, and the NPV misses that for want of values."""
-        is_counted = self._is_priced or self.effect(option, VALUE).is_gain
-        return self.effect(option, SUCCESS_RATE).is_gain and not is_counted
+        is_counted = self._has_priced_successes or self.get_effect(option, OUTCOME_VALUE).is_gain
+        return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
     def _earns_more(self, option: OptionResult) -> bool:
         """Whether the values of the outcomes show that an option pays although it loses successes."""
-        net, value = self.effect(option, NET), self.effect(option, VALUE)
-        if self._is_priced and self.mean_price_change(option) > 0:
+        net, value = self.get_effect(option, DAILY_NET_VALUE), self.get_effect(option, OUTCOME_VALUE)
+        if self._has_priced_successes and self.compute_mean_price_change(option) > 0:
             return True  # The higher margin is in the NPV, which then decides.
-        return net.is_significant and net.gain > 0 and (self._is_priced or value.is_gain)
+        return net.is_significant and net.gain > 0 and (self._has_priced_successes or value.is_gain)
 
     # Money
 
     @cached_property
     def cost_scale(self) -> tuple[float, int, str]:
         """Factor, decimals and unit of running costs; the changes decide, since sentences quote those."""
-        changes = [abs(self.cost(option)) for option in self.others]
-        totals = [abs(self.total_cost(option)) for option in self.options]
-        return self.column_scale(max(changes, default=0.0) or max(totals))
+        changes = [abs(self.compute_extra_cost(option)) for option in self.others]
+        totals = [abs(self.compute_total_cost(option)) for option in self.options]
+        return self.choose_column_scale(max(changes, default=0.0) or max(totals))
 
-    def cost_text(self, option: OptionResult) -> str:
+    def format_extra_cost(self, option: OptionResult) -> str:
         """Return an option's signed extra running cost in the unit of `cost_scale`; empty if it has none."""
         factor, decimals, _unit = self.cost_scale
-        cost = self.cost(option) * factor
-        return signed(cost, _visible_decimals(cost, decimals)) if cost else ""
+        cost = self.compute_extra_cost(option) * factor
+        return format_signed(cost, _choose_visible_decimals(cost, decimals)) if cost else ""
 
-    def one_off_text(self, option: OptionResult) -> str:
+    def format_one_off_cost(self, option: OptionResult) -> str:
         """Return an option's signed extra one-off cost, in full as it was entered; empty if it has none."""
-        cost = self.cost_once(option)
-        return signed(cost, _visible_decimals(cost, 0)) if cost else ""
+        cost = self.compute_one_off_cost(option)
+        return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
 
-    def acquisition_cost(self, option: OptionResult) -> float:
+    def compute_acquisition_cost(self, option: OptionResult) -> float:
         """Return what the model charges over the simulated months for the customers that an option adds.
 
         It is 0 unless the option brings in ``new_customers`` or the cost is large next to its NPV.
         """
-        before, after = self.before_and_after(option)
-        change = self.change(option, _ACQUISITION)
-        if after.market is None or not self.in_money or not change.difference.difference > 0:
+        before, after = self.get_definition_pair(option)
+        change = self.get_comparison(option, _ACQUISITION_COST)
+        if after.market is None or not self.uses_npv or not change.difference.difference > 0:
             return 0.0
         cost = change.difference.difference * after.market.months / MONTHS_PER_YEAR
-        is_notable = change.real and cost >= _NOTABLE_ACQUISITION * abs(self.in_worlds(option).mean)
+        is_notable = change.real and cost >= _ACQUISITION_THRESHOLD * abs(
+            self.get_gain_distribution(option).mean
+        )
         return cost if is_notable or after.new_customers > before.new_customers else 0.0
 
     def has_npv(self, option: OptionResult) -> bool:
         """Whether an option's NPV means anything; that of an excluded option misses what matters most."""
         exclusion = self.exclusions.get(option.name)
-        return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_values)
+        return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)
 
-    def npv(self, option: OptionResult) -> Spread:
+    def format_npv(self, option: OptionResult) -> FormattedRange:
         """Return an option's 3-year NPV in the unit of the table."""
-        return self._format_npv(option, self.worth_scale)
+        return self._format_scaled_npv(option, self.npv_scale)
 
-    def npv_in_sentence(self, option: OptionResult) -> Spread:
-        """Return the same as `npv`, in a smaller unit if the table's would leave little of the number."""
-        largest = self._largest_npv(option)
-        if largest * self.worth_scale[0] >= _SMALLEST_IN_UNIT:
-            return self.npv(option)
-        return self._format_npv(option, self.scale(largest))
+    def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
+        """Return the same as `format_npv`, in a smaller unit if the table's would leave little of the number."""
+        largest = self._get_max_abs_npv(option)
+        if largest * self.npv_scale[0] >= _MIN_AMOUNT_IN_UNIT:
+            return self.format_npv(option)
+        return self._format_scaled_npv(option, self.choose_money_scale(largest))
 
-    def customer_spread(self, option: OptionResult, metric: str) -> Spread:
+    def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:
         """Return the difference in a count of customers, in whole customers."""
-        summary = self.in_worlds(option, metric)
-        return Spread(*(signed(value) for value in (summary.mean, *summary.range)))
+        summary = self.get_gain_distribution(option, metric)
+        return FormattedRange(*(format_signed(value) for value in (summary.mean, *summary.range)))
 
-    def _largest_npv(self, option: OptionResult) -> float:
-        summary = self.in_worlds(option)
+    def _get_max_abs_npv(self, option: OptionResult) -> float:
+        summary = self.get_gain_distribution(option)
         return max(abs(value) for value in (summary.mean, *summary.range))
 
-    def _format_npv(self, option: OptionResult, scale: tuple[float, int, str]) -> Spread:
+    def _format_scaled_npv(self, option: OptionResult, scale: tuple[float, int, str]) -> FormattedRange:
         factor, decimals, unit = scale
-        summary, largest = self.in_worlds(option), self._largest_npv(option)
+        summary, largest = self.get_gain_distribution(option), self._get_max_abs_npv(option)
         # Less than one unit of the currency is rounding.
-        decimals = _visible_decimals(largest * factor, decimals) if largest >= 1 else decimals
-        mean, low, high = (signed(value * factor, decimals) for value in (summary.mean, *summary.range))
-        return Spread(mean, low, high, unit)
+        decimals = _choose_visible_decimals(largest * factor, decimals) if largest >= 1 else decimals
+        mean, low, high = (
+            format_signed(value * factor, decimals) for value in (summary.mean, *summary.range)
+        )
+        return FormattedRange(mean, low, high, unit)
 
 
-def _visible_decimals(value: float, decimals: int) -> int:
+def _choose_visible_decimals(value: float, decimals: int) -> int:
     """Return ``decimals``, or as many more as it takes for a value not to be rounded to 0."""
-    if not value or signed(value, decimals) != "0":
+    if not value or format_signed(value, decimals) != "0":
         return decimals
     return math.ceil(-math.log10(abs(value)))

@@ -11,31 +11,31 @@ from journeysim.answer.comparison import OptionComparer
 from journeysim.answer.metric_columns import (
     ACQUIRED,
     COST,
+    CUSTOMER_COLUMNS,
     CUSTOMERS_END,
     LOST,
-    OF_CUSTOMERS,
-    OF_OBSERVED,
-    OF_SEGMENTS,
-    OF_SEGMENTS_IN_MARKET,
-    OF_STAFF,
-    OF_TOUCHPOINTS,
+    MARKET_SEGMENT_COLUMNS,
+    OBSERVED_COLUMNS,
     SATISFIED_CUSTOMERS,
     SCORE,
-    Column,
-    column,
-    comparison_cells,
-    contrast_cells,
-    differences_first,
-    estimate_cells,
-    is_seen,
-    money_columns,
-    number_text,
-    part_text,
-    rows_by_option,
-    shown_order,
-    visited,
+    SEGMENT_COLUMNS,
+    STAFF_COLUMNS,
+    TOUCHPOINT_COLUMNS,
+    MetricColumn,
+    build_column,
+    build_money_columns,
+    build_option_rows,
+    format_comparison_cells,
+    format_contrast_cells,
+    format_estimate_cells,
+    format_number,
+    format_part_name,
+    get_display_order,
+    has_values_to_show,
+    list_visited_parts,
+    prioritise_difference_columns,
 )
-from journeysim.answer.remarks import REAL, UNADJUSTED, cost_texts
+from journeysim.answer.remarks import SIGNIFICANCE_NOTE, UNADJUSTED_NOTE, describe_option_costs
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
 from journeysim.journey import format_day_key
@@ -43,10 +43,10 @@ from journeysim.language import _, marked, plural, spoken_language
 from journeysim.statistics import CONFIDENCE, Estimate
 from journeysim.units import WEEKDAYS
 
-MOST_MONTHS = 12
-_MOST_ROWS = 24
-_MOST_OPTIONS_BY_MONTH = 6
-_MARK = "*"
+MAX_MONTH_ROWS = 12
+_MAX_ROWS = 24
+_MAX_MONTHLY_TABLES = 6
+_SIGNIFICANCE_MARK = "*"
 
 
 @dataclass(frozen=True)
@@ -64,45 +64,47 @@ class DataTable:
 
     def with_columns(self, positions: Collection[int]) -> DataTable:
         """The table with its first column and those at ``positions``."""
-        kept = [0, *sorted(positions)]
+        selected = [0, *sorted(positions)]
         return replace(
             self,
-            head=tuple(self.head[position] for position in kept),
-            rows=tuple(tuple(row[position] for position in kept) for row in self.rows),
-            importance=tuple(kept.index(position) for position in self.importance if position in kept),
+            head=tuple(self.head[position] for position in selected),
+            rows=tuple(tuple(row[position] for position in selected) for row in self.rows),
+            importance=tuple(
+                selected.index(position) for position in self.importance if position in selected
+            ),
         )
 
 
-def table_of(
+def assemble_table(
     caption: str,
-    first: str,
+    first_heading: str,
     names: Sequence[str],
-    cells: Mapping[Column, Sequence[str]],
-    order: Sequence[Column],
+    cells: Mapping[MetricColumn, Sequence[str]],
+    order: Sequence[MetricColumn],
     notes: Sequence[str] = (),
 ) -> DataTable:
     """Put a table together from its columns.
 
     Parameters
     ----------
-    first : heading of the names.
+    first_heading : heading of the names.
     cells : texts of each column, the most important first.
     order : from left to right.
     """
     columns = sorted(cells, key=order.index)
-    head = (first, *(column.heading_in() for column in columns))
+    head = (first_heading, *(column.heading_in() for column in columns))
     rows = tuple(zip(names, *(cells[column] for column in columns), strict=True))
     return DataTable(
         caption, head, rows, tuple(notes), importance=tuple(1 + columns.index(column) for column in cells)
     )
 
 
-def estimates_table(
+def build_estimates_table(
     caption: str,
-    first: str,
+    first_heading: str,
     rows: Mapping[str, Estimates],
-    columns: Sequence[Column],
-    order: Sequence[Column] | None = None,
+    columns: Sequence[MetricColumn],
+    order: Sequence[MetricColumn] | None = None,
 ) -> DataTable:
     """Estimates by name, without the columns that have nothing to show.
 
@@ -112,62 +114,67 @@ def estimates_table(
     order : from left to right; None takes the usual one.
     """
     cells = {
-        column: estimate_cells(column, [estimates.get(column.metric) for estimates in rows.values()])
+        column: format_estimate_cells(column, [estimates.get(column.metric) for estimates in rows.values()])
         for column in columns
-        if is_seen(column, rows)
+        if has_values_to_show(column, rows)
     }
-    return table_of(caption, first, list(rows), cells, order or shown_order(columns))
+    return assemble_table(caption, first_heading, list(rows), cells, order or get_display_order(columns))
 
 
-def options_table(run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[Column]) -> DataTable:
+def build_options_table(
+    run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[MetricColumn]
+) -> DataTable:
     """Estimates of all options, a row for each."""
     several = len(run.options) > 1
     comparer = OptionComparer(run)
-    columns, order = _in_span(comparer, columns)
+    columns, order = _adapt_to_cost_period(comparer, columns)
     compared = [option for option in comparer.options if option.name in {option.name for option in options}]
-    rows = rows_by_option(compared, run.scenario.baseline if several else "")
+    rows = build_option_rows(compared, run.scenario.baseline if several else "")
     caption = (
         _("The options side by side: mean ± half its {confidence} interval")
         if several
         else _("Mean ± half its {confidence} interval")
     )
     caption = caption.format(confidence=f"{CONFIDENCE:.0%}")
-    return estimates_table(caption, _("option"), rows, columns, order)
+    return build_estimates_table(caption, _("option"), rows, columns, order)
 
 
-def _in_span(
-    comparer: OptionComparer, columns: Sequence[Column]
-) -> tuple[Sequence[Column], Sequence[Column]]:
+def _adapt_to_cost_period(
+    comparer: OptionComparer, columns: Sequence[MetricColumn]
+) -> tuple[Sequence[MetricColumn], Sequence[MetricColumn]]:
     """Columns by importance, and from left to right, with the cost for the same time as in the answer."""
-    order = shown_order(columns)
-    if comparer.span != "week":
+    order = get_display_order(columns)
+    if comparer.cost_period != "week":
         return columns, order
-    weekly = replace(COST, heading=marked("staff cost\na week"), factor=comparer.days_in_span)
+    weekly = replace(COST, heading=marked("staff cost\na week"), factor=comparer.days_per_period)
     by_importance, from_left = (
         [weekly if column == COST else column for column in each] for each in (columns, order)
     )
     return by_importance, from_left
 
 
-def differences_table(
-    run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[Column]
+def build_differences_table(
+    run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[MetricColumn]
 ) -> DataTable:
     """Differences of the options from the baseline."""
     comparer = OptionComparer(run)
-    columns, order = _in_span(comparer, columns)
+    columns, order = _adapt_to_cost_period(comparer, columns)
     others = [option for option in comparer.others if option.name in {option.name for option in options}]
     metrics_by_option = {option.name: option.metrics for option in run.options}
     cells = {
-        column: comparison_cells(column, others)
-        for column in differences_first(columns)
-        if is_seen(column, metrics_by_option)
+        column: format_comparison_cells(column, others)
+        for column in prioritise_difference_columns(columns)
+        if has_values_to_show(column, metrics_by_option)
     }
     caption = _("Difference from {baseline}, ± half its {confidence} interval").format(
         baseline=run.scenario.baseline, confidence=f"{CONFIDENCE:.0%}"
     )
     stop = _(".")
-    notes = [f"{_MARK} {_(REAL)}{stop}", *(f"{text}{stop}" for text in cost_texts(run.scenario))]
-    if any(map(comparer.turns_away, others)):
+    notes = [
+        f"{_SIGNIFICANCE_MARK} {_(SIGNIFICANCE_NOTE)}{stop}",
+        *(f"{text}{stop}" for text in describe_option_costs(run.scenario)),
+    ]
+    if any(map(comparer.turns_customers_away, others)):
         notes.append(
             _(
                 "Customers who stay away because it is closed, or because no appointment is free, "
@@ -175,19 +182,19 @@ def differences_table(
             )
         )
     names = [option.name for option in others]
-    return table_of(caption, _("option"), names, cells, order, notes)
+    return assemble_table(caption, _("option"), names, cells, order, notes)
 
 
-def contrasts_table(run: ComparedRun, columns: Sequence[Column]) -> DataTable:
+def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> DataTable:
     """``contrasts`` of a scenario: how much more a change does in one situation than in another."""
     metrics_by_option = {option.name: option.metrics for option in run.options}
-    columns, order = _in_span(OptionComparer(run), columns)
+    columns, order = _adapt_to_cost_period(OptionComparer(run), columns)
     cells = {
-        column: contrast_cells(column, run.on_equal_terms.contrasted)
-        for column in differences_first(columns)
-        if is_seen(column, metrics_by_option)
+        column: format_contrast_cells(column, run.on_equal_terms.contrasted)
+        for column in prioritise_difference_columns(columns)
+        if has_values_to_show(column, metrics_by_option)
     }
-    notes = [f"{_MARK} {_(UNADJUSTED)}{_('.')}"]
+    notes = [f"{_SIGNIFICANCE_MARK} {_(UNADJUSTED_NOTE)}{_('.')}"]
     for result in run.contrasted:
         of, less = result.contrast.of, result.contrast.less
         notes.append(f"{result.contrast.name}: ({of[0]} - {of[1]}) - ({less[0]} - {less[1]}).")
@@ -195,17 +202,17 @@ def contrasts_table(run: ComparedRun, columns: Sequence[Column]) -> DataTable:
         confidence=f"{CONFIDENCE:.0%}"
     )
     names = [result.contrast.name for result in run.contrasted]
-    return table_of(caption, _("contrast"), names, cells, order, notes)
+    return assemble_table(caption, _("contrast"), names, cells, order, notes)
 
 
-def observed_table(run: ComparedRun) -> DataTable:
+def build_observed_table(run: ComparedRun) -> DataTable:
     """Metrics of recorded arrivals, where waits or outcomes are known, beside the simulated ones."""
     assert run.observed is not None
     simulated = {"all": run.baseline.metrics, **run.baseline.by("segment")}
     observed = {"all": run.observed.metrics, **run.observed.by_segment}
     names = [name for name in observed if name in simulated]
     head, cells, is_any_outside = [_("customers")], [], False
-    for compared in OF_OBSERVED:
+    for compared in OBSERVED_COLUMNS:
         values = [observed[name].get(compared.metric, math.nan) for name in names]
         if all(map(math.isnan, values)):
             continue
@@ -219,20 +226,24 @@ def observed_table(run: ComparedRun) -> DataTable:
         digits = 2 if compared.factor == 1 else 1
         cells.append(
             [
-                number_text(value * compared.factor, digits) + _MARK * is_outside
+                format_number(value * compared.factor, digits) + _SIGNIFICANCE_MARK * is_outside
                 for value, is_outside in zip(values, outside, strict=True)
             ]
         )
-        cells.append(estimate_cells(compared, estimates))
+        cells.append(format_estimate_cells(compared, estimates))
         unit = compared.heading_in().replace("\n", " ")
         head += [f"{unit}\n{_('observed')}", f"{unit}\n{_('simulated')}"]
-    notes = (f"{_MARK} {_('further from the simulation than chance explains.')}",) if is_any_outside else ()
+    notes = (
+        (f"{_SIGNIFICANCE_MARK} {_('further from the simulation than chance explains.')}",)
+        if is_any_outside
+        else ()
+    )
     caption = _("Observed and simulated, {option}").format(option=run.scenario.baseline)
     rows = ((_("all") if name == "all" else name for name in names), *cells)
     return DataTable(caption, tuple(head), tuple(zip(*rows, strict=True)), notes)
 
 
-def known_scores(option: OptionResult) -> dict[str, float]:
+def get_touchpoint_scores(option: OptionResult) -> dict[str, float]:
     """Mean score at each touchpoint where anything was scored: the emotion curve."""
     return {
         name: metrics[SCORE.metric].mean
@@ -241,31 +252,33 @@ def known_scores(option: OptionResult) -> dict[str, float]:
     }
 
 
-def detail_tables(run: ComparedRun) -> list[DataTable]:
+def build_detail_tables(run: ComparedRun) -> list[DataTable]:
     """Tables of the market and of the branch, part by part."""
     baseline, market = run.baseline, run.scenario.baseline_option.market
-    of_segments = OF_SEGMENTS if market is None else OF_SEGMENTS_IN_MARKET
-    tables = [] if market is None else _market_tables(run, market.months)
+    segment_columns = SEGMENT_COLUMNS if market is None else MARKET_SEGMENT_COLUMNS
+    tables = [] if market is None else _build_market_tables(run, market.months)
     if baseline.by("branch"):
-        tables.append(_side_by_side(run, _("By branch"), "branch", OF_SEGMENTS_IN_MARKET))
-    if len(visited(baseline, "segment")) > 1:
-        tables.append(_side_by_side(run, _("Visits by segment"), "segment", of_segments))
+        tables.append(_build_visits_table(run, _("By branch"), "branch", MARKET_SEGMENT_COLUMNS))
+    if len(list_visited_parts(baseline, "segment")) > 1:
+        tables.append(_build_visits_table(run, _("Visits by segment"), "segment", segment_columns))
     if baseline.by("day"):
-        tables.append(_side_by_side(run, _("Visits by kind of day"), "day", of_segments))
+        tables.append(_build_visits_table(run, _("Visits by kind of day"), "day", segment_columns))
     if baseline.by(CHANGED_DAYS):
         tables.append(
-            _side_by_side(run, _("Visits on the days that an option changes"), CHANGED_DAYS, of_segments)
+            _build_visits_table(
+                run, _("Visits on the days that an option changes"), CHANGED_DAYS, segment_columns
+            )
         )
     if baseline.by("touchpoint"):
-        tables.append(_touchpoints(baseline))
+        tables.append(_build_touchpoint_table(baseline))
     if baseline.by("staff"):
         caption = _("By staff group, {option}").format(option=baseline.name)
         groups = baseline.by("staff")
-        tables.append(estimates_table(caption, _("group"), groups, OF_STAFF))
+        tables.append(build_estimates_table(caption, _("group"), groups, STAFF_COLUMNS))
     return tables
 
 
-_SCOPES = {
+_SCOPE_HEADINGS = {
     "segment": marked("segment"),
     "day": marked("day"),
     CHANGED_DAYS: marked("day"),
@@ -275,31 +288,33 @@ _SCOPES = {
 """Headings of the names of parts."""
 
 
-def _side_by_side(run: ComparedRun, caption: str, scope: str, columns: Sequence[Column]) -> DataTable:
+def _build_visits_table(
+    run: ComparedRun, caption: str, scope: str, columns: Sequence[MetricColumn]
+) -> DataTable:
     """A row for each option in each part of a scope: a change that helps one part often costs another."""
     parts = {
         name: {option.name: option.by(scope).get(name, {}) for option in run.options}
-        for name in visited(run.baseline, scope)
+        for name in list_visited_parts(run.baseline, scope)
     }
-    return _of_parts(run, caption, scope, parts, columns)
+    return _build_breakdown_table(run, caption, scope, parts, columns)
 
 
-def _of_parts(
+def _build_breakdown_table(
     run: ComparedRun,
     caption: str,
     scope: str,
     parts: Mapping[str, Mapping[str, Estimates]],
-    columns: Sequence[Column],
+    columns: Sequence[MetricColumn],
 ) -> DataTable:
     """A row for each part and option; only for the baseline if there would be too many rows."""
-    first = _(_SCOPES[scope])
+    first_heading = _(_SCOPE_HEADINGS[scope])
     if scope == "bank":
-        parts = {part_text(name): by_option for name, by_option in parts.items()}
+        parts = {format_part_name(name): by_option for name, by_option in parts.items()}
     elif scope == "day":
         # Weekdays in their own order, then days of other kinds.
         week = sorted(parts, key=lambda name: [*WEEKDAYS, name[:3]].index(name[:3]))
         parts = {format_day_key(name): parts[name] for name in week}
-    if len(run.options) == 1 or len(run.options) * len(parts) > _MOST_ROWS:
+    if len(run.options) == 1 or len(run.options) * len(parts) > _MAX_ROWS:
         rows = {part: by_option[run.baseline.name] for part, by_option in parts.items()}
         caption = _("{table}, {option}").format(table=caption, option=run.baseline.name)
     else:
@@ -309,14 +324,14 @@ def _of_parts(
             for part, by_option in parts.items()
             for name, metrics in by_option.items()
         }
-    return estimates_table(caption, first, rows, columns)
+    return build_estimates_table(caption, first_heading, rows, columns)
 
 
-def _touchpoints(baseline: OptionResult) -> DataTable:
+def _build_touchpoint_table(baseline: OptionResult) -> DataTable:
     """Touchpoints of the baseline, with a note on the lowest point of the emotion curve."""
     rows, caption = baseline.by("touchpoint"), _("By touchpoint, {option}").format(option=baseline.name)
-    table = estimates_table(caption, _("touchpoint"), rows, OF_TOUCHPOINTS)
-    scores = known_scores(baseline)
+    table = build_estimates_table(caption, _("touchpoint"), rows, TOUCHPOINT_COLUMNS)
+    scores = get_touchpoint_scores(baseline)
     if len(scores) < 2:
         return table
     lowest = min(scores, key=scores.__getitem__)
@@ -326,11 +341,11 @@ def _touchpoints(baseline: OptionResult) -> DataTable:
 
 # Tables of a market.
 
-_CUSTOMERS = Column("customers", marked("customers"))
-_TALK_COLUMNS = (
-    column("told_good"), column("told_bad"), column("read_bad", only_if_seen=True),
-    column("told_per_good_story"), column("told_per_bad_story"),
-    column("rating_stars", only_if_seen=True),
+_CUSTOMERS_COLUMN = MetricColumn("customers", marked("customers"))
+_WORD_OF_MOUTH_COLUMNS = (
+    build_column("told_good"), build_column("told_bad"), build_column("read_bad", only_if_seen=True),
+    build_column("told_per_good_story"), build_column("told_per_bad_story"),
+    build_column("rating_stars", only_if_seen=True),
 )  # fmt: skip
 _COMPLAINT_HEADINGS = {
     "grumble": marked("grumbled"),
@@ -338,34 +353,40 @@ _COMPLAINT_HEADINGS = {
     "media": marked("went\npublic"),
 }
 _MONTH_COLUMNS = (
-    _CUSTOMERS, LOST, ACQUIRED, Column("joined", marked("added by\nthe option"), only_if_seen=True),
-    SATISFIED_CUSTOMERS, column("told_good", heading=marked("told good")),
-    column("told_bad", heading=marked("told bad")),
+    _CUSTOMERS_COLUMN, LOST, ACQUIRED, MetricColumn("joined", marked("added by\nthe option"), only_if_seen=True),
+    SATISFIED_CUSTOMERS, build_column("told_good", heading=marked("told good")),
+    build_column("told_bad", heading=marked("told bad")),
 )  # fmt: skip
 
 
-def _market_tables(run: ComparedRun, months: int) -> list[DataTable]:
-    over = plural("{n} month", "{n} months", months).format(n=months)
+def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
+    horizon = plural("{n} month", "{n} months", months).format(n=months)
     tables = []
-    segments = _parts_with(run, "segment", CUSTOMERS_END.metric)
+    segments = _collect_part_estimates(run, "segment", CUSTOMERS_END.metric)
     if len(segments) > 1:
-        tables.append(_of_parts(run, _("Customers by segment"), "segment", segments, OF_CUSTOMERS))
+        tables.append(
+            _build_breakdown_table(run, _("Customers by segment"), "segment", segments, CUSTOMER_COLUMNS)
+        )
     tables += [
-        _rungs(run.options),
-        _reasons(run.options, _("Customers lost by reason, over {months}").format(months=over)),
-        _talk(run.options, _("Complaints and word of mouth, over {months}").format(months=over)),
-        _banks(run, _("Banks, over {months}").format(months=over)),
+        _build_loyalty_tier_table(run.options),
+        _build_churn_reason_table(
+            run.options, _("Customers lost by reason, over {months}").format(months=horizon)
+        ),
+        _build_word_of_mouth_table(
+            run.options, _("Complaints and word of mouth, over {months}").format(months=horizon)
+        ),
+        _build_bank_table(run, _("Banks, over {months}").format(months=horizon)),
     ]
-    money, caption = money_columns(run.options, run.scenario.baseline_option.journey.currency)
+    money, caption = build_money_columns(run.options, run.scenario.baseline_option.journey.currency)
     if money:
         rows = {option.name: option.metrics for option in run.options}
         # Sums and what the option costs matter most.
         important = [*money[-3:], *money[:-3]]
-        tables.append(estimates_table(caption, _("option"), rows, important, money))
-    return [*tables, *_months(run, months)]
+        tables.append(build_estimates_table(caption, _("option"), rows, important, money))
+    return [*tables, *_build_monthly_tables(run, months)]
 
 
-def _parts_with(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str, Estimates]]:
+def _collect_part_estimates(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str, Estimates]]:
     """Estimates by part of a scope that has ``metric``, and by option."""
     names = dict.fromkeys(
         name for option in run.options for name, metrics in option.by(scope).items() if metric in metrics
@@ -373,17 +394,20 @@ def _parts_with(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str
     return {name: {option.name: option.by(scope).get(name, {}) for option in run.options} for name in names}
 
 
-def _rungs(options: Sequence[OptionResult]) -> DataTable:
+def _build_loyalty_tier_table(options: Sequence[OptionResult]) -> DataTable:
     rows = {
         option.name: {name: metrics[CUSTOMERS_END.metric] for name, metrics in option.by("rung").items()}
         for option in options
     }
-    columns = [replace(CUSTOMERS_END, metric=name, heading=_split(name)) for name in options[0].by("rung")]
+    columns = [
+        replace(CUSTOMERS_END, metric=name, heading=_format_part_heading(name))
+        for name in options[0].by("rung")
+    ]
     caption = _("Customers at the end by rung of loyalty")
-    return estimates_table(caption, _("option"), rows, columns)
+    return build_estimates_table(caption, _("option"), rows, columns)
 
 
-def _reasons(options: Sequence[OptionResult], caption: str) -> DataTable:
+def _build_churn_reason_table(options: Sequence[OptionResult], caption: str) -> DataTable:
     """Customers lost by reason, in numbers and as a share of all lost; without reasons that nobody had."""
     names = [
         name
@@ -391,19 +415,23 @@ def _reasons(options: Sequence[OptionResult], caption: str) -> DataTable:
         if any(option.by("reason")[name][LOST.metric].mean for option in options)
     ] or list(options[0].by("reason"))
     lost = {option.name: [option.by("reason")[name][LOST.metric] for name in names] for option in options}
-    by_reason = [estimate_cells(LOST, list(estimates)) for estimates in zip(*lost.values(), strict=True)]
+    by_reason = [
+        format_estimate_cells(LOST, list(estimates)) for estimates in zip(*lost.values(), strict=True)
+    ]
     rows = []
     for place, (option, estimates) in enumerate(lost.items()):
         total = sum(estimate.mean for estimate in estimates)
         rows.append((option, *(cells[place] for cells in by_reason)))
         shares = (f"{estimate.mean / total:.0%}" if total else "-" for estimate in estimates)
         rows.append((f"  {_('of all lost')}", *shares))
-    return DataTable(caption, (_("option"), *(_split(name) for name in names)), tuple(rows))
+    return DataTable(caption, (_("option"), *(_format_part_heading(name) for name in names)), tuple(rows))
 
 
-def _talk(options: Sequence[OptionResult], caption: str) -> DataTable:
+def _build_word_of_mouth_table(options: Sequence[OptionResult], caption: str) -> DataTable:
     kinds = list(options[0].by("complaint"))
-    columns = [Column(kind, _COMPLAINT_HEADINGS.get(kind, _split(kind))) for kind in kinds]
+    columns = [
+        MetricColumn(kind, _COMPLAINT_HEADINGS.get(kind, _format_part_heading(kind))) for kind in kinds
+    ]
     rows = {
         option.name: {
             **{kind: metrics["complaints"] for kind, metrics in option.by("complaint").items()},
@@ -412,44 +440,46 @@ def _talk(options: Sequence[OptionResult], caption: str) -> DataTable:
         for option in options
     }
     option = _("option")
-    return estimates_table(caption, option, rows, (*columns, *_TALK_COLUMNS))
+    return build_estimates_table(caption, option, rows, (*columns, *_WORD_OF_MOUTH_COLUMNS))
 
 
-def _banks(run: ComparedRun, caption: str) -> DataTable:
+def _build_bank_table(run: ComparedRun, caption: str) -> DataTable:
     people = sum(metrics["customers_end"].mean for metrics in run.baseline.by("bank").values())
     columns = (
-        Column("customers_end", marked("share at\nthe end %"), 100 / people if people else 1.0),
-        Column("gained", marked("gained")),
-        Column("lost", "lost"),
+        MetricColumn("customers_end", marked("share at\nthe end %"), 100 / people if people else 1.0),
+        MetricColumn("gained", marked("gained")),
+        MetricColumn("lost", "lost"),
     )
-    return _of_parts(run, caption, "bank", _parts_with(run, "bank", "customers_end"), columns)
+    return _build_breakdown_table(
+        run, caption, "bank", _collect_part_estimates(run, "bank", "customers_end"), columns
+    )
 
 
-def _months(run: ComparedRun, months: int) -> list[DataTable]:
-    """A table for each option, of at most `MOST_MONTHS` months."""
-    step = -(-months // MOST_MONTHS)
+def _build_monthly_tables(run: ComparedRun, months: int) -> list[DataTable]:
+    """A table for each option, of at most `MAX_MONTH_ROWS` months."""
+    step = -(-months // MAX_MONTH_ROWS)
     shown = [month for month in range(1, months + 1) if (months - month) % step == 0]
     others = [option for option in run.options if option is not run.baseline]
     thinned = _(" (each month by itself; one in {n} is shown)").format(n=step) if step > 1 else ""
     return [
-        estimates_table(
+        build_estimates_table(
             _("By month, {option}").format(option=option.name) + thinned,
             "",
-            {_("month {n}").format(n=month): _of_month(option, month) for month in shown},
+            {_("month {n}").format(n=month): _get_month_estimates(option, month) for month in shown},
             _MONTH_COLUMNS,
         )
-        for option in [run.baseline, *others][:_MOST_OPTIONS_BY_MONTH]
+        for option in [run.baseline, *others][:_MAX_MONTHLY_TABLES]
     ]
 
 
-def _of_month(option: OptionResult, month: int) -> dict[str, Estimate]:
+def _get_month_estimates(option: OptionResult, month: int) -> dict[str, Estimate]:
     keys = (MetricKey("all", "", column.metric, month) for column in _MONTH_COLUMNS)
     return {key.metric: option.estimates[key] for key in keys if key in option.estimates}
 
 
-def _split(name: str) -> str:
+def _format_part_heading(name: str) -> str:
     """Name of a part as a heading of at most two lines."""
     if spoken_language() != "en":
-        return part_text(name)
-    first, _, rest = name.partition("_")
-    return f"{first}\n{rest.replace('_', ' ')}" if rest else first
+        return format_part_name(name)
+    first_word, _, rest = name.partition("_")
+    return f"{first_word}\n{rest.replace('_', ' ')}" if rest else first_word

@@ -21,28 +21,30 @@ from journeysim.scenario import Scenario
 from journeysim.statistics import FEWEST_ALIKE, REAL_BELOW
 from journeysim.units import FloatArray
 
-Verdict = Literal["pays", "probably pays", "may or may not pay", "probably does not pay", "pays on average"]
+PayoffVerdict = Literal[
+    "pays", "probably pays", "may or may not pay", "probably does not pay", "pays on average"
+]
 
-_NEARLY_ALL = 0.8
+_NEARLY_ALL_SHARE = 0.8
 """Share of the worlds, with one more counted on either side: 4 of 4, 7 of 8, 14 of 16, 27 of 32."""
-_RANGE = (0.1, 0.9)
+_RANGE_QUANTILES = (0.1, 0.9)
 """Quantiles of the 80% range."""
-FEWEST_FOR_PERCENTILES = 10
+MIN_SAMPLES_FOR_PERCENTILES = 10
 """Simulations needed for an 80% range; with fewer, no simulation lies in the outer tenths."""
-ENOUGH_TO_LEARN = 2 * HYPERCUBE_SIZE
+MIN_SAMPLES_FOR_INFLUENCE = 2 * HYPERCUBE_SIZE
 """Worlds from which on the number that tells most is named; with fewer it has to stand out."""
-_MOST_TO_ASK_FOR = 4 * HYPERCUBE_SIZE
-_FEWEST_RANKED = 10
+_MAX_SUGGESTED_SAMPLES = 4 * HYPERCUBE_SIZE
+_MIN_SAMPLES_FOR_RANKS = 10
 """Worlds with which a number can stand out: the ranks of fewer go together too often by chance."""
-_MOST_OF_THE_DOUBT = 0.5
+_DOMINANT_VARIANCE_SHARE = 0.5
 """Share of the variance of ranks that a number explains in which most of the doubt lies."""
 
 
 @dataclass(frozen=True)
-class Learnable:
+class ParameterGuide:
     """A number that nobody knows, and how a bank can find it out."""
 
-    what: str  # the number in words, to be translated
+    description: str  # the number in words, to be translated
     # where it is entered in a scenario, below ``set``; empty where it is measured, or nobody can know
     # it
     key: str = ""
@@ -55,80 +57,80 @@ class Learnable:
         return in_shell(("--set", f"{self.key}={self.example}")) if self.key else self.command
 
 
-NOBODY = "nobody"
+NO_STAFF_PARAMETER = "nobody"
 """How customers take it that a machine serves them."""
 
-LEARNABLE: Mapping[str, Learnable] = {
-    "leaving": Learnable(
+PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
+    "leaving": ParameterGuide(
         marked("how many customers leave you in a year"), "behaviour.leaving.per_year", "0.05"
     ),
-    "for_service": Learnable(
+    "for_service": ParameterGuide(
         marked("how many of those who leave do so because of the service"),
         "behaviour.leaving.for_service",
         "0.4",
     ),
-    "waiting": Learnable(marked("whether it is waits or indifferent staff that drive customers away")),
-    "margin": Learnable(
+    "waiting": ParameterGuide(marked("whether it is waits or indifferent staff that drive customers away")),
+    "margin": ParameterGuide(
         marked("what a customer brings in a year"), "segments.{segment}.margin_per_year", "500"
     ),
-    "acquisition": Learnable(
+    "acquisition": ParameterGuide(
         marked("how many times more it costs to win a customer than to keep one for a year"),
         "behaviour.money.acquisition",
         "6",
     ),
-    "served": Learnable(marked("what it costs when somebody leaves without being served")),
-    "memory": Learnable(marked("how long customers remember a visit")),
-    "perception": Learnable(marked("how long a wait feels")),
-    "word_of_mouth": Learnable(marked("how much people listen to each other")),
-    NOBODY: Learnable(marked("how customers feel about having nobody to talk to")),
-    "satisfaction": Learnable(marked("how much longer satisfied customers stay")),
-    "recovery": Learnable(marked("how much it helps to answer a complaint")),
-    "arrivals": Learnable(marked("how many customers come"), command="journeysim fit"),
-    "service": Learnable(marked("how long a service takes"), command="journeysim fit"),
-    "offer": Learnable(marked("how much prices and distances matter to customers")),
+    "served": ParameterGuide(marked("what it costs when somebody leaves without being served")),
+    "memory": ParameterGuide(marked("how long customers remember a visit")),
+    "perception": ParameterGuide(marked("how long a wait feels")),
+    "word_of_mouth": ParameterGuide(marked("how much people listen to each other")),
+    NO_STAFF_PARAMETER: ParameterGuide(marked("how customers feel about having nobody to talk to")),
+    "satisfaction": ParameterGuide(marked("how much longer satisfied customers stay")),
+    "recovery": ParameterGuide(marked("how much it helps to answer a complaint")),
+    "arrivals": ParameterGuide(marked("how many customers come"), command="journeysim fit"),
+    "service": ParameterGuide(marked("how long a service takes"), command="journeysim fit"),
+    "offer": ParameterGuide(marked("how much prices and distances matter to customers")),
 }
 """By the names that the presets give them."""
 
 
-def learnable(scenario: Scenario, name: str) -> Learnable:
+def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
     """How a bank can find out a number that was drawn."""
-    number = LEARNABLE.get(name)
-    if number is None:
+    guide = PARAMETER_GUIDES.get(name)
+    if guide is None:
         path = next(iter(scenario.behaviour.behaviour.worlds[name]))
-        return Learnable(name, f"behaviour.{path}", "NUMBER")
+        return ParameterGuide(name, f"behaviour.{path}", "NUMBER")
     segment = next(iter(scenario.baseline_option.journey.segments))
-    return replace(number, key=number.key.format(segment=segment))
+    return replace(guide, key=guide.key.format(segment=segment))
 
 
-def only_prices(paths: Iterable[str]) -> bool:
+def affects_only_money(paths: Iterable[str]) -> bool:
     """Whether numbers price customers and move none of them."""
     return all(path.startswith(("money.", "map.margin")) for path in paths)
 
 
 @dataclass(frozen=True)
-class InWorlds:
+class GainDistribution:
     """How an option does against the baseline, world by world."""
 
     gains: FloatArray  # shape (worlds,), the option less the baseline
-    is_sure: bool = False  # whether the mean gain is above or below 0 beyond chance
+    is_significant: bool = False  # whether the mean gain is above or below 0 beyond chance
     # name of the unknown that tells most; None where none stands out. One that no bank can look up only
     # where most of the doubt lies in it.
-    decisive: str | None = None
+    most_influential: str | None = None
     # whether customers are as many and as satisfied in each of the worlds: only money changes
-    moves_nobody: bool = False
+    is_money_only: bool = False
 
     @property
-    def worlds(self) -> int:
+    def sample_count(self) -> int:
         """Number of them."""
         return self.gains.size
 
     @property
-    def better(self) -> int:
+    def win_count(self) -> int:
         """Worlds in which the option is ahead."""
         return int((self.gains > 0).sum())
 
     @property
-    def worse(self) -> int:
+    def loss_count(self) -> int:
         """Worlds in which the option is behind."""
         return int((self.gains < 0).sum())
 
@@ -140,18 +142,18 @@ class InWorlds:
     @property
     def percentiles(self) -> tuple[float, float]:
         """The 10th and the 90th percentile of the gains."""
-        low, high = np.quantile(self.gains, _RANGE)
+        low, high = np.quantile(self.gains, _RANGE_QUANTILES)
         return float(low), float(high)
 
     @property
     def range(self) -> tuple[float, float]:
         """The range that the answer shows: the 80% range, or minimum and maximum of few simulations."""
-        if self.worlds >= FEWEST_FOR_PERCENTILES:
+        if self.sample_count >= MIN_SAMPLES_FOR_PERCENTILES:
             return self.percentiles
         return float(self.gains.min()), float(self.gains.max())
 
     @property
-    def pays(self) -> bool | None:
+    def pays_off(self) -> bool | None:
         """Whether the option can be recommended, or ruled out; None where these worlds leave that open.
 
         It pays if it gains on average beyond chance, or if it is ahead in nearly all worlds. To rule it out
@@ -159,84 +161,90 @@ class InWorlds:
         most worlds and gains much in a few, which may be missing. So other worlds hardly ever turn one answer
         into the other. What moves no customer, such as double pay, loses the same in any world.
         """
-        if self.mean > 0 and (self.is_sure or self._in_nearly_all(self.better)):
+        if self.mean > 0 and (self.is_significant or self._is_nearly_all(self.win_count)):
             return True
-        is_loss = self.mean < 0 and self.is_sure and self._in_nearly_all(self.worse)
-        return False if is_loss and (self.worlds >= HYPERCUBE_SIZE or self.moves_nobody) else None
+        is_loss = self.mean < 0 and self.is_significant and self._is_nearly_all(self.loss_count)
+        return False if is_loss and (self.sample_count >= HYPERCUBE_SIZE or self.is_money_only) else None
 
     @property
-    def verdict(self) -> Verdict | None:
+    def verdict(self) -> PayoffVerdict | None:
         """The same by degrees; None with fewer worlds than can be spread evenly."""
-        return self.in_words if self.worlds >= HYPERCUBE_SIZE else None
+        return self.display_verdict if self.sample_count >= HYPERCUBE_SIZE else None
 
     @property
-    def in_words(self) -> Verdict | None:
+    def display_verdict(self) -> PayoffVerdict | None:
         """The same for people; None where there are hardly any worlds, or few that agree in a loss."""
-        if self.worlds < FEWEST_ALIKE:
+        if self.sample_count < FEWEST_ALIKE:
             return None
-        if self.pays is None:
-            is_loss = self.worlds < HYPERCUBE_SIZE and self._in_nearly_all(self.worse)
+        if self.pays_off is None:
+            is_loss = self.sample_count < HYPERCUBE_SIZE and self._is_nearly_all(self.loss_count)
             return None if is_loss else "may or may not pay"
-        if not self.pays:
+        if not self.pays_off:
             return "probably does not pay"
-        if not self._in_nearly_all(self.better):
+        if not self._is_nearly_all(self.win_count):
             return "pays on average"
-        return "pays" if self.is_sure else "probably pays"
+        return "pays" if self.is_significant else "probably pays"
 
     @property
-    def worlds_to_tell(self) -> int | None:
+    def samples_needed(self) -> int | None:
         """Worlds that may show whether the mean is chance; None where that is known or takes too many."""
-        if self.worlds < HYPERCUBE_SIZE:
+        if self.sample_count < HYPERCUBE_SIZE:
             return HYPERCUBE_SIZE
-        if self.is_sure:
+        if self.is_significant:
             return None
         errors = 2 * float(self.gains.std(ddof=1)) / max(abs(self.mean), 1e-9)
-        needed = HYPERCUBE_SIZE * math.ceil(max(errors**2, self.worlds + 1) / HYPERCUBE_SIZE)
-        return needed if needed <= _MOST_TO_ASK_FOR else None
+        needed = HYPERCUBE_SIZE * math.ceil(max(errors**2, self.sample_count + 1) / HYPERCUBE_SIZE)
+        return needed if needed <= _MAX_SUGGESTED_SAMPLES else None
 
-    def _in_nearly_all(self, some: int) -> bool:
-        return (some + 1) / (self.worlds + 2) >= _NEARLY_ALL
+    def _is_nearly_all(self, count: int) -> bool:
+        return (count + 1) / (self.sample_count + 2) >= _NEARLY_ALL_SHARE
 
 
-def in_worlds(
-    gains: FloatArray, worlds: pl.DataFrame, *, is_sure: bool, moves_nobody: bool = False
-) -> InWorlds:
+def summarise_gains(
+    gains: FloatArray, parameter_samples: pl.DataFrame, *, is_significant: bool, is_money_only: bool = False
+) -> GainDistribution:
     """Sum up the gains of an option.
 
     Parameters
     ----------
     gains : shape (replications,).
-    worlds : what each replication drew, see `Run.worlds`.
-    is_sure, moves_nobody : as of `InWorlds`.
+    parameter_samples : what each replication drew, see `Run.worlds`.
+    is_significant, is_money_only : as of `GainDistribution`.
     """
-    return InWorlds(gains, is_sure, _decisive(gains, worlds), moves_nobody)
+    return GainDistribution(
+        gains, is_significant, _find_most_influential(gains, parameter_samples), is_money_only
+    )
 
 
-def _decisive(gains: FloatArray, worlds: pl.DataFrame) -> str | None:
+def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -> str | None:
     """The unknown with which the gains go most.
 
     With few worlds the best of many seems to matter by chance: it then has to stand out among all of them.
     """
-    names = [name for name in worlds.columns if name != "replication"]
-    if gains.size < _FEWEST_RANKED or not np.ptp(gains) > 0:
+    names = [name for name in parameter_samples.columns if name != "replication"]
+    if gains.size < _MIN_SAMPLES_FOR_RANKS or not np.ptp(gains) > 0:
         return None
-    explained = {name: _rank_correlation(worlds[name].to_numpy(), gains) ** 2 for name in names}
-    telling = [name for name in names if _can_be_learned(name) or explained[name] > _MOST_OF_THE_DOUBT]
-    if not telling:
+    explained = {
+        name: _compute_rank_correlation(parameter_samples[name].to_numpy(), gains) ** 2 for name in names
+    }
+    candidates = [
+        name for name in names if _is_measurable(name) or explained[name] > _DOMINANT_VARIANCE_SHARE
+    ]
+    if not candidates:
         return None
-    best = max(telling, key=lambda name: explained[name])
-    freedom = gains.size - 2
-    t = math.sqrt(explained[best] * freedom / max(1 - explained[best], 1e-12))
-    tries = 1 if gains.size >= ENOUGH_TO_LEARN else len(names)
-    return best if two_sided_p(t, freedom) * tries < REAL_BELOW else None
+    best = max(candidates, key=lambda name: explained[name])
+    degrees_of_freedom = gains.size - 2
+    t = math.sqrt(explained[best] * degrees_of_freedom / max(1 - explained[best], 1e-12))
+    test_count = 1 if gains.size >= MIN_SAMPLES_FOR_INFLUENCE else len(names)
+    return best if two_sided_p(t, degrees_of_freedom) * test_count < REAL_BELOW else None
 
 
-def _can_be_learned(name: str) -> bool:
+def _is_measurable(name: str) -> bool:
     """Whether a bank can look a number up; one of somebody's own behaviour can be entered."""
-    return name not in LEARNABLE or LEARNABLE[name].setting != ""
+    return name not in PARAMETER_GUIDES or PARAMETER_GUIDES[name].setting != ""
 
 
-def _rank_correlation(x: FloatArray, y: FloatArray) -> float:
+def _compute_rank_correlation(x: FloatArray, y: FloatArray) -> float:
     ranks = np.argsort(np.argsort(np.array([x, y]), axis=1, kind="stable"), axis=1, kind="stable")
     x_rank, y_rank = ranks - ranks.mean(axis=1, keepdims=True)
     return float(x_rank @ y_rank / np.sqrt((x_rank @ x_rank) * (y_rank @ y_rank)))

@@ -11,23 +11,23 @@ from typing import TYPE_CHECKING, Any
 
 import polars as pl
 
-from journeysim.answer.caveats import trust_lines
-from journeysim.answer.comparable_metrics import NET
-from journeysim.answer.comparison import VALUE
+from journeysim.answer.caveats import list_map_warnings
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
+from journeysim.answer.comparison import OUTCOME_VALUE
 from journeysim.answer.metric_columns import (
-    MISSING,
-    Column,
-    column,
-    comparison_text,
-    headline_columns,
-    is_seen,
-    number_text,
+    MISSING_CELL,
+    MetricColumn,
+    build_column,
+    format_comparison,
+    format_number,
+    has_values_to_show,
+    select_headline_columns,
 )
-from journeysim.answer.notes import answer_notes
-from journeysim.answer.remarks import REAL, sampling_text
+from journeysim.answer.notes import collect_answer_notes
+from journeysim.answer.remarks import SIGNIFICANCE_NOTE, describe_sampling
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
-from journeysim.answer.variant_verdict import Choice, Verdict, find_choice, judge_choices
+from journeysim.answer.variant_verdict import VariantChoice, VariantVerdict, find_choice, judge_choices
 from journeysim.errors import nearest
 from journeysim.files import json_text
 from journeysim.journey import Journey
@@ -47,9 +47,9 @@ if TYPE_CHECKING:
     from journeysim.answer.finished_run import Run
 
 _SERVICE_LEVEL, _SATISFIED = "wait_within_target_fraction", "good_visits_fraction"
-_OF_BRANCH = (_SERVICE_LEVEL, "wait_mean_min", _SATISFIED)
-_OF_MARKET = (_SERVICE_LEVEL, "customers_end", "customers_by_word_of_mouth")
-_OF_OUTCOMES = ("success_fraction", "successes_per_day", "days_to_success_mean")
+_BRANCH_METRICS = (_SERVICE_LEVEL, "wait_mean_min", _SATISFIED)
+_MARKET_METRICS = (_SERVICE_LEVEL, "customers_end", "customers_by_word_of_mouth")
+_OUTCOME_METRICS = ("success_fraction", "successes_per_day", "days_to_success_mean")
 _NPV, _STAFF_COST = "worth_3_years", "staff_cost_per_day"
 _SCHEMA = {
     "variant": pl.String, "option": pl.String, "metric": pl.String, "mean": pl.Float64,
@@ -108,9 +108,9 @@ class VariantComparison:
         return {name: decided.get(name) for name in self.runs}
 
     @property
-    def verdict(self) -> Verdict:
+    def verdict(self) -> VariantVerdict:
         """Whether the best option is the ``same`` or ``differs``; else ``unclear`` or ``no_choice``."""
-        return judge_choices(self._choices, in_market=self._in_market)[0]
+        return judge_choices(self._choices, has_market=self._has_market)[0]
 
     @property
     def answer(self) -> str:
@@ -148,17 +148,17 @@ class VariantComparison:
     @property
     def metrics(self) -> pl.DataFrame:
         """`Run.metrics` of all variants, with a first column ``variant``."""
-        return self._stack(lambda run: run.metrics)
+        return self._stack_tables(lambda run: run.metrics)
 
     @property
     def summary(self) -> pl.DataFrame:
         """`Run.summary` of all variants, with a first column ``variant``."""
-        return self._stack(lambda run: run.summary)
+        return self._stack_tables(lambda run: run.summary)
 
     @property
     def differences(self) -> pl.DataFrame:
         """`Run.differences` of all variants, with a first column ``variant``."""
-        return self._stack(lambda run: run.differences)
+        return self._stack_tables(lambda run: run.differences)
 
     @property
     def document(self) -> dict[str, Any]:
@@ -185,24 +185,24 @@ class VariantComparison:
 
     def write_answer(self) -> str:
         """Return `answer` in the current language."""
-        return judge_choices(self._choices, in_market=self._in_market)[1]
+        return judge_choices(self._choices, has_market=self._has_market)[1]
 
     def write_notes(self) -> list[str]:
         """Return the notes on the answers of all variants in the current language, each once."""
-        return list(dict.fromkeys(note for run in self.runs.values() for note in answer_notes(run)))
+        return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
         """Return sentences in the current language on what was simulated, and on which maps."""
-        sizes = {name: f"{sampling_text(run)}{_('.')}" for name, run in self.runs.items()}
+        sizes = {name: f"{describe_sampling(run)}{_('.')}" for name, run in self.runs.items()}
         lines = [*{*sizes.values()}]
         if len(lines) > 1:
             lines = [_("{}: {}").format(name, size) for name, size in sizes.items()]
         method = (
             _("Each variant has its own warm-up and baseline, and all use the same seed.")
-            if self._in_market
+            if self._has_market
             else _("Each variant has its own baseline, and all use the same seed.")
         )
-        trust = (f"{line}{_('.')}" for run in self.runs.values() for line in trust_lines(run.scenario))
+        trust = (f"{line}{_('.')}" for run in self.runs.values() for line in list_map_warnings(run.scenario))
         return [method, *lines, *dict.fromkeys(trust)]
 
     def format_table(self) -> DataTable:
@@ -225,56 +225,61 @@ class VariantComparison:
             "The first row of each variant is its baseline; the others are differences from it, ± half their "
             "{confidence} confidence interval."
         ).format(confidence=f"{CONFIDENCE:.0%}")
-        return DataTable("", head, tuple(rows), (note, f"* {_(REAL)}{_('.')}"))
+        return DataTable("", head, tuple(rows), (note, f"* {_(SIGNIFICANCE_NOTE)}{_('.')}"))
 
     @property
-    def _in_market(self) -> bool:
+    def _has_market(self) -> bool:
         return next(iter(self.runs.values())).scenario.baseline_option.market is not None
 
     @cached_property
-    def _choices(self) -> dict[str, Choice]:
+    def _choices(self) -> dict[str, VariantChoice]:
         choices = {name: find_choice(run) for name, run in self.runs.items()}
         return {name: choice for name, choice in choices.items() if choice is not None}
 
-    def _find_columns(self) -> list[Column]:
+    def _find_columns(self) -> list[MetricColumn]:
         """Return the columns of the table, with money in one unit for all variants."""
         options = [option for run in self.runs.values() for option in run.options]
         rows = {str(number): option.metrics for number, option in enumerate(options)}
-        outcomes = [*map(column, _OF_OUTCOMES)]
-        staff_cost = column(_STAFF_COST, only_if_seen=True, decimals=0)
-        has_outcomes = any(is_seen(each, rows) for each in outcomes)
-        if self._in_market:
-            money = headline_columns(options, self.journey.currency, in_market=True)
-            columns = [column(metric, decimals=int(metric == _SERVICE_LEVEL)) for metric in _OF_MARKET]
+        outcomes = [*map(build_column, _OUTCOME_METRICS)]
+        staff_cost = build_column(_STAFF_COST, only_if_seen=True, decimals=0)
+        has_outcomes = any(has_values_to_show(each, rows) for each in outcomes)
+        if self._has_market:
+            money = select_headline_columns(options, self.journey.currency, has_market=True)
+            columns = [
+                build_column(metric, decimals=int(metric == _SERVICE_LEVEL)) for metric in _MARKET_METRICS
+            ]
             columns[-1] = replace(columns[-1], only_if_seen=True)
             columns += [each for each in money if each.metric == _NPV]
             if has_outcomes:
                 columns[:1] = outcomes[:2]
         elif has_outcomes:
-            net = column(NET, decimals=0)
-            has_values = is_seen(column(VALUE, only_if_seen=True), rows)
-            columns = [*outcomes, column(_SATISFIED), net if has_values else staff_cost]
+            net = build_column(DAILY_NET_VALUE, decimals=0)
+            has_values = has_values_to_show(build_column(OUTCOME_VALUE, only_if_seen=True), rows)
+            columns = [*outcomes, build_column(_SATISFIED), net if has_values else staff_cost]
         else:
-            columns = [*map(column, _OF_BRANCH), staff_cost]
-        return [each for each in columns if is_seen(each, rows)]
+            columns = [*map(build_column, _BRANCH_METRICS), staff_cost]
+        return [each for each in columns if has_values_to_show(each, rows)]
 
-    def _stack(self, table_of: Callable[[Run], pl.DataFrame]) -> pl.DataFrame:
+    def _stack_tables(self, get_table: Callable[[Run], pl.DataFrame]) -> pl.DataFrame:
         return pl.concat(
-            [table_of(run).select(pl.lit(name).alias("variant"), pl.all()) for name, run in self.runs.items()]
+            [
+                get_table(run).select(pl.lit(name).alias("variant"), pl.all())
+                for name, run in self.runs.items()
+            ]
         )
 
 
-def _format_cell(option: OptionResult, shown: Column, *, is_baseline: bool) -> str:
+def _format_cell(option: OptionResult, metric_column: MetricColumn, *, is_baseline: bool) -> str:
     if not is_baseline:
-        versus = option.versus_baseline.get(shown.metric)
+        versus = option.versus_baseline.get(metric_column.metric)
         is_zero = versus is not None and versus.difference.low == versus.difference.high == 0
-        return "0 " if is_zero else comparison_text(versus, shown)
-    if shown.metric not in option.metrics:
-        return MISSING
+        return "0 " if is_zero else format_comparison(versus, metric_column)
+    if metric_column.metric not in option.metrics:
+        return MISSING_CELL
     # These two are only meaningful as differences from the baseline.
-    if shown.metric in (_NPV, _OF_MARKET[-1]):
+    if metric_column.metric in (_NPV, _MARKET_METRICS[-1]):
         return ""
-    return f"{number_text(option.metrics[shown.metric].mean * shown.factor, min(shown.decimals, 1))} "
+    return f"{format_number(option.metrics[metric_column.metric].mean * metric_column.factor, min(metric_column.decimals, 1))} "
 
 
 def simulate_variants(
@@ -282,7 +287,7 @@ def simulate_variants(
     execution: Execution,
     simulate: Callable[..., Run],
     limit: TimeLimit | None = None,
-    own_files: Mapping[str, bytes] | None = None,
+    extra_files: Mapping[str, bytes] | None = None,
 ) -> VariantComparison:
     """Simulate the variants of a scenario one after another, and save them together if ``execution`` says so.
 
@@ -290,7 +295,7 @@ def simulate_variants(
     ----------
     simulate : `run_scenario` with the engine, steps and rules for all variants.
     limit : when to begin no more replications; each variant gets an equal share of the time that is left.
-    own_files : further files that ``simulate`` saves with each run, by name.
+    extra_files : further files that ``simulate`` saves with each run, by name.
     """
 
     def simulate_all(out: Path | None) -> VariantComparison:
@@ -310,7 +315,7 @@ def simulate_variants(
 
     if execution.out is None:
         return simulate_all(None)
-    with open_variant_folder(execution.out, scenario, own_files or {}, resume=execution.resume) as folder:
+    with open_variant_folder(execution.out, scenario, extra_files or {}, resume=execution.resume) as folder:
         result = simulate_all(folder.path)
         tables = {"variants": result.table, "summary": result.summary, "differences": result.differences}
         done = min(run.scenario.replications for run in result.runs.values())

@@ -15,18 +15,18 @@ from typing import Literal
 import numpy as np
 
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.recommendation import recommendation
-from journeysim.answer.results import MetricKey, values_by_option
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.results import MetricKey, group_values_by_option
 from journeysim.language import _, and_listed, translated
 from journeysim.statistics import holm, is_real, paired_difference
 
-Verdict = Literal["same", "differs", "unclear", "no_choice"]
+VariantVerdict = Literal["same", "differs", "unclear", "no_choice"]
 _NPV = "worth_3_years"
-_FEWEST_REPLICATIONS = 4
+_MIN_REPLICATIONS = 4
 
 
 @dataclass(frozen=True)
-class Choice:
+class VariantChoice:
     """The option that one variant recommends, and how clearly."""
 
     option: str | None  # the baseline if no other is recommended; None after too few replications
@@ -35,7 +35,7 @@ class Choice:
     tied: tuple[str, ...] = ()  # options whose NPV differs, but not significantly; none without a market
 
 
-def find_choice(run: ComparedRun) -> Choice | None:
+def find_choice(run: ComparedRun) -> VariantChoice | None:
     """Return the option that a run recommends; None if it has no two options to choose from."""
     scenario = run.scenario
     candidates = [
@@ -43,16 +43,16 @@ def find_choice(run: ComparedRun) -> Choice | None:
     ]
     if len(candidates) == 1:
         return None
-    if scenario.replications < _FEWEST_REPLICATIONS and not run.recorded_days:
-        return Choice(None, is_decided=False)
-    advice = recommendation(run)
+    if scenario.replications < _MIN_REPLICATIONS and not run.recorded_days:
+        return VariantChoice(None, is_decided=False)
+    advice = recommend_option(run)
     best, is_decided = (
         advice.subject or scenario.baseline,
         advice.option is not None or advice.undecided is None,
     )
     if scenario.baseline_option.market is None:
-        return Choice(best, is_decided)
-    values = values_by_option(run.samples.filter(scope="all", metric=_NPV, month=0))
+        return VariantChoice(best, is_decided)
+    values = group_values_by_option(run.samples.filter(scope="all", metric=_NPV, month=0))
     npv = {name: values[name][MetricKey("all", "", _NPV)] for name in candidates}
     if not is_decided and npv[best].mean() < npv[scenario.baseline].mean():
         best = scenario.baseline  # a short run also leaves an option open that has lost so far
@@ -63,16 +63,16 @@ def find_choice(run: ComparedRun) -> Choice | None:
     beaten = frozenset(name for name, lead, is_clear in tests if is_clear and lead.difference > 0)
     ties = sorted((lead.difference, name) for name, lead, is_clear in tests if not is_clear)
     is_decided = is_decided or (best == scenario.baseline and beaten == {*others})
-    return Choice(best, is_decided, beaten, tuple(name for _lead, name in ties))
+    return VariantChoice(best, is_decided, beaten, tuple(name for _lead, name in ties))
 
 
-def judge_choices(choices: Mapping[str, Choice], *, in_market: bool) -> tuple[Verdict, str]:
+def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> tuple[VariantVerdict, str]:
     """Return whether the best option differs between variants, and a sentence in the current language.
 
     Parameters
     ----------
     choices : by variant; empty if there are no options to choose from.
-    in_market : whether options are judged by their NPV.
+    has_market : whether options are judged by their NPV.
     """
     if not choices:
         return "no_choice", _("There is no option to choose; the table shows the results of each variant.")
@@ -80,26 +80,26 @@ def judge_choices(choices: Mapping[str, Choice], *, in_market: bool) -> tuple[Ve
         sentence = _(
             "At least {n} replications are needed to tell whether the best option depends on the variant."
         )
-        return "unclear", sentence.format(n=_FEWEST_REPLICATIONS)
+        return "unclear", sentence.format(n=_MIN_REPLICATIONS)
     decided = [choice for choice in choices.values() if choice.is_decided]
-    listed = _list_choices(choices)
+    choices_text = _format_choices(choices)
     if any(a.option in b.beaten and b.option in a.beaten for a, b in combinations(decided, 2)):
-        return "differs", _("The best option depends on the variant: {choices}.").format(choices=listed)
+        return "differs", _("The best option depends on the variant: {choices}.").format(choices=choices_text)
     if len(decided) < len(choices):
         sentence = _(
             "These simulations cannot tell whether the best option depends on the variant: {choices}."
         )
-        return "unclear", sentence.format(choices=listed)
+        return "unclear", sentence.format(choices=choices_text)
     if len({choice.option for choice in decided}) > 1:
         sentence = (
             _(
                 "The best option may depend on the variant ({choices}), but the options are too close for "
                 "these simulations to be sure."
             )
-            if in_market
+            if has_market
             else _("The recommendation differs between the variants: {choices}.")
         )
-        return "unclear" if in_market else "differs", sentence.format(choices=listed)
+        return "unclear" if has_market else "differs", sentence.format(choices=choices_text)
     best = decided[0].option
     close = {name: choice.tied[0] for name, choice in choices.items() if choice.tied}
     if close:
@@ -111,13 +111,13 @@ def judge_choices(choices: Mapping[str, Choice], *, in_market: bool) -> tuple[Ve
         return "unclear", sentence.format(option=best, variants=variants, rival=rival)
     sentence = (
         _("The best option is the same in every variant: {option}.")
-        if in_market
+        if has_market
         else _("Every variant recommends {option}.")
     )
     return "same", sentence.format(option=best)
 
 
-def _list_choices(choices: Mapping[str, Choice]) -> str:
+def _format_choices(choices: Mapping[str, VariantChoice]) -> str:
     """Return each recommended option with the variants that recommend it."""
     variants: dict[tuple[str | None, bool], list[str]] = {}
     for name, choice in choices.items():

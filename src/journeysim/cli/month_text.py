@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 
-from journeysim.answer import money, money_scale, signed
+from journeysim.answer import choose_money_unit, format_money, format_signed
 from journeysim.calibration import (
     MIN_REPORTED_DAYS,
     BankMonth,
@@ -300,12 +300,12 @@ def _outcome_text(outcome: ImplementedChange) -> str:
             target=duration_text(outcome.target_wait_min),
             share=f"{effect.recorded:.0%}",
             without=f"{effect.counterfactual:.0%}",
-            change=signed(100 * effect.change),
-            low=signed(100 * effect.low),
-            high=signed(100 * effect.high),
+            change=format_signed(100 * effect.change),
+            low=format_signed(100 * effect.low),
+            high=format_signed(100 * effect.high),
         )
     ]
-    promised = [signed(100 * promise.change) for promise in outcome.forecasts]
+    promised = [format_signed(100 * promise.change) for promise in outcome.forecasts]
     if verdict := _verdict(outcome, effect):
         sentences = [f"{verdict}{_('.')}", *sentences, _("Promised: {}.").format(*promised)]
     elif len(outcome.options) > 1:
@@ -344,21 +344,21 @@ def _money(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
     changes, currency = (effect.low, effect.change, effect.high), promised[0].currency
     worth = promised[0].estimate_npv(*changes) if len(promised) == 1 else None
     if worth is not None:
-        factor, unit = money_scale(max(map(abs, worth)), currency)
-        low, middle, high = (signed(end * factor) for end in worth)
+        factor, unit = choose_money_unit(max(map(abs, worth)), currency)
+        low, middle, high = (format_signed(end * factor) for end in worth)
         before = promised[0].estimate_npv(promised[0].change) or worth
         yield _(
             "Over three years that is worth {middle} {unit} ({low} to {high}), if a customer brings as "
             "much as the question assumed; promised: {promised}."
-        ).format(middle=middle, unit=unit, low=low, high=high, promised=signed(before[1] * factor))
+        ).format(middle=middle, unit=unit, low=low, high=high, promised=format_signed(before[1] * factor))
         return
     cost = sum(promise.cost for promise in promised)
     if not cost or promised[0].earned:
         return
     sum_a_day = _("{sum} a week") if promised[0].span == "week" else _("{sum} a day")
-    sum_a_day = sum_a_day.format(sum=money(cost, currency))
+    sum_a_day = sum_a_day.format(sum=format_money(cost, currency))
     if outcome.customers_per_day and cost > 0:
-        low, middle, high = (signed(outcome.customers_per_day * change) for change in changes)
+        low, middle, high = (format_signed(outcome.customers_per_day * change) for change in changes)
         yield _("That is {n} customers a day ({low} to {high}) for {sum_a_day}.").format(
             n=middle, low=low, high=high, sum_a_day=sum_a_day
         )
@@ -385,7 +385,7 @@ def _changes(month: BankMonth) -> Iterator[str]:
     days: dict[str, list[str]] = {}
     for day, by in month.unusual_days.items():
         days.setdefault(busy if by > 0 else quiet, []).append(
-            f"{format_date_range(day, day)} ({signed(100 * by)}%)"
+            f"{format_date_range(day, day)} ({format_signed(100 * by)}%)"
         )
     yield from (translated(filled(text, and_listed(listed))) for text, listed in days.items())
     if month.bank_wide_change:

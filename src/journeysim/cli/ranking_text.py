@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from journeysim.answer import amount, currency_text, signed
+from journeysim.answer import amount, format_currency, format_signed
 from journeysim.cli.month_text import describe_limitations, trust_by_branch
 from journeysim.cli.text_tables import Table, labelled, wrapped
 from journeysim.language import _, and_listed, filled, marked, one_text, translated
@@ -72,7 +72,7 @@ def _moved(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
 
 def spread_text(ranking: BranchRanking, spread: Spread, changed: Sequence[str]) -> str:
     """In which branches to spend a sum, and what each part of it brings."""
-    target, money = duration_text(ranking.target_wait_min), currency_text(ranking.currency)
+    target, money = duration_text(ranking.target_wait_min), format_currency(ranking.currency)
     if not spread.bought:
         return _page(ranking, changed, [_nothing_to_buy(spread, money)], None)
     answer = _(
@@ -141,4 +141,4 @@ def _gain_text(gain: Estimate) -> str:
     if gain.low == gain.high == 0:
         return "\N{EN DASH}"
     low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))
-    return _("{middle} ({low} to {high})").format(middle=signed(gain.mean), low=low, high=high)
+    return _("{middle} ({low} to {high})").format(middle=format_signed(gain.mean), low=low, high=high)

@@ -228,7 +228,7 @@ def sensitivity(
     lang: InLanguage = None,
 ) -> None:
     """Say what an answer depends on: every number moved by itself, ranked by what it does to a metric."""
-    from journeysim.answer import open_run, recommendation
+    from journeysim.answer import open_run, recommend_option
     from journeysim.cli.search_texts import sensitivity_tables, sensitivity_text
     from journeysim.cli.terminal import choose_run_folder, execution_in, read_scenario, say_notes, searching
     from journeysim.files import refuse_unwritable_file
@@ -244,7 +244,7 @@ def sensitivity(
     if scenario.is_dir():
         scenario = choose_run_folder(scenario, lang)
         run, is_earlier = open_run(scenario), RunFolder(scenario).is_of_earlier_version()
-        option, scenario = option or recommendation(run).subject, scenario / "scenario.yaml"
+        option, scenario = option or recommend_option(run).subject, scenario / "scenario.yaml"
         # With changes, or today's constants, its worlds are not those that are asked about.
         finished = None if set_ or months is not None or seed is not None or is_earlier else run
     execution = execution_in(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
@@ -371,7 +371,7 @@ def staff(
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> None:
     """Find the cheapest shifts of all groups of people with which every touchpoint meets its target."""
-    from journeysim.answer import Recommendation, keep_answer
+    from journeysim.answer import Recommendation, save_answer
     from journeysim.cli.staffing_text import WALL_PAGE, doubts, staffing_answer, staffing_text
     from journeysim.cli.terminal import execution_in, read_scenario, say_notes, searching
     from journeysim.scenario import load_scenario
@@ -408,7 +408,7 @@ def staff(
                 execution=execution,
             )
         option = None if staffing.missed or staffing.keeps_today else staffing.run.scenario.options[1].name
-        keep_answer(staffing.run, lambda: Recommendation(option, (staffing_answer(staffing, loaded),)))
+        save_answer(staffing.run, lambda: Recommendation(option, (staffing_answer(staffing, loaded),)))
         say_notes(staffing.run.notes)
         if staffing.by_date and staffing.run.folder:
             from journeysim.report import write_week

@@ -11,19 +11,19 @@ from dataclasses import replace
 from pathlib import Path
 
 from journeysim.answer import (
-    MISSING,
-    Column,
+    MISSING_CELL,
     Exclusion,
+    MetricColumn,
     amount,
-    days_taken,
-    difference_text,
-    digits_for,
-    few,
-    few_text,
-    money_scale,
-    number_text,
-    signed,
-    trust_lines,
+    choose_decimals,
+    choose_money_unit,
+    describe_simulated_days,
+    format_difference,
+    format_name_preview,
+    format_number,
+    format_signed,
+    list_map_warnings,
+    warn_few_replications,
 )
 from journeysim.cli.guard import page_to_forward
 from journeysim.cli.text_tables import Table, few_lines, labelled, wrapped
@@ -119,8 +119,11 @@ def golden_text(result: Golden) -> str:
     notes = {
         _("Rests on"): [
             runs,
-            *trust_lines(scenario),
-            *filter(None, [few_text(scenario.replications), days_taken(result.screening)]),
+            *list_map_warnings(scenario),
+            *filter(
+                None,
+                [warn_few_replications(scenario.replications), describe_simulated_days(result.screening)],
+            ),
             _("the cost of each improvement is assumed: enter your own with --cost"),
         ],
         _("More"): [
@@ -147,7 +150,7 @@ def _worth_and_cost(gain: Gain) -> Iterator[str]:
     by_chance = not sign_of(worth) and not math.isnan(worth.low)
     yield _("may be chance") if by_chance else amount(worth.difference)
     for number in (cost, ratio):
-        yield MISSING if number is None or math.isnan(number) else amount(number)
+        yield MISSING_CELL if number is None or math.isnan(number) else amount(number)
 
 
 def golden_tables(result: Golden) -> str:
@@ -200,16 +203,16 @@ def _golden_row(gain: Gain) -> list[str]:
     return [
         _place_and_detail(gain),
         _worth_with_half(gain.worth.difference),
-        MISSING if cost is None else amount(gain.net_value.difference.difference),
-        MISSING if cost is None else amount(cost),
-        MISSING if ratio is None or math.isnan(ratio) else amount(ratio),
+        MISSING_CELL if cost is None else amount(gain.net_value.difference.difference),
+        MISSING_CELL if cost is None else amount(cost),
+        MISSING_CELL if ratio is None or math.isnan(ratio) else amount(ratio),
         _("yes") if gain.worth.real else _("no"),
     ]
 
 
 def _worth_with_half(worth: Difference) -> str:
     if math.isnan(worth.difference):
-        return MISSING
+        return MISSING_CELL
     if math.isnan(worth.low):
         return amount(worth.difference)
     return f"{amount(worth.difference)} ± {amount((worth.high - worth.low) / 2)}"
@@ -259,7 +262,9 @@ def _cost_lines(result: Golden) -> Iterator[str]:
         yield "  " + line.format(setting=f"{name}={rule.text}", meaning=_(rule.meaning))
 
 
-def _shown_as(metric: str, scenario: Scenario, values: Iterable[float], halves: Iterable[float]) -> Column:
+def _shown_as(
+    metric: str, scenario: Scenario, values: Iterable[float], halves: Iterable[float]
+) -> MetricColumn:
     """The column of a metric, with its unit as heading: shares in percent, money in a handy unit.
 
     Parameters
@@ -272,9 +277,9 @@ def _shown_as(metric: str, scenario: Scenario, values: Iterable[float], halves: 
         unit = _("min")
     if METRICS[metric].is_money:
         currency = scenario.baseline_option.journey.currency
-        factor, unit = money_scale(max(map(abs, values), default=0.0), currency)
+        factor, unit = choose_money_unit(max(map(abs, values), default=0.0), currency)
         column = replace(column, factor=factor)
-    return replace(column, heading=unit, decimals=digits_for([half * column.factor for half in halves]))
+    return replace(column, heading=unit, decimals=choose_decimals([half * column.factor for half in halves]))
 
 
 def select_text(result: Selected) -> str:
@@ -287,7 +292,7 @@ def select_text(result: Selected) -> str:
             _("{option} (chosen)").format(option=candidate.name)
             if candidate.name == result.best
             else candidate.name,
-            number_text(candidate.mean * column.factor, column.decimals),
+            format_number(candidate.mean * column.factor, column.decimals),
             candidate.excluded.label
             if candidate.excluded is not None
             else _("to the end")
@@ -308,8 +313,8 @@ def select_text(result: Selected) -> str:
         _("Rests on"): [
             result.guarantee,
             again.format(n=result.fresh.scenario.replications),
-            *trust_lines(result.scenario),
-            *filter(None, [days_taken(result.fresh)]),
+            *list_map_warnings(result.scenario),
+            *filter(None, [describe_simulated_days(result.fresh)]),
         ],
         _("More"): _kept([result.folder, result.fresh.folder]),
     }
@@ -323,7 +328,7 @@ def select_text(result: Selected) -> str:
     return page(result.scenario.name, question, _choice(result, column), table, 0, notes)
 
 
-def _choice(result: Selected, column: Column) -> str:
+def _choice(result: Selected, column: MetricColumn) -> str:
     value, gap = result.estimate, result.versus_baseline
     ends = [f"{end * column.factor:,.{column.decimals}f}" for end in (value.mean, value.low, value.high)]
     unit = f" {column.heading}".replace(" %", "%").rstrip()
@@ -331,7 +336,9 @@ def _choice(result: Selected, column: Column) -> str:
         option=result.best, value=f"{ends[0]}{unit}", low=ends[1], high=ends[2]
     )
     if gap is not None:
-        change, *ends = (signed(end * column.factor, column.decimals) for end in ends_of(gap.difference))
+        change, *ends = (
+            format_signed(end * column.factor, column.decimals) for end in ends_of(gap.difference)
+        )
         against = (
             _("{choice}: {change} points ({low} to {high}) compared with {baseline}")
             if column.heading == "%"
@@ -353,7 +360,7 @@ def _choice(result: Selected, column: Column) -> str:
         ),
     ):
         if names := [candidate.name for candidate in result.candidates if candidate.excluded is reason]:
-            text = one_after_another([text, sentence.format(names=few(names))])
+            text = one_after_another([text, sentence.format(names=format_name_preview(names))])
     return text
 
 
@@ -381,9 +388,13 @@ def sensitivity_text(result: Sensitivity, pictures: Sequence[Path]) -> str:
         if result.unknowns is None
         else _("{n} numbers changed one at a time from the preset's own values, {runs} each")
     ).format(n=len(result.swings), runs=_runs(result.run.scenario))
-    few = few_text(result.run.scenario.replications, result.run.recorded_days)
+    few = warn_few_replications(result.run.scenario.replications, result.run.recorded_days)
     notes = {
-        _("Rests on"): [runs, *trust_lines(result.scenario), *filter(None, [few, days_taken(result.run)])],
+        _("Rests on"): [
+            runs,
+            *list_map_warnings(result.scenario),
+            *filter(None, [few, describe_simulated_days(result.run)]),
+        ],
         _("More"): [
             _("all numbers, with intervals: add --details"),
             *(_("picture in {path}").format(path=path) for path in pictures),
@@ -424,7 +435,11 @@ def _unknowns_table(result: Sensitivity, most: int | None = None) -> list[str]:
         cells = [_(number.what)]
         for half in (number.low, number.high):
             value = half.mean * column.factor
-            text = signed(value, column.decimals) if result.option else number_text(value, column.decimals)
+            text = (
+                format_signed(value, column.decimals)
+                if result.option
+                else format_number(value, column.decimals)
+            )
             factor = "× " if number.path.startswith("map.") else ""
             span = _("{low} to {high}").format(low=f"{half.least:.2g}", high=f"{half.most:.2g}")
             cells += [f"{factor}{span}", text]
@@ -451,14 +466,14 @@ def _how_to_know(number: Unknown) -> str:
     return how.format(setting=number.setting)
 
 
-def _moved(end: End | None, column: Column) -> tuple[str, str]:
+def _moved(end: End | None, column: MetricColumn) -> tuple[str, str]:
     """What a number is at one end, and what that changes."""
     if end is None:
-        return MISSING, MISSING
+        return MISSING_CELL, MISSING_CELL
     value = translated(end.text)
     if not sign_of(end.change):
         return value, _("same")
-    return value, signed(end.change.difference * column.factor, column.decimals)
+    return value, format_signed(end.change.difference * column.factor, column.decimals)
 
 
 def sensitivity_tables(result: Sensitivity) -> str:
@@ -541,11 +556,13 @@ def _sensitivity_table(result: Sensitivity, moving: list[Swing]) -> list[str]:
 def _range(swing: Swing) -> str:
     """Both ends of a range, marked where it was cut."""
     ends = (swing.low, swing.high)
-    return " .. ".join(MISSING if end is None else translated(end.text) + "!" * end.clipped for end in ends)
+    return " .. ".join(
+        MISSING_CELL if end is None else translated(end.text) + "!" * end.clipped for end in ends
+    )
 
 
-def _change(end: End | None, column: Column) -> str:
-    return MISSING if end is None else difference_text(end.change, column, "*" if end.real else " ")
+def _change(end: End | None, column: MetricColumn) -> str:
+    return MISSING_CELL if end is None else format_difference(end.change, column, "*" if end.real else " ")
 
 
 def _sensitivity_notes(result: Sensitivity) -> list[str]:
@@ -573,7 +590,7 @@ def budget_text(result: Spending) -> str:
         [
             f"{step.change.name}{' *' if step.change.cost_is_assumed else ''}",
             amount(step.cost - before),
-            signed(step.gain.difference),
+            format_signed(step.gain.difference),
         ]
         for step, before in zip(result.steps, (0.0, *(step.cost for step in result.steps)), strict=False)
     ]
@@ -588,9 +605,11 @@ def budget_text(result: Spending) -> str:
         result.tried,
     )
     rests_on, folder = [tried.format(n=result.tried, runs=result.scenario.replications)], None
-    rests_on += trust_lines(result.scenario)
+    rests_on += list_map_warnings(result.scenario)
     if result.run is not None:
-        rests_on += filter(None, [few_text(result.run.scenario.replications, result.run.recorded_days)])
+        rests_on += filter(
+            None, [warn_few_replications(result.run.scenario.replications, result.run.recorded_days)]
+        )
         if any(step.change.cost_is_assumed for step in result.steps):
             rests_on.append(_("* this cost is assumed: enter your own with --cost"))
         folder = result.run.folder

@@ -9,7 +9,7 @@ from datetime import date
 
 from rich.cells import cell_len
 
-from journeysim.answer import currency_text, trust_lines
+from journeysim.answer import format_currency, list_map_warnings
 from journeysim.cli.guard import page_to_forward
 from journeysim.cli.search_texts import span_text
 from journeysim.cli.text_tables import Table, labelled
@@ -86,7 +86,7 @@ def _rests_on(staffing: Staffing) -> Iterator[str]:
     yield _("{n} runs of {span}, with other customers than in the search").format(
         n=staffing.weeks, span=span_text(scenario)
     )
-    yield from trust_lines(scenario)
+    yield from list_map_warnings(scenario)
     if staffing.replications < DEFAULT_REPLICATIONS:
         yield _(
             "the search had only {n} runs, which can mislead, mostly to dearer shifts: ask for more with "
@@ -108,7 +108,7 @@ def _and(names: Iterable[str]) -> str:
 
 def _answer(staffing: Staffing) -> str:
     """What the shifts cost, and why they cost more than today's if they do."""
-    unit = f" {currency_text(staffing.journey.currency)}".rstrip()
+    unit = f" {format_currency(staffing.journey.currency)}".rstrip()
     if not staffing.cost_per_week(TODAY):
         unit = _(" hours")
     today, cost = staffing.amounts_per_week

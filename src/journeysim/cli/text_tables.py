@@ -120,8 +120,8 @@ def _line(cells: Sequence[str], widths: Sequence[int]) -> str:
 
 
 def few_lines(replications: int, recorded_days: int = 0) -> list[str]:
-    """Lines that warn of too few replications; see `few_text`."""
-    from journeysim.answer import few_text  # the help wraps its lines here, and needs no numbers
+    """Lines that warn of too few replications; see `warn_few_replications`."""
+    from journeysim.answer import warn_few_replications  # the help wraps its lines here, and needs no numbers
 
-    warning = few_text(replications, recorded_days)
+    warning = warn_few_replications(replications, recorded_days)
     return wrapped(f"{warning}{_('.')}", "") if warning else []

@@ -15,7 +15,7 @@ from statistics import fmean
 from typing import Any
 
 from journeysim.answer import run
-from journeysim.answer.results import summarise
+from journeysim.answer.results import summarise_options
 from journeysim.demo.lesson_loader import CHANGED, PLACEHOLDER, TODAY, UNTOLD, YEAR_COUNTS, Lesson, year_by
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_whole
@@ -205,7 +205,7 @@ def _simulated(scenario: Scenario, identity: str, progress: Progress | None) -> 
     done = run(scenario, steps=False, progress=progress)
     names = [option.name for option in scenario.options]
     left = UNTOLD if UNTOLD in names else TODAY
-    options = {option.name: option for option in summarise(done.metrics, names, left, {})}
+    options = {option.name: option for option in summarise_options(done.metrics, names, left, {})}
     sides = [
         {"customers": [round(month.mean, 1) for month in options[name].by_month()["customers"]]}
         for name in (left, CHANGED)

@@ -10,7 +10,7 @@ import polars as pl
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from journeysim.answer import Run, part_text
+from journeysim.answer import Run, format_part_name
 from journeysim.language import Language, _, marked, speaking
 from journeysim.market import format_flow_name
 from journeysim.report.caller_axes import AxesLike
@@ -101,7 +101,7 @@ def customers_by_rung(
     customers = estimates_of(summary, "rung", ("customers",), monthly=True, without=_NO_MARKET)
     rungs = options_of(customers, "name")
     with speaking(language):
-        parts = {part_text(rung): customers.filter(pl.col("name") == rung) for rung in rungs}
+        parts = {format_part_name(rung): customers.filter(pl.col("name") == rung) for rung in rungs}
         return _months(customers, parts, 3, 1.75 * ceil(len(rungs) / 3) + 0.5, _(title), _("customers"), ax)
 
 
@@ -182,7 +182,7 @@ def churn_by_reason(
             low, high = ends_of(of_option)
             axes.hlines(place, low, high, color=style["color"], linewidth=1.6)
             axes.plot(of_option["mean"].to_numpy(), place, markersize=5.5, **style)
-        name_rows(axes, [wrapped(part_text(name), 26) for name in reasons])
+        name_rows(axes, [wrapped(format_part_name(name), 26) for name in reasons])
         axes.set(xlim=(0, None), xlabel=_("customers lost over the horizon"))
         for between in range(1, len(reasons)):
             axes.axhline(between - 0.5, color="#EEEEEE", linewidth=0.8, zorder=0)

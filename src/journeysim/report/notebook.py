@@ -21,14 +21,14 @@ from journeysim.answer import (
     DataTable,
     Run,
     VariantComparison,
-    answer_notes,
-    differences_table,
-    headline_columns,
-    headline_table,
-    options_table,
-    recommendation,
-    sampling_text,
-    trust_lines,
+    build_differences_table,
+    build_headline_table,
+    build_options_table,
+    collect_answer_notes,
+    describe_sampling,
+    list_map_warnings,
+    recommend_option,
+    select_headline_columns,
 )
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, one_after_another, speaking
@@ -86,17 +86,19 @@ def notebook_html(shown: Any) -> str:
 def _run_html(run: Run) -> str:
     """Return the answer with its table, then a sentence for each option and the tables with intervals."""
     option = run.scenario.baseline_option
-    columns = headline_columns(run.options, option.journey.currency, in_market=option.market is not None)
-    tables = [options_table(run, run.options, columns)]
+    columns = select_headline_columns(
+        run.options, option.journey.currency, has_market=option.market is not None
+    )
+    tables = [build_options_table(run, run.options, columns)]
     if run.answers:
-        tables.append(differences_table(run, run.options, columns))
+        tables.append(build_differences_table(run, run.options, columns))
     return _block(
         _title(run.scenario.name),
         _paragraph(" ".join(run.scenario.description.split())),
         *_answer(run),
         *map(_data_table, tables),
-        _paragraph(f"{sampling_text(run)}."),
-        *(_paragraph(f"{line}.") for line in trust_lines(run.scenario)),
+        _paragraph(f"{describe_sampling(run)}."),
+        *(_paragraph(f"{line}.") for line in list_map_warnings(run.scenario)),
         *(map(_paragraph, run.stop.lines()) if run.stop is not None else ()),
         *(_paragraph(f"note: {note}") for note in run.notes),
     )
@@ -118,14 +120,14 @@ def _comparison_html(comparison: VariantComparison) -> str:
 def _answer(run: Run) -> list[str]:
     """Return the answer as the terminal shows it, then what else there is to say about each option."""
     with speaking(run.scenario.baseline_option.journey.spoken()):
-        advice, table = recommendation(run, "page"), headline_table(run)
+        advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = one_after_another(advice.sentences), "\n".join(advice.lines)
         return [
             _paragraph(sentences),
             f"<pre>{escape(lines)}</pre>" if lines else "",
             _table("", table.head, table.rows),
             _paragraph(_("; ").join(table.legend)),
-            *map(_paragraph, answer_notes(run)),
+            *map(_paragraph, collect_answer_notes(run)),
             *(_paragraph(answer) for answer in run.answers.values() if answer not in sentences),
         ]
 

@@ -16,7 +16,15 @@ from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 from matplotlib.ticker import MaxNLocator
 
-from journeysim.answer import WORTH, Adviser, InWorlds, OptionResult, Run, money_scale, values_by_option
+from journeysim.answer import (
+    NPV,
+    Adviser,
+    GainDistribution,
+    OptionResult,
+    Run,
+    choose_money_unit,
+    group_values_by_option,
+)
 from journeysim.language import Language, _, marked, speaking, spoken_language
 from journeysim.metric_table import METRICS
 from journeysim.report.caller_axes import AxesLike
@@ -351,7 +359,7 @@ def metric_label(metric: str, currency: str = "", largest: float = 0.0) -> Metri
         return MetricLabel(label, "%", 100.0) if is_share else MetricLabel(label)
     label = entry.labels[spoken_language()]
     if entry.is_money:
-        factor, unit = money_scale(largest, currency)
+        factor, unit = choose_money_unit(largest, currency)
         return MetricLabel(label, unit, factor)
     units = {"share": "%", "minutes": _("min"), "points": _NPS_SCALE}
     return MetricLabel(label, units.get(entry.unit, ""), entry.factor)
@@ -377,7 +385,7 @@ _AHEAD, _BEHIND, _BAND = COLOURS[0], COLOURS[1], "#E9ECEF"
 
 def gains_by_world(
     metrics: Run | pl.DataFrame,
-    metric: str = WORTH,
+    metric: str = NPV,
     *,
     baseline: str | None = None,
     currency: str = "",
@@ -415,15 +423,15 @@ def gains_by_world(
         raise ValueError(
             f"metrics: {metric} is required, not found: {explain_missing(metric, metrics, _NO_MARKET)}"
         )
-    values = {option: next(iter(by_key.values())) for option, by_key in values_by_option(rows).items()}
+    values = {option: next(iter(by_key.values())) for option, by_key in group_values_by_option(rows).items()}
     baseline = baseline or next(iter(values))
     if baseline not in values or len(values) < 2:
         raise ValueError(f"metrics: {baseline} and another option are required, found {', '.join(values)}")
     usual = values.pop(baseline)
-    worlds = {option: InWorlds(gained - usual) for option, gained in values.items()}
+    worlds = {option: GainDistribution(gained - usual) for option, gained in values.items()}
     largest = max(abs(end) for option in worlds.values() for end in option.range)
     display = metric_label(metric, currency, largest)
-    counts = [f"{option.better} of {option.worlds}" for option in worlds.values()]
+    counts = [f"{option.win_count} of {option.sample_count}" for option in worlds.values()]
     return draw_worlds(
         worlds, counts, title=title, label=display.of_difference(), factor=display.factor, ax=ax
     )
@@ -432,14 +440,15 @@ def gains_by_world(
 def changes_in_worlds(adviser: Adviser) -> Figure:
     """Draw what a run's options gain in each world, the best on top, in the adviser's language."""
     options = sorted(
-        adviser.choices or adviser.others, key=lambda option: -adviser.in_worlds(option).gains.mean()
+        adviser.ranked_options or adviser.others,
+        key=lambda option: -adviser.get_gain_distribution(option).gains.mean(),
     )[:_MOST_ROWS]
     label, factor = _("Customers at the end"), 1.0
-    if adviser.in_money:
-        factor, _decimals, unit = adviser.worth_scale
+    if adviser.uses_npv:
+        factor, _decimals, unit = adviser.npv_scale
         label = f"{_('3-year NPV')}\n{unit}".rstrip()
     return draw_worlds(
-        {option.name: adviser.in_worlds(option) for option in options},
+        {option.name: adviser.get_gain_distribution(option) for option in options},
         [verdict_text(adviser, option) for option in options],
         title=_(DOT_NOTE),
         label=label,
@@ -449,15 +458,15 @@ def changes_in_worlds(adviser: Adviser) -> Figure:
 
 def verdict_text(adviser: Adviser, option: OptionResult) -> str:
     """In how many worlds an option is ahead, and below it the verdict if it has one."""
-    worlds = adviser.in_worlds(option)
-    count = _("{n} of {worlds}").format(n=worlds.better, worlds=worlds.worlds)
+    worlds = adviser.get_gain_distribution(option)
+    count = _("{n} of {worlds}").format(n=worlds.win_count, worlds=worlds.sample_count)
     # What nobody chooses need not pay.
-    verdict = adviser.verdict_text(option) if option in adviser.choices else ""
+    verdict = adviser.format_verdict(option) if option in adviser.ranked_options else ""
     return f"{count}\n{verdict}".rstrip()
 
 
 def draw_worlds(
-    worlds: Mapping[str, InWorlds],
+    worlds: Mapping[str, GainDistribution],
     beside: Sequence[str],
     *,
     title: str,
@@ -478,7 +487,7 @@ def draw_worlds(
     with sheet(title, 0.6 + _ROW_IN * len(worlds), ax) as figure:
         (axes,) = panels(figure, 1)
         for row, (option, text) in enumerate(zip(worlds.values(), beside, strict=True)):
-            gains, diameter = option.gains * factor, dot_diameter(option.worlds, _DIAMETER_IN)
+            gains, diameter = option.gains * factor, dot_diameter(option.sample_count, _DIAMETER_IN)
             places = row + offsets_of_dots(gains * inches, diameter, _DOTS_IN) / _ROW_IN
             low, high = (end * factor for end in option.range)
             axes.barh(row, high - low, left=low, height=_DOTS_IN / _ROW_IN, color=_BAND)

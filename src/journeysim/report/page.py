@@ -14,19 +14,19 @@ from journeysim.answer import (
     Comparison,
     Run,
     VariantComparison,
+    build_contrasts_table,
+    build_detail_tables,
+    build_differences_table,
     build_funnels,
-    contrasts_table,
-    detail_tables,
-    differences_table,
-    funnel_note,
-    headline_columns,
-    is_seen,
-    main_effects,
-    observed_table,
-    options_table,
-    sampling_text,
-    signed,
-    standing,
+    build_observed_table,
+    build_options_table,
+    describe_funnel,
+    describe_main_effects,
+    describe_main_results,
+    describe_sampling,
+    format_signed,
+    has_values_to_show,
+    select_headline_columns,
 )
 from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_whole
@@ -79,21 +79,23 @@ def _html(run: Run) -> str:
     scenario, baseline_option = run.scenario, run.scenario.baseline_option
     journey, in_market = baseline_option.journey, baseline_option.market is not None
     has_comparison = len(run.options) > 1
-    columns = headline_columns(run.options, journey.currency, in_market=in_market)
+    columns = select_headline_columns(run.options, journey.currency, has_market=in_market)
     listed = shown_options(run, MOST_LISTED)
-    tables = [options_table(run, listed, columns)]
+    tables = [build_options_table(run, listed, columns)]
     if has_comparison:
-        tables.append(differences_table(run, listed, columns))
+        tables.append(build_differences_table(run, listed, columns))
     if run.contrasted:
-        tables.append(contrasts_table(run, columns))
+        tables.append(build_contrasts_table(run, columns))
     if run.observed is not None:
-        tables.append(observed_table(run))
+        tables.append(build_observed_table(run))
     assumed = assumed_in(run)
     metrics_by_option = {option.name: option.metrics for option in run.options}
-    columns_on_page = [column for column in columns if is_seen(column, metrics_by_option)][:MOST_COLUMNS]
+    columns_on_page = [column for column in columns if has_values_to_show(column, metrics_by_option)][
+        :MOST_COLUMNS
+    ]
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
-    answers = main_effects(run)
+    answers = describe_main_effects(run)
     scenario_yaml = to_yaml(dict(scenario.resolved))
     page = template("report.html.j2").render(
         _=_,
@@ -102,11 +104,11 @@ def _html(run: Run) -> str:
         title=scenario.name,
         question=" ".join(question.split()),
         days=days[0] if len(days) == 1 else _("{low} to {high}").format(low=days[0], high=days[-1]),
-        sampled=sampling_text(run),
+        sampled=describe_sampling(run),
         in_market=in_market,
         overview=_overview(run.on_equal_terms, in_market=in_market),
         baseline=scenario.baseline,
-        standing=standing(run.baseline, in_market=in_market),
+        standing=describe_main_results(run.baseline, has_market=in_market),
         answers=[
             (
                 option.name,
@@ -119,7 +121,7 @@ def _html(run: Run) -> str:
         left_out=left_out(run, listed, LISTED),
         tables=list(map(on_page, tables)),
         funnels=build_funnels(run, listed),
-        funnel_note=funnel_note(),
+        funnel_note=describe_funnel(),
         pictures=pictures_of(run),
         drawing=drawing_of(run),
         compared_options=compared_options(scenario, [option.name for option in listed])
@@ -127,7 +129,7 @@ def _html(run: Run) -> str:
         else None,
         assumed=assumed,
         remarks=remarks_on(run.on_equal_terms, columns_on_page, assumed.guessed_fraction),
-        details=list(map(on_page, detail_tables(run))),
+        details=list(map(on_page, build_detail_tables(run))),
         facts=_facts(run),
         scenario=scenario_yaml if len(scenario_yaml.encode()) <= _MOST_SCENARIO_BYTES else "",
         data_files={name: len(content) for name, content in sorted(scenario.files.items())},
@@ -256,9 +258,11 @@ def _effects_table(effects: Sequence[EffectSummary]) -> Changes:
         Change(
             name=effect.name,
             is_best=False,
-            costs="" if effect.promised is None else signed(effect.promised),
-            brings=signed(effect.change),
-            interval=_("{low} to {high}").format(low=signed(effect.low), high=signed(effect.high)),
+            costs="" if effect.promised is None else format_signed(effect.promised),
+            brings=format_signed(effect.change),
+            interval=_("{low} to {high}").format(
+                low=format_signed(effect.low), high=format_signed(effect.high)
+            ),
             bar=(x(effect.low), x(effect.change), x(effect.high)),
             verdict="good" if effect.low > 0 else "bad" if effect.high < 0 else "open",
             verdict_text=effect.verdict,

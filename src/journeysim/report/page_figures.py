@@ -15,16 +15,16 @@ from matplotlib.figure import Figure
 
 from journeysim.answer import (
     NET_VALUE,
-    WORTH_COLUMN,
+    NPV_COLUMN,
     OptionComparer,
     OptionResult,
     Run,
-    headline_columns,
-    is_seen,
-    known_scores,
-    largest_amount,
-    number_with_interval,
-    part_text,
+    find_largest_amount,
+    format_part_name,
+    format_with_interval,
+    get_touchpoint_scores,
+    has_values_to_show,
+    select_headline_columns,
 )
 from journeysim.language import _
 from journeysim.report.day_figures import joined_waits, waits_by_hour
@@ -149,12 +149,12 @@ def _pictures(run: Run) -> Iterator[Picture]:
 
 def _has_curve(options: Sequence[OptionResult]) -> bool:
     """Whether more than one touchpoint was scored: one alone makes no curve."""
-    return len({name for option in options for name in known_scores(option)}) > 1
+    return len({name for option in options for name in get_touchpoint_scores(option)}) > 1
 
 
 def _differences(run: Run) -> Picture:
     run = run.on_equal_terms
-    has_weekly_cost = OptionComparer(run).span == "week"
+    has_weekly_cost = OptionComparer(run).cost_period == "week"
     options = shown_options(run, _MOST_ROWS + 1)
     others = [option for option in options if option is not run.baseline]
     differences = run.differences.filter(pl.col("option").is_in([option.name for option in others]))
@@ -166,7 +166,7 @@ def _differences(run: Run) -> Picture:
     baseline = run.scenario.baseline
     currency = run.scenario.baseline_option.journey.currency
     # Money in the unit of the tables.
-    amount = largest_amount((NET_VALUE, WORTH_COLUMN), run.options)
+    amount = find_largest_amount((NET_VALUE, NPV_COLUMN), run.options)
     figure = option_differences(
         differences,
         metrics,
@@ -185,7 +185,7 @@ def _differences(run: Run) -> Picture:
 def _compared_metrics(run: Run) -> list[str]:
     """Metrics to compare the options by: those that differ, the most important first."""
     in_market = run.scenario.baseline_option.market is not None
-    columns = headline_columns(run.options, "", in_market=in_market)
+    columns = select_headline_columns(run.options, "", has_market=in_market)
     rows = {option.name: option.metrics for option in run.options}
     changes = {
         column.metric: [
@@ -195,7 +195,7 @@ def _compared_metrics(run: Run) -> list[str]:
             and not math.isnan(comparison.difference.difference)
         ]
         for column in columns
-        if is_seen(column, rows)
+        if has_values_to_show(column, rows)
     }
     moved = [metric for metric, differences in changes.items() if any(differences)]
     return (moved or [metric for metric, differences in changes.items() if differences])[: 2 * _PANELS]
@@ -308,7 +308,7 @@ def _emotion_text(options: Sequence[OptionResult]) -> str:
     """The highest and the lowest touchpoint of each option's emotion curve."""
     texts = {}
     for option in options:
-        if scores := known_scores(option):
+        if scores := get_touchpoint_scores(option):
             best, worst = max(scores, key=scores.__getitem__), min(scores, key=scores.__getitem__)
             high, low = (typeset(f"{scores[name]:.2f}") for name in (best, worst))
             texts[option.name] = _("highest {high} at {best}, lowest {low} at {worst}").format(
@@ -353,7 +353,7 @@ def _parts_text(title: str, options: Sequence[OptionResult], scope: str, metric:
     """A metric of each part of a scope, for each option."""
     texts = {
         option.name: _("; ").join(
-            f"{part_text(name)} {number_with_interval(estimates[metric])}"
+            f"{format_part_name(name)} {format_with_interval(estimates[metric])}"
             for name, estimates in option.by(scope).items()
             if metric in estimates and not math.isnan(estimates[metric].mean)
         )
@@ -363,7 +363,7 @@ def _parts_text(title: str, options: Sequence[OptionResult], scope: str, metric:
 
 
 def _first_and_last(months: Sequence[Estimate]) -> str:
-    first, last = (number_with_interval(month) for month in (months[0], months[-1]))
+    first, last = (format_with_interval(month) for month in (months[0], months[-1]))
     if len(months) == 1:
         return first
     return _("{first} in month 1 and {last} in month {n}").format(first=first, last=last, n=len(months))

@@ -13,22 +13,22 @@ from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from journeysim.answer import (
     WAIT,
-    Column,
     DataTable,
+    MetricColumn,
     OptionResult,
     Run,
     SourceKind,
-    assumptions_of,
-    behaviour_text,
-    currency_text,
-    few,
-    few_text,
-    horizon_text,
-    kind_of,
-    lasting,
-    number_with_interval,
-    source_text,
-    year_text,
+    classify_source,
+    collect_assumptions,
+    describe_annualisation,
+    describe_behaviour,
+    describe_horizon,
+    format_currency,
+    format_name_preview,
+    format_source,
+    format_with_interval,
+    list_permanent_options,
+    warn_few_replications,
 )
 from journeysim.errors import Problem, whole
 from journeysim.experience import ExperienceRules
@@ -131,28 +131,30 @@ class Assumed:
 
 def assumed_in(run: Run) -> Assumed:
     """List what a run assumes about how people behave; without a market, only how they judge a visit."""
-    assumptions = assumptions_of(run.scenario)
+    assumptions = collect_assumptions(run.scenario)
     in_market = run.scenario.baseline_option.market is not None
     # A run of an earlier version lacks the constants that its preset has gained since.
     behaviour = run.scenario.resolved["behaviour"]
     used = [
         constant
-        for constant in assumptions.constants
+        for constant in assumptions.parameters
         if in_market or constant.path.partition(".")[0] in ExperienceRules.model_fields
         if get_nested(behaviour, constant.path.split(".")) is not None
     ]
-    counts = Counter(kind_of(constant.source) for constant in used)
+    counts = Counter(classify_source(constant.source) for constant in used)
     kinds = tuple((_(kind.value), str(counts[kind])) for kind in SourceKind if counts[kind])
 
     def table(caption: str, constants: Sequence[BehaviourParameter]) -> DataTable:
         rows = tuple(
-            (constant.path, constant.text, _(constant.meaning), source_text(constant.source))
+            (constant.path, constant.text, _(constant.meaning), format_source(constant.source))
             for constant in constants
         )
         head = (_("constant"), _("value"), _("meaning"), _("where the value comes from"))
         return DataTable(caption, head, rows, words=True)
 
-    set_by_scenario = [constant for constant in used if kind_of(constant.source) is SourceKind.SCENARIO]
+    set_by_scenario = [
+        constant for constant in used if classify_source(constant.source) is SourceKind.SCENARIO
+    ]
     return Assumed(
         _(assumptions.name),
         _(assumptions.description),
@@ -209,7 +211,7 @@ def compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
 def _changes(option: Option, document: Mapping[str, Any]) -> list[str]:
     """What an option changes, one change a line; ``document`` is the option as its scenario has it."""
     period, months = document.get("period"), document.get("half_life_months")
-    amount = f"{{:,.0f}} {currency_text(option.journey.currency)}".rstrip().format
+    amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
         *(f"{path}: {whole(value)}" for path, value in (document.get("set") or {}).items()),
@@ -238,7 +240,7 @@ _FEW_REPLICATIONS = 10
 _MOST_WARNINGS = 12
 
 
-def remarks_on(run: Run, columns: Sequence[Column], guessed_fraction: float) -> dict[str, list[str]]:
+def remarks_on(run: Run, columns: Sequence[MetricColumn], guessed_fraction: float) -> dict[str, list[str]]:
     """Everything that is uncertain about a run, by subject; the most important comes first.
 
     Parameters
@@ -266,7 +268,7 @@ def _on_model(run: Run, guessed_fraction: float) -> Iterator[str]:
             "No public data show whether a customer who waited long later left the bank. So what happens "
             "in the branch, above all how long people wait, is more certain than who stays."
         )
-        yield _sentence(behaviour_text(run.scenario))
+        yield _sentence(describe_behaviour(run.scenario))
     else:
         yield _(
             "The run has no market: nobody leaves the bank or tells others about it, and however today "
@@ -297,7 +299,7 @@ def _on_chance(run: Run) -> Iterator[str]:
         yield from map(_sentence, run.stop.lines() if run.stop is not None else ())
         return
     if count < 2:
-        yield _sentence(few_text(count))
+        yield _sentence(warn_few_replications(count))
         return
     yield _(
         "Every number is a mean over {n} replications. If the whole study were repeated many times with "
@@ -310,7 +312,7 @@ def _on_chance(run: Run) -> Iterator[str]:
             "The mean wait of {option} is known to within ±{share} of its value. Four times as many "
             "replications halve an interval."
         ).format(option=run.scenario.baseline, share=f"{wait.half_width / wait.mean:.1%}")
-    if warning := few_text(count):
+    if warning := warn_few_replications(count):
         yield _sentence(warning)
     elif count < _FEW_REPLICATIONS:
         yield _(
@@ -325,7 +327,7 @@ def _on_chance(run: Run) -> Iterator[str]:
         yield _sentence(line)
 
 
-def _on_comparisons(run: Run, columns: Sequence[Column]) -> Iterator[str]:
+def _on_comparisons(run: Run, columns: Sequence[MetricColumn]) -> Iterator[str]:
     others = [option for option in run.options if option is not run.baseline]
     if not others or (run.options[0].replications < 2 and not run.recorded_days):
         return
@@ -354,19 +356,19 @@ def _on_horizon(run: Run) -> Iterator[str]:
         return
     if len(run.options) > 1:
         unknown = _("This run cannot tell how much of the final effect shows after {n} months")
-        text = horizon_text(lasting(run), market.months) or unknown.format(n=market.months)
+        text = describe_horizon(list_permanent_options(run), market.months) or unknown.format(n=market.months)
         yield _sentence(text)
         yield _(
             "Almost all of the effect on satisfaction shows within a year, but the effect on who stays has "
             "only begun by then. The worth over three years assumes that losses and gains go on as in the "
             "last year."
         )
-    if text := year_text(market.months):
+    if text := describe_annualisation(market.months):
         yield _sentence(text)
     temporary = [option.name for option in run.scenario.options if option.passes]
     if temporary:
         yield _("These changes last only for some days, so they have no final effect: {options}.").format(
-            options=few(temporary)
+            options=format_name_preview(temporary)
         )
 
 
@@ -390,7 +392,7 @@ def _on_log(run: Run) -> Iterator[str]:
         yield _("{metric}: the log says {observed}, the simulation {simulated}; {verdict}.").format(
             metric=label,
             observed=f"{observed * factor:,.2f}{'%' if factor == 100 else ''}",
-            simulated=number_with_interval(simulated, factor),
+            simulated=format_with_interval(simulated, factor),
             verdict=verdict,
         )
 

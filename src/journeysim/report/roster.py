@@ -14,7 +14,7 @@ from pathlib import Path
 import polars as pl
 from xlsxwriter import Workbook
 
-from journeysim.answer import Run, listed
+from journeysim.answer import Run, join_names
 from journeysim.errors import InputError
 from journeysim.files import write_whole
 from journeysim.journey import (
@@ -167,7 +167,7 @@ def _line(duty: Duty, *, is_one: bool = False) -> str:
         line = f"{duty.people} × {line}"
     if not duty.breaks:
         return line
-    times = listed([show_time(start) for start, _ in duty.breaks], _("and"))
+    times = join_names([show_time(start) for start, _ in duty.breaks], _("and"))
     return _("{hours}, break {times}").format(hours=line, times=times)
 
 

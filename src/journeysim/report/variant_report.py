@@ -9,7 +9,7 @@ from typing import Any
 
 from xlsxwriter import Workbook
 
-from journeysim.answer import VariantComparison, recommendation
+from journeysim.answer import VariantComparison, recommend_option
 from journeysim.language import _, one_after_another, spoken_language
 from journeysim.metric_table import METRICS
 from journeysim.report.page_sections import on_page, template, typeset
@@ -28,7 +28,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
                 "name": name,
                 "rows": options,
                 "description": _describe(comparison.changes.get(name, {})),
-                "answer": typeset(one_after_another(recommendation(run, "page").sentences)),
+                "answer": typeset(one_after_another(recommend_option(run, "page").sentences)),
             }
         )
     page = template("variants.html.j2").render(
@@ -65,7 +65,7 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.set_column(1, 1, 110, wrapped)
     lines = [(comparison.name, comparison.description), (_("Answer"), comparison.write_answer())]
     lines += [
-        (name, one_after_another(recommendation(run, "page").sentences))
+        (name, one_after_another(recommend_option(run, "page").sentences))
         for name, run in comparison.runs.items()
     ]
     lines += [(_("Notes"), note) for note in comparison.write_notes()]

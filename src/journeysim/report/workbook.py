@@ -17,24 +17,24 @@ from xlsxwriter import Workbook
 from xlsxwriter.worksheet import Worksheet
 
 from journeysim.answer import (
-    OF_SEGMENTS,
-    OF_STAFF,
-    OF_TOUCHPOINTS,
+    SEGMENT_COLUMNS,
+    STAFF_COLUMNS,
+    TOUCHPOINT_COLUMNS,
     Adviser,
-    Column,
     Comparison,
     HeadlineColumn,
     HeadlineTable,
+    MetricColumn,
     MetricKey,
     Run,
     VariantComparison,
-    answer_notes,
-    headline_table,
-    is_seen,
-    recommendation,
-    rests_on,
-    where_it_hurts,
-    worse_off,
+    build_headline_table,
+    collect_answer_notes,
+    describe_adverse_effects,
+    describe_basis,
+    describe_bottlenecks,
+    has_values_to_show,
+    recommend_option,
 )
 from journeysim.files import write_whole
 from journeysim.language import Language, _, marked, speaking, spoken_language
@@ -102,9 +102,9 @@ def _fill_workbook(book: Workbook, run: Run) -> None:
     sheets = _SheetWriter(book, run)
     sheets.answer()
     sheets.options()
-    sheets.parts(marked("Places"), "touchpoint", OF_TOUCHPOINTS)
-    sheets.parts(marked("Customers"), "segment", OF_SEGMENTS)
-    sheets.parts(marked("Staff"), "staff", OF_STAFF)
+    sheets.parts(marked("Places"), "touchpoint", TOUCHPOINT_COLUMNS)
+    sheets.parts(marked("Customers"), "segment", SEGMENT_COLUMNS)
+    sheets.parts(marked("Staff"), "staff", STAFF_COLUMNS)
     sheets.months()
     sheets.inputs()
     sheets.roster()
@@ -129,7 +129,7 @@ class _SheetWriter:
     def answer(self) -> None:
         """The answer that `journeysim run` prints with its table, and a picture of what speaks for it."""
         run, sheet = self.run, self.book.add_worksheet(_("Answer"))
-        advice, table = recommendation(run, "page"), headline_table(run)
+        advice, table = recommend_option(run, "page"), build_headline_table(run)
         sheet.hide_gridlines(2)
         sheet.set_landscape()
         sheet.fit_to_pages(1, 1)
@@ -139,10 +139,10 @@ class _SheetWriter:
         row = 2
         for label, sentences in (
             (_("Answer"), (*advice.sentences, *advice.lines)),
-            (_("Notes"), answer_notes(run)),
-            (_("Hurts today"), where_it_hurts(run)),
-            (_("Worse off"), worse_off(run, advice.option)),
-            (_("Rests on"), rests_on(run, advice.option, "page")),
+            (_("Notes"), collect_answer_notes(run)),
+            (_("Hurts today"), describe_bottlenecks(run)),
+            (_("Worse off"), describe_adverse_effects(run, advice.option)),
+            (_("Rests on"), describe_basis(run, advice.option, "page")),
         ):
             for number, sentence in enumerate(sentences):
                 self._put(sheet, row, 0, "" if number else label, "label")
@@ -155,10 +155,10 @@ class _SheetWriter:
         self._headline(sheet, table, row, advice.option)
         first, last = row + 1, row + len(table.options)
         adviser = Adviser(run)
-        if adviser.in_market and adviser.others:
+        if adviser.has_market and adviser.others:
             self._worlds(sheet, adviser, last + 2, advice.sentences[0])
             return
-        decides = adviser.deciding_metric(advice)
+        decides = adviser.get_deciding_metric(advice)
         for number, column in enumerate(table.columns, start=1):
             if column.metric == decides:
                 self._chart(sheet, column, number, first, last)
@@ -206,7 +206,7 @@ class _SheetWriter:
 
     def roster(self) -> None:
         """Who works when in the option that changes it, as a page to print."""
-        roster = wall_roster(self.run, recommendation(self.run).option)
+        roster = wall_roster(self.run, recommend_option(self.run).option)
         if roster is None:
             return
         sheet = self.book.add_worksheet(_("Roster"))
@@ -246,7 +246,7 @@ class _SheetWriter:
         difference, is_real = comparison.difference, _("yes") if comparison.real else _("no")
         return (difference.difference, difference.low, difference.high, f"  {is_real}")
 
-    def parts(self, title: str, scope: str, columns: Sequence[Column]) -> None:
+    def parts(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
         """Means of each touchpoint, segment or staff group, a row for each under each option."""
         metrics_by_names = {
             (option.name, part): metrics
@@ -254,7 +254,7 @@ class _SheetWriter:
             for part, metrics in option.by(scope).items()
         }
         metrics_by_text = {str(names): metrics for names, metrics in metrics_by_names.items()}
-        shown = [column for column in columns if is_seen(column, metrics_by_text)]
+        shown = [column for column in columns if has_values_to_show(column, metrics_by_text)]
         rows = [
             [*names, *(metrics[column.metric].mean if column.metric in metrics else None for column in shown)]
             for names, metrics in metrics_by_names.items()

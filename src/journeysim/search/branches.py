@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import ALL_IN_TIME, Adviser, run_scenario
+from journeysim.answer import ALL_VISIT_SERVICE_LEVEL, Adviser, run_scenario
 from journeysim.errors import InputError, InputWarning, Problem, nearest, refuse
 from journeysim.journey import (
     Document,
@@ -263,12 +263,20 @@ def _ranking(
     gains = {}
     for option in run.options:
         if option.name != scenario.baseline:
-            change = option.versus_baseline[ALL_IN_TIME].difference
+            change = option.versus_baseline[ALL_VISIT_SERVICE_LEVEL].difference
             mean, low, high = (visits * end for end in (change.difference, change.low, change.high))
             gains[option.name] = Estimate(mean, low, high, run.baseline.replications)
-    costs = {option.name: adviser.cost(option) * adviser.spans_a_year for option in adviser.others}
+    costs = {
+        option.name: adviser.compute_extra_cost(option) * adviser.periods_per_year
+        for option in adviser.others
+    }
     branch = BranchGains(
-        journey.name, of_baseline[ALL_IN_TIME].mean, journey.trust, gains, costs, journey.limitations
+        journey.name,
+        of_baseline[ALL_VISIT_SERVICE_LEVEL].mean,
+        journey.trust,
+        gains,
+        costs,
+        journey.limitations,
     )
     return BranchRanking(scenario.name, scenario.target_wait_min, (branch,), currency=journey.currency)
 

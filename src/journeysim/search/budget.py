@@ -13,19 +13,19 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer import (
-    ALL_IN_TIME,
-    IN_TIME,
-    LEAST_CUSTOMERS,
+    ALL_VISIT_SERVICE_LEVEL,
+    MIN_CUSTOMER_CHANGE,
+    SERVICE_LEVEL,
     Adviser,
     OptionComparer,
     Run,
+    add_full_stop,
     amount,
-    as_sentence,
-    currency_text,
-    difference_document,
-    open_days_a_year,
-    programme_cost,
+    count_open_days_per_year,
+    format_currency,
+    get_programme_cost,
     run_scenario,
+    serialise_difference,
 )
 from journeysim.errors import InputError, Problem
 from journeysim.journey import (
@@ -168,7 +168,7 @@ class Spending:
     def currency(self) -> str:
         """Of all amounts; may be empty."""
         with speaking(self.language):
-            return currency_text(self.scenario.baseline_option.journey.currency)
+            return format_currency(self.scenario.baseline_option.journey.currency)
 
     @property
     def metric(self) -> str:
@@ -376,7 +376,7 @@ class _Search:
         today = self._options[()]
         loaded = _with_combinations(self._scenario, "budget", combinations)
         for combination, option in zip(combinations, loaded.options[1:], strict=True):
-            if today.market is not None or option.expected_beside(today).turned_away < LEAST_CUSTOMERS:
+            if today.market is not None or option.expected_beside(today).turned_away < MIN_CUSTOMER_CHANGE:
                 self._options[combination] = option
 
     def _simulate(self, combinations: Sequence[Combination]) -> None:
@@ -438,7 +438,9 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
         scenario.with_options("budget", [today, *priced], baseline=today.name),
         replace(execution, out=None, replications=None, seed=None),
     )
-    return {option.name: programme_cost(option) - programme_cost(run.baseline) for option in run.options}
+    return {
+        option.name: get_programme_cost(option) - get_programme_cost(run.baseline) for option in run.options
+    }
 
 
 def _own_options(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
@@ -517,11 +519,11 @@ def _values(run: Run, metric: str) -> list[FloatArray]:
     baseline = run.scenario.baseline_option
     if baseline.market is not None:
         return list(metric_values(run, metric).values())
-    values = metric_values(run, ALL_IN_TIME)
-    comparer, days_a_year = OptionComparer(run), open_days_a_year(baseline)
+    values = metric_values(run, ALL_VISIT_SERVICE_LEVEL)
+    comparer, days_a_year = OptionComparer(run), count_open_days_per_year(baseline)
     return [
         np.nan_to_num(values[option.name])
-        * comparer.values(comparer.visited_like(option), "visits_per_day")
+        * comparer.get_samples(comparer.get_demand_reference(option), "visits_per_day")
         * days_a_year
         for option in comparer.options
     ]
@@ -559,26 +561,29 @@ def _answer(result: Spending) -> str:
         what = _("{n} changes").format(n=len(result.steps))
     spent = _("Spend {amount} a year on {what}") if result.cost > 0 else _("{what}, at no extra cost")
     spent = spent.format(amount=f"{amount(result.cost)}{currency}", what=what)
-    if adviser.in_market:
-        verdict = adviser.verdict_clause(option, _("This"))
+    if adviser.has_market:
+        verdict = adviser.describe_verdict(option, _("This"))
         answer = _("{spent}. {verdict}").format(spent=spent, verdict=verdict)
-        details = (*adviser.market_details(option), *adviser.describe_break_even(option))
-        return one_after_another([as_sentence(answer), *details])
+        details = (*adviser.describe_market_details(option), *adviser.describe_break_even(option))
+        return one_after_another([add_full_stop(answer), *details])
     gain = result.steps[-1].gain
-    share, before = adviser.share(option, IN_TIME), adviser.share(adviser.baseline, IN_TIME)
+    share, before = (
+        adviser.format_share(option, SERVICE_LEVEL),
+        adviser.format_share(adviser.baseline, SERVICE_LEVEL),
+    )
     answer = _(
         "{spent}: {share} are served within {target}, not {before}. That is {n} more customers a year "
         "({low} to {high})"
     ).format(
         spent=spent,
         share=share,
-        target=adviser.target,
+        target=adviser.target_label,
         before=before,
         n=amount(gain.difference),
         low=amount(gain.low),
         high=amount(gain.high),
     )
-    return one_after_another([as_sentence(answer), *adviser.trade_off_sentence(option)])
+    return one_after_another([add_full_stop(answer), *adviser.describe_trade_off(option)])
 
 
 def budget_document(result: Spending) -> dict[str, Any]:
@@ -598,7 +603,7 @@ def budget_document(result: Spending) -> dict[str, Any]:
                 "name": step.change.name,
                 "cost_is_assumed": step.change.cost_is_assumed,
                 "cost_per_year_until_here": step.cost,
-                "gain_until_here": difference_document(step.gain),
+                "gain_until_here": serialise_difference(step.gain),
                 **{key: step.change.entry[key] for key in ("set", "remove") if key in step.change.entry},
             }
             for step in result.steps

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from journeysim.answer import IN_TIME, Run, open_run, run_scenario
+from journeysim.answer import SERVICE_LEVEL, Run, open_run, run_scenario
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
 from journeysim.language import _
@@ -93,9 +93,9 @@ def _late_by_half_hour(run: Run) -> dict[int, float]:
     """Customers a day who wait too long, by the minute at which each half hour begins."""
     metrics = run.baseline.by("half_hour")
     return {
-        start: metrics[name]["visits_per_day"].mean * (1 - metrics[name][IN_TIME].mean)
+        start: metrics[name]["visits_per_day"].mean * (1 - metrics[name][SERVICE_LEVEL].mean)
         for start, name in run.half_hours.items()
-        if name in metrics and metrics[name][IN_TIME].n
+        if name in metrics and metrics[name][SERVICE_LEVEL].n
     }
 
 
@@ -119,9 +119,9 @@ def _busiest_group(run: Run, journey: Journey) -> str | None:
     places = run.baseline.by("touchpoint")
     for place, groups in served_by_people(journey).items():
         metrics = places.get(place, {})
-        if IN_TIME in metrics and metrics[IN_TIME].n:
+        if SERVICE_LEVEL in metrics and metrics[SERVICE_LEVEL].n:
             for group, share in groups.items():
-                waited = metrics["visits_per_day"].mean * (1 - metrics[IN_TIME].mean)
+                waited = metrics["visits_per_day"].mean * (1 - metrics[SERVICE_LEVEL].mean)
                 late[group] = late.get(group, 0.0) + share * waited
     return max(late, key=late.__getitem__, default=None)
 

@@ -13,16 +13,16 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from journeysim.answer import (
-    WORTH,
+    NPV,
     Comparison,
     Run,
     Scorecard,
     amount,
-    currency_text,
-    difference_document,
-    few,
-    listed,
+    format_currency,
+    format_name_preview,
+    join_names,
     run_scenario,
+    serialise_difference,
 )
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.language import Language, _, one_after_another, plural, speaking
@@ -191,7 +191,7 @@ def golden(
     refuse(too_few(min(loaded.replications, fresh)))
     with speaking(language):
         notches, all_costs = priced_notches(loaded, file, costs, language)
-        currency = currency_text(loaded.baseline_option.journey.currency)
+        currency = format_currency(loaded.baseline_option.journey.currency)
     with speaking(language), execution.workers():
         execution.watchers.begin(
             lambda: _("screening: {n} improvements beside {baseline}, {times} replications each").format(
@@ -209,7 +209,9 @@ def golden(
             return Golden(loaded.name, currency, all_costs, screening, ranking, language=language)
         execution.watchers.begin(
             lambda: _("again {where}: {titles}, {n} replications each").format(
-                where=confirmed_on(loaded), titles=listed([notch.title for notch in best], _("and")), n=fresh
+                where=confirmed_on(loaded),
+                titles=join_names([notch.title for notch in best], _("and")),
+                n=fresh,
             )
         )
         again = loaded.overridden(fresh, derive_fresh_seed(loaded.seed, "golden point"))
@@ -279,9 +281,11 @@ def notched(scenario: Scenario, notches: Sequence[Notch], part: str) -> Scenario
 
 def _gains(run: Run, notches: Sequence[Notch]) -> tuple[Gain, ...]:
     baseline, names = [run.scenario.baseline], [[notch.option] for notch in notches]
-    worth, net_value = (changes(run, metric, baseline, names) for metric in (WORTH, NET_VALUE))
+    worth, net_value = (changes(run, metric, baseline, names) for metric in (NPV, NET_VALUE))
     card = Scorecard(run)
-    excluded = {option.name for option in card.others if card.has_outcomes and card.outcome_exclusion(option)}
+    excluded = {
+        option.name for option in card.others if card.has_outcomes and card.find_outcome_exclusion(option)
+    }
     return tuple(map(Gain, notches, worth, net_value, (notch.option in excluded for notch in notches)))
 
 
@@ -312,7 +316,7 @@ def ahead_of_second(run: Run, best: Sequence[Notch]) -> Difference | None:
     unknown = all(cost is None for cost in costs)
     if len(best) < 2 or not (unknown or all(costs)):
         return None
-    worth = metric_values(run, WORTH)
+    worth = metric_values(run, NPV)
     base = worth[run.scenario.baseline]
     return paired_difference(*((worth[notch.option] - base) / (notch.cost_per_year or 1.0) for notch in best))
 
@@ -328,7 +332,7 @@ def golden_answer(result: Golden) -> str:
     )
     excluded = (
         _("Ruled out, because outcomes get worse or are not named in the map: {names}.").format(
-            names=few([*losing])
+            names=format_name_preview([*losing])
         )
         if losing
         else ""
@@ -450,7 +454,7 @@ def golden_document(result: Golden) -> dict[str, Any]:
             "seed": fresh.scenario.seed,
             "run": folder_document(fresh.folder),
             "best": [_gain_document(gain) for gain in result.confirmed],
-            "ahead_of_runner_up": None if result.ahead is None else difference_document(result.ahead),
+            "ahead_of_runner_up": None if result.ahead is None else serialise_difference(result.ahead),
             "ahead_is_per_cost": all(gain.notch.cost_per_year for gain in result.confirmed),
         },
     }
@@ -473,7 +477,7 @@ def _gain_document(gain: Gain) -> dict[str, Any]:
         "detail": gain.notch.detail,
         "set": dict(gain.notch.patches),
         "cost_per_year": cost,
-        WORTH: change_document(gain.worth),
+        NPV: change_document(gain.worth),
         NET_VALUE: None if cost is None else change_document(gain.net_value),
         "worth_per_cost": None if ratio is None else number_or_none(ratio),
         "replications": gain.replications,

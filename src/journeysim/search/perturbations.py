@@ -15,7 +15,7 @@ from typing import Any
 
 from pydantic_core import PydanticCustomError
 
-from journeysim.answer import assumptions_of, days_for_a_year
+from journeysim.answer import collect_assumptions, get_representative_days
 from journeysim.branch import compute_weekly_paid_hours, plan_day
 from journeysim.errors import InputError, nearest, read_all, show
 from journeysim.experience import SELF_SERVICE_CHANNELS, ExperienceRules
@@ -169,7 +169,7 @@ def behaviour_parameters(scenario: Scenario, *, measured: bool) -> Iterator[Para
     """
     in_market, today = scenario.options[0].market is not None, scenario.baseline_option
     closes = any(option.expected_beside(today).missed.any() for option in scenario.options)
-    for constant in assumptions_of(scenario).constants:
+    for constant in collect_assumptions(scenario).parameters:
         section, *_, last = split_path(constant.path)
         is_used = in_market or section in ExperienceRules.model_fields
         if not (closes if constant.path == _WHEN_CLOSED else is_used):
@@ -550,7 +550,9 @@ def staff_costs(option: Option) -> dict[str, dict[str, float]]:
     """
     market = option.market
     if market is None:
-        hours = compute_weekly_paid_hours(option.journey, [day.date for day in days_for_a_year(option)])
+        hours = compute_weekly_paid_hours(
+            option.journey, [day.date for day in get_representative_days(option)]
+        )
         staff = option.journey.staff
         return {"": {name: _WEEKS * staff[name].cost_per_hour * paid for name, paid in hours.items()}}
     timeline, years = Timeline.of(market, 0), market.months / MONTHS_PER_YEAR

@@ -13,15 +13,15 @@ import numpy as np
 
 from journeysim.answer import (
     CUSTOMERS,
-    IN_TIME,
-    NET,
+    DAILY_NET_VALUE,
+    NPV,
+    SERVICE_LEVEL,
     SUCCESSES,
-    WORTH,
     Comparison,
     MetricKey,
     Run,
-    difference_document,
-    values_by_metric,
+    group_values_by_metric,
+    serialise_difference,
 )
 from journeysim.errors import Problem
 from journeysim.journey import MAX_NAME_LENGTH, has_outcome_values, has_outcomes, split_path
@@ -43,10 +43,10 @@ def usual_metric(scenario: Scenario) -> str:
     """Return the metric by which a run recommends: money, else customers or successes, else service level."""
     baseline = scenario.baseline_option
     if baseline.market is not None:
-        return WORTH if earns_money(baseline) else CUSTOMERS
+        return NPV if earns_money(baseline) else CUSTOMERS
     if has_outcomes(baseline.journey):
-        return NET if has_outcome_values(baseline.journey) else SUCCESSES
-    return IN_TIME
+        return DAILY_NET_VALUE if has_outcome_values(baseline.journey) else SUCCESSES
+    return SERVICE_LEVEL
 
 
 def earns_money(option: Option) -> bool:
@@ -165,7 +165,8 @@ def metric_values(run: Run, metric: str) -> dict[str, FloatArray]:
     rows = run.samples.filter(scope="all", metric=metric, month=0)
     key, nothing = MetricKey("all", "", metric), np.full(rows["replication"].n_unique(), math.nan)
     return {
-        option.name: values_by_metric(rows, option.name).get(key, nothing) for option in run.scenario.options
+        option.name: group_values_by_metric(rows, option.name).get(key, nothing)
+        for option in run.scenario.options
     }
 
 
@@ -197,7 +198,7 @@ def sign_of(change: Difference) -> int:
 
 def change_document(change: Comparison) -> dict[str, Any]:
     """Return what a move changes as plain data."""
-    return difference_document(change.difference) | {
+    return serialise_difference(change.difference) | {
         "p_adjusted": number_or_none(change.p_adjusted),
         "real": change.real,
     }

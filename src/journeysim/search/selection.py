@@ -19,19 +19,19 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import (
-    NET,
+    DAILY_NET_VALUE,
     SUCCESSES,
     Comparison,
     Exclusion,
     OptionResult,
     Run,
     Scorecard,
-    difference_document,
-    entered_costs_per_day,
-    estimate_document,
-    factors_of,
-    metric_weighed,
+    compute_daily_option_costs,
+    compute_metric_factors,
+    get_comparable_metric,
     run_scenario,
+    serialise_difference,
+    serialise_estimate,
 )
 from journeysim.branch import (
     ENGINES,
@@ -179,8 +179,8 @@ class Selected:
             "fresh": {
                 "seed": self.fresh.scenario.seed,
                 "replications": self._fresh_best.replications,
-                **estimate_document(self.estimate),
-                "versus_baseline": None if gap is None else difference_document(gap.difference),
+                **serialise_estimate(self.estimate),
+                "versus_baseline": None if gap is None else serialise_difference(gap.difference),
                 "run": folder_document(self.fresh.folder),
             },
             "run": folder_document(self.folder),
@@ -239,7 +239,7 @@ def select(
     problems += [Problem(file, 0, 0, "", fault) for fault in rule.faults(len(loaded.options))]
     problems += [] if rules is None else check_custom_rules(rules, list_journeys(loaded), in_market=in_market)
     refuse([*problems, *_short_log_problems(loaded, file)])
-    metric = metric_weighed(metric, loaded)
+    metric = get_comparable_metric(metric, loaded)
     # The note tells its folder from that of a run.
     files = {**loaded.files, **_NOTE}
     if rules is not None and execution.out is not None:
@@ -301,7 +301,7 @@ def _choose(selection: Selection, kept: KeptReplications, file: str) -> dict[str
             if not done:
                 card = Scorecard(kept.first_stage())
                 excluded = {
-                    each.name: reason for each in card.others if (reason := card.outcome_exclusion(each))
+                    each.name: reason for each in card.others if (reason := card.find_outcome_exclusion(each))
                 }
                 selection.exclude([at for at, option in enumerate(options) if option.name in excluded])
         for at in standing:
@@ -363,7 +363,7 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
     if metric.endswith("_min"):
         return 0.5
     total = 0.0
-    if metric in (SUCCESSES, NET, "value_per_day") and has_outcomes(
+    if metric in (SUCCESSES, DAILY_NET_VALUE, "value_per_day") and has_outcomes(
         journey := scenario.baseline_option.journey
     ):
         days = scenario.baseline_option.days
@@ -401,8 +401,10 @@ class KeptReplications:
     ) -> None:
         self.scenario, self.metric, self.execution = scenario, metric, execution
         self._folder, self._rules = folder, rules
-        self._factors = {name: factors.get(metric, 1.0) for name, factors in factors_of(scenario).items()}
-        self._costs = entered_costs_per_day(scenario) if metric == NET else {}
+        self._factors = {
+            name: factors.get(metric, 1.0) for name, factors in compute_metric_factors(scenario).items()
+        }
+        self._costs = compute_daily_option_costs(scenario) if metric == DAILY_NET_VALUE else {}
         self._first_stage: list[pl.DataFrame] = []
         self._values: dict[tuple[str, int], float] = {}
         self._without_parts: list[pl.DataFrame] = []

@@ -17,16 +17,16 @@ import polars as pl
 
 from journeysim.answer import (
     Adviser,
-    Column,
+    MetricColumn,
     Run,
-    column,
-    difference_document,
-    digits_for,
-    estimate_document,
-    listed,
+    build_column,
+    choose_decimals,
+    join_names,
     run_scenario,
+    serialise_difference,
+    serialise_estimate,
 )
-from journeysim.answer.uncertainty import learnable, only_prices
+from journeysim.answer.uncertainty import affects_only_money, get_parameter_guide
 from journeysim.errors import InputError, Problem, nearest, refuse
 from journeysim.files import write_parquet
 from journeysim.journey import overlaps_any, split_path
@@ -439,22 +439,22 @@ def _result(scenario: Scenario, metric: str, plan: Plan, run: Run, unknowns: Unk
 # The answer in words, and as the document that ``--json`` prints.
 
 
-def metric_column(metric: str) -> Column:
+def metric_column(metric: str) -> MetricColumn:
     """The metric as a column: shares in percent."""
-    return column(metric, heading=metric)
+    return build_column(metric, heading=metric)
 
 
-def unit_text(column: Column, *, difference: bool) -> str:
+def unit_text(column: MetricColumn, *, difference: bool) -> str:
     """Unit of a share; empty for what has its unit in its name."""
     if column.metric in METRICS and METRICS[column.metric].unit == "points":
         return marked("points") if difference else ""
     return (marked("percentage points") if difference else "%") if column.factor != 1 else ""
 
 
-def value_text(value: Difference, column: Column) -> str:
+def value_text(value: Difference, column: MetricColumn) -> str:
     """A value ± half its interval, or a difference with its sign."""
     half = (value.high - value.low) / 2 * column.factor
-    digits = digits_for([half], most=4) if half > 0 else 2
+    digits = choose_decimals([half], max_decimals=4) if half > 0 else 2
     sign = "" if math.isnan(value.p) else "+"
     text = f"{value.difference * column.factor:{sign},.{digits}f}"
     return text if math.isnan(half) else f"{text} ±{half:,.{digits}f}"
@@ -477,16 +477,16 @@ def sensitivity_answer(result: Sensitivity) -> str:
         most = _("None of the {count} numbers tried clearly changes {what}.")
     else:
         most = _("The number tried does not clearly change {what}.")
-    names = listed(sure[:_MOST_NAMED], _("and"))
+    names = join_names(sure[:_MOST_NAMED], _("and"))
     most = most.format(what=what, names=names, n=len(sure), count=count)
     if not result.option:
         return most
     answer = _("{effect} {most}").format(effect=_effect_text(result), most=most)
     adviser = Adviser(result.run)
-    option = adviser.result(result.option)
-    if option is None or adviser.outcome_exclusion(option) is None:
+    option = adviser.get_result(result.option)
+    if option is None or adviser.find_outcome_exclusion(option) is None:
         return answer
-    return one_after_another([adviser.exclusion_sentence([option]), answer])
+    return one_after_another([adviser.explain_exclusion([option]), answer])
 
 
 def _effect_text(result: Sensitivity) -> str:
@@ -508,7 +508,7 @@ def _effect_text(result: Sensitivity) -> str:
         ]
         if ends:
             more = [_("{n} more").format(n=len(ends) - _MOST_NAMED)] if len(ends) > _MOST_NAMED else []
-            return but.format(does=does, ends=listed([*ends[:_MOST_NAMED], *more], _("or")))
+            return but.format(does=does, ends=join_names([*ends[:_MOST_NAMED], *more], _("or")))
     return _("{does}, even if one of the numbers is wrong by as much as was tried.").format(does=does)
 
 
@@ -551,14 +551,14 @@ def _end_document(end: End | None) -> dict[str, Any] | None:
         "at": end.text,
         "clipped": end.clipped,
         "value": _value_document(end.value),
-        "change": difference_document(end.change)
+        "change": serialise_difference(end.change)
         | {"p_adjusted": number_or_none(end.p_adjusted), "real": end.real, "n": end.change.n},
     }
 
 
 def _value_document(value: Difference) -> dict[str, Any]:
     """A value or a difference as plain data, written like an estimate."""
-    return estimate_document(Estimate(value.difference, value.low, value.high, value.n))
+    return serialise_estimate(Estimate(value.difference, value.low, value.high, value.n))
 
 
 # What a metric is in the plausible worlds where a number that nobody knows is low, and where it is high.
@@ -640,8 +640,11 @@ def unknowns_of(run: Run, metric: str, option: str) -> Unknowns | None:
         return None
     numbers = []
     for name in drawn.columns:
-        paths, learned = run.scenario.behaviour.behaviour.worlds[name], learnable(run.scenario, name)
-        if only_prices(paths) and not METRICS[metric].is_money:
+        paths, learned = (
+            run.scenario.behaviour.behaviour.worlds[name],
+            get_parameter_guide(run.scenario, name),
+        )
+        if affects_only_money(paths) and not METRICS[metric].is_money:
             continue
         number = drawn[name].to_numpy()[has_value]
         order, half = np.argsort(number, kind="stable"), known.size // 2
@@ -649,6 +652,6 @@ def unknowns_of(run: Run, metric: str, option: str) -> Unknowns | None:
             Half(float(number[worlds[0]]), float(number[worlds[-1]]), float(known[worlds].mean()))
             for worlds in (order[:half], order[-half:])
         )
-        numbers.append(Unknown(name, learned.what, next(iter(paths)), learned.setting, low, high))
+        numbers.append(Unknown(name, learned.description, next(iter(paths)), learned.setting, low, high))
     numbers.sort(key=lambda unknown: -unknown.gap)
     return Unknowns(known.size, tuple(numbers), 2 * estimate(known).half_width)

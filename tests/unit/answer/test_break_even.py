@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from tests.support.market.small_town import BRANCH, simulate
 
-from journeysim.answer import Adviser, recommendation
+from journeysim.answer import Adviser, recommend_option
 from journeysim.answer.break_even import BreakEven
 from journeysim.cli.printed_answer import printed_answer
 from journeysim.files import to_yaml
@@ -53,7 +53,7 @@ def break_even(without_effect, *programmes, npv=(90, 100, 110)):
     ],
 )
 def test_break_even_in_words(found, sentence):
-    first, second = found.write_sentences("")
+    first, second = found.describe("")
     assert first.startswith(sentence)
     assert "your own assumption" in second
     assert json.dumps(found.to_document(), allow_nan=False)
@@ -88,7 +88,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
         assert f"pays off if more than {share} of leavers are won back" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
     with speaking("zh"):
-        assert f"挽回 {share} 以上的流失客户" in "".join(recommendation(run).sentences)
+        assert f"挽回 {share} 以上的流失客户" in "".join(recommend_option(run).sentences)
 
 
 @pytest.mark.slow
@@ -96,7 +96,7 @@ def test_the_annual_cost_and_the_npv_of_a_short_run_are_those_of_three_years():
     short, whole = save_call(), run_option(CALL)
     cost = whole["Option"]["option_cost_per_year"]
     assert cost > 1000
-    assert Adviser(short).cost(short.options[1]) == pytest.approx(cost)
+    assert Adviser(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
     assert npv_of(short) == pytest.approx(npv_of(whole))
     assert "36 months were simulated for the NPV only" in " ".join(printed_answer(short).split())
 

@@ -20,12 +20,12 @@ def adviser():
 
 
 def test_a_single_closure_is_told_with_its_dates_and_all_whom_it_concerns(adviser):
-    (sentence,) = adviser.who_stays_away(adviser.result("August"))
+    (sentence,) = adviser.describe_displaced_demand(adviser.get_result("August"))
     # Three Mondays and three Tuesdays with 20 and 12 customers in their two hours.
     assert sentence.startswith("From 2027-08-02 to 2027-08-17, 192 customers find it closed.")
     assert "154 come at another time and 38 stay away" in sentence
 
 
 def test_a_closure_of_every_week_is_told_by_the_week(adviser):
-    (sentence,) = adviser.who_stays_away(adviser.result("Mondays"))
+    (sentence,) = adviser.describe_displaced_demand(adviser.get_result("Mondays"))
     assert sentence.startswith("32 customers a week would find it closed.")

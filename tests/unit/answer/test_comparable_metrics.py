@@ -9,13 +9,13 @@ import polars as pl
 import pytest
 from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
-from journeysim.answer.caveats import rests_on, worse_off
-from journeysim.answer.comparison import open_days_a_year
+from journeysim.answer.caveats import describe_adverse_effects, describe_basis
+from journeysim.answer.comparison import count_open_days_per_year
 from journeysim.answer.finished_run import Run, run
-from journeysim.answer.headline import headline_table
-from journeysim.answer.metric_columns import headline_columns
-from journeysim.answer.recommendation import main_effects, recommendation
-from journeysim.answer.tables import DataTable, differences_table, options_table
+from journeysim.answer.headline import build_headline_table
+from journeysim.answer.metric_columns import select_headline_columns
+from journeysim.answer.recommendation import describe_main_effects, recommend_option
+from journeysim.answer.tables import DataTable, build_differences_table, build_options_table
 from journeysim.language import speaking
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -48,11 +48,11 @@ def test_who_gets_no_appointment_is_not_served(advisers: Run):
     assert advisers.options[1].metrics[SERVED].mean == 1
     assert "88% are served within 10 min, not 100%" in advisers.answers["Two fewer"]
     assert "Of 120 customers a week who want an appointment, 40 get none." in advisers.answers["Two fewer"]
-    assert "customers who get no appointment: 40 a week" in worse_off(advisers, "Two fewer")
+    assert "customers who get no appointment: 40 a week" in describe_adverse_effects(advisers, "Two fewer")
 
 
 def test_saving_on_appointments_that_are_wanted_is_not_recommended(advisers: Run):
-    advice = recommendation(advisers)
+    advice = recommend_option(advisers)
     assert advice.option == "One fewer"
     assert advice.sentences[:2] == (
         "One fewer saves 333 a day; the share served within 10 min does not clearly change.",
@@ -68,7 +68,7 @@ def test_one_more_adviser_brings_nobody(advisers: Run):
         option.by("touchpoint")["desk"]["visits_per_day"].mean for option in advisers.options
     )
     assert one_more == pytest.approx(today, abs=1)
-    assert [row[1] for row in headline_table(advisers).rows][-1] == "same"
+    assert [row[1] for row in build_headline_table(advisers).rows][-1] == "same"
 
 
 def test_of_a_branch_without_customers_nobody_asks_who_is_served_in_time():
@@ -82,14 +82,14 @@ def test_of_a_branch_without_customers_nobody_asks_who_is_served_in_time():
 def test_closing_on_a_day_has_one_cost():
     closed = run_of("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # Two hours of a teller; the others are paid as before.
-    assert recommendation(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
-    assert [row[-1] for row in headline_table(closed).rows] == ["8,840", "−40"]
-    assert headline_table(closed).head[-1] == "cost a week\n"
+    assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
+    assert [row[-1] for row in build_headline_table(closed).rows] == ["8,840", "−40"]
+    assert build_headline_table(closed).head[-1] == "cost a week\n"
     with speaking("zh"):
-        assert "。每周" in main_effects(closed)["No Saturdays"]
-    columns = headline_columns(closed.options, "", in_market=False)
+        assert "。每周" in describe_main_effects(closed)["No Saturdays"]
+    columns = select_headline_columns(closed.options, "", has_market=False)
     table, differences = (
-        make(closed, closed.options, columns) for make in (options_table, differences_table)
+        make(closed, closed.options, columns) for make in (build_options_table, build_differences_table)
     )
     assert column_of(table, "staff cost a week") == ["8,840", "8,800"]
     assert column_of(differences, "staff cost a week") == ["-40"]
@@ -100,7 +100,7 @@ def test_a_year_is_like_all_whole_weeks_that_are_simulated():
     option = parse_scenario(small_scenario("", holidays)).options[0]
     # A Saturday in the first of five weeks; the last one ends on a Saturday.
     assert len(option.days) == 1 + 4 * 6
-    assert open_days_a_year(option) * 7 / 365.25 == pytest.approx(25 / 5)
+    assert count_open_days_per_year(option) * 7 / 365.25 == pytest.approx(25 / 5)
 
 
 APP_MAP = """\
@@ -135,10 +135,10 @@ def test_whoever_needs_no_queue_any_more_is_served_at_once():
     assert app.metrics[LATE].mean == pytest.approx(0.8 + 0.2 * desk, abs=0.01)
     assert app.metrics["wait_p90_min"].mean < today.metrics["wait_p90_min"].mean
     assert moved.options[1].metrics[LATE].mean == pytest.approx(desk), "metrics keep their meaning"
-    advice = recommendation(moved)
+    advice = recommend_option(moved)
     assert advice.option == "App"
     assert f"App: {app.metrics[LATE].mean:.0%} are served within 10 min" in advice.sentences[0]
-    assert "whoever needs no queue counts as served at once" in rests_on(moved, "App")
+    assert "whoever needs no queue counts as served at once" in describe_basis(moved, "App")
 
 
 def test_waits_stay_those_of_who_queues_where_no_option_changes_who_does():
@@ -151,7 +151,7 @@ def test_waits_stay_those_of_who_queues_where_no_option_changes_who_does():
     alone = run(parse_scenario(small_scenario(f"set: {BY_APP}\n", APP_MAP)), jobs=1)
     # 240 come on a mean day.
     assert re.match(
-        r"\d\d% of the 4\d customers a day who queue are served", recommendation(alone).sentences[0]
+        r"\d\d% of the 4\d customers a day who queue are served", recommend_option(alone).sentences[0]
     )
 
 
@@ -177,9 +177,9 @@ DESK = """
 
 def test_where_nobody_can_wait_everybody_is_served_at_once():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
-    (sentence,) = recommendation(alone).sentences
+    (sentence,) = recommend_option(alone).sentences
     assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 give up", sentence)
-    assert headline_table(alone).rows[0][1:3] == ("100", "0")
+    assert build_headline_table(alone).rows[0][1:3] == ("100", "0")
     (option,) = alone.document["options"]
     assert option["metrics"][LATE]["mean"] is None
     assert option["metrics"]["wait_all_mean_min"]["mean"] == 0
@@ -188,8 +188,8 @@ def test_where_nobody_can_wait_everybody_is_served_at_once():
 def test_of_a_run_that_lacks_the_waits_of_all_it_is_said_as_well():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
     earlier = replace(alone, metrics=alone.metrics.filter(~pl.col("metric").str.starts_with("wait_all")))
-    assert recommendation(earlier) == recommendation(alone)
-    assert headline_table(earlier) == headline_table(alone)
+    assert recommend_option(earlier) == recommend_option(alone)
+    assert build_headline_table(earlier) == build_headline_table(alone)
 
 
 def test_a_queue_where_there_was_none_serves_fewer_in_time():

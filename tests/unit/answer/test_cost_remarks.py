@@ -8,8 +8,8 @@ import pytest
 from tests.support.market.small_markets import scenario_of
 
 from journeysim.answer.finished_run import run
-from journeysim.answer.recommendation import recommendation
-from journeysim.answer.side_effects import line_that_pays
+from journeysim.answer.recommendation import recommend_option
+from journeysim.answer.side_effects import suggest_closure_pay_line
 
 SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:30"}}, "serves": ["line"]}
 
@@ -17,7 +17,7 @@ SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:3
 def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common: Any) -> str:
     """The line for an option of the small branch: two tellers at 60, on Mondays and Tuesdays from 9 to 11."""
     scenario = scenario_of({"Today": {}, "Closes": option}, market, set=common)
-    return line_that_pays(scenario.options[1], scenario.options[0])
+    return suggest_closure_pay_line(scenario.options[1], scenario.options[0])
 
 
 @pytest.mark.parametrize("tellers", [{}, {"staff.tellers": SHIFT | {"cost_per_hour": 60}}])
@@ -70,7 +70,7 @@ def test_several_options_that_close_are_told_together():
         for tuesday in ("closed", "09:00-10:00")
     )
     options = {"Today": {}, "Closed": closed, "Shut": closed, "Half": earlier}
-    said = " ".join(recommendation(run(scenario_of(options), jobs=1, steps=False)).sentences)
+    said = " ".join(recommend_option(run(scenario_of(options), jobs=1, steps=False)).sentences)
     assert said.count("paid") == 2
     assert (
         "Nobody is paid for hours that an option closes. If people are paid all the same, write "
@@ -88,7 +88,7 @@ def test_the_answer_says_it_and_the_line_makes_up_for_it():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}
     found = run(scenario_of(options, {"months": 12}, worlds="none"), jobs=1, steps=False)
-    said = " ".join(recommendation(found).sentences)
+    said = " ".join(recommend_option(found).sentences)
     assert "Closed: nobody is paid for the hours that it closes." in said
     assert "write cost_per_year: 12480 into this option" in said
     assert "Paid: nobody" not in said

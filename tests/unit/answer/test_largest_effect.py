@@ -9,7 +9,12 @@ import pytest
 from tests.support.synthetic_runs import made_run
 
 import journeysim
-from journeysim.answer import detail_tables, headline_table, recommendation, worse_off
+from journeysim.answer import (
+    build_detail_tables,
+    build_headline_table,
+    describe_adverse_effects,
+    recommend_option,
+)
 from journeysim.errors import InputWarning
 from journeysim.report.first_page import first_page
 from journeysim.report.notebook import notebook_html
@@ -36,11 +41,11 @@ first_day: 2027-02-01
 
 
 def answer(run):
-    return " ".join(recommendation(run).sentences)
+    return " ".join(recommend_option(run).sentences)
 
 
 def cells(run, heading):
-    table = headline_table(run)
+    table = build_headline_table(run)
     column = next(column for column in table.columns if heading in column.heading)
     return dict(zip(table.options, column.texts, strict=True))
 
@@ -59,7 +64,7 @@ def test_a_certain_but_small_effect_is_called_small_and_asks_for_no_more_runs(re
         r"not \d\d\.\d% \(\+0\.6 points\)\.",
         answer(run),
     )
-    assert recommendation(run).subject is None
+    assert recommend_option(run).subject is None
     assert cells(run, "satisfied")["Coffee"].startswith("80.")
 
 
@@ -74,13 +79,13 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
         "Friendly": {SATISFIED: (0.04, 0.001), IN_TIME: (-0.03, 0.001)},
     }
     run = made_run(TODAY + COFFEE + FRIENDLY, changes)
-    first, _, last = recommendation(run).sentences
+    first, _, last = recommend_option(run).sentences
     assert first == (
         "Friendly: for 5,000 CNY once, 83.9% of visits end satisfied, not 79.9%, but 83% are served within "
         "10 min, not 86%."
     )
     assert last.startswith("Coffee makes only a small difference")
-    assert (recommendation(run).option, recommendation(run).undecided) == (None, "Friendly")
+    assert (recommend_option(run).option, recommend_option(run).undecided) == (None, "Friendly")
 
 
 @pytest.mark.parametrize(
@@ -88,7 +93,7 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
 )
 def test_the_larger_of_two_different_gains_is_recommended_and_the_other_named(satisfied, best, other):
     changes = {"Coffee": {IN_TIME: (0.03, 0.001)}, "Friendly": {SATISFIED: (satisfied, 0.001)}}
-    advice = recommendation(made_run(TODAY + COFFEE + FRIENDLY, changes))
+    advice = recommend_option(made_run(TODAY + COFFEE + FRIENDLY, changes))
     assert advice.option == best
     assert [sentence.partition(":")[0] for sentence in advice.sentences] == [best, other]
 
@@ -101,7 +106,7 @@ def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
     gains = [1e4 * (number + 1) for number in range(count)]
     run = made_run(TODAY + COFFEE, {"Coffee": {WORTH: gains}}, months=12, replications=count)
     assert text in answer(run)
-    assert heading in headline_table(run).head[-1]
+    assert heading in build_headline_table(run).head[-1]
     assert heading in first_page(run).changes.head
     # Programs keep getting percentiles.
     assert run.document["options"][1]["in_worlds"]["low"] == pytest.approx(1e4 * (1 + 0.1 * (count - 1)))
@@ -112,7 +117,7 @@ def test_a_price_change_is_the_mean_over_customers_and_those_who_pay_more_are_wo
     run = made_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12)
     assert "Prices change by +1% on average over all customers (vip +10%)" in answer(run)
     assert "segments.vip.sold: 1.1" in answer(run)
-    assert worse_off(run, "Dearer") == ("vip customers pay 10% more",)
+    assert describe_adverse_effects(run, "Dearer") == ("vip customers pay 10% more",)
 
 
 def test_fewer_arrivals_in_a_market_are_explained_and_less_frequent_visits_are_not():
@@ -125,7 +130,7 @@ def test_fewer_arrivals_in_a_market_are_explained_and_less_frequent_visits_are_n
 
 def test_the_inert_cells_of_a_grid_share_one_sentence():
     run = made_run(TODAY + "grid: {behaviour.leaving.per_year: [0.05, 0.08]}\n", {}, months=12)
-    (sentence,) = recommendation(run).sentences
+    (sentence,) = recommend_option(run).sentences
     assert sentence.startswith("leaving.per_year=0.05 and leaving.per_year=0.08 cannot affect the simulation")
 
 
@@ -147,7 +152,7 @@ def test_a_change_on_one_day_is_reported_for_that_day():
     assert day["Pension day"] == day["Every day"]
     assert answer(run).startswith(f"Pension day: on the 1st, {day['Pension day']}% are served within 10 min")
     assert float(day["Pension day"]) < float(cells(run, "served in")["Pension day"]) - 5
-    assert any("days that an option changes" in table.caption for table in detail_tables(run))
+    assert any("days that an option changes" in table.caption for table in build_detail_tables(run))
     assert [*json.loads(run.to_json())["options"][1]["by_changed_days"]] == ["1st"]
     assert run.options[0].by("day") == {}
 
@@ -156,7 +161,7 @@ def test_a_change_on_one_day_is_reported_for_that_day():
 def test_an_option_that_only_changes_the_cost_of_a_step_is_ranked_by_it(before, after, chosen):
     rest = f"days: 3\nset: {{touchpoints.counter.cost: {before}}}\noptions:\n  Today: {{}}\n"
     run = simulate(f"{rest}  Other: {{set: {{touchpoints.counter.cost: {after}}}}}\n")
-    assert recommendation(run).option == chosen
+    assert recommend_option(run).option == chosen
     assert f"{cells(run, 'cost a day')['Other'][1:]} EUR a day" in run.answers["Other"]
 
 
@@ -184,7 +189,7 @@ def test_one_off_and_acquisition_costs_are_in_the_answer_and_on_the_first_page(c
 
 
 def test_months_add_up_with_the_customers_that_an_option_adds(campaign):
-    table = next(table for table in detail_tables(campaign) if table.caption == "By month, Campaign")
+    table = next(table for table in build_detail_tables(campaign) if table.caption == "By month, Campaign")
     assert "added by\nthe option" in table.head
     today, option = (
         {metric: [month.mean for month in months] for metric, months in each.by_month().items()}
@@ -198,7 +203,7 @@ def test_months_add_up_with_the_customers_that_an_option_adds(campaign):
 def test_an_inert_option_is_reported_as_such_and_gets_no_verdict(campaign):
     sentence = campaign.answers["Win-back"]
     assert sentence.startswith("Win-back cannot affect the simulation: behaviour.leaving.per_year")
-    assert sentence in recommendation(campaign).sentences
+    assert sentence in recommend_option(campaign).sentences
     assert cells(campaign, "NPV")["Win-back"] == "no effect"
     assert campaign.document["options"][2]["in_worlds"]["verdict"] is None
 

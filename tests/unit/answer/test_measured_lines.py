@@ -9,7 +9,7 @@ from tests.support.branch.days import changed, journey_of
 from tests.support.market.small_markets import SMALL
 from tests.support.small_branch import small_scenario
 
-from journeysim.answer.remarks import measured_lines
+from journeysim.answer.remarks import describe_measured_gaps
 from journeysim.branch import compare_with_measurements
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.units import duration_text
@@ -26,7 +26,7 @@ def test_a_wait_is_explained_by_the_number_that_was_wrong():
     assert (service.parameter, customers.parameter) == ("service", "customers")
     assert service.after / service.before == pytest.approx(7 / 5, rel=0.03)
     assert customers.after > 1.1
-    (line,) = measured_lines(journey)
+    (line,) = describe_measured_gaps(journey)
     assert line.startswith(f"counter: the mean wait was {true.simulated:.1f} min, but the map gives ")
     assert f"if a service took {duration_text(round(service.after, 1))} instead of 5 min or if " in line
 
@@ -35,7 +35,7 @@ def test_seconds_are_said_in_seconds():
     served = {"share": 0.8, "within": "20 s"}
     measured = {"counter": {"wait": "20 s", "served": served}}
     calls = changed(SMALL, {SERVICE: "45 s", "arrivals.per_hour": 150, "measured": measured})
-    waited, in_time = measured_lines(journey_of(calls))
+    waited, in_time = describe_measured_gaps(journey_of(calls))
     explained = r"counter: the mean wait was 20 s, .* if a service took \d+ s instead of 45 s or"
     assert re.match(explained, waited)
     assert in_time.startswith("counter: 80% were served within 20 s, ")
@@ -48,9 +48,11 @@ def test_a_number_within_chance_is_left_in_peace():
     # More work makes more people late.
     assert late.simulated < 0.3
     assert late.explanations[0].after > late.explanations[0].before
-    assert measured_lines(journey)[1].startswith("counter: 60% were served within 5 min, but the map gives ")
+    assert describe_measured_gaps(journey)[1].startswith(
+        "counter: 60% were served within 5 min, but the map gives "
+    )
     same = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.simulated:.3f} min"}}}))
-    (line,) = measured_lines(same)
+    (line,) = describe_measured_gaps(same)
     assert line.endswith(", which may be chance")
 
 

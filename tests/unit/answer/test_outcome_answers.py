@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 import journeysim
-from journeysim.answer import headline_table, recommendation
+from journeysim.answer import build_headline_table, recommend_option
 from journeysim.cli.printed_answer import printed_answer
 from journeysim.cli.search_texts import select_text
 from journeysim.errors import InputError
@@ -70,7 +70,7 @@ def simulate(scenario, replications=4):
 
 def numbers(run, heading):
     return next(
-        column.numbers for column in headline_table(run).columns if column.heading.startswith(heading)
+        column.numbers for column in build_headline_table(run).columns if column.heading.startswith(heading)
     )
 
 
@@ -86,7 +86,7 @@ def numbers(run, heading):
 def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits(market, value):
     scenario = mortgage(MOST_DROP + market + "set: {staff.advisers.cost_per_hour: 0}\n", value)
     run = simulate(scenario)
-    advice = recommendation(run)
+    advice = recommend_option(run)
     assert run["Most drop out"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
@@ -94,12 +94,12 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
     assert numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
     assert numbers(run, "days to") == pytest.approx((7, 7), abs=0.2)
-    assert any(heading.startswith("value") for heading in headline_table(run).head) == bool(value)
+    assert any(heading.startswith("value") for heading in build_headline_table(run).head) == bool(value)
 
 
 def test_the_net_result_is_the_value_less_all_costs():
     run = simulate(mortgage(MOST_DROP + FEW_DROP, 1800), 6)
-    assert recommendation(run).option == "Few drop out"
+    assert recommend_option(run).option == "Few drop out"
     value, cost, net = (numbers(run, heading)[2] for heading in ("value", "cost a day", "net"))
     assert value == pytest.approx(12 * 0.2 * 1800, rel=0.2)
     open_days = 5 * 365.25 / 7
@@ -107,18 +107,18 @@ def test_the_net_result_is_the_value_less_all_costs():
     assert net == pytest.approx(value - overtime - (26_000 + 39_000 / 3) / open_days)
     assert cost == pytest.approx(26_000 / open_days, abs=15)
     assert first_page(run).changes.rows[0].brings == f"{net:+,.0f}"
-    assert first_page(run).outcomes.rows[1] == headline_table(run).rows[2][:5]
+    assert first_page(run).outcomes.rows[1] == build_headline_table(run).rows[2][:5]
 
 
 @pytest.mark.slow
 def test_more_successes_are_not_recommended_where_they_cost_more_than_they_bring():
-    assert recommendation(simulate(mortgage(FEW_DROP), 6)).option == "Few drop out"
-    assert recommendation(simulate(mortgage(FEW_DROP, 10), 6)).option is None
+    assert recommend_option(simulate(mortgage(FEW_DROP), 6)).option == "Few drop out"
+    assert recommend_option(simulate(mortgage(FEW_DROP, 10), 6)).option is None
 
 
 @pytest.mark.slow
 def test_a_market_without_values_does_not_rule_out_more_successes():
-    advice = recommendation(simulate(mortgage(FEW_DROP + MARKET)))
+    advice = recommend_option(simulate(mortgage(FEW_DROP + MARKET)))
     assert advice.undecided == "Few drop out"
     assert "pay off" not in advice.sentences[0]
     assert any("give each outcome in the map a value" in sentence for sentence in advice.sentences)
@@ -126,7 +126,7 @@ def test_a_market_without_values_does_not_rule_out_more_successes():
 
 def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_shown():
     run = simulate(mortgage(MOST_DROP, named=False))
-    advice = recommendation(run)
+    advice = recommend_option(run)
     assert advice.subject is None
     assert advice.sentences[0].startswith("Not ranked: Most drop out. The share of cases that end at talk")
     assert advice.lines[0] == "outcomes:"
@@ -140,7 +140,7 @@ def test_a_log_shorter_than_the_warm_up_is_not_ranked(tmp_path):
     rows = [f"{day} {hour:02}:10" for day in days for hour in range(9, 17)]
     (tmp_path / "log.csv").write_text("\n".join(["time", *rows]))
     scenario = mortgage(FEW_DROP, arrivals="{from_log: {file: log.csv, time: time}}", folder=tmp_path)
-    advice = recommendation(simulate(scenario))
+    advice = recommend_option(simulate(scenario))
     assert advice.subject is None
     assert advice.sentences[0].startswith("The options are not ranked: the log covers 5 days")
     with pytest.raises(InputError, match="a log longer than the warm-up"):

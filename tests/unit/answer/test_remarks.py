@@ -10,11 +10,11 @@ from tests.support.small_branch import small_scenario
 from journeysim.answer.remarks import (
     SET_BY_SCENARIO,
     SourceKind,
-    behaviour_text,
-    cost_texts,
-    horizon_text,
-    kind_of,
-    shown_of_final,
+    classify_source,
+    describe_behaviour,
+    describe_horizon,
+    describe_option_costs,
+    estimate_realised_fraction,
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.files import to_yaml
@@ -29,18 +29,18 @@ MONTH = np.arange(1, 13, dtype=float)
 @pytest.mark.parametrize("final", [0.08, -0.3])
 @pytest.mark.parametrize("months", [1.0, 4.0, 11.0])
 def test_the_time_constant_of_a_path_is_recovered(final, months):
-    shown = shown_of_final(final * (1 - np.exp(-MONTH / months)))
+    shown = estimate_realised_fraction(final * (1 - np.exp(-MONTH / months)))
     assert shown == pytest.approx(1 - np.exp(-12 / months), rel=1e-3)
 
 
 def test_a_little_noise_changes_the_result_little():
     noise = 0.002 * np.array([1, -1, -1, 1, 1, 1, -1, -1, 1, -1, 1, -1])
-    shown = shown_of_final(0.1 * (1 - np.exp(-MONTH / 5)) + noise)
+    shown = estimate_realised_fraction(0.1 * (1 - np.exp(-MONTH / 5)) + noise)
     assert shown == pytest.approx(1 - np.exp(-12 / 5), abs=0.05)
 
 
 def test_an_effect_that_is_there_at_once_is_shown_whole():
-    assert shown_of_final(np.full(12, 0.2)) == pytest.approx(1)
+    assert estimate_realised_fraction(np.full(12, 0.2)) == pytest.approx(1)
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_an_effect_that_is_there_at_once_is_shown_whole():
     ],
 )
 def test_a_path_without_a_final_effect_has_no_result(path):
-    assert shown_of_final(path) is None
+    assert estimate_realised_fraction(path) is None
 
 
 def effect(name, path, real=True):
@@ -92,11 +92,11 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
         effect("At once", np.full(12, 0.1)),
         effect("Growing", 0.01 * MONTH),
     ]
-    assert horizon_text(options, 12) == (
+    assert describe_horizon(options, 12) == (
         "A horizon of 12 months shows about 86% of the final effect on satisfaction of Slow, "
         "98% of that of Quick: opinions take months to follow"
     )
-    assert horizon_text(options[2:], 12) == ""
+    assert describe_horizon(options[2:], 12) == ""
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
     ],
 )
 def test_kinds_of_source(source: str, kind: SourceKind) -> None:
-    assert kind_of(source) is kind
+    assert classify_source(source) is kind
 
 
 @pytest.mark.parametrize(
@@ -127,14 +127,14 @@ def test_the_behaviour_is_named_for_kept_scenarios_too(behaviour, beginning):
     scenario = scenario_of(behaviour=behaviour)
     kept = parse_scenario(to_yaml(scenario.resolved), "scenario.yaml")
     for either in (scenario, kept):
-        assert behaviour_text(either).startswith(beginning)
-        assert "as an illustration until you have calibrated them" in behaviour_text(either)
+        assert describe_behaviour(either).startswith(beginning)
+        assert "as an illustration until you have calibrated them" in describe_behaviour(either)
 
 
 def test_a_negative_cost_is_called_a_saving():
     options = "options:\n  Today: {}\n  Rented out: {cost_per_year: -5000, cost_once: 90}\n"
     options += "  Painted: {cost_per_year: 800}\n  Sold: {cost_once: -7000}\n"
-    assert cost_texts(parse_scenario(small_scenario(options))) == [
+    assert describe_option_costs(parse_scenario(small_scenario(options))) == [
         "Apart from staff, Rented out saves 5,000 a year",
         "Rented out costs 90 once",
         "Apart from staff, Painted costs 800 a year",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from tests.support.synthetic_runs import MAP
 
-from journeysim.answer.caveats import worse_terms
+from journeysim.answer.caveats import describe_worse_staff_terms
 from journeysim.scenario.scenario_loader import parse_scenario
 
 SHIFTS = "shifts: {full day: {people: 3, on: every day, break: 1 h, between: 12:00-14:00}}"
@@ -31,4 +31,4 @@ UNKNOWN = "; nothing here says who would leave"
 )
 def test_staff_who_earn_or_rest_less_are_worse_off(option, lines):
     text = f"{MAP.replace('count: 3', SHIFTS)}options:\n  Today: {{}}\n  Other: {{{option}}}\n"
-    assert worse_terms(*parse_scenario(text, "lunch.yaml").options) == lines
+    assert describe_worse_staff_terms(*parse_scenario(text, "lunch.yaml").options) == lines

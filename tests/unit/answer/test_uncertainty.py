@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.answer.uncertainty import InWorlds, in_worlds
+from journeysim.answer.uncertainty import GainDistribution, summarise_gains
 from journeysim.statistics import REAL_BELOW, paired_difference, paired_differences
 
 COUNTS = 4, 8, 12, 14, 16, 32
@@ -14,7 +14,7 @@ COUNTS = 4, 8, 12, 14, 16, 32
 
 def summary_of(gains):
     difference = paired_difference(gains, np.zeros(gains.size))
-    return in_worlds(gains, pl.DataFrame(), is_sure=difference.p < REAL_BELOW)
+    return summarise_gains(gains, pl.DataFrame(), is_significant=difference.p < REAL_BELOW)
 
 
 def invented_gains(benefit, runs):
@@ -34,7 +34,7 @@ def test_no_run_recommends_what_another_rules_out(benefit, sign):
         differences = paired_differences(gains[:, :count], np.zeros((len(gains), count)))
         answers.append(
             [
-                InWorlds(row[:count], difference.p < REAL_BELOW).pays
+                GainDistribution(row[:count], difference.p < REAL_BELOW).pays_off
                 for row, difference in zip(gains, differences, strict=True)
             ]
         )
@@ -44,7 +44,9 @@ def test_no_run_recommends_what_another_rules_out(benefit, sign):
 
 def test_a_clear_winner_is_recommended_by_the_fewest_worlds_and_a_clear_loser_by_none():
     for benefit, said in ((20, {True}), (0.05, {False, None})):
-        answers = [summary_of(row[:count]).pays for row in invented_gains(benefit, 20) for count in COUNTS]
+        answers = [
+            summary_of(row[:count]).pays_off for row in invented_gains(benefit, 20) for count in COUNTS
+        ]
         assert set(answers) == said
 
 
@@ -52,9 +54,9 @@ def test_two_worlds_more_of_nearly_the_same_gains_do_not_turn_the_answer():
     """Ahead in 9 of 14 worlds, then in 11 of 16."""
     gains = np.array([-60, -40, -30, -20, -10, 15, 60, 90, 140, 180, 230, 300, 420, 545, 120, 250])
     few, all_of_them = summary_of(gains[:14]), summary_of(gains)
-    assert (few.better, all_of_them.better) == (9, 11)
-    assert few.pays is not False
-    assert all_of_them.pays
+    assert (few.win_count, all_of_them.win_count) == (9, 11)
+    assert few.pays_off is not False
+    assert all_of_them.pays_off
 
 
 @pytest.mark.parametrize(

@@ -9,19 +9,19 @@ import pytest
 from rich.cells import cell_len
 
 from journeysim.answer.metric_columns import (
-    Column,
-    comparison_text,
-    differences_first,
-    estimate_cells,
-    headline_columns,
+    MetricColumn,
+    format_comparison,
+    format_estimate_cells,
+    prioritise_difference_columns,
+    select_headline_columns,
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
-from journeysim.answer.tables import detail_tables, table_of
+from journeysim.answer.tables import assemble_table, build_detail_tables
 from journeysim.cli.printed_answer import table_lines
 from journeysim.cli.text_tables import WIDTH
 from journeysim.statistics import Difference, Estimate
 
-WAIT = Column("wait_mean_min", "wait\nmin")
+WAIT = MetricColumn("wait_mean_min", "wait\nmin")
 
 
 @pytest.mark.parametrize(
@@ -37,29 +37,29 @@ WAIT = Column("wait_mean_min", "wait\nmin")
     ],
 )
 def test_digits_follow_the_interval(estimate, text):
-    assert estimate_cells(WAIT, [estimate]) == [text]
+    assert format_estimate_cells(WAIT, [estimate]) == [text]
 
 
 def test_differences_show_their_interval_and_whether_they_are_real():
     def shown(difference, low, high, real):
-        return comparison_text(Comparison(Difference(difference, low, high, 0.5, 9, 0.5), 0.5, real), WAIT)
+        return format_comparison(Comparison(Difference(difference, low, high, 0.5, 9, 0.5), 0.5, real), WAIT)
 
     assert shown(-1.9, -2.1, -1.7, True) == "-1.9 ±0.2*"
     assert shown(-0.0261, -0.0291, -0.0231, True) == "-0.026 ±0.003*"
     assert shown(-0.0, -0.0, -0.0, False) == "+0.0 ±0.0 "
     assert shown(-0.004, -0.4, 0.4, False) == "+0.0 ±0.4 "
     assert shown(2.0, math.nan, math.nan, False) == "+2.0 "
-    assert comparison_text(None, WAIT) == "-"
+    assert format_comparison(None, WAIT) == "-"
 
 
 def test_columns_that_do_not_fit_are_left_out_by_importance():
     wait, served, visits = (
-        Column("wait_mean_min", "wait\nmin"),
-        Column("served_fraction", "served\n%", 100),
-        Column("visits_per_day", "visits\na day"),
+        MetricColumn("wait_mean_min", "wait\nmin"),
+        MetricColumn("served_fraction", "served\n%", 100),
+        MetricColumn("visits_per_day", "visits\na day"),
     )
     cells = {wait: ["9" * 30], served: ["8" * 30], visits: ["7" * 30]}
-    lines = table_lines(table_of("", "", ["Today"], cells, [visits, served, wait]))
+    lines = table_lines(assemble_table("", "", ["Today"], cells, [visits, served, wait]))
     assert lines[-1].split() == ["Today", "8" * 30, "9" * 30]
 
 
@@ -84,7 +84,7 @@ def about(value):
 
 
 def headline(options, currency):
-    return headline_columns(options, currency, in_market=True)
+    return select_headline_columns(options, currency, has_market=True)
 
 
 def option(name="Today", months=2, comparisons=None, **changes):
@@ -115,7 +115,7 @@ def tables(*options, months=2):
     run = SimpleNamespace(
         options=options, baseline=options[0], scenario=SimpleNamespace(baseline_option=of_map)
     )
-    return {table.caption: table_lines(table) for table in detail_tables(run)}
+    return {table.caption: table_lines(table) for table in build_detail_tables(run)}
 
 
 def row(lines, name):
@@ -125,7 +125,7 @@ def row(lines, name):
 
 def test_among_differences_worth_stays_where_not_all_fit():
     today = option()
-    columns = differences_first(headline([today], "CNY"))
+    columns = prioritise_difference_columns(headline([today], "CNY"))
     texts = {
         "wait_mean_min": "-0.015 ±0.002*", "satisfied_fraction": "-0.01 ±0.01 ",
         "retained_fraction": "-0.002 ±0.006 ", "net_value_per_year": "+22 ±14*",
@@ -134,7 +134,7 @@ def test_among_differences_worth_stays_where_not_all_fit():
     cells = {column: [texts[column.metric]] for column in columns}
 
     def fitting(longest):
-        table = table_of("", "", ["x" * longest], cells, columns)
+        table = assemble_table("", "", ["x" * longest], cells, columns)
         shown = " ".join(table_lines(table)[-1].split()[1:]) if longest < 60 else table_lines(table)[-1]
         return [metric for metric, text in texts.items() if " ".join(text.split()) in shown]
 
@@ -142,8 +142,8 @@ def test_among_differences_worth_stays_where_not_all_fit():
     assert [*chosen[24], "customers_end"] == chosen[10]
     assert chosen[60] == chosen[24]
     assert chosen[24][-1] == "worth_3_years"
-    of_branch = headline_columns([today], "CNY", in_market=False)
-    assert differences_first(of_branch) == [*of_branch]
+    of_branch = select_headline_columns([today], "CNY", has_market=False)
+    assert prioritise_difference_columns(of_branch) == [*of_branch]
 
 
 def test_every_table_is_there_and_fits():

@@ -12,7 +12,7 @@ import pytest
 from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import made_run
 
-from journeysim.answer import headline_table, main_effects
+from journeysim.answer import build_headline_table, describe_main_effects
 from journeysim.language import speaking, translations
 from journeysim.report import page as page_module, report_html, write_report, write_workbook
 from journeysim.report.first_page import first_page
@@ -83,7 +83,7 @@ def test_it_draws_the_day_and_weighs_the_changes(chinese):
 def test_page_table_and_sentence_say_the_same_of_a_market(language):
     run = made_run(OPTIONS, PAYS, months=12, replications=16)
     with speaking(language):
-        page, table = first_page(run), headline_table(run)
+        page, table = first_page(run), build_headline_table(run)
     assert page.headline.endswith("VIP window opened to all")
     assert not any("VIP window opened to all" in sentence for sentence in page.lead)
     assert "16" in page.lead[0]
@@ -166,7 +166,7 @@ def test_what_spares_contacts_is_weighed_by_them():
         ("VIP window opened to all", "−2.0", "good", "fewer"),
         ("Fifth teller", "−1.0", "good", "fewer"),
     ]
-    assert main_effects(run)["Fifth teller"].startswith(
+    assert describe_main_effects(run)["Fifth teller"].startswith(
         "Fifth teller: for 82 CNY a day, a case takes 5.0 contacts"
     )
 

@@ -8,7 +8,7 @@ import pytest
 from scipy.special import stdtrit
 
 import journeysim
-from journeysim.answer import Adviser, open_run, recommendation, rests_on
+from journeysim.answer import Adviser, describe_basis, open_run, recommend_option
 from journeysim.running import Execution, recorded_parts
 from journeysim.search import SelectionRule, select
 from journeysim.statistics import estimate
@@ -62,7 +62,7 @@ def test_somebody_who_comes_on_some_recorded_days_has_to_be_paid(scenario):
     one_more = run.options[1]
     assert not one_more.versus_baseline["staff_cost_per_day"].real
     # Of six days one is a Monday.
-    assert Adviser(run).cost(one_more) == pytest.approx(30 / 6, abs=0.5)
+    assert Adviser(run).compute_extra_cost(one_more) == pytest.approx(30 / 6, abs=0.5)
 
 
 def test_an_interval_leaves_out_each_day_in_turn(scenario, tmp_path):
@@ -115,7 +115,9 @@ def test_nobody_waits_on_recorded_days_without_a_queue(scenario):
     run = journeysim.run(path, replications=2, jobs=1, progress=None)
     assert run.recorded_days == len(COUNTS)
     assert np.isnan(run.baseline.metrics["wait_mean_min"].mean)
-    assert recommendation(run).sentences[0].startswith("100% of 41 customers a day are served within 10 min")
+    assert (
+        recommend_option(run).sentences[0].startswith("100% of 41 customers a day are served within 10 min")
+    )
 
 
 def test_products_of_metrics_are_made_of_what_they_are_without_each_day():
@@ -141,7 +143,9 @@ def test_a_few_days_can_only_be_repeated_and_that_is_said(scenario):
     run = journeysim.run(path, replications=5, jobs=1, progress=None)
     assert run.recorded_days == 0
     assert run.baseline.metrics["wait_mean_min"].n == 5
-    assert "so few days say little about others: even a clear difference may be chance" in rests_on(run, None)
+    assert "so few days say little about others: even a clear difference may be chance" in describe_basis(
+        run, None
+    )
 
 
 def test_a_stop_rule_ends_where_only_more_days_would_help(scenario):

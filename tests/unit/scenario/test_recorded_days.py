@@ -8,7 +8,7 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.answer.caveats import rests_on
+from journeysim.answer.caveats import describe_basis
 from journeysim.answer.finished_run import run
 from journeysim.branch import simulate_replication
 from journeysim.errors import InputError
@@ -260,7 +260,7 @@ def test_all_options_have_the_same_days_and_the_answer_says_which(path):
         (path.parent / "s.yaml").write_text(longer.replace("CHANGE", change))
         scenario = load_scenario(path.parent / "s.yaml")
         assert len({option.journey.arrivals.recorded is None for option in scenario.options}) == 1
-        assert any(said in line for line in rests_on(run(scenario, jobs=1, progress=None), None))
+        assert any(said in line for line in describe_basis(run(scenario, jobs=1, progress=None), None))
     (path.parent / "s.yaml").write_text("scenario: S\njourney: map.yaml\ndays: 3\n")
     assert len(load_scenario(path.parent / "s.yaml").options[0].days) == 3
     (path.parent / "s.yaml").write_text("scenario: S\njourney: map.yaml\ndays: 1\n")

@@ -8,7 +8,7 @@ from polars.testing import assert_frame_equal
 from tests.support.market.maps import MAP, SCENARIO, write_market
 
 import journeysim
-from journeysim.answer.variant_verdict import Choice, judge_choices
+from journeysim.answer.variant_verdict import VariantChoice, judge_choices
 from journeysim.errors import InputError, InputWarning
 from journeysim.language import speaking
 from journeysim.report import notebook_html
@@ -54,7 +54,7 @@ def test_the_best_option_depends_on_the_variant_where_the_npvs_clearly_reverse(t
 
 
 def choose(option, beaten="", tied="", *, is_decided=True):
-    return Choice(option, is_decided, frozenset(beaten), tuple(tied))
+    return VariantChoice(option, is_decided, frozenset(beaten), tuple(tied))
 
 
 @pytest.mark.parametrize(
@@ -70,12 +70,12 @@ def choose(option, beaten="", tied="", *, is_decided=True):
     ],
 )
 def test_the_sentence_is_no_more_certain_than_its_basis(first, second, verdict, words):
-    judged, sentence = judge_choices({"x": first, "y": second}, in_market=True)
+    judged, sentence = judge_choices({"x": first, "y": second}, has_market=True)
     assert judged == verdict
     assert words in sentence
     with speaking("zh"):
         assert (
-            "方案" in (chinese := judge_choices({"x": first, "y": second}, in_market=True)[1])
+            "方案" in (chinese := judge_choices({"x": first, "y": second}, has_market=True)[1])
             or "推荐" in chinese
         )
 

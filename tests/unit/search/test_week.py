@@ -12,7 +12,7 @@ import pytest
 from tests.support.commands import journeysim
 from tests.support.roster_check import broken
 
-from journeysim.answer import rests_on, run
+from journeysim.answer import describe_basis, run
 from journeysim.branch import OpenDay
 from journeysim.cli.staffing_text import staffing_text
 from journeysim.errors import InputError
@@ -125,7 +125,7 @@ def test_a_comparison_of_rosters_names_the_hours_that_contracts_pay_anyway(path:
     compared = run(
         what_if(path, options, replications=2, first_day="2027-02-01", days=4), jobs=1, progress=None
     )
-    (line,) = [line for line in rests_on(compared, None) if "contracts pay" in line]
+    (line,) = [line for line in describe_basis(compared, None) if "contracts pay" in line]
     assert line.endswith(": 0 with Today and 102 with Anna alone")
 
 

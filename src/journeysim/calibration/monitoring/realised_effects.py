@@ -20,7 +20,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import IN_TIME, LEAST_SHARE, WORTH, Adviser, InWorlds, Run
+from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, Adviser, GainDistribution, Run
 from journeysim.branch import (
     DrawId,
     RandomStreams,
@@ -84,10 +84,10 @@ class OptionForecast:
         Customers bring as much for each of them as the question had reckoned. None without a market, or where
         nearly as many were to be served in time as before.
         """
-        if not self.earned or abs(self.change) < LEAST_SHARE:
+        if not self.earned or abs(self.change) < MIN_SHARE_CHANGE:
             return None
         npv = np.outer(changes, self.earned) / self.change - self.spent
-        low, high = InWorlds(npv.ravel()).percentiles
+        low, high = GainDistribution(npv.ravel()).percentiles
         return low, float(npv.mean()), high
 
 
@@ -116,22 +116,31 @@ def save_forecasts(run: Run, question: Path) -> None:
 def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
     """What a run says of each option but the baseline."""
     shares = {
-        option.name: option.metrics[IN_TIME].mean for option in run.options if IN_TIME in option.metrics
+        option.name: option.metrics[SERVICE_LEVEL].mean
+        for option in run.options
+        if SERVICE_LEVEL in option.metrics
     }
     today, adviser = shares.get(run.scenario.baseline), Adviser(run)
     for option in adviser.others:
         if today is None or option.name not in shares:
             continue
-        cost, earned, spent = adviser.cost(option), list[float](), 0.0
-        if adviser.in_money:
+        cost, earned, spent = adviser.compute_extra_cost(option), list[float](), 0.0
+        if adviser.uses_npv:
             spent = (
                 cost
                 / MONTHS_PER_YEAR
                 * float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
             )
-            earned = (adviser.in_worlds(option, WORTH).gains + spent).tolist()
+            earned = (adviser.get_gain_distribution(option, NPV).gains + spent).tolist()
         yield OptionForecast(
-            option.name, today, shares[option.name], cost, adviser.span, adviser.currency, earned, spent
+            option.name,
+            today,
+            shares[option.name],
+            cost,
+            adviser.cost_period,
+            adviser.currency,
+            earned,
+            spent,
         )
 
 
@@ -411,7 +420,9 @@ class _ReplayPeriod:
             replication=replication,
             target_wait_min=self.target_min,
         )
-        return next(each.value for each in result.metrics if (each.scope, each.metric) == ("all", IN_TIME))
+        return next(
+            each.value for each in result.metrics if (each.scope, each.metric) == ("all", SERVICE_LEVEL)
+        )
 
     def estimate_service_level(self, journey: Journey) -> float:
         """The same, the mean of a few."""

@@ -16,7 +16,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import OptionResult, Run, values_by_metric
+from journeysim.answer import OptionResult, Run, group_values_by_metric
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.journey import Journey
 from journeysim.language import _, filled, marked, one_text, plural, system_reason
@@ -356,7 +356,7 @@ def worst_point(
         scores = run.samples.filter(
             (pl.col("scope") == "touchpoint") & (pl.col("metric") == "score_mean") & (pl.col("month") == 0)
         )
-        faults = {key.name: -values for key, values in values_by_metric(scores, option).items()}
+        faults = {key.name: -values for key, values in group_values_by_metric(scores, option).items()}
     means = {
         name: float(np.nanmean(faults[name]))
         for name in journey.touchpoints

@@ -14,7 +14,7 @@ from enum import StrEnum
 import numpy as np
 import polars as pl
 
-from journeysim.answer import MetricKey, Run, values_by_metric
+from journeysim.answer import MetricKey, Run, group_values_by_metric
 from journeysim.branch import find_deciding_steps
 from journeysim.journey import (
     LEAVE,
@@ -196,7 +196,7 @@ def unserved_by_touchpoint(
         pl.col("month") == 0,
         pl.col("metric").is_in(["visits_per_day", *(f"{outcome}_fraction" for outcome in _UNSERVED)]),
     )
-    values = {key: np.nan_to_num(value) for key, value in values_by_metric(counted, option).items()}
+    values = {key: np.nan_to_num(value) for key, value in group_values_by_metric(counted, option).items()}
     if run.recorded_days:
         # Products are those of all days but one, not of what a single day adds.
         values = {key: to_leave_one_out(value) for key, value in values.items()}

@@ -16,7 +16,7 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.answer import Run, estimate_document
+from journeysim.answer import Run, serialise_estimate
 from journeysim.branch import compute_weekly_paid_hours
 from journeysim.errors import InputError, nearest
 from journeysim.journey import (
@@ -494,8 +494,8 @@ class Staffing:
                     "on": kind.name,
                     "target_fraction": target.share,
                     "within_min": target.limit_min,
-                    "today": estimate_document(today),
-                    "found": estimate_document(with_shifts),
+                    "today": serialise_estimate(today),
+                    "found": serialise_estimate(with_shifts),
                 }
                 for kind, target, today, with_shifts in self.results()
             ],

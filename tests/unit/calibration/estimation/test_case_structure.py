@@ -11,7 +11,7 @@ import pytest
 from tests.support.commands import journeysim
 from tests.support.records.known_branch import tickets
 
-from journeysim.answer import trust_lines
+from journeysim.answer import list_map_warnings
 from journeysim.calibration import fit_branch, maps_from_log, read_step_log
 from journeysim.calibration.estimation.fit import impute_segments, to_steps
 from journeysim.calibration.estimation.limitations import find_limitations
@@ -140,7 +140,7 @@ def build_chats():
 def test_shared_servers_qualify_the_verdict_and_reach_the_answer(tmp_path):
     made = maps_from_log(build_chats(), tmp_path / "map.yaml", tested="what-ifs")
     assert "apart from that, the map is fit for what-ifs" in fit_text(made)
-    (line,) = trust_lines(load_scenario(made.path))
+    (line,) = list_map_warnings(load_scenario(made.path))
     assert "several customers at once" in line
 
 

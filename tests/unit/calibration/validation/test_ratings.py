@@ -7,7 +7,7 @@ from pathlib import Path
 import polars as pl
 import pytest
 
-from journeysim.answer import essentials, run
+from journeysim.answer import run, summarise_basis
 from journeysim.branch import list_open_days
 from journeysim.calibration import maps_from_log
 from journeysim.calibration.validation.ratings import classify_ratings
@@ -84,5 +84,7 @@ def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
     # An answer says what both count.
     own = everybody.recorded.value
     assert made.journey.rating == pytest.approx(own, abs=1e-4)
-    said = [line for line in essentials(run(made.journey, replications=1, jobs=1)) if "who gave up" in line]
+    said = [
+        line for line in summarise_basis(run(made.journey, replications=1, jobs=1)) if "who gave up" in line
+    ]
     assert said[0].endswith(f"{own:.0%} of those who were served and then rated, by the branch's own ratings")

@@ -11,7 +11,7 @@ from rich.cells import cell_len
 from tests.support.commands import journeysim
 from tests.unit.market.parameters.test_presets import MAP
 
-from journeysim.answer.remarks import assumptions_of
+from journeysim.answer.remarks import collect_assumptions
 from journeysim.files import to_yaml
 from journeysim.journey import get_nested
 from journeysim.market import (
@@ -70,8 +70,8 @@ def test_what_the_scenario_sets_says_so(folder: Path) -> None:
         "options:\n  A: {}\n  B:\n"
         "    set: {behaviour.complaints.recovery: fast, behaviour.telling.told_bad: 12}\n"
     )
-    assumptions = assumptions_of(parse_scenario(text, "s.yaml", folder))
-    by_path = {constant.path: constant for constant in assumptions.constants}
+    assumptions = collect_assumptions(parse_scenario(text, "s.yaml", folder))
+    by_path = {constant.path: constant for constant in assumptions.parameters}
     assert assumptions.name == "Evidence"
     assert by_path["telling.told_bad"].value == 12
     assert by_path["telling.told_bad"].source == "set by the scenario, in place of 9.0"
@@ -82,7 +82,7 @@ def test_what_the_scenario_sets_says_so(folder: Path) -> None:
     (change,) = assumptions.changes
     assert (change.option, change.after.path) == ("B", "complaints.recovery")
     assert (change.before.value, change.after.value) == ("unresolved", "fast")
-    assert assumptions.document()["options"] == [
+    assert assumptions.to_document()["options"] == [
         {
             "name": "B",
             "changes": [{"path": "complaints.recovery", "value": "fast", "before": "unresolved"}],
@@ -104,7 +104,7 @@ def test_a_file_has_its_own_sources_at_the_ends_of_its_lines(folder: Path) -> No
     (folder / "own.yaml").write_text("\ufeff" + text)
     sources = {
         constant.path: constant.source
-        for constant in assumptions_of(load_behaviour("own.yaml", folder)).constants
+        for constant in collect_assumptions(load_behaviour("own.yaml", folder)).parameters
     }
     assert sources["telling.told_bad"] == "branch survey # 2026"
     assert sources["telling.told_good"] == "no source given"
@@ -116,7 +116,7 @@ def test_a_resolved_scenario_keeps_the_sources_of_what_it_took_over(folder: Path
     text = HEAD + "behaviour: {preset: evidence, set: {telling.told_bad: 12}}\n"
     resolved = parse_scenario(text, "s.yaml", folder).resolved
     again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
-    sources = {constant.path: constant.source for constant in assumptions_of(again).constants}
+    sources = {constant.path: constant.source for constant in collect_assumptions(again).parameters}
     assert sources["telling.told_bad"] == "set here; 9.0 in the preset evidence"
     assert sources["telling.dispersion"].startswith("TARP")
 
