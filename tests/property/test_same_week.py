@@ -13,7 +13,7 @@ import pytest
 
 from journeysim.branch import compute_weekly_paid_hours
 from journeysim.journey import Journey, get_step_value, parse_journey
-from journeysim.search.staffing import kinds_of_days
+from journeysim.search.staffing import classify_days
 from journeysim.units import WEEKDAYS, show_time
 
 FOUR_WEEKS = [date(2027, 1, 4) + timedelta(number) for number in range(28)]
@@ -104,7 +104,7 @@ def meaning(journey: Journey) -> Any:
     days = [
         [round(get_step_value(which, minute), 9) for minute in minutes for which in both] for both in steps
     ]
-    kinds = [(kind.dates, kind.spans, kind.beside) for kind in kinds_of_days(journey, dates)]
+    kinds = [(kind.dates, kind.spans, kind.beside) for kind in classify_days(journey, dates)]
     return days, compute_weekly_paid_hours(journey, dates), kinds
 
 

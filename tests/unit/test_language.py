@@ -43,7 +43,7 @@ OTHERS = [language for language in LANGUAGES if language != "en"]
 
 MAKE_ERRORS = {
     "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
-    "InputError", "StoppedEarly", "RouteError", "RuleError", "CannotMove", "WorkersLostError", "refused", "build_patch_problem",
+    "InputError", "StoppedEarly", "RouteError", "RuleError", "PerturbationError", "WorkersLostError", "refused", "build_patch_problem",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
     "_warn", "_warning", "_build_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
     "_mark_as_reneged", "_slip_on", "Conflict",

@@ -17,7 +17,7 @@ from journeysim.journey import describe_violations, format_date_range, format_da
 from journeysim.language import _, one_after_another
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
-from journeysim.search.staffing import Plan
+from journeysim.search.staffing import RosterPlan
 from journeysim.units import WEEKDAYS, duration_text
 
 WALL_PAGE = "week.html"
@@ -184,7 +184,7 @@ def doubts(staffing: Staffing) -> list[str]:
     return [text.format(share=f"{staffing.plan.gap:.0%}")] if staffing.plan.gap else []
 
 
-def _moves(staffing: Staffing, before: Plan) -> Iterator[str]:
+def _moves(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
     """Who has other hours, or another place, than before; of a week also when."""
     now = staffing.plan.works
     for kind, name in sorted({*now, *before.works}):

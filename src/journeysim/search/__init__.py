@@ -25,7 +25,10 @@ from journeysim.search.branches import (
 )
 from journeysim.search.budget import Change, Spending, Step, budget_answer, budget_document, spend
 from journeysim.search.compatibility import kind_text, setting_text, write_shifts
-from journeysim.search.first_ideas import kept_with_ideas as kept_with_ideas, with_ideas as with_ideas
+from journeysim.search.first_ideas import (
+    load_suggested_options as load_suggested_options,
+    run_suggested_options as run_suggested_options,
+)
 from journeysim.search.golden_point import (
     DEFAULT_FRESH,
     DEFAULT_SCREENING,

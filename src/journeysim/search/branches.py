@@ -28,11 +28,11 @@ from journeysim.journey import (
 from journeysim.language import filled
 from journeysim.running import Execution, open_pool
 from journeysim.scenario import VARIANTS_IGNORED_WARNING, Scenario, scenario_from_document
-from journeysim.search.budget import refused_baseline, refused_sum
+from journeysim.search.budget import check_baseline, check_budget
 from journeysim.statistics import Estimate
 from journeysim.tables import CLOSURE_THRESHOLD, make_branch_key
 
-_REPLICATIONS = 5
+_DEFAULT_REPLICATIONS = 5
 """Of each branch: its interval comes from how the days differ."""
 
 
@@ -75,15 +75,17 @@ class BranchRanking:
     def as_good(self) -> tuple[str, ...]:
         """Branches in which it may do as much as in the first."""
         best, *others = self.branches
-        most = best.gains[self.option]
-        return tuple(other.branch for other in others if _may_be_as_much(other.gains[self.option], most))
+        best_gain = best.gains[self.option]
+        return tuple(
+            other.branch for other in others if _is_statistically_tied(other.gains[self.option], best_gain)
+        )
 
     def together(self, option: str) -> Estimate:
         """What an option brings in all branches."""
-        return _sum_of([branch.gains[option] for branch in self.branches])
+        return _sum_estimates([branch.gains[option] for branch in self.branches])
 
 
-def _sum_of(gains: Sequence[Estimate]) -> Estimate:
+def _sum_estimates(gains: Sequence[Estimate]) -> Estimate:
     """Gains of several branches, which differ by chance independently."""
     mean = math.fsum(gain.mean for gain in gains)
     below = math.hypot(*(gain.mean - gain.low for gain in gains))
@@ -91,9 +93,9 @@ def _sum_of(gains: Sequence[Estimate]) -> Estimate:
     return Estimate(mean, mean - below, mean + above, min(gain.n for gain in gains))
 
 
-def _may_be_as_much(gain: Estimate, most: Estimate) -> bool:
+def _is_statistically_tied(gain: Estimate, best_gain: Estimate) -> bool:
     """Whether two independent estimates differ by no more than chance explains."""
-    return most.mean - gain.mean < math.hypot(most.mean - most.low, gain.high - gain.mean)
+    return best_gain.mean - gain.mean < math.hypot(best_gain.mean - best_gain.low, gain.high - gain.mean)
 
 
 @dataclass(frozen=True)
@@ -130,7 +132,7 @@ class Spread:
     @property
     def gain(self) -> Estimate:
         """Of all that is bought."""
-        return _sum_of([offer.gain for offer in self.bought])
+        return _sum_estimates([offer.gain for offer in self.bought])
 
 
 def best_for(ranking: BranchRanking, budget: float) -> Spread:
@@ -140,18 +142,18 @@ def best_for(ranking: BranchRanking, budget: float) -> Spread:
     """
     from scipy.optimize import Bounds, LinearConstraint, milp  # slow to import
 
-    helping = [
+    helpful = [
         Offer(branch.branch, option, branch.costs[option], gain)
         for branch in ranking.branches
         for option, gain in branch.gains.items()
         if gain.low > 0
     ]
-    offers = [offer for offer in helping if offer.cost <= budget]
+    offers = [offer for offer in helpful if offer.cost <= budget]
     if not offers:
-        return Spread(budget, cheapest=min(helping, key=lambda offer: offer.cost, default=None))
+        return Spread(budget, cheapest=min(helpful, key=lambda offer: offer.cost, default=None))
     costs, gains = [offer.cost for offer in offers], [offer.gain.mean for offer in offers]
-    of_branch = [[float(offer.branch == branch.branch) for offer in offers] for branch in ranking.branches]
-    limits = [LinearConstraint([costs], ub=budget), LinearConstraint(of_branch, ub=1)]
+    branch_rows = [[float(offer.branch == branch.branch) for offer in offers] for branch in ranking.branches]
+    limits = [LinearConstraint([costs], ub=budget), LinearConstraint(branch_rows, ub=1)]
     chosen = milp(-np.array(gains), integrality=[1] * len(offers), bounds=Bounds(0, 1), constraints=limits).x
     assert chosen is not None  # to buy one of them is always possible
     bought = [offer for offer, share in zip(offers, chosen, strict=True) if share > 0.5]
@@ -162,7 +164,7 @@ def best_for(ranking: BranchRanking, budget: float) -> Spread:
         for offer in offers
         if offer.branch not in branches
         and 0 < offer.cost <= last.cost
-        and _may_be_as_much(offer.gain, last.gain)
+        and _is_statistically_tied(offer.gain, last.gain)
     ]
     return Spread(budget, tuple(bought), tuple(dict.fromkeys(as_good)))
 
@@ -189,60 +191,69 @@ def rank_branches(
     InputError
         There is no such map, or none can do what is asked.
     """
-    refuse([] if budget is None else refused_sum(budget))
-    asked, changes = asked_of_branches(question), tuple(changes)
+    refuse([] if budget is None else check_budget(budget))
+    bank_question, changes = split_question_by_branch(question), tuple(changes)
     if "variants" in read_document(question).data:
         warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=2)
-    if budget is not None and asked.moves:
+    if budget is not None and bank_question.branch_specific_options:
         problem = "a budget is for options that name no branch"
         raise InputError.at(
-            str(question), problem, asked.moves[0], "journeysim run says what this one brings"
+            str(question),
+            problem,
+            bank_question.branch_specific_options[0],
+            "journeysim run says what this one brings",
         )
     rankings, problems = [], list[Problem]()
     left_out = [
         (
-            one.branch,
+            entry.branch,
             filled(
-                "closed? It has no records after {}", format_date_range(one.closed_after, one.closed_after)
+                "closed? It has no records after {}",
+                format_date_range(entry.closed_after, entry.closed_after),
             ),
         )
-        for one in asked.branches
-        if one.closed_after
+        for entry in bank_question.branches
+        if entry.closed_after
     ]
     with open_pool(jobs) as pool:
         futures = [
-            (one, pool.executor.submit(_ranking, one.document, changes, replications, seed, budget))
-            for one in asked.branches
-            if not one.closed_after
+            (
+                entry,
+                pool.executor.submit(_evaluate_branch, entry.document, changes, replications, seed, budget),
+            )
+            for entry in bank_question.branches
+            if not entry.closed_after
         ]
-        for done, (one, future) in enumerate(futures, 1):
+        for done, (entry, future) in enumerate(futures, 1):
             try:
                 rankings.append(future.result())
             except InputError as error:
-                if one.is_named:
+                if entry.is_named:
                     raise
                 problems += error.problems
-                left_out.append((one.branch, error.problems[0].sentence))
+                left_out.append((entry.branch, error.problems[0].sentence))
             if progress is not None:
                 progress(done, len(futures))
     if not rankings:
         raise InputError(list(dict.fromkeys(problems)))  # a fault of the question is the same in each
     tried = dict.fromkeys(option for ranking in rankings for option in ranking.branches[0].gains)
-    options = sorted(tried, key=lambda option: option in asked.options and asked.options.index(option))
-    branches = [_with_all(branch, options) for ranking in rankings for branch in ranking.branches]
+    options = sorted(
+        tried, key=lambda option: option in bank_question.options and bank_question.options.index(option)
+    )
+    branches = [_fill_missing_options(branch, options) for ranking in rankings for branch in ranking.branches]
     branches.sort(key=lambda branch: -branch.gains[options[0]].mean)
-    moves = tuple(option for option in options if option in asked.moves)
-    return replace(rankings[0], branches=tuple(branches), left_out=tuple(left_out), moves=moves)
+    branch_specific = tuple(option for option in options if option in bank_question.branch_specific_options)
+    return replace(rankings[0], branches=tuple(branches), left_out=tuple(left_out), moves=branch_specific)
 
 
-def _with_all(branch: BranchGains, options: Sequence[str]) -> BranchGains:
+def _fill_missing_options(branch: BranchGains, options: Sequence[str]) -> BranchGains:
     """The same with options that change other branches alone."""
     n = next(iter(branch.gains.values())).n
     gains = {option: branch.gains.get(option, Estimate(0.0, 0.0, 0.0, n)) for option in options}
     return replace(branch, gains=gains, costs={option: branch.costs.get(option, 0.0) for option in options})
 
 
-def _ranking(
+def _evaluate_branch(
     question: Document,
     changes: tuple[str, ...],
     replications: int | None,
@@ -255,11 +266,11 @@ def _ranking(
         hint = "give two options: Today, and what you want to try"
         raise InputError.at(question.file, "an option beside the baseline is required", "", hint)
     journey = scenario.baseline_option.journey
-    refuse([] if budget is None else refused_baseline(scenario, journey.document.file))
-    usual = None if "replications" in question.data else _REPLICATIONS
-    run = run_scenario(scenario.overridden(replications or usual, seed), Execution(jobs=1))
-    of_baseline, adviser = run.baseline.metrics, Adviser(run)
-    visits = of_baseline["visits_per_day"].mean
+    refuse([] if budget is None else check_baseline(scenario, journey.document.file))
+    default_replications = None if "replications" in question.data else _DEFAULT_REPLICATIONS
+    run = run_scenario(scenario.overridden(replications or default_replications, seed), Execution(jobs=1))
+    baseline_metrics, adviser = run.baseline.metrics, Adviser(run)
+    visits = baseline_metrics["visits_per_day"].mean
     gains = {}
     for option in run.options:
         if option.name != scenario.baseline:
@@ -272,7 +283,7 @@ def _ranking(
     }
     branch = BranchGains(
         journey.name,
-        of_baseline[ALL_VISIT_SERVICE_LEVEL].mean,
+        baseline_metrics[ALL_VISIT_SERVICE_LEVEL].mean,
         journey.trust,
         gains,
         costs,
@@ -283,12 +294,12 @@ def _ranking(
 
 # The question as it is asked of each branch.
 
-_CHANGES = ("set", "remove")
+_CHANGE_KEYS = ("set", "remove")
 """Keys of an option under which paths in a map stand."""
 
 
 @dataclass(frozen=True)
-class Asked:
+class BranchQuestion:
     """A question about all branches, as it is asked of one."""
 
     branch: str  # its name
@@ -298,15 +309,15 @@ class Asked:
 
 
 @dataclass(frozen=True)
-class AskedOfAll:
+class BankQuestion:
     """A question about all branches."""
 
-    branches: tuple[Asked, ...]  # those in which an option changes something
+    branches: tuple[BranchQuestion, ...]  # those in which an option changes something
     options: tuple[str, ...]  # all of them
-    moves: tuple[str, ...]  # options that say what changes in which branch
+    branch_specific_options: tuple[str, ...]  # options that say what changes in which branch
 
 
-def asked_of_branches(question: Path) -> AskedOfAll:
+def split_question_by_branch(question: Path) -> BankQuestion:
     """A question about all branches as one about each whose map lies beside it.
 
     A path that begins with ``branches`` and a name, as in a market of several branches, holds for that one.
@@ -317,26 +328,33 @@ def asked_of_branches(question: Path) -> AskedOfAll:
         There is no such map, or none of a branch that the question names.
     """
     document = read_document(question)
-    maps = {path: of_map for path in sorted(question.parent.glob("*.yaml")) if (of_map := _map_in(path))}
+    maps = {
+        path: map_data
+        for path in sorted(question.parent.glob("*.yaml"))
+        if (map_data := _read_branch_map(path))
+    }
     if not maps:
         hint = "journeysim fit makes them from a folder of records"
         raise InputError.at(str(question), "maps of branches beside the question are required", "", hint)
-    names = {path: str(of_map.get("journey", path.stem)) for path, of_map in maps.items()}
-    known = {make_branch_key(name) for path, of_map in names.items() for name in (path.stem, of_map)}
-    options = _options(document.data)
-    named = {option: {name for name, _ in _paths(changes) if name} for option, changes in options.items()}
+    names = {path: str(map_data.get("journey", path.stem)) for path, map_data in maps.items()}
+    known = {make_branch_key(name) for path, map_data in names.items() for name in (path.stem, map_data)}
+    options = _get_raw_options(document.data)
+    named = {
+        option: {name for name, _ in _list_changed_paths(changes) if name}
+        for option, changes in options.items()
+    }
     for name in set().union(*named.values()):
         if make_branch_key(name) not in known:
             problem = "no branch beside the question has this name"
             raise InputError.at(str(question), problem, name, nearest(name, names.values()))
-    asked = [_asked_of(document, path, name) for path, name in names.items()]
-    ends = {name: end for path, name in names.items() if (end := _last_day(path, maps[path]))}
+    questions = [_build_branch_question(document, path, name) for path, name in names.items()]
+    ends = {name: end for path, name in names.items() if (end := _find_last_recorded_day(path, maps[path]))}
     closed = {name: end for name, end in ends.items() if max(ends.values()) - end > CLOSURE_THRESHOLD}
-    asked = [replace(one, closed_after=closed.get(one.branch)) for one in asked]
+    questions = [replace(entry, closed_after=closed.get(entry.branch)) for entry in questions]
     # Where no option changes anything, there is nothing to simulate.
-    changed = [one for one in asked if len(_options(one.document.data)) > 1]
-    moves = tuple(option for option, branches in named.items() if branches)
-    return AskedOfAll(tuple(changed or asked), tuple(options), moves)
+    changed = [entry for entry in questions if len(_get_raw_options(entry.document.data)) > 1]
+    branch_specific = tuple(option for option, branches in named.items() if branches)
+    return BankQuestion(tuple(changed or questions), tuple(options), branch_specific)
 
 
 def in_some_branch(question: Path) -> Scenario:
@@ -348,15 +366,15 @@ def in_some_branch(question: Path) -> Scenario:
         None can.
     """
     problems: list[Problem] = []
-    for asked in asked_of_branches(question).branches:
+    for branch_question in split_question_by_branch(question).branches:
         try:
-            return scenario_from_document(asked.document)
+            return scenario_from_document(branch_question.document)
         except InputError as error:
             problems += error.problems
     raise InputError(problems)
 
 
-def _map_in(path: Path) -> Mapping[str, Any]:
+def _read_branch_map(path: Path) -> Mapping[str, Any]:
     """What is in the map of a branch; nothing where a file is none, such as a question about one."""
     try:
         data = read_document(path).data
@@ -365,9 +383,9 @@ def _map_in(path: Path) -> Mapping[str, Any]:
     return data if isinstance(data, dict) and {"touchpoints", "needs"} <= data.keys() else {}
 
 
-def _last_day(path: Path, of_map: Mapping[str, Any]) -> date | None:
+def _find_last_recorded_day(path: Path, map_data: Mapping[str, Any]) -> date | None:
     """The last day of the records from which a map was made; None where nobody knows."""
-    log = get_nested(of_map, ("recorded", "arrivals", "from_log"))
+    log = get_nested(map_data, ("recorded", "arrivals", "from_log"))
     try:
         last = pl.scan_csv(path.parent / log["file"], infer_schema=False).select(pl.col(log["time"]).max())
         return date.fromisoformat(last.collect().item()[:10])
@@ -375,21 +393,21 @@ def _last_day(path: Path, of_map: Mapping[str, Any]) -> date | None:
         return None  # it was not made of records, or somebody changed it
 
 
-def _options(question: Any) -> Mapping[str, Mapping[str, Any]]:
+def _get_raw_options(question: Any) -> Mapping[str, Mapping[str, Any]]:
     """Options of a question that nobody has checked."""
     options = question.get("options")
     options = options if isinstance(options, dict) else {}
     return {name: option for name, option in options.items() if isinstance(option, dict)}
 
 
-def _paths(option: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _list_changed_paths(option: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Paths that an option changes, each with the branch that it names."""
-    for key in _CHANGES:
+    for key in _CHANGE_KEYS:
         changes = option.get(key)
-        yield from map(_split, changes if isinstance(changes, dict | list) else ())
+        yield from map(_split_branch_path, changes if isinstance(changes, dict | list) else ())
 
 
-def _split(path: Any) -> tuple[str, Any]:
+def _split_branch_path(path: Any) -> tuple[str, Any]:
     """The branch that a path names, and the path in its map; empty where it holds for all."""
     try:
         parts = split_path(path)
@@ -398,27 +416,39 @@ def _split(path: Any) -> tuple[str, Any]:
     return (parts[1], join_path(*parts[2:])) if parts[0] == "branches" and len(parts) > 2 else ("", path)
 
 
-def _asked_of(document: Document, path: Path, branch: str) -> Asked:
+def _build_branch_question(document: Document, path: Path, branch: str) -> BranchQuestion:
     """A question about all branches as one about the branch with this map."""
-    here = {make_branch_key(branch), make_branch_key(path.stem)}
+    branch_keys = {make_branch_key(branch), make_branch_key(path.stem)}
 
-    def own(changes: Any) -> Any:
+    def filter_changes(changes: Any) -> Any:
         """What holds in this branch, with the paths that its map has."""
         if isinstance(changes, dict):
-            pairs = zip(map(_split, changes), changes.values(), strict=True)
-            return {path: value for (name, path), value in pairs if not name or make_branch_key(name) in here}
-        return [path for name, path in map(_split, changes) if not name or make_branch_key(name) in here]
+            pairs = zip(map(_split_branch_path, changes), changes.values(), strict=True)
+            return {
+                path: value
+                for (name, path), value in pairs
+                if not name or make_branch_key(name) in branch_keys
+            }
+        return [
+            path
+            for name, path in map(_split_branch_path, changes)
+            if not name or make_branch_key(name) in branch_keys
+        ]
 
     data, is_named = {**document.data, "journey": path.name}, False
-    for name, option in _options(document.data).items():
-        paths = [*_paths(option)]
+    for name, option in _get_raw_options(document.data).items():
+        paths = [*_list_changed_paths(option)]
         if not paths:
             continue
-        in_branch = [named for named, _ in paths if not named or make_branch_key(named) in here]
+        in_branch = [named for named, _ in paths if not named or make_branch_key(named) in branch_keys]
         is_named |= any(in_branch)
         options = {key: value for key, value in data["options"].items() if in_branch or key != name}
         if in_branch:
-            changes = {key: own(option[key]) for key in _CHANGES if isinstance(option.get(key), dict | list)}
+            changes = {
+                key: filter_changes(option[key])
+                for key in _CHANGE_KEYS
+                if isinstance(option.get(key), dict | list)
+            }
             options[name] = {**option, **changes}
         data["options"] = options
-    return Asked(branch, replace(document, data=data), None, is_named)
+    return BranchQuestion(branch, replace(document, data=data), None, is_named)

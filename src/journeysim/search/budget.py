@@ -41,35 +41,40 @@ from journeysim.language import Language, _, filled, marked, one_after_another, 
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
-from journeysim.search.golden_point import refused_period
-from journeysim.search.parameters import Kind
-from journeysim.search.perturbations import cost_per_year, notch_costs, notches_of, staff_costs
+from journeysim.search.golden_point import check_baseline_period
+from journeysim.search.parameters import ParameterKind
+from journeysim.search.perturbations import (
+    compute_annual_staff_costs,
+    compute_improvement_cost,
+    list_improvements,
+    parse_improvement_costs,
+)
 from journeysim.search.ranking import (
-    confirmed_on,
-    folder_document,
+    build_comparison_scenario,
+    check_replications,
+    claim_unique_name,
+    describe_confirmation,
     for_a_year,
-    free_name,
-    metric_values,
-    name_in_messages,
-    side_by_side,
-    too_few,
+    get_metric_samples,
+    get_scenario_label,
+    serialise_folder,
     usual_metric,
 )
-from journeysim.search.staffing import MoreHours, late_hours
+from journeysim.search.staffing import ExtraShift, propose_extra_shifts
 from journeysim.statistics import Difference, paired_difference
 from journeysim.units import FloatArray
 
-_REPLICATIONS, _REPLICATIONS_IN_MARKET = 10, 4
+_DEFAULT_REPLICATIONS, _MARKET_REPLICATIONS = 10, 4
 """Of every combination that is tried."""
-_AT_ONCE = 6
+_BATCH_SIZE = 6
 """Combinations that are tried side by side, once each change alone is known."""
-_HOURS = 4
+_MAX_EXTRA_SHIFTS = 4
 """Kinds of hours that are tried for one more person, the worst first."""
-_LEAST_SHARE = 0.001
+_MIN_GAIN_SHARE = 0.001
 """Share of all customers whom a change must bring into time to be worth a line."""
-_PROGRAMMES = "market.programmes"
-_UNITS = {"worth_3_years": marked("worth over 3 years"), "customers_end": marked("customers")}
-_OF_WAITING = (Kind.SERVICE, Kind.FAILS)
+_PROGRAMMES_PATH = "market.programmes"
+_GAIN_UNITS = {"worth_3_years": marked("worth over 3 years"), "customers_end": marked("customers")}
+_WAIT_REDUCING_KINDS = (ParameterKind.SERVICE, ParameterKind.FAILS)
 """Improvements whose effect is sure enough to spend money on: they shorten waits."""
 
 
@@ -184,7 +189,7 @@ class Spending:
     def unit(self) -> str:
         """What the gains of the steps are."""
         with speaking(self.language):
-            return _(_UNITS.get(self.metric, marked("in time a year")))
+            return _(_GAIN_UNITS.get(self.metric, marked("in time a year")))
 
 
 def spend(
@@ -206,7 +211,7 @@ def spend(
     budget : a year, in the map's currency; > 0.
     replications : of every combination, >= 2; None: 4 with a market, 10 without.
     fresh : replications on which the best is estimated again, >= 2; None: the scenario's.
-    costs : of improvements, in place of the default ones; see `notch_costs`.
+    costs : of improvements, in place of the default ones; see `parse_improvement_costs`.
     name : what messages call the scenario; None: its file as given, or its name.
     execution : seed, processes, folder and progress; the run on fresh luck is kept.
     language : of the texts, and of names that the search gives; None: that spoken.
@@ -224,54 +229,60 @@ def spend(
     cheap ones: the best of all combinations that were tried is the answer, with its numbers from fresh luck.
     Programmes are tried only as the scenario's options have them, since their effects are assumptions.
     """
-    file = name_in_messages(scenario, name)
+    file = get_scenario_label(scenario, name)
     prepared = execution.prepared(scenario)
     confirming = prepared.overridden(fresh, derive_fresh_seed(prepared.seed, "budget"))
     # In one and the same world a few replications tell changes apart; the best is then tried in many worlds.
-    usual = _REPLICATIONS if prepared.baseline_option.market is None else _REPLICATIONS_IN_MARKET
-    loaded = prepared.with_worlds("none").overridden(replications or usual)
-    fewest = min(loaded.replications, confirming.replications)
-    if problems := [*refused_sum(budget), *refused_baseline(prepared, file), *too_few(fewest)]:
+    default_replications = (
+        _DEFAULT_REPLICATIONS if prepared.baseline_option.market is None else _MARKET_REPLICATIONS
+    )
+    loaded = prepared.with_worlds("none").overridden(replications or default_replications)
+    min_replications = min(loaded.replications, confirming.replications)
+    if problems := [
+        *check_budget(budget),
+        *check_baseline(prepared, file),
+        *check_replications(min_replications),
+    ]:
         raise InputError(problems)
     with speaking(language), execution.workers():
-        improvements = tuple(_improvements(loaded, costs))
-        own = _own_options(loaded, _price_programmes(confirming, execution))
-        search = _Search(loaded, budget, (*own, *improvements), execution)
-        best = search.best()
+        improvements = tuple(_list_improvement_changes(loaded, costs))
+        scenario_changes = _list_scenario_changes(loaded, _price_programmes(confirming, execution))
+        search = _BudgetSearch(loaded, budget, (*scenario_changes, *improvements), execution)
+        best = search.find_best()
         if not best:
-            cheapest = search.cheapest_above()
-            return Spending(loaded, budget, search.tried, cheapest=cheapest, language=language)
+            cheapest = search.find_cheapest_over_budget()
+            return Spending(loaded, budget, search.simulated_count, cheapest=cheapest, language=language)
         execution.watchers.begin(
             lambda: _("again {where}, {n} replications").format(
-                where=confirmed_on(prepared), n=confirming.replications
+                where=describe_confirmation(prepared), n=confirming.replications
             )
         )
         stages = [best[: number + 1] for number in range(len(best))]
-        part = _("{sum} a year").format(sum=f"{budget:,.0f}")
+        label = _("{sum} a year").format(sum=f"{budget:,.0f}")
         run = run_scenario(
-            _with_combinations(confirming, part, stages, whole=best),
+            _build_combination_scenario(confirming, label, stages, full_combination=best),
             replace(execution, replications=None, seed=None),
         )
-    baseline, *results = _values(run, search.metric)
+    baseline, *results = _compute_objective_values(run, search.metric)
     steps = [
-        Step(stage[-1], search.cost(stage), paired_difference(values, baseline))
+        Step(stage[-1], search.compute_cost(stage), paired_difference(values, baseline))
         for stage, values in zip(stages, results, strict=True)
     ]
     # What brought something beside others by luck alone is left out.
     last = steps.index(max(steps, key=lambda step: step.gain.difference))
-    return Spending(loaded, budget, search.tried, tuple(steps[: last + 1]), run, language=language)
+    return Spending(loaded, budget, search.simulated_count, tuple(steps[: last + 1]), run, language=language)
 
 
-def refused_sum(budget: float) -> Iterator[Problem]:
+def check_budget(budget: float) -> Iterator[Problem]:
     """What is wrong with a sum to spend."""
     if not 0 < budget < math.inf:
         yield Problem("--budget", 0, 0, "", "a sum above 0 is required", f"{budget:g}", "30000")
 
 
-def refused_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
+def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
     """What makes any budget senseless."""
     option = scenario.baseline_option
-    yield from refused_period(option, file)
+    yield from check_baseline_period(option, file)
     free = [name for name, group in option.journey.staff.items() if not group.cost_per_hour]
     free = [name for name in free if option.journey.staff[name].kind == "person"]
     if free:
@@ -279,7 +290,7 @@ def refused_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
         yield Problem(file, 0, 0, f"staff.{free[0]}.cost_per_hour", problem, "", "cost_per_hour: 25")
 
 
-class _Search:
+class _BudgetSearch:
     """Adds one change after the other, as long as the money lasts and something helps."""
 
     def __init__(
@@ -291,90 +302,99 @@ class _Search:
         self._changes = changes
         self._options: dict[Combination, Option] = {(): scenario.baseline_option}
         self._results: dict[Combination, FloatArray] = {}
-        self._expected: dict[str, float] = {}
+        self._last_returns: dict[str, float] = {}
         """What each change last brought for its cost; it seldom brings more once others are made."""
 
     @property
-    def tried(self) -> int:
+    def simulated_count(self) -> int:
         """Number of combinations that were simulated."""
         return len(self._results.keys() - {()})
 
-    def best(self) -> Combination:
+    def find_best(self) -> Combination:
         """The changes to make, in the order of what they bring for their cost; () where nothing helps."""
         taken: Combination = ()
-        while longer := self._next(taken):
-            taken = longer
+        while extended := self._add_best_change(taken):
+            taken = extended
         if not taken:
             return taken
         affordable = [
             combination
             for combination in self._results
-            if self.cost(combination) <= self._budget and self._helps(combination, combination[:-1])
+            if self.compute_cost(combination) <= self._budget
+            and self._is_improvement(combination, combination[:-1])
         ]
         return max([taken, *affordable], key=lambda combination: float(self._results[combination].mean()))
 
-    def cost(self, combination: Combination) -> float:
+    def compute_cost(self, combination: Combination) -> float:
         """Extra cost a year."""
-        planned = _cost_per_year(self._options[combination]) - _cost_per_year(self._options[()])
+        planned = _compute_annual_cost(self._options[combination]) - _compute_annual_cost(self._options[()])
         return planned + sum(change.programme_cost for change in combination)
 
-    def cheapest_above(self) -> tuple[Change, float] | None:
+    def find_cheapest_over_budget(self) -> tuple[Change, float] | None:
         """The cheapest change that helps; called where none of those within the budget did."""
         above = [
             combination for combination in self._options if combination and combination not in self._results
         ]
-        for combination in sorted(above, key=self.cost):
+        for combination in sorted(above, key=self.compute_cost):
             self._simulate([combination])
-            if self._helps(combination, ()):
-                return combination[0], self.cost(combination)
+            if self._is_improvement(combination, ()):
+                return combination[0], self.compute_cost(combination)
         return None
 
-    def _next(self, taken: Combination) -> Combination:
+    def _add_best_change(self, taken: Combination) -> Combination:
         """With the change that brings most for its cost beside those taken; () where none that helps fits."""
-        longer = [
+        extended = [
             (*taken, change)
-            for change in (*self._changes, *self._more_hours(self._options[taken]))
+            for change in (*self._changes, *self._propose_extra_shifts(self._options[taken]))
             if change not in taken and all(change.fits(other) for other in taken)
         ]
-        waiting = [added for added in self._possible(longer) if self.cost(added) <= self._budget]
-        waiting.sort(key=lambda combination: -self._hope(combination))
+        pending = [
+            added for added in self._filter_feasible(extended) if self.compute_cost(added) <= self._budget
+        ]
+        pending.sort(key=lambda combination: -self._get_expected_return(combination))
         best: Combination = ()
-        while waiting and (not best or self._hope(waiting[0]) > self._hope(best)):
-            untried = sum(self._hope(combination) == math.inf for combination in waiting)
-            now, waiting = waiting[: untried or _AT_ONCE], waiting[untried or _AT_ONCE :]
-            self._simulate(now)
-            for combination in now:
+        while pending and (
+            not best or self._get_expected_return(pending[0]) > self._get_expected_return(best)
+        ):
+            untried = sum(self._get_expected_return(combination) == math.inf for combination in pending)
+            batch, pending = pending[: untried or _BATCH_SIZE], pending[untried or _BATCH_SIZE :]
+            self._simulate(batch)
+            for combination in batch:
                 gain = self._results[combination] - self._results[taken]
-                cost = self.cost(combination) - self.cost(taken)
-                helps = self._helps(combination, taken)
-                self._expected[combination[-1].name] = float(gain.mean()) / max(cost, 1.0) if helps else 0.0
-                if helps and (not best or self._hope(combination) > self._hope(best)):
+                cost = self.compute_cost(combination) - self.compute_cost(taken)
+                helps = self._is_improvement(combination, taken)
+                self._last_returns[combination[-1].name] = (
+                    float(gain.mean()) / max(cost, 1.0) if helps else 0.0
+                )
+                if helps and (
+                    not best or self._get_expected_return(combination) > self._get_expected_return(best)
+                ):
                     best = combination
         return best
 
-    def _hope(self, combination: Combination) -> float:
-        return self._expected.get(combination[-1].name, math.inf)
+    def _get_expected_return(self, combination: Combination) -> float:
+        return self._last_returns.get(combination[-1].name, math.inf)
 
-    def _helps(self, combination: Combination, without: Combination) -> bool:
+    def _is_improvement(self, combination: Combination, reference: Combination) -> bool:
         """Whether a combination is probably ahead; fresh luck decides later."""
-        gain = self._results[combination] - self._results[without]
+        gain = self._results[combination] - self._results[reference]
         in_market = self._scenario.baseline_option.market is not None
-        least = 0.0 if in_market else _LEAST_SHARE * float(self._results[()].mean())
-        return float(gain.mean()) > max(least, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
+        min_gain = 0.0 if in_market else _MIN_GAIN_SHARE * float(self._results[()].mean())
+        return float(gain.mean()) > max(min_gain, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
 
-    def _possible(self, combinations: Sequence[Combination]) -> list[Combination]:
+    def _filter_feasible(self, combinations: Sequence[Combination]) -> list[Combination]:
         """Those that make a map that can be run, and turn nobody away whose worth is not known."""
         try:
-            self._load(combinations)
+            self._load_options(combinations)
         except InputError:
             for combination in combinations:
                 with suppress(InputError):
-                    self._load([combination])
+                    self._load_options([combination])
         return [combination for combination in combinations if combination in self._options]
 
-    def _load(self, combinations: Sequence[Combination]) -> None:
+    def _load_options(self, combinations: Sequence[Combination]) -> None:
         today = self._options[()]
-        loaded = _with_combinations(self._scenario, "budget", combinations)
+        loaded = _build_combination_scenario(self._scenario, "budget", combinations)
         for combination, option in zip(combinations, loaded.options[1:], strict=True):
             if today.market is not None or option.expected_beside(today).turned_away < MIN_CUSTOMER_CHANGE:
                 self._options[combination] = option
@@ -388,35 +408,35 @@ class _Search:
         together = [(), *combinations]
         options = [replace(self._options[each], name=str(number)) for number, each in enumerate(together)]
         run = run_scenario(self._scenario.with_options("budget", options, baseline="0"), self._execution)
-        self._results.update(zip(together, _values(run, self.metric), strict=True))
+        self._results.update(zip(together, _compute_objective_values(run, self.metric), strict=True))
 
-    def _more_hours(self, option: Option) -> list[Change]:
+    def _propose_extra_shifts(self, option: Option) -> list[Change]:
         """One more person where and when most people wait."""
         if option.branches > 1:
             return []
         groups = option.journey.staff
         worst = sorted(
-            late_hours(self._scenario, option, self._execution),
-            key=lambda more: -more.late / groups[more.group].cost_per_hour,
+            propose_extra_shifts(self._scenario, option, self._execution),
+            key=lambda extra_shift: -extra_shift.late_per_hour / groups[extra_shift.group].cost_per_hour,
         )
-        return [_one_more(option, more) for more in worst[:_HOURS]]
+        return [_build_extra_shift_change(option, extra_shift) for extra_shift in worst[:_MAX_EXTRA_SHIFTS]]
 
 
-def _cost_per_year(option: Option) -> float:
+def _compute_annual_cost(option: Option) -> float:
     """Cost of staff and option a year; what is paid once is spread over the three years of its worth."""
-    groups = chain.from_iterable(costs.values() for costs in staff_costs(option).values())
+    groups = chain.from_iterable(costs.values() for costs in compute_annual_staff_costs(option).values())
     return math.fsum(groups) + option.cost_per_year + option.cost_once * MONTHS_PER_YEAR / NPV_MONTHS
 
 
-def _one_more(option: Option, more: MoreHours) -> Change:
+def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change:
     """A person who comes in addition to the roster."""
-    shifts, hours = option.journey.staff[more.group].shifts or {}, format_span(more.hours)
+    shifts, hours = option.journey.staff[extra_shift.group].shifts or {}, format_span(extra_shift.hours)
     extra = next(name for number in count(1) if (name := f"extra {number}") not in shifts)
-    shift = {"people": 1, "on": more.on, "hours": hours}
+    shift = {"people": 1, "on": extra_shift.on, "hours": hours}
     name = _("One more at {group}, {days} {hours}").format(
-        group=more.group, days=format_day_key(more.on), hours=hours
+        group=extra_shift.group, days=format_day_key(extra_shift.on), hours=hours
     )
-    return Change(name, {"set": {join_path("staff", more.group, "shifts", extra): shift}})
+    return Change(name, {"set": {join_path("staff", extra_shift.group, "shifts", extra): shift}})
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
@@ -443,7 +463,7 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
     }
 
 
-def _own_options(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
+def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
     """What the planner thought of: the scenario's other options that hold always, or from a date on.
 
     All are tried from the first day on: when to begin is another question.
@@ -462,32 +482,36 @@ def _own_options(scenario: Scenario, programme_costs: Mapping[str, float]) -> It
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
     """Return an option with a path for each of its programmes, so that it combines with other programmes."""
     changes = dict(entry.get("set", {}))
-    if baseline.market is None or baseline.market.programmes or not changes.get(_PROGRAMMES):
+    if baseline.market is None or baseline.market.programmes or not changes.get(_PROGRAMMES_PATH):
         return entry
     by_name = {
-        join_path("market", "programmes", name): each for name, each in changes.pop(_PROGRAMMES).items()
+        join_path("market", "programmes", name): each for name, each in changes.pop(_PROGRAMMES_PATH).items()
     }
     return {**entry, "set": by_name | changes}
 
 
-def _improvements(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
+def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
     """What `golden` tries, at the costs that it assumes."""
     option = scenario.baseline_option
-    notches = [notch for notch in notches_of(option) if notch.lever in _OF_WAITING]
-    costs = notch_costs(settings, notches)
-    by_branch = staff_costs(option)
-    for notch in notches:
-        cost = cost_per_year(notch, costs, by_branch[notch.branch])
+    improvements = [
+        improvement for improvement in list_improvements(option) if improvement.lever in _WAIT_REDUCING_KINDS
+    ]
+    costs = parse_improvement_costs(settings, improvements)
+    by_branch = compute_annual_staff_costs(option)
+    for improvement in improvements:
+        cost = compute_improvement_cost(improvement, costs, by_branch[improvement.branch])
         if cost is not None:
-            title = f"{notch.title[:1].upper()}{notch.title[1:]}"
-            name = _("{name}, {detail}").format(name=title, detail=notch.detail)
-            yield Change(name, {"set": dict(notch.patches), "cost_per_year": cost}, cost_is_assumed=True)
+            title = f"{improvement.title[:1].upper()}{improvement.title[1:]}"
+            name = _("{name}, {detail}").format(name=title, detail=improvement.detail)
+            yield Change(
+                name, {"set": dict(improvement.patches), "cost_per_year": cost}, cost_is_assumed=True
+            )
 
 
-def _with_combinations(
-    scenario: Scenario, part: str, combinations: Iterable[Combination], whole: Combination = ()
+def _build_combination_scenario(
+    scenario: Scenario, label: str, combinations: Iterable[Combination], full_combination: Combination = ()
 ) -> Scenario:
-    """The baseline, and each combination as an option beside it; parts of ``whole`` are only to compare."""
+    """The baseline, and each combination as an option beside it; parts of ``full_combination`` are only to compare."""
     options: dict[str, dict[str, Any]] = {}
     taken, written = {scenario.baseline}, scenario.resolved["options"]
     for combination in combinations:
@@ -508,23 +532,23 @@ def _with_combinations(
             for key in ("new_customers_come", "half_life_months"):
                 if key in changes:
                     entry[key] = changes[key]
-        if whole and combination != whole:
+        if full_combination and combination != full_combination:
             entry["compare_only"] = True
-        options[free_name(title, taken)] = entry
-    return side_by_side(scenario, part, [scenario.baseline_option], options)
+        options[claim_unique_name(title, taken)] = entry
+    return build_comparison_scenario(scenario, label, [scenario.baseline_option], options)
 
 
-def _values(run: Run, metric: str) -> list[FloatArray]:
+def _compute_objective_values(run: Run, metric: str) -> list[FloatArray]:
     """What counts, by option and replication: a metric of a market, else customers a year served in time."""
     baseline = run.scenario.baseline_option
     if baseline.market is not None:
-        return list(metric_values(run, metric).values())
-    values = metric_values(run, ALL_VISIT_SERVICE_LEVEL)
-    comparer, days_a_year = OptionComparer(run), count_open_days_per_year(baseline)
+        return list(get_metric_samples(run, metric).values())
+    values = get_metric_samples(run, ALL_VISIT_SERVICE_LEVEL)
+    comparer, days_per_year = OptionComparer(run), count_open_days_per_year(baseline)
     return [
         np.nan_to_num(values[option.name])
         * comparer.get_samples(comparer.get_demand_reference(option), "visits_per_day")
-        * days_a_year
+        * days_per_year
         for option in comparer.options
     ]
 
@@ -535,10 +559,10 @@ def _values(run: Run, metric: str) -> list[FloatArray]:
 def budget_answer(result: Spending) -> str:
     """Return what to spend the money on, never surer than the numbers allow."""
     with speaking(result.language):
-        return for_a_year(_answer(result), result.scenario)
+        return for_a_year(_describe_spending(result), result.scenario)
 
 
-def _answer(result: Spending) -> str:
+def _describe_spending(result: Spending) -> str:
     currency = f" {result.currency}" if result.currency else ""
     if result.run is None:
         if result.cheapest is None:
@@ -612,5 +636,5 @@ def budget_document(result: Spending) -> dict[str, Any]:
         if cheapest is None
         else {"name": cheapest[0].name, "cost_per_year": cheapest[1]},
         "combinations_tried": result.tried,
-        "run": None if result.run is None else folder_document(result.run.folder),
+        "run": None if result.run is None else serialise_folder(result.run.folder),
     }

@@ -14,16 +14,16 @@ from journeysim.scenario import load_scenario, write_shifts as write_into_map
 _Answer = TypeVar("_Answer")
 
 
-def takes_found(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
+def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
     """Let a function of a search's result speak its language, and take it as ``found=``, too."""
 
     @wraps(function)
-    def of_result(*args: Any, **kwargs: Any) -> _Answer:
+    def wrapper(*args: Any, **kwargs: Any) -> _Answer:
         (result,) = (*args, *kwargs.values())
         with speaking(result.language):
             return function(result)
 
-    return of_result
+    return wrapper
 
 
 def kind_text(name: str, language: Language) -> str:

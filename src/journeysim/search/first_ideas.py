@@ -13,21 +13,21 @@ from journeysim.journey import Journey, Span, format_span, format_weekdays_key, 
 from journeysim.language import _
 from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
-from journeysim.search.ranking import free_name, loaded_again
-from journeysim.search.staffing.targets import served_by_people
+from journeysim.search.ranking import claim_unique_name, reload_scenario
+from journeysim.search.staffing.targets import find_serving_groups
 from journeysim.units import HALF_HOUR_MIN, show_end, show_time
 
-_IDEAS = "ideas"
+_IDEAS_FOLDER = "ideas"
 """Folder within that of a map's run for the run that tries them."""
-_HELP_MIN = 120
+_EXTRA_SHIFT_MIN = 120
 """How long somebody helps out."""
-_LEAST_LATE = 1.0
+_MIN_LATE_CUSTOMERS = 1.0
 """Customers a day who wait too long, from which on somebody more is worth trying."""
-_MOST_DAYS = 1_000
+_MAX_SIMULATED_DAYS = 1_000
 """Days of a run, beyond which somebody has a question of their own: ideas would take three times as long."""
 
 
-def with_ideas(run: Run, execution: Execution) -> Run:
+def run_suggested_options(run: Run, execution: Execution) -> Run:
     """A run of a map without options, with two changes worth trying beside it.
 
     Parameters
@@ -35,36 +35,36 @@ def with_ideas(run: Run, execution: Execution) -> Run:
     run : finished; one of many days, with options, or in which hardly anybody waits too long stays as it is.
     execution : how to simulate them; they are kept in the folder of the run.
     """
-    scenario = _scenario_with_ideas(run)
+    scenario = _build_suggestion_scenario(run)
     if scenario is None:
         return run
-    out = None if run.folder is None else run.folder / _IDEAS
+    out = None if run.folder is None else run.folder / _IDEAS_FOLDER
     tried = run_scenario(scenario, replace(execution, out=out, resume=True, replications=None, seed=None))
     return replace(tried, folder=run.folder)
 
 
-def kept_with_ideas(run: Run) -> Run:
+def load_suggested_options(run: Run) -> Run:
     """A kept run with the changes that were tried beside its only option; itself where there are none."""
-    folders = [] if run.folder is None else sorted((run.folder / _IDEAS).glob("*/result.json"))
+    folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
     return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
 
 
-def _scenario_with_ideas(run: Run) -> Scenario | None:
+def _build_suggestion_scenario(run: Run) -> Scenario | None:
     """The question that somebody could ask first; None where nothing would help."""
     scenario, journey = run.scenario, run.scenario.baseline_option.journey
     if [option.name for option in scenario.options] != [
         DEFAULT_OPTION_NAME
     ] or scenario.baseline_option.market:
         return None
-    if scenario.replications * len(scenario.baseline_option.days) > _MOST_DAYS:
+    if scenario.replications * len(scenario.baseline_option.days) > _MAX_SIMULATED_DAYS:
         return None
-    late = _late_by_half_hour(run)
-    group = _busiest_group(run, journey)
-    if group is None or sum(late.values()) < _LEAST_LATE:
+    late = _count_late_by_half_hour(run)
+    group = _find_busiest_group(run, journey)
+    if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
         return None
-    hour, span = _worst(late, 60), _worst(late, _HELP_MIN)
+    hour, span = _find_worst_span(late, 60), _find_worst_span(late, _EXTRA_SHIFT_MIN)
     options: dict[str, Any] = {_(DEFAULT_OPTION_NAME): {}}
-    shift = {"people": 1, "on": _weekdays(journey, span), "hours": format_span(span)}
+    shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
     texts = {"group": group.replace("_", " "), "start": show_time(span[0]), "end": show_end(span[1])}
     for title, changes in (
         (
@@ -73,23 +73,23 @@ def _scenario_with_ideas(run: Run) -> Scenario | None:
         ),
         (_("One more of the {group} all day"), {join_path("staff", group, "count"): "+1"}),
     ):
-        options[free_name(title.format(**texts), {*options})] = {"set": changes}
+        options[claim_unique_name(title.format(**texts), {*options})] = {"set": changes}
     worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.")
     resolved = {
         **scenario.resolved,
         "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
         "description": worst.format(
-            start=show_time(hour[0]), end=show_end(hour[1]), n=f"{_late_in(late, hour):.0f}"
+            start=show_time(hour[0]), end=show_end(hour[1]), n=f"{_sum_late_customers(late, hour):.0f}"
         ),
     }
     try:
-        return loaded_again(resolved, scenario.files)
+        return reload_scenario(resolved, scenario.files)
     except InputError:
         return None  # such as a group whose people are counted by the hour
 
 
-def _late_by_half_hour(run: Run) -> dict[int, float]:
+def _count_late_by_half_hour(run: Run) -> dict[int, float]:
     """Customers a day who wait too long, by the minute at which each half hour begins."""
     metrics = run.baseline.by("half_hour")
     return {
@@ -99,25 +99,27 @@ def _late_by_half_hour(run: Run) -> dict[int, float]:
     }
 
 
-def _late_in(late: Mapping[int, float], span: Span) -> float:
+def _sum_late_customers(late: Mapping[int, float], span: Span) -> float:
     return math.fsum(count for start, count in late.items() if span[0] <= start < span[1])
 
 
-def _worst(late: Mapping[int, float], length: int) -> Span:
+def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
     """The time of the day, so long, in which most customers wait too long; the doors are open throughout."""
     spans = [
         (start, start + length)
         for start in late
         if all(minute in late for minute in range(start, start + length, HALF_HOUR_MIN))
     ]
-    return max(spans or [(min(late), max(late) + HALF_HOUR_MIN)], key=lambda span: _late_in(late, span))
+    return max(
+        spans or [(min(late), max(late) + HALF_HOUR_MIN)], key=lambda span: _sum_late_customers(late, span)
+    )
 
 
-def _busiest_group(run: Run, journey: Journey) -> str | None:
+def _find_busiest_group(run: Run, journey: Journey) -> str | None:
     """The staff group for which most customers wait too long; None where none of people serves."""
     late: dict[str, float] = {}
     places = run.baseline.by("touchpoint")
-    for place, groups in served_by_people(journey).items():
+    for place, groups in find_serving_groups(journey).items():
         metrics = places.get(place, {})
         if SERVICE_LEVEL in metrics and metrics[SERVICE_LEVEL].n:
             for group, share in groups.items():
@@ -126,9 +128,9 @@ def _busiest_group(run: Run, journey: Journey) -> str | None:
     return max(late, key=late.__getitem__, default=None)
 
 
-def _weekdays(journey: Journey, span: Span) -> str:
+def _format_open_weekdays(journey: Journey, span: Span) -> str:
     """Weekdays on which a branch is open at that time, as a map names them."""
     hours = {day.weekday(): journey.hours_on(day) for day in journey.open_dates}
     return format_weekdays_key(
-        sorted(day for day, of_day in hours.items() if of_day and of_day.includes(span[0]))
+        sorted(day for day, day_hours in hours.items() if day_hours and day_hours.includes(span[0]))
     )

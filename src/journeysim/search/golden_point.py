@@ -28,22 +28,29 @@ from journeysim.errors import InputError, Problem, refuse
 from journeysim.language import Language, _, one_after_another, plural, speaking
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
-from journeysim.search.compatibility import takes_found
-from journeysim.search.perturbations import Costs, Notch, cost_per_year, notch_costs, notches_of, staff_costs
+from journeysim.search.compatibility import accept_found_keyword
+from journeysim.search.perturbations import (
+    Costs,
+    Improvement,
+    compute_annual_staff_costs,
+    compute_improvement_cost,
+    list_improvements,
+    parse_improvement_costs,
+)
 from journeysim.search.ranking import (
-    change_document,
-    changes,
-    confirmed_on,
+    build_comparison_scenario,
+    build_perturbed_option,
+    check_replications,
+    claim_unique_name,
+    compare_perturbations,
+    describe_confirmation,
     earns_money,
-    folder_document,
     for_a_year,
-    free_name,
-    metric_values,
-    moved_option,
-    name_in_messages,
-    side_by_side,
+    get_metric_samples,
+    get_scenario_label,
+    serialise_change,
+    serialise_folder,
     sign_of,
-    too_few,
 )
 from journeysim.statistics import Difference, number_or_none, paired_difference
 
@@ -52,13 +59,13 @@ DEFAULT_SCREENING = 4
 DEFAULT_FRESH = 10
 """Replications on which the two best are estimated again."""
 
-NET_VALUE = "net_value_per_year"
+ANNUAL_NET_VALUE = "net_value_per_year"
 
 
-class PricedNotch(NamedTuple):
+class PricedImprovement(NamedTuple):
     """A notch as `Gain.priced` has it."""
 
-    notch: Notch
+    notch: Improvement
     option: str
     cost_per_year: float | None
 
@@ -76,15 +83,15 @@ class Gain:
     loses_successes : whether outcomes get worse or an unnamed exit changes; it is then never the answer.
     """
 
-    notch: Notch
+    notch: Improvement
     worth: Comparison
     net_value: Comparison
     loses_successes: bool = False
 
     @property
-    def priced(self) -> PricedNotch:
+    def priced(self) -> PricedImprovement:
         """The notch in an earlier form, in which programs may still read it."""
-        return PricedNotch(self.notch, self.notch.option, self.notch.cost_per_year)
+        return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
     def replications(self) -> int:
@@ -167,7 +174,7 @@ def golden(
     scenario : loaded, or a file; with a market. Its baseline is improved; other options do not matter.
     replications : of the screening, >= 2, where ``execution`` says none.
     fresh : replications of the second estimate, >= 2.
-    costs : in place of the default costs, such as ``service=10%``; see `notch_costs`.
+    costs : in place of the default costs, such as ``service=10%``; see `parse_improvement_costs`.
     name : what messages call the scenario; None: its file as given, or its name.
     execution : seed, processes, folder and progress. The seed of the fresh replications follows from the
         first; two runs are kept.
@@ -186,20 +193,22 @@ def golden(
     The best of many estimates looks better than it is. So the screening only decides which notches are
     estimated again, and the answer gives their numbers from the fresh replications.
     """
-    file = name_in_messages(scenario, name)
+    file = get_scenario_label(scenario, name)
     loaded = execution.prepared(scenario, replications)
-    refuse(too_few(min(loaded.replications, fresh)))
+    refuse(check_replications(min(loaded.replications, fresh)))
     with speaking(language):
-        notches, all_costs = priced_notches(loaded, file, costs, language)
+        improvements, all_costs = price_improvements(loaded, file, costs, language)
         currency = format_currency(loaded.baseline_option.journey.currency)
     with speaking(language), execution.workers():
         execution.watchers.begin(
             lambda: _("screening: {n} improvements beside {baseline}, {times} replications each").format(
-                n=len(notches), baseline=loaded.baseline, times=loaded.replications
+                n=len(improvements), baseline=loaded.baseline, times=loaded.replications
             )
         )
-        screening = run_scenario(notched(loaded, notches, _("screening of improvements")), execution)
-        ranking = ranked(_gains(screening, notches))
+        screening = run_scenario(
+            build_improvement_scenario(loaded, improvements, _("screening of improvements")), execution
+        )
+        ranking = rank_gains(_compute_gains(screening, improvements))
         best = [
             gain.notch
             for gain in ranking
@@ -209,30 +218,35 @@ def golden(
             return Golden(loaded.name, currency, all_costs, screening, ranking, language=language)
         execution.watchers.begin(
             lambda: _("again {where}: {titles}, {n} replications each").format(
-                where=confirmed_on(loaded),
-                titles=join_names([notch.title for notch in best], _("and")),
+                where=describe_confirmation(loaded),
+                titles=join_names([improvement.title for improvement in best], _("and")),
                 n=fresh,
             )
         )
-        again = loaded.overridden(fresh, derive_fresh_seed(loaded.seed, "golden point"))
+        confirmation = loaded.overridden(fresh, derive_fresh_seed(loaded.seed, "golden point"))
 
-        def result(confirming: Run) -> Golden:
-            confirmed, ahead = _gains(confirming, best), ahead_of_second(confirming, best)
+        def build_result(confirming: Run) -> Golden:
+            confirmed, ahead = _compute_gains(confirming, best), compute_lead_over_second(confirming, best)
             return Golden(
                 loaded.name, currency, all_costs, screening, ranking, confirming, confirmed, ahead, language
             )
 
         watchers = execution.watchers
-        watchers.best(lambda: _first_text(ranking[0], currency))
+        watchers.best(lambda: _describe_screening_leader(ranking[0], currency))
         if watchers.answer:
-            tell_first = replace(
-                watchers, first_runs=lambda run: watchers.best(lambda: _so_far(golden_answer(result(run))))
+            early_watchers = replace(
+                watchers,
+                first_runs=lambda run: watchers.best(
+                    lambda: _mark_provisional(golden_answer(build_result(run)))
+                ),
             )
-            execution = replace(execution, watchers=tell_first)
-        return result(run_scenario(notched(again, best, _("the best again")), execution))
+            execution = replace(execution, watchers=early_watchers)
+        return build_result(
+            run_scenario(build_improvement_scenario(confirmation, best, _("the best again")), execution)
+        )
 
 
-def refused_period(option: Option, file: str) -> Iterator[Problem]:
+def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
     """What is wrong with an option to improve that holds on some days only."""
     if option.passes:
         problem = "a baseline with a period cannot be improved"
@@ -240,56 +254,70 @@ def refused_period(option: Option, file: str) -> Iterator[Problem]:
         yield Problem(file, 0, 0, f"options.{option.name}.period", problem, "", hint)
 
 
-def priced_notches(
+def price_improvements(
     scenario: Scenario, file: str, settings: Iterable[str] = (), language: Language | None = None
-) -> tuple[list[Notch], Costs]:
-    """Every notch of a scenario's baseline with its cost, and all costs assumed; see `notch_costs`."""
+) -> tuple[list[Improvement], Costs]:
+    """Every notch of a scenario's baseline with its cost, and all costs assumed; see `parse_improvement_costs`."""
     option = scenario.baseline_option
     if option.market is None:
         problem = "a market is required: without one no customer leaves and nothing is gained"
         hint = "give the scenario a market, for example market: {customers: 12000}"
         raise InputError.at(file, problem, hint=hint)
-    refuse(refused_period(option, file))
+    refuse(check_baseline_period(option, file))
     if not earns_money(option):
         hint = "give the map's segments a margin_per_year"
         raise InputError.at(file, "no customer is worth anything, so nothing is gained", hint=hint)
-    notches = notches_of(option)
-    costs = notch_costs(settings, notches)
-    if not notches:
+    improvements = list_improvements(option)
+    costs = parse_improvement_costs(settings, improvements)
+    if not improvements:
         raise InputError.at(file, "no touchpoint has anything to improve")
-    group_costs, taken = staff_costs(option), {option.name}
+    group_costs, taken = compute_annual_staff_costs(option), {option.name}
     return [
         replace(
-            notch,
-            option=free_name(notch.title, taken),
-            cost_per_year=cost_per_year(notch, costs, group_costs[notch.branch]),
+            improvement,
+            option=claim_unique_name(improvement.title, taken),
+            cost_per_year=compute_improvement_cost(improvement, costs, group_costs[improvement.branch]),
             language=language,
         )
-        for notch in notches
+        for improvement in improvements
     ], costs
 
 
-def notched(scenario: Scenario, notches: Sequence[Notch], part: str) -> Scenario:
-    """The baseline with each notch as an option beside it; ``part`` is what the scenario is called."""
+def build_improvement_scenario(
+    scenario: Scenario, improvements: Sequence[Improvement], label: str
+) -> Scenario:
+    """The baseline with each notch as an option beside it; ``label`` is what the scenario is called."""
     improved = {
-        notch.option: {"description": f"{notch.title}: {notch.detail}"}
-        | moved_option(scenario, scenario.baseline, notch.patches, notch.cost_per_year or 0.0)
-        for notch in notches
+        improvement.option: {"description": f"{improvement.title}: {improvement.detail}"}
+        | build_perturbed_option(
+            scenario, scenario.baseline, improvement.patches, improvement.cost_per_year or 0.0
+        )
+        for improvement in improvements
     }
-    return side_by_side(scenario, part, [scenario.baseline_option], improved)
+    return build_comparison_scenario(scenario, label, [scenario.baseline_option], improved)
 
 
-def _gains(run: Run, notches: Sequence[Notch]) -> tuple[Gain, ...]:
-    baseline, names = [run.scenario.baseline], [[notch.option] for notch in notches]
-    worth, net_value = (changes(run, metric, baseline, names) for metric in (NPV, NET_VALUE))
+def _compute_gains(run: Run, improvements: Sequence[Improvement]) -> tuple[Gain, ...]:
+    baseline, names = [run.scenario.baseline], [[improvement.option] for improvement in improvements]
+    npv, net_value = (
+        compare_perturbations(run, metric, baseline, names) for metric in (NPV, ANNUAL_NET_VALUE)
+    )
     card = Scorecard(run)
     excluded = {
         option.name for option in card.others if card.has_outcomes and card.find_outcome_exclusion(option)
     }
-    return tuple(map(Gain, notches, worth, net_value, (notch.option in excluded for notch in notches)))
+    return tuple(
+        map(
+            Gain,
+            improvements,
+            npv,
+            net_value,
+            (improvement.option in excluded for improvement in improvements),
+        )
+    )
 
 
-def ranked(gains: Iterable[Gain]) -> tuple[Gain, ...]:
+def rank_gains(gains: Iterable[Gain]) -> tuple[Gain, ...]:
     """Gains in order, best first.
 
     Those whose interval lies above 0 come first, then those that seem to gain, then the rest. The first two
@@ -297,34 +325,36 @@ def ranked(gains: Iterable[Gain]) -> tuple[Gain, ...]:
     known cost follow by worth. The rest are ordered by worth. Those that lose successes come last. Equals
     keep their order.
     """
-    return tuple(sorted(gains, key=_place))
+    return tuple(sorted(gains, key=_get_rank_key))
 
 
-def _place(gain: Gain) -> tuple[int, float, float]:
-    worth, cost = gain.worth.difference.difference, gain.notch.cost_per_year
-    if math.isnan(worth) or gain.loses_successes:
+def _get_rank_key(gain: Gain) -> tuple[int, float, float]:
+    npv, cost = gain.worth.difference.difference, gain.notch.cost_per_year
+    if math.isnan(npv) or gain.loses_successes:
         return 3, 0.0, 0.0
-    if worth <= 0:
-        return 2, 0.0, -worth
-    for_cost = 0.0 if cost is None else worth / cost if cost else math.inf
-    return 1 - sign_of(gain.worth.difference), -for_cost, -worth
+    if npv <= 0:
+        return 2, 0.0, -npv
+    npv_per_cost = 0.0 if cost is None else npv / cost if cost else math.inf
+    return 1 - sign_of(gain.worth.difference), -npv_per_cost, -npv
 
 
-def ahead_of_second(run: Run, best: Sequence[Notch]) -> Difference | None:
+def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Difference | None:
     """How far the first notch of a run is ahead of the second; see `Golden.ahead`."""
-    costs = [notch.cost_per_year for notch in best]
-    unknown = all(cost is None for cost in costs)
-    if len(best) < 2 or not (unknown or all(costs)):
+    costs = [improvement.cost_per_year for improvement in best]
+    costs_unknown = all(cost is None for cost in costs)
+    if len(best) < 2 or not (costs_unknown or all(costs)):
         return None
-    worth = metric_values(run, NPV)
-    base = worth[run.scenario.baseline]
-    return paired_difference(*((worth[notch.option] - base) / (notch.cost_per_year or 1.0) for notch in best))
+    npv = get_metric_samples(run, NPV)
+    base = npv[run.scenario.baseline]
+    return paired_difference(
+        *((npv[improvement.option] - base) / (improvement.cost_per_year or 1.0) for improvement in best)
+    )
 
 
 # The answer in words, and as the document that ``--json`` prints.
 
 
-@takes_found
+@accept_found_keyword
 def golden_answer(result: Golden) -> str:
     """Return the answer in plain words, never stronger than the intervals allow."""
     losing = dict.fromkeys(
@@ -337,21 +367,23 @@ def golden_answer(result: Golden) -> str:
         if losing
         else ""
     )
-    answer = one_after_another(filter(None, (_answer(result), excluded)))
+    answer = one_after_another(filter(None, (_describe_result(result), excluded)))
     return for_a_year(answer, result.screening.scenario)
 
 
-def _so_far(answer: str) -> str:
+def _mark_provisional(answer: str) -> str:
     return _("So far, and it may still change: {answer}").format(answer=answer)
 
 
-def _first_text(best: Gain, currency: str) -> str:
+def _describe_screening_leader(best: Gain, currency: str) -> str:
     """The best of the screening, before it is tried again."""
-    worth = _worth_and_cost(best, currency)
-    return _so_far(_("{name} is worth {worth}.").format(name=_named(best), worth=worth))
+    npv = _format_npv_and_cost(best, currency)
+    return _mark_provisional(
+        _("{name} is worth {worth}.").format(name=_format_improvement_name(best), worth=npv)
+    )
 
 
-def _answer(result: Golden) -> str:
+def _describe_result(result: Golden) -> str:
     """The golden point, or why there is none."""
     count = len(result.ranking)
     tried = plural("{n} improvement tried", "{n} improvements tried", count).format(n=count)
@@ -360,9 +392,9 @@ def _answer(result: Golden) -> str:
             "No golden point: none of the {tried} was worth anything over three years in the screening."
         ).format(tried=tried)
     if result.point is not None:
-        return _point_text(result, result.point)
+        return _describe_golden_point(result, result.point)
     best, *others = result.confirmed
-    name = _named(best)
+    name = _format_improvement_name(best)
     if others and others[0].pays:
         return _(
             "{name}, first of the {tried}, does not clearly help on {n} fresh replications. "
@@ -371,8 +403,8 @@ def _answer(result: Golden) -> str:
             name=f"{name[:1].upper()}{name[1:]}",
             tried=tried,
             n=best.worth.difference.n,
-            second=_named(others[0]),
-            worth=_worth_and_cost(others[0], result.currency),
+            second=_format_improvement_name(others[0]),
+            worth=_format_npv_and_cost(others[0], result.currency),
         )
     return _(
         "No golden point: none of the best {best} of the {tried} clearly helped. The first in the "
@@ -382,55 +414,55 @@ def _answer(result: Golden) -> str:
         best=len(result.confirmed),
         tried=tried,
         name=name,
-        worth=_over_three_years(best.worth.difference),
+        worth=_format_npv(best.worth.difference),
         n=best.worth.difference.n,
     )
 
 
-def _point_text(result: Golden, point: Gain) -> str:
+def _describe_golden_point(result: Golden, point: Gain) -> str:
     """An improvement that pays, and how sure it is that it beats the other one."""
     text = _("Golden point: {name}. It is worth {worth}.").format(
-        name=_named(point), worth=_worth_and_cost(point, result.currency)
+        name=_format_improvement_name(point), worth=_format_npv_and_cost(point, result.currency)
     )
     other = next((gain for gain in result.confirmed if gain is not point), None)
     if other is None:
         return text
-    ahead, for_cost = result.ahead, bool(point.notch.cost_per_year)
+    ahead, has_cost = result.ahead, bool(point.notch.cost_per_year)
     # Where the first of the screening is not the answer, the other was surely ahead of it.
-    is_sure = ahead is not None and (ahead.low > 0 or point is not result.confirmed[0])
+    is_significant = ahead is not None and (ahead.low > 0 or point is not result.confirmed[0])
     against = {
         (True, True): _(" It gains more for its cost than the second, {second}."),
         (True, False): _(" It gains more than the second, {second}."),
         (False, True): _(" It may gain no more for its cost than the second, {second}."),
         (False, False): _(" It may gain no more than the second, {second}."),
-    }[is_sure, for_cost]
-    return text + (_(" The second was {second}.") if ahead is None else against).format(second=_named(other))
+    }[is_significant, has_cost]
+    return text + (_(" The second was {second}.") if ahead is None else against).format(
+        second=_format_improvement_name(other)
+    )
 
 
-def _named(gain: Gain) -> str:
+def _format_improvement_name(gain: Gain) -> str:
     return _("{name} ({detail})").format(name=gain.notch.title, detail=gain.notch.detail)
 
 
-def _worth_and_cost(gain: Gain, currency: str) -> str:
-    worth, cost = _over_three_years(gain.worth.difference, currency), gain.notch.cost_per_year
+def _format_npv_and_cost(gain: Gain, currency: str) -> str:
+    npv, cost = _format_npv(gain.worth.difference, currency), gain.notch.cost_per_year
     if cost is None:
-        return _("{worth}; its cost is not known").format(worth=worth)
+        return _("{worth}; its cost is not known").format(worth=npv)
     if cost == 0:
-        return _("{worth} and costs nothing").format(worth=worth)
-    return _("{worth} after its cost of {cost} a year").format(worth=worth, cost=amount(cost))
+        return _("{worth} and costs nothing").format(worth=npv)
+    return _("{worth} after its cost of {cost} a year").format(worth=npv, cost=amount(cost))
 
 
-def _over_three_years(difference: Difference, currency: str = "") -> str:
-    worth = _("{amount} over three years").format(
-        amount=f"{amount(difference.difference)} {currency}".rstrip()
-    )
+def _format_npv(difference: Difference, currency: str = "") -> str:
+    npv = _("{amount} over three years").format(amount=f"{amount(difference.difference)} {currency}".rstrip())
     if math.isnan(difference.low):
-        return _("{worth} (too few replications for an interval)").format(worth=worth)
+        return _("{worth} (too few replications for an interval)").format(worth=npv)
     low, high = amount(difference.low), amount(difference.high)
-    return _("{middle} ({low} to {high})").format(middle=worth, low=low, high=high)
+    return _("{middle} ({low} to {high})").format(middle=npv, low=low, high=high)
 
 
-@takes_found
+@accept_found_keyword
 def golden_document(result: Golden) -> dict[str, Any]:
     """Return the answer as plain data: costs assumed, the ranking, the best on fresh replications."""
     fresh, point = result.fresh, result.point
@@ -440,45 +472,45 @@ def golden_document(result: Golden) -> dict[str, Any]:
         "answer": golden_answer(result),
         "golden_point": None
         if point is None
-        else {"title": point.notch.title, "detail": point.notch.detail} | _notch_document(point.notch),
+        else {"title": point.notch.title, "detail": point.notch.detail} | _serialise_improvement(point.notch),
         **result.screening.scenario.scale_document,
         "costs_assumed": {str(name): asdict(rule) for name, rule in result.costs.items()},
         "screening": {
             "seed": result.screening.scenario.seed,
-            "run": folder_document(result.screening.folder),
-            "ranking": [_gain_document(gain) for gain in result.ranking],
+            "run": serialise_folder(result.screening.folder),
+            "ranking": [_serialise_gain(gain) for gain in result.ranking],
         },
         "fresh": None
         if fresh is None
         else {
             "seed": fresh.scenario.seed,
-            "run": folder_document(fresh.folder),
-            "best": [_gain_document(gain) for gain in result.confirmed],
+            "run": serialise_folder(fresh.folder),
+            "best": [_serialise_gain(gain) for gain in result.confirmed],
             "ahead_of_runner_up": None if result.ahead is None else serialise_difference(result.ahead),
             "ahead_is_per_cost": all(gain.notch.cost_per_year for gain in result.confirmed),
         },
     }
 
 
-def _notch_document(notch: Notch) -> dict[str, Any]:
+def _serialise_improvement(improvement: Improvement) -> dict[str, Any]:
     return {
-        "lever": str(notch.lever),
-        "place": notch.place,
-        "branch": notch.branch or None,
-        "touchpoints": list(notch.touches),
+        "lever": str(improvement.lever),
+        "place": improvement.place,
+        "branch": improvement.branch or None,
+        "touchpoints": list(improvement.touches),
     }
 
 
-def _gain_document(gain: Gain) -> dict[str, Any]:
+def _serialise_gain(gain: Gain) -> dict[str, Any]:
     cost, ratio = gain.notch.cost_per_year, gain.worth_per_cost
     return {
         "option": gain.notch.option,
-        **_notch_document(gain.notch),
+        **_serialise_improvement(gain.notch),
         "detail": gain.notch.detail,
         "set": dict(gain.notch.patches),
         "cost_per_year": cost,
-        NPV: change_document(gain.worth),
-        NET_VALUE: None if cost is None else change_document(gain.net_value),
+        NPV: serialise_change(gain.worth),
+        ANNUAL_NET_VALUE: None if cost is None else serialise_change(gain.net_value),
         "worth_per_cost": None if ratio is None else number_or_none(ratio),
         "replications": gain.replications,
         "loses_successes": gain.loses_successes,

@@ -33,13 +33,13 @@ class SelectionRule:
 
     def faults(self, options: int) -> list[str]:
         """Say what is wrong with the rule for a number of options, in plain words."""
-        most = 1 - 1 / max(options, 1)
+        max_alpha = 1 - 1 / max(options, 1)
         ceiling = marked("a ceiling of at least the {} first replications is needed, found {}")
         alpha = marked("an alpha above 0 and below {:.3g} is required, found {:g}")
         faults = (
             (options < 2, filled("at least 2 options to choose from are required, found {}", options)),
             (not 0 < self.lead < np.inf, filled("a lead above 0 is required, found {:g}", self.lead)),
-            (options >= 2 and not 0 < self.alpha < most, filled(alpha, most, self.alpha)),
+            (options >= 2 and not 0 < self.alpha < max_alpha, filled(alpha, max_alpha, self.alpha)),
             (self.first < 20, filled("at least 20 first replications are required, found {}", self.first)),
             (self.at_most < self.first, filled(ceiling, self.first, self.at_most)),
         )
@@ -85,8 +85,8 @@ class Selection:
         self.eliminated_at = {}
         self._excluded: Collection[int] = ()
         self._sums = np.zeros(options)
-        self._first: list[FloatArray] = []
-        self._ends = np.full((options, options), np.inf)
+        self._first_stage: list[FloatArray] = []
+        self._horizons = np.full((options, options), np.inf)
         """h² S² / lead² of every pair: replications from which on W is 0; not known before the first ones."""
 
     @property
@@ -103,7 +103,7 @@ class Selection:
     @property
     def settled(self) -> bool:
         """Whether the selection has ended with its guarantee."""
-        return len(self.standing) == 1 or self.replications > self._longest
+        return len(self.standing) == 1 or self.replications > self._max_horizon
 
     @property
     def finished(self) -> bool:
@@ -115,7 +115,7 @@ class Selection:
         """Replications after which it ends at the latest."""
         if self.finished:
             return self.replications
-        return int(min(np.floor(self._longest) + 1, self.rule.at_most))
+        return int(min(np.floor(self._max_horizon) + 1, self.rule.at_most))
 
     @property
     def best(self) -> int:
@@ -144,15 +144,15 @@ class Selection:
         self._sums[standing] += signed
         self.replications += 1
         if self.replications <= self.rule.first:
-            self._first.append(signed)
+            self._first_stage.append(signed)
         if self.replications == self.rule.first:
-            self._ends = self._ends_of_pairs(np.array(self._first))
+            self._horizons = self._compute_pair_horizons(np.array(self._first_stage))
             self.eliminated_at |= dict.fromkeys(self._excluded, self.replications)
             self.standing = tuple(option for option in self.standing if option not in self._excluded)
         if self.replications >= self.rule.first:
             self._screen()
 
-    def _ends_of_pairs(self, first: FloatArray) -> FloatArray:
+    def _compute_pair_horizons(self, first: FloatArray) -> FloatArray:
         options, lead = first.shape[1], self.rule.lead
         eta = ((2 * self.rule.alpha / (options - 1)) ** (-2 / (len(first) - 1)) - 1) / 2
         variances = (first[:, :, None] - first[:, None, :]).var(axis=0, ddof=1)
@@ -163,13 +163,13 @@ class Selection:
         """Put out the options that lie too far behind another."""
         standing, count = np.array(self.standing), self.replications
         means = self._sums[standing] / count
-        left = self._ends[np.ix_(standing, standing)] - count
+        left = self._horizons[np.ix_(standing, standing)] - count
         allowed = np.maximum(0.0, self.rule.lead / (2 * count) * left)
         is_out = (means[:, None] < means[None, :] - allowed).any(axis=1)
         self.eliminated_at |= dict.fromkeys(standing[is_out].tolist(), count)
         self.standing = tuple(standing[~is_out].tolist())
 
     @property
-    def _longest(self) -> float:
+    def _max_horizon(self) -> float:
         """Replications from which on W is 0 for all pairs that are left."""
-        return float(self._ends[np.ix_(self.standing, self.standing)].max())
+        return float(self._horizons[np.ix_(self.standing, self.standing)].max())

@@ -32,7 +32,7 @@ from journeysim.scenario import Option
 _DECIMALS = 9
 
 
-class Kind(StrEnum):
+class ParameterKind(StrEnum):
     """Kind of a parameter."""
 
     ARRIVALS = "arrivals"
@@ -51,7 +51,7 @@ class Kind(StrEnum):
     BEHAVIOUR = "behaviour"
 
 
-class How(StrEnum):
+class PerturbationMode(StrEnum):
     """How a move is given: as a factor, a step, or the value itself."""
 
     TIMES = "times"
@@ -59,28 +59,28 @@ class How(StrEnum):
     TO = "to"
 
 
-class CannotMove(Exception):
+class PerturbationError(Exception):
     """A parameter cannot be moved this way; the message says why in plain words."""
 
 
 @dataclass(frozen=True)
-class Move:
+class Perturbation:
     """A factor, a step or a value; the value may be whatever the map can hold there."""
 
-    how: How
+    mode: PerturbationMode
     amount: Any
 
-    def of(self, value: float) -> float:
+    def apply(self, value: float) -> float:
         """Where a plain number is moved to."""
         if isinstance(self.amount, bool) or not isinstance(self.amount, int | float):
-            raise CannotMove(filled("a number is required, found {}", self.amount))
-        if self.how is How.TIMES:
+            raise PerturbationError(filled("a number is required, found {}", self.amount))
+        if self.mode is PerturbationMode.TIMES:
             return round(value * self.amount, _DECIMALS)
-        return round(value + self.amount, _DECIMALS) if self.how is How.PLUS else self.amount
+        return round(value + self.amount, _DECIMALS) if self.mode is PerturbationMode.PLUS else self.amount
 
 
 @dataclass(frozen=True)
-class Moved:
+class PerturbedValue:
     """New value of a parameter in one option, by path and as a text such as ``4.8 min``.
 
     It is clipped where the move went beyond what is possible.
@@ -88,10 +88,10 @@ class Moved:
 
     patches: Mapping[str, Any]
     text: str
-    clipped: bool = False
+    is_clipped: bool = False
 
 
-def maps_of(option: Option) -> dict[str, Journey]:
+def get_branch_maps(option: Option) -> dict[str, Journey]:
     """Maps of our branches by name; an only branch has none."""
     if option.market is None:
         return {"": option.journey}
@@ -99,7 +99,7 @@ def maps_of(option: Option) -> dict[str, Journey]:
 
 
 @dataclass(frozen=True)
-class Spot:
+class ParameterLocation:
     """Where a number stands: in the map of a branch, or from ``behaviour`` on; an only branch has no name."""
 
     loc: tuple[str, ...]
@@ -110,243 +110,261 @@ class Spot:
         """As ``--set`` and ``--vary`` take it."""
         return join_path("branches", self.branch, *self.loc) if self.branch else join_path(*self.loc)
 
-    def journey(self, option: Option) -> Journey:
+    def get_journey(self, option: Option) -> Journey:
         """The branch's map in an option."""
-        return maps_of(option).get(self.branch, option.journey)
+        return get_branch_maps(option).get(self.branch, option.journey)
 
-    def data(self, option: Option, default: Any = None) -> Any:
-        """The plain data that an option has there, else ``default``; `CannotMove` where there is neither."""
+    def get_value(self, option: Option, default: Any = None) -> Any:
+        """The plain data that an option has there, else ``default``; `PerturbationError` where there is neither."""
         if self.loc[0] == "behaviour":
-            known = {constant.path: constant.value for constant in list_parameters(option.behaviour)}
+            known = {parameter.path: parameter.value for parameter in list_parameters(option.behaviour)}
             value: Any = known.get(join_path(*self.loc[1:]))
         else:
-            journey = self.journey(option)
+            journey = self.get_journey(option)
             value = get_nested(journey.document.data, self.loc)
             if value is None and self.loc[2:] == ("count",) and self.loc[1] in journey.staff:
                 value = journey.count_of(self.loc[1])
         value = default if value is None else value
         if value is None:
-            raise CannotMove(marked("there is nothing there"))
+            raise PerturbationError(marked("there is nothing there"))
         return value
 
-    def distribution(self, option: Option) -> Distribution:
+    def get_distribution(self, option: Option) -> Distribution:
         """The distribution of durations there."""
-        for loc, distribution in self.journey(option).distributions():
+        for loc, distribution in self.get_journey(option).distributions():
             if tuple(map(str, loc)) == self.loc:
                 return distribution
-        raise CannotMove(marked("there is no distribution there"))
+        raise PerturbationError(marked("there is no distribution there"))
 
 
 @dataclass(frozen=True)
-class Parameter(ABC):
+class VariableParameter(ABC):
     """A number that can be moved, with its name within its branch."""
 
-    spot: Spot
-    kind: Kind
+    location: ParameterLocation
+    kind: ParameterKind
     name: str
 
     @property
     def path(self) -> str:
         """Where it stands, as ``--vary`` and ``--set`` take it."""
-        return self.spot.path
+        return self.location.path
 
     @property
     def title(self) -> str:
         """What tables call it: with its branch, where there are several."""
-        return f"{self.spot.branch}: {self.name}" if self.spot.branch else self.name
+        return f"{self.location.branch}: {self.name}" if self.location.branch else self.name
 
     @abstractmethod
-    def middle(self, option: Option) -> str:
-        """Value in an option, in a few characters; `CannotMove` where there is no such number."""
+    def format_base_value(self, option: Option) -> str:
+        """Value in an option, in a few characters; `PerturbationError` where there is no such number."""
 
     @abstractmethod
-    def moved(self, option: Option, move: Move) -> Moved:
-        """Value after the move in an option; `CannotMove` where it cannot be moved."""
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
+        """Value after the move in an option; `PerturbationError` where it cannot be moved."""
 
 
 @dataclass(frozen=True)
-class Durations(Parameter):
+class DurationParameter(VariableParameter):
     """A distribution of durations, moved as a whole: shape and family stay as they are.
 
-    Others ``also`` move by the same factor, as the wrap-up does with its service.
+    Others ``linked_locations`` move by the same factor, as the wrap-up does with its service.
     """
 
-    also: tuple[Spot, ...] = ()
+    linked_locations: tuple[ParameterLocation, ...] = ()
 
-    def middle(self, option: Option) -> str:
+    def format_base_value(self, option: Option) -> str:
         """Its mean, or that it differs."""
-        mean = self._mean(option)
-        return filled("differs") if mean is None else _minutes(mean)
+        mean = self._compute_mean(option)
+        return filled("differs") if mean is None else _format_minutes(mean)
 
-    def moved(self, option: Option, move: Move) -> Moved:
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """Every duration times the factor that gives the wanted mean; what is 0 stays 0."""
-        mean = self._mean(option)
-        if move.how is How.TIMES:
-            factor = move.of(1.0)
+        mean = self._compute_mean(option)
+        if perturbation.mode is PerturbationMode.TIMES:
+            factor = perturbation.apply(1.0)
         elif mean is None:
-            raise CannotMove(marked("it differs by need or segment: give factors, such as x0.8..x1.2"))
+            raise PerturbationError(marked("it differs by need or segment: give factors, such as x0.8..x1.2"))
         elif mean == 0:
-            raise CannotMove(marked("it takes no time"))
+            raise PerturbationError(marked("it takes no time"))
         else:
-            factor = _parsed(move.amount) / mean + (1.0 if move.how is How.PLUS else 0.0)
+            factor = _parse_minutes(perturbation.amount) / mean + (
+                1.0 if perturbation.mode is PerturbationMode.PLUS else 0.0
+            )
         if not factor > 0:
-            raise CannotMove(marked("a duration above 0 is required"))
+            raise PerturbationError(marked("a duration above 0 is required"))
         patches = {}
-        for spot in (self.spot, *self.also):
-            data = spot.data(option)
+        for location in (self.location, *self.linked_locations):
+            data = location.get_value(option)
             try:
-                scaled = scale_distribution(spot.distribution(option), data, factor)
+                scaled = scale_distribution(location.get_distribution(option), data, factor)
             except ValueError as error:
-                raise CannotMove(error.args[0]) from None
+                raise PerturbationError(error.args[0]) from None
             if scaled != data:
-                patches[spot.path] = scaled
-        return Moved(patches, f"× {short(factor)}" if mean is None else _minutes(mean * factor))
+                patches[location.path] = scaled
+        return PerturbedValue(
+            patches, f"× {format_compact(factor)}" if mean is None else _format_minutes(mean * factor)
+        )
 
-    def _mean(self, option: Option) -> float | None:
+    def _compute_mean(self, option: Option) -> float | None:
         """Minutes; None where it differs by need or segment."""
-        distribution = self.spot.distribution(option)
+        distribution = self.location.get_distribution(option)
         differs = any(inner.by_need or inner.by_segment for _, inner in distribution.walk())
         return None if differs else distribution.mean_min()
 
 
 @dataclass(frozen=True)
-class Servers(Parameter):
+class RosterParameter(VariableParameter):
     """A roster, moved by whole servers in every slot that has any; the last one is never taken away."""
 
-    def middle(self, option: Option) -> str:
+    def format_base_value(self, option: Option) -> str:
         """One number, or the smallest and the largest of the day."""
-        return _roster_text(self.spot.data(option))
+        return _format_roster(self.location.get_value(option))
 
-    def moved(self, option: Option, move: Move) -> Moved:
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """The roster with more or fewer servers in every slot that has any."""
-        roster = self.spot.data(option)
+        roster = self.location.get_value(option)
         if isinstance(roster, dict) and "file" in roster:
-            if move.how is not How.PLUS or not isinstance(move.amount, int):
-                raise CannotMove(marked("the roster is in a file"))
-            more = roster.get("more", 0) + move.amount
-            return Moved({self.path: more if more < 0 else f"+{more}"}, f"{move.amount:+}")
-        moved, clipped = _every_count(roster, move)
-        if moved == roster:
-            fewer = move.how is not How.TO and move.of(1) < 1
-            raise CannotMove(marked("nobody can be spared") if fewer else marked("it stays as it is"))
-        return Moved({self.path: moved}, _roster_text(moved), clipped)
+            if perturbation.mode is not PerturbationMode.PLUS or not isinstance(perturbation.amount, int):
+                raise PerturbationError(marked("the roster is in a file"))
+            more = roster.get("more", 0) + perturbation.amount
+            return PerturbedValue({self.path: more if more < 0 else f"+{more}"}, f"{perturbation.amount:+}")
+        perturbed, clipped = _perturb_roster(roster, perturbation)
+        if perturbed == roster:
+            fewer = perturbation.mode is not PerturbationMode.TO and perturbation.apply(1) < 1
+            raise PerturbationError(marked("nobody can be spared") if fewer else marked("it stays as it is"))
+        return PerturbedValue({self.path: perturbed}, _format_roster(perturbed), clipped)
 
 
-def _every_count(roster: Any, move: Move) -> tuple[Any, bool]:
+def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]:
     """A roster by time, by day or both after a move, and whether fewer were asked for than possible."""
     if not isinstance(roster, dict):
-        return _servers(roster, move)
-    moved = {key: _every_count(inner, move) for key, inner in roster.items()}
-    return {key: inner for key, (inner, _) in moved.items()}, any(clipped for _, clipped in moved.values())
+        return _perturb_server_count(roster, perturbation)
+    perturbed = {key: _perturb_roster(inner, perturbation) for key, inner in roster.items()}
+    return {key: inner for key, (inner, _) in perturbed.items()}, any(
+        clipped for _, clipped in perturbed.values()
+    )
 
 
-def _servers(count: int, move: Move) -> tuple[int, bool]:
+def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, bool]:
     """Servers after a move, and whether it asked for fewer than possible."""
-    wanted = move.of(count) if count else 0
-    if move.how is How.TIMES:
+    wanted = perturbation.apply(count) if count else 0
+    if perturbation.mode is PerturbationMode.TIMES:
         wanted = round(wanted)
     elif wanted != int(wanted):
-        below = math.floor(move.amount)
-        away = math.copysign(math.ceil(abs(move.amount)), move.amount)
-        hint = filled("{} or {}", below, below + 1) if move.how is How.TO else f"{away:+.0f}"
-        raise CannotMove(filled("a whole number is required, found {:g}, hint: {}", move.amount, hint))
-    least = 1 if count and move.how is not How.TO else 0
-    return max(int(wanted), least), int(wanted) < least
+        below = math.floor(perturbation.amount)
+        rounded_step = math.copysign(math.ceil(abs(perturbation.amount)), perturbation.amount)
+        hint = (
+            filled("{} or {}", below, below + 1)
+            if perturbation.mode is PerturbationMode.TO
+            else f"{rounded_step:+.0f}"
+        )
+        raise PerturbationError(
+            filled("a whole number is required, found {:g}, hint: {}", perturbation.amount, hint)
+        )
+    minimum = 1 if count and perturbation.mode is not PerturbationMode.TO else 0
+    return max(int(wanted), minimum), int(wanted) < minimum
 
 
-def _roster_text(roster: Any) -> str:
+def _format_roster(roster: Any) -> str:
     if isinstance(roster, dict) and "file" in roster:
         return filled("from a file")
-    return _span(_counts(roster), digits=12)
+    return _format_value_range(_flatten_counts(roster), digits=12)
 
 
-def _counts(roster: Any) -> list[int]:
+def _flatten_counts(roster: Any) -> list[int]:
     """All numbers of a roster by time, by day or both."""
     if not isinstance(roster, dict):
         return [roster]
-    return [count for inner in roster.values() for count in _counts(inner)]
+    return [count for inner in roster.values() for count in _flatten_counts(inner)]
 
 
-def _span(values: Collection[float], digits: int = 3) -> str:
+def _format_value_range(values: Collection[float], digits: int = 3) -> str:
     """The smallest and the largest value, or the only one."""
-    low, high = (short(value, digits) for value in (min(values), max(values)))
+    low, high = (format_compact(value, digits) for value in (min(values), max(values)))
     return low if low == high else filled("{} to {}", low, high)
 
 
-def short(value: float, digits: int = 3) -> str:
+def format_compact(value: float, digits: int = 3) -> str:
     """A number with so many digits, never as 1.08e+04."""
     return f"{float(f'{value:.{digits}g}'):.12g}"
 
 
-def _minutes(minutes: float) -> str:
-    return filled("{n} min", n=short(minutes))
+def _format_minutes(minutes: float) -> str:
+    return filled("{n} min", n=format_compact(minutes))
 
 
-def _parsed(duration: object) -> float:
-    """Minutes of a duration; `CannotMove` where it is none."""
+def _parse_minutes(duration: object) -> float:
+    """Minutes of a duration; `PerturbationError` where it is none."""
     try:
         return parse_duration(duration)
     except PydanticCustomError as error:
         context = error.context or {}
         reason = filled("{}, {}", filled(context["problem"]), filled(context["hint"]))
-        raise CannotMove(reason) from None
+        raise PerturbationError(reason) from None
 
 
 @dataclass(frozen=True)
-class Amount(Parameter):
+class ScalarParameter(VariableParameter):
     """A number or a single duration; ``default`` is what it is where the map has none."""
 
-    least: float = -math.inf
-    most: float = math.inf
+    minimum: float = -math.inf
+    maximum: float = math.inf
     default: float | None = None
 
-    def middle(self, option: Option) -> str:
+    def format_base_value(self, option: Option) -> str:
         """The number."""
-        value = self._value(option)
-        return _minutes(_parsed(value)) if isinstance(value, str) else short(value, 4)
+        value = self._get_value(option)
+        return _format_minutes(_parse_minutes(value)) if isinstance(value, str) else format_compact(value, 4)
 
-    def moved(self, option: Option, move: Move) -> Moved:
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """The number moved, within its limits."""
-        value = self._value(option)
+        value = self._get_value(option)
         if isinstance(value, str):
             duration = (
-                scale_duration(value, move.of(1.0))
-                if move.how is How.TIMES
-                else f"{_parsed(move.amount) + (_parsed(value) if move.how is How.PLUS else 0):.12g} min"
+                scale_duration(value, perturbation.apply(1.0))
+                if perturbation.mode is PerturbationMode.TIMES
+                else f"{_parse_minutes(perturbation.amount) + (_parse_minutes(value) if perturbation.mode is PerturbationMode.PLUS else 0):.12g} min"
             )
-            return Moved({self.path: duration}, _minutes(_parsed(duration)))
-        if value == 0 and move.how is How.TIMES:
-            raise CannotMove(marked("it is 0"))
-        wanted = move.of(value)
-        if isinstance(value, int) and self.kind in (Kind.OTHER, Kind.BEHAVIOUR) and move.how is How.TIMES:
+            return PerturbedValue({self.path: duration}, _format_minutes(_parse_minutes(duration)))
+        if value == 0 and perturbation.mode is PerturbationMode.TIMES:
+            raise PerturbationError(marked("it is 0"))
+        wanted = perturbation.apply(value)
+        if (
+            isinstance(value, int)
+            and self.kind in (ParameterKind.OTHER, ParameterKind.BEHAVIOUR)
+            and perturbation.mode is PerturbationMode.TIMES
+        ):
             # A whole number moves by one at least.
             rounded = round(wanted)
             wanted = rounded if rounded != value else value + (1 if wanted > value else -1)
-        new = min(max(wanted, self.least), self.most)
+        new = min(max(wanted, self.minimum), self.maximum)
         if new == value:
-            raise CannotMove(filled("it is at its limit of {:g}", new))
-        return Moved({self.path: new}, short(new, 4), new != wanted)
+            raise PerturbationError(filled("it is at its limit of {:g}", new))
+        return PerturbedValue({self.path: new}, format_compact(new, 4), new != wanted)
 
-    def _value(self, option: Option) -> int | float | str:
-        value = self.spot.data(option, self.default)
+    def _get_value(self, option: Option) -> int | float | str:
+        value = self.location.get_value(option, self.default)
         if isinstance(value, bool) or not isinstance(value, int | float | str):
-            raise CannotMove(marked("there is no number there"))
+            raise PerturbationError(marked("there is no number there"))
         return value
 
 
 @dataclass(frozen=True)
-class Margin(Amount):
+class MarginParameter(ScalarParameter):
     """What customers bring: an estimate that moves is no price, so they buy as much more instead."""
 
-    def moved(self, option: Option, move: Move) -> Moved:
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """The margin moved by what is sold."""
-        moved = super().moved(option, move)
-        factor = moved.patches[self.path] / self._value(option)
+        perturbed = super().perturb(option, perturbation)
+        factor = perturbed.patches[self.path] / self._get_value(option)
         if factor <= 0:
-            return moved
-        spot = replace(self.spot, loc=(*self.spot.loc[:-1], "sold"))
-        sold = Amount(spot, self.kind, self.name, default=1.0).moved(option, Move(How.TIMES, factor))
-        return replace(moved, patches=sold.patches)
+            return perturbed
+        location = replace(self.location, loc=(*self.location.loc[:-1], "sold"))
+        sold = ScalarParameter(location, self.kind, self.name, default=1.0).perturb(
+            option, Perturbation(PerturbationMode.TIMES, factor)
+        )
+        return replace(perturbed, patches=sold.patches)
 
 
 Shares = Mapping[str, Mapping[str, float]]
@@ -354,54 +372,60 @@ Shares = Mapping[str, Mapping[str, float]]
 
 
 @dataclass(frozen=True)
-class ShareAmong(Parameter):
+class ShareParameter(VariableParameter):
     """One of several shares that sum to 1; what it gains, the others lose in proportion."""
 
     key: str  # its name among the others
-    shares: Callable[[Option], Shares]  # all of them in an option
-    patches: Callable[[Option, Shares], Mapping[str, Any]]  # what to set in an option to get other shares
+    get_shares: Callable[[Option], Shares]  # all of them in an option
+    build_patches: Callable[
+        [Option, Shares], Mapping[str, Any]
+    ]  # what to set in an option to get other shares
 
-    def middle(self, option: Option) -> str:
+    def format_base_value(self, option: Option) -> str:
         """The share, or the smallest and the largest where it differs by customers."""
-        return _span([shares[self.key] for shares in self.shares(option).values()])
+        return _format_value_range([shares[self.key] for shares in self.get_shares(option).values()])
 
-    def moved(self, option: Option, move: Move) -> Moved:
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """The share moved, with the others adjusted."""
-        before = self.shares(option)
+        before = self.get_shares(option)
         after, clipped = dict(before), False
         for customers, shares in before.items():
             value = shares[self.key]
             # A share that is 0 or 1 for some customers stays so unless it is set outright.
-            wanted = value if value in (0, 1) and move.how is not How.TO else move.of(value)
+            wanted = (
+                value
+                if value in (0, 1) and perturbation.mode is not PerturbationMode.TO
+                else perturbation.apply(value)
+            )
             new = min(max(wanted, 0.0), 1.0)
             clipped = clipped or new != wanted
             if new == value:
                 continue
             others = math.fsum(share for name, share in shares.items() if name != self.key)
             if others <= 0:
-                raise CannotMove(marked("no other share can take up what it gives"))
+                raise PerturbationError(marked("no other share can take up what it gives"))
             after[customers] = {
                 name: round(new if name == self.key else share * (1 - new) / others, _DECIMALS)
                 for name, share in shares.items()
             }
         if after == before:
-            raise CannotMove(marked("no other share can take up what it gives"))
-        text = _span([shares[self.key] for shares in after.values()])
-        return Moved(self.patches(option, after), text, clipped)
+            raise PerturbationError(marked("no other share can take up what it gives"))
+        text = _format_value_range([shares[self.key] for shares in after.values()])
+        return PerturbedValue(self.build_patches(option, after), text, clipped)
 
 
 @dataclass(frozen=True)
-class Settable(Parameter):
+class ExplicitValueParameter(VariableParameter):
     """Anything else that can be set: it has no usual range, so its values must be named."""
 
-    def middle(self, option: Option) -> str:
+    def format_base_value(self, option: Option) -> str:
         """The present value, where it is short."""
-        value = self.spot.data(option, "")
+        value = self.location.get_value(option, "")
         return "" if isinstance(value, dict | list) else str(value)
 
-    def moved(self, option: Option, move: Move) -> Moved:  # noqa: ARG002 -- the same in every option
+    def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:  # noqa: ARG002 -- the same in every option
         """The value named."""
-        if move.how is not How.TO:
-            raise CannotMove(marked("there is no number there: give the values themselves, LOW..HIGH"))
-        text = str(move.amount)
-        return Moved({self.path: move.amount}, text if len(text) <= 16 else f"{text[:15]}…")
+        if perturbation.mode is not PerturbationMode.TO:
+            raise PerturbationError(marked("there is no number there: give the values themselves, LOW..HIGH"))
+        text = str(perturbation.amount)
+        return PerturbedValue({self.path: perturbation.amount}, text if len(text) <= 16 else f"{text[:15]}…")

@@ -30,52 +30,55 @@ from journeysim.language import Language, _, filled, marked, speaking, translate
 from journeysim.market import MONTHS_PER_YEAR, OURS, Behaviour, Timeline
 from journeysim.scenario import Option, Scenario
 from journeysim.search.parameters import (
-    Amount,
-    CannotMove,
-    Durations,
-    How,
-    Kind,
-    Margin,
-    Move,
-    Parameter,
-    Servers,
-    Settable,
-    ShareAmong,
+    DurationParameter,
+    ExplicitValueParameter,
+    MarginParameter,
+    ParameterKind,
+    ParameterLocation,
+    Perturbation,
+    PerturbationError,
+    PerturbationMode,
+    RosterParameter,
+    ScalarParameter,
+    ShareParameter,
     Shares,
-    Spot,
-    maps_of,
+    VariableParameter,
+    get_branch_maps,
 )
 from journeysim.units import to_ticks
 
-USUAL = 0.2
+DEFAULT_RELATIVE_RANGE = 0.2
 """How far a number is moved down and up by default, as a share of itself: assumption."""
 
-NOTCHES: Mapping[Kind, Move] = {
-    Kind.SERVICE: Move(How.TIMES, 0.9),
-    Kind.ATTENTIVE: Move(How.PLUS, 0.1),
-    Kind.FAILS: Move(How.TIMES, 0.5),
+IMPROVEMENT_STEPS: Mapping[ParameterKind, Perturbation] = {
+    ParameterKind.SERVICE: Perturbation(PerturbationMode.TIMES, 0.9),
+    ParameterKind.ATTENTIVE: Perturbation(PerturbationMode.PLUS, 0.1),
+    ParameterKind.FAILS: Perturbation(PerturbationMode.TIMES, 0.5),
 }
 """Improvements of a branch by one notch. Assumption: each is about as hard to get as the others."""
 _CONDITION_ORDER = ("seated", "informed", "explained", "occupied", "comfortable", "fair")
 """What makes waiting better, one notch after the other. Assumption: from what nearly every branch has to what
 few have."""
 
-_NOTCH_TEXTS = {
-    Kind.SERVICE: (marked("shorter service at {place}"), marked("service × {factor}")),
-    Kind.ATTENTIVE: (marked("more attentive service by {place}"), marked("attentive {before} → {after}")),
-    Kind.CONDITIONS: (marked("better waiting in {place}"), marked("waiting also {after}")),
-    Kind.FAILS: (marked("fewer failures at {place}"), marked("fails {before} → {after}")),
+_IMPROVEMENT_TEXTS = {
+    ParameterKind.SERVICE: (marked("shorter service at {place}"), marked("service × {factor}")),
+    ParameterKind.ATTENTIVE: (
+        marked("more attentive service by {place}"),
+        marked("attentive {before} → {after}"),
+    ),
+    ParameterKind.CONDITIONS: (marked("better waiting in {place}"), marked("waiting also {after}")),
+    ParameterKind.FAILS: (marked("fewer failures at {place}"), marked("fails {before} → {after}")),
 }
 """Title and detail of each."""
-_ASSUMPTION = "assumption"
+_ASSUMPTION_MARKER = "assumption"
 """This word is in the source of every constant that nobody has measured."""
-_SCALED_TO = ("leaving.per_year", "leaving.for_service", "survey.")
+_CALIBRATION_TARGETS = ("leaving.per_year", "leaving.for_service", "survey.")
 """Constants that only say what the baseline is scaled to."""
-_WHEN_CLOSED = "choosing.another_time"
+_RESCHEDULING_PATH = "choosing.another_time"
 """Matters only where an option closes when customers used to come."""
-_FACTOR = re.compile(r"[x×]\s*([0-9]*\.?[0-9]+)")
-_STEP = re.compile(r"[+-]\s*[0-9]*\.?[0-9]+(\s*[a-z]+)?")
-_PERCENT = re.compile(r"\s*([0-9]*\.?[0-9]+)\s*%")
+_FACTOR_PATTERN = re.compile(r"[x×]\s*([0-9]*\.?[0-9]+)")
+_STEP_PATTERN = re.compile(r"[+-]\s*[0-9]*\.?[0-9]+(\s*[a-z]+)?")
+_PERCENT_PATTERN = re.compile(r"\s*([0-9]*\.?[0-9]+)\s*%")
 _SUM_TO_ONE = {
     "visits": ("peak", "end", "mean"),
     "complaints": ("grumble", "complain", "media"),
@@ -83,108 +86,142 @@ _SUM_TO_ONE = {
 }
 
 
-_Numbers = Mapping[tuple[str, ...], tuple[Any, ...]]
+_ParameterSpecs = Mapping[tuple[str, ...], tuple[Any, ...]]
 """Numbers by where they stand, ``*`` being every entry of a section: type, kind, title and limits."""
-_MEASURED: _Numbers = {
-    ("segments", "*", "patience"): (Durations, Kind.PATIENCE, marked("patience of {segment}")),
+_MEASURED_SPECS: _ParameterSpecs = {
+    ("segments", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, marked("patience of {segment}")),
     ("segments", "*", "acceptable_wait"): (
-        Durations, Kind.ACCEPTABLE, marked("acceptable wait of {segment}"),
+        DurationParameter, ParameterKind.ACCEPTABLE, marked("acceptable wait of {segment}"),
     ),
-    ("touchpoints", "*", "fails"): (Amount, Kind.FAILS, marked("failures at {place}"), 0, 1),
+    ("touchpoints", "*", "fails"): (ScalarParameter, ParameterKind.FAILS, marked("failures at {place}"), 0, 1),
 }  # fmt: skip
-_MONEY: _Numbers = {
-    ("segments", "*", "margin_per_year"): (Margin, Kind.MONEY, marked("margin of {segment}")),
-    ("staff", "*", "cost_per_hour"): (Amount, Kind.MONEY, marked("cost of {group}"), 0),
-    ("outcomes", "*", "value"): (Amount, Kind.MONEY, marked("value of {place}")),
-    ("touchpoints", "*", "cost"): (Amount, Kind.MONEY, marked("cost of a step at {place}"), 0),
+_MONEY_SPECS: _ParameterSpecs = {
+    ("segments", "*", "margin_per_year"): (
+        MarginParameter,
+        ParameterKind.MONEY,
+        marked("margin of {segment}"),
+    ),
+    ("staff", "*", "cost_per_hour"): (ScalarParameter, ParameterKind.MONEY, marked("cost of {group}"), 0),
+    ("outcomes", "*", "value"): (ScalarParameter, ParameterKind.MONEY, marked("value of {place}")),
+    ("touchpoints", "*", "cost"): (
+        ScalarParameter,
+        ParameterKind.MONEY,
+        marked("cost of a step at {place}"),
+        0,
+    ),
 }
-_FURTHER: _Numbers = {
-    ("queues", "*", "patience"): (Durations, Kind.PATIENCE, marked("patience in {queue}")),
-    ("queues", "*", "capacity"): (Amount, Kind.OTHER, marked("room in {queue}"), 0, 1e6),
-    ("queues", "*", "balk", "probability"): (Amount, Kind.OTHER, marked("balking at {queue}"), 0, 1),
-    ("arrivals", "day_cv"): (Amount, Kind.ARRIVALS, marked("spread of days"), 0),
+_OPTIONAL_SPECS: _ParameterSpecs = {
+    ("queues", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, marked("patience in {queue}")),
+    ("queues", "*", "capacity"): (ScalarParameter, ParameterKind.OTHER, marked("room in {queue}"), 0, 1e6),
+    ("queues", "*", "balk", "probability"): (ScalarParameter, ParameterKind.OTHER, marked("balking at {queue}"), 0, 1),
+    ("arrivals", "day_cv"): (ScalarParameter, ParameterKind.ARRIVALS, marked("spread of days"), 0),
     ("arrivals", "appointments", "no_show"): (
-        Amount, Kind.ARRIVALS, marked("share of appointments that are missed"), 0, 1,
+        ScalarParameter, ParameterKind.ARRIVALS, marked("share of appointments that are missed"), 0, 1,
     ),
-    ("staff", "*", "sick"): (Amount, Kind.OTHER, marked("illness of {group}"), 0, 1),
-    ("staff", "*", "time_factor"): (Amount, Kind.OTHER, marked("time factor of {group}"), 0.1, 10),
+    ("staff", "*", "sick"): (ScalarParameter, ParameterKind.OTHER, marked("illness of {group}"), 0, 1),
+    ("staff", "*", "time_factor"): (ScalarParameter, ParameterKind.OTHER, marked("time factor of {group}"), 0.1, 10),
 }  # fmt: skip
 
 
-def _written(option: Option, numbers: _Numbers) -> Iterator[Parameter]:
+def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
     """Some numbers of an option's maps, where these have them."""
-    for (branch, journey), (loc, (number, kind, title, *limits)) in product(
-        maps_of(option).items(), numbers.items()
+    for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
+        get_branch_maps(option).items(), specs.items()
     ):
         for name in getattr(journey, loc[0]) if "*" in loc else [""]:
-            spot = Spot(tuple(name if part == "*" else part for part in loc), branch)
-            if get_nested(journey.document.data, spot.loc):
+            location = ParameterLocation(tuple(name if part == "*" else part for part in loc), branch)
+            if get_nested(journey.document.data, location.loc):
                 named = _(title).format(segment=name, place=name, queue=name, group=name)
-                yield number(spot, kind, named, *limits)
+                yield parameter_type(location, kind, named, *limits)
 
 
-def map_parameters(option: Option) -> Iterator[Parameter]:
+def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
     """The numbers of an option's maps that a planner chose or measured."""
-    for branch, journey in maps_of(option).items():
-        yield Amount(Spot(("arrivals", "scale"), branch), Kind.ARRIVALS, _("arrivals"), least=0, default=1.0)
+    for branch, journey in get_branch_maps(option).items():
+        yield ScalarParameter(
+            ParameterLocation(("arrivals", "scale"), branch),
+            ParameterKind.ARRIVALS,
+            _("arrivals"),
+            minimum=0,
+            default=1.0,
+        )
         for name, point in journey.touchpoints.items():
-            wrap_up = () if point.wrap_up is None else (Spot(("touchpoints", name, "wrap_up"), branch),)
+            wrap_up = (
+                ()
+                if point.wrap_up is None
+                else (ParameterLocation(("touchpoints", name, "wrap_up"), branch),)
+            )
             title = _("service at {place}").format(place=name)
-            yield Durations(Spot(("touchpoints", name, "service"), branch), Kind.SERVICE, title, wrap_up)
+            yield DurationParameter(
+                ParameterLocation(("touchpoints", name, "service"), branch),
+                ParameterKind.SERVICE,
+                title,
+                wrap_up,
+            )
         for name, group in journey.staff.items():
             title = _("number of {group}").format(group=name)
-            yield Servers(Spot(("staff", name, "count"), branch), Kind.STAFF, title)
+            yield RosterParameter(
+                ParameterLocation(("staff", name, "count"), branch), ParameterKind.STAFF, title
+            )
             if group.kind != "machine":
-                title, usual = _("attentive {group}"), option.behaviour.encounters.attentive_share
-                spot = Spot(("staff", name, "attentive"), branch)
-                yield Amount(spot, Kind.ATTENTIVE, title.format(group=name), 0, 1, usual)
-        yield from _without_twins(_segment_shares(branch, journey))
-        yield from _without_twins(_need_shares(branch, journey))
-    yield from _written(option, _MEASURED)
+                title, default_share = _("attentive {group}"), option.behaviour.encounters.attentive_share
+                location = ParameterLocation(("staff", name, "attentive"), branch)
+                yield ScalarParameter(
+                    location, ParameterKind.ATTENTIVE, title.format(group=name), 0, 1, default_share
+                )
+        yield from _drop_redundant_shares(_list_segment_shares(branch, journey))
+        yield from _drop_redundant_shares(_list_need_shares(branch, journey))
+    yield from _build_parameters(option, _MEASURED_SPECS)
 
 
-def share_parameters(option: Option) -> Iterator[Parameter]:
+def list_share_parameters(option: Option) -> Iterator[VariableParameter]:
     """Shares of all segments and needs, even where there are two and one move changes both."""
-    for branch, journey in maps_of(option).items():
-        yield from _segment_shares(branch, journey)
-        yield from _need_shares(branch, journey)
+    for branch, journey in get_branch_maps(option).items():
+        yield from _list_segment_shares(branch, journey)
+        yield from _list_need_shares(branch, journey)
 
 
-def money_parameters(option: Option) -> Iterator[Parameter]:
+def list_money_parameters(option: Option) -> Iterator[VariableParameter]:
     """Return the margins, the values of outcomes, and the costs of staff and steps, for each branch."""
-    return _written(option, _MONEY)
+    return _build_parameters(option, _MONEY_SPECS)
 
 
-def further_parameters(option: Option) -> Iterator[Parameter]:
+def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
     """Parameters varied only with ``--all``: routes, balking, room, bookings, days and staff that differ."""
-    for branch, journey in maps_of(option).items():
-        yield from _route_shares(branch, journey)
-    yield from _written(option, _FURTHER)
+    for branch, journey in get_branch_maps(option).items():
+        yield from _list_route_shares(branch, journey)
+    yield from _build_parameters(option, _OPTIONAL_SPECS)
 
 
-def behaviour_parameters(scenario: Scenario, *, measured: bool) -> Iterator[Parameter]:
-    """Constants of how people behave that the scenario uses: those assumed, or ``measured`` ones as well.
+def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> Iterator[VariableParameter]:
+    """Constants of how people behave that the scenario uses: those assumed, or ``include_measured`` ones as well.
 
     Words are left out, and what the baseline is scaled to.
     """
     in_market, today = scenario.options[0].market is not None, scenario.baseline_option
     closes = any(option.expected_beside(today).missed.any() for option in scenario.options)
-    for constant in collect_assumptions(scenario).parameters:
-        section, *_, last = split_path(constant.path)
+    for parameter in collect_assumptions(scenario).parameters:
+        section, *_, last = split_path(parameter.path)
         is_used = in_market or section in ExperienceRules.model_fields
-        if not (closes if constant.path == _WHEN_CLOSED else is_used):
+        if not (closes if parameter.path == _RESCHEDULING_PATH else is_used):
             continue
-        if constant.path.startswith(_SCALED_TO) or not (measured or _ASSUMPTION in constant.source):
+        if parameter.path.startswith(_CALIBRATION_TARGETS) or not (
+            include_measured or _ASSUMPTION_MARKER in parameter.source
+        ):
             continue
-        spot = Spot(("behaviour", *split_path(constant.path)))
+        location = ParameterLocation(("behaviour", *split_path(parameter.path)))
         if last in _SUM_TO_ONE.get(section, ()):
-            spots = {name: Spot(("behaviour", section, name)) for name in _SUM_TO_ONE[section]}
-            yield _share_of(spots, last, Kind.BEHAVIOUR, constant.path)
-        elif _size(constant.value) is not None:
-            yield Amount(spot, Kind.BEHAVIOUR, constant.path, *_bounds(spot.loc[1:]))
+            locations = {
+                name: ParameterLocation(("behaviour", section, name)) for name in _SUM_TO_ONE[section]
+            }
+            yield _build_share_parameter(locations, last, ParameterKind.BEHAVIOUR, parameter.path)
+        elif _to_number(parameter.value) is not None:
+            yield ScalarParameter(
+                location, ParameterKind.BEHAVIOUR, parameter.path, *_get_schema_bounds(location.loc[1:])
+            )
 
 
-def not_varied(scenario: Scenario) -> list[str]:
+def describe_fixed_parameters(scenario: Scenario) -> list[str]:
     """What is never varied, and why."""
     if scenario.baseline_option.market is None:
         return []
@@ -194,86 +231,94 @@ def not_varied(scenario: Scenario) -> list[str]:
     ]
 
 
-Range = tuple[Parameter, Move, Move]
+ParameterRange = tuple[VariableParameter, Perturbation, Perturbation]
 """A parameter, and its moves to the lower and the upper end."""
 
 
-def usual_range(parameter: Parameter) -> Range:
+def build_default_range(parameter: VariableParameter) -> ParameterRange:
     """The range where none is given: one server less and one more, else a fifth less and a fifth more."""
-    if isinstance(parameter, Servers):
-        return parameter, Move(How.PLUS, -1), Move(How.PLUS, 1)
-    return parameter, Move(How.TIMES, 1 - USUAL), Move(How.TIMES, 1 + USUAL)
+    if isinstance(parameter, RosterParameter):
+        return parameter, Perturbation(PerturbationMode.PLUS, -1), Perturbation(PerturbationMode.PLUS, 1)
+    return (
+        parameter,
+        Perturbation(PerturbationMode.TIMES, 1 - DEFAULT_RELATIVE_RANGE),
+        Perturbation(PerturbationMode.TIMES, 1 + DEFAULT_RELATIVE_RANGE),
+    )
 
 
-def ranges_from(settings: Iterable[str], known: Sequence[Parameter], option: Option) -> list[Range]:
+def parse_ranges(
+    settings: Iterable[str], known: Sequence[VariableParameter], option: Option
+) -> list[ParameterRange]:
     """Read which parameters to vary, and between which ends: ``PATH`` or ``PATH=LOW..HIGH``.
 
     An end is a value as the map writes it, a factor (``x0.7``) or a step (``+1``, ``-2 min``). Numbers that
     are not ``known`` are looked up in the option's map, and move without what belongs to them.
     """
     by_path = {parameter.path: parameter for parameter in known}
-    return read_all(lambda setting: _range(setting, by_path, option), settings)
+    return read_all(lambda setting: _parse_range(setting, by_path, option), settings)
 
 
-def _range(setting: str, known: dict[str, Parameter], option: Option) -> Range:
+def _parse_range(setting: str, known: dict[str, VariableParameter], option: Option) -> ParameterRange:
     where = f"--vary {show(setting)}"
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
     path, ends = (part.strip() for part in match.groups()) if match else (setting.strip(), "")
     try:
-        parameter = known.get(path) or _at(path, option)
+        parameter = known.get(path) or _build_parameter_for_path(path, option)
     except ValueError:
         problem, hint = "PATH or PATH=LOW..HIGH is required", "staff.tellers.count=3..6"
         raise InputError.at(where, problem, hint=hint) from None
     if match is None:
-        if isinstance(parameter, Settable):
+        if isinstance(parameter, ExplicitValueParameter):
             hint = nearest(path, list(known)) or "give LOW..HIGH"
             problem = "there is no number that could be changed by itself"
             raise InputError.at(where, problem, path, hint)
-        return usual_range(parameter)
+        return build_default_range(parameter)
     # Times of day and decimals hold single dots and colons, never two dots.
     low, dots, high = (part.strip() for part in ends.partition(".."))
     if not dots or not low or not high:
         hint = "x0.8..x1.2 for a fifth less and a fifth more"
         raise InputError.at(where, "LOW..HIGH is required", ends, hint)
-    moves = _move(low, where), _move(high, where)
-    if _is_upside_down(*moves):
+    perturbations = _parse_perturbation(low, where), _parse_perturbation(high, where)
+    if _is_reversed(*perturbations):
         raise InputError.at(where, "the lower end comes first", ends, f"{path}={high}..{low}")
-    return parameter, *moves
+    return parameter, *perturbations
 
 
-def _at(path: str, option: Option) -> Parameter:
+def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
     """The parameter at any other path."""
-    spot = Spot(tuple(split_path(path)))
-    settable = Settable(spot, Kind.OTHER, path)
-    value = spot.data(option, "")
+    location = ParameterLocation(tuple(split_path(path)))
+    settable = ExplicitValueParameter(location, ParameterKind.OTHER, path)
+    value = location.get_value(option, "")
     if value == "":
         return settable
-    if spot.loc[0] == "staff" and spot.loc[-1] == "count":
-        return Servers(spot, Kind.STAFF, path)
-    if any(tuple(map(str, loc)) == spot.loc for loc, _ in option.journey.distributions()):
-        return Durations(spot, Kind.OTHER, path)
-    is_number = _size(value) is not None and spot.loc[0] != "behaviour"
-    return Amount(spot, Kind.OTHER, path) if is_number else settable
+    if location.loc[0] == "staff" and location.loc[-1] == "count":
+        return RosterParameter(location, ParameterKind.STAFF, path)
+    if any(tuple(map(str, loc)) == location.loc for loc, _ in option.journey.distributions()):
+        return DurationParameter(location, ParameterKind.OTHER, path)
+    is_number = _to_number(value) is not None and location.loc[0] != "behaviour"
+    return ScalarParameter(location, ParameterKind.OTHER, path) if is_number else settable
 
 
-def _move(text: str, where: str) -> Move:
+def _parse_perturbation(text: str, where: str) -> Perturbation:
     """Read an end: a factor, a step, a percentage, or a value as the map writes it."""
-    if factor := _FACTOR.fullmatch(text):
-        return Move(How.TIMES, float(factor.group(1)))
-    if share := _PERCENT.fullmatch(text):
-        return Move(How.TO, float(share.group(1)) / 100)
-    if _STEP.fullmatch(text):
-        return Move(How.PLUS, parse_document(text.replace(" ", "").lstrip("+"), where).data)
-    return Move(How.TO, parse_document(text, where).data)
+    if factor := _FACTOR_PATTERN.fullmatch(text):
+        return Perturbation(PerturbationMode.TIMES, float(factor.group(1)))
+    if share := _PERCENT_PATTERN.fullmatch(text):
+        return Perturbation(PerturbationMode.TO, float(share.group(1)) / 100)
+    if _STEP_PATTERN.fullmatch(text):
+        return Perturbation(
+            PerturbationMode.PLUS, parse_document(text.replace(" ", "").lstrip("+"), where).data
+        )
+    return Perturbation(PerturbationMode.TO, parse_document(text, where).data)
 
 
-def _is_upside_down(low: Move, high: Move) -> bool:
+def _is_reversed(low: Perturbation, high: Perturbation) -> bool:
     """Whether the first end lies above the second, as far as the ends alone can tell."""
-    first, second = _size(low.amount), _size(high.amount)
-    return low.how is high.how and first is not None and second is not None and first > second
+    first, second = _to_number(low.amount), _to_number(high.amount)
+    return low.mode is high.mode and first is not None and second is not None and first > second
 
 
-def _size(amount: object) -> float | None:
+def _to_number(amount: object) -> float | None:
     """A number, or the minutes of a duration; None for anything else."""
     if isinstance(amount, int | float) and not isinstance(amount, bool):
         return float(amount)
@@ -284,10 +329,10 @@ def _size(amount: object) -> float | None:
 
 
 @dataclass(frozen=True)
-class Notch:
+class Improvement:
     """One small improvement that a branch can make."""
 
-    lever: Kind  # kind of improvement
+    lever: ParameterKind  # kind of improvement
     branch: str  # whose map; empty for a bank's only one
     # the touchpoint, for attentive staff the group, for better waiting the queue or its line group
     place: str
@@ -309,10 +354,10 @@ class Notch:
     def title(self) -> str:
         """Lever and place, such as ``shorter service at counter``."""
         with speaking(self.language):
-            return _(_NOTCH_TEXTS[self.lever][0]).format(place=self.where)
+            return _(_IMPROVEMENT_TEXTS[self.lever][0]).format(place=self.where)
 
 
-def notches_of(option: Option) -> list[Notch]:
+def list_improvements(option: Option) -> list[Improvement]:
     """Every improvement that an option's maps have room for, by branch, lever and map order.
 
     Notes
@@ -320,165 +365,196 @@ def notches_of(option: Option) -> list[Notch]:
     What cannot be improved has no notch: a service that takes no time, staff who are always attentive or meet
     nobody, a line with every condition that makes waits feel shorter.
     """
-    notches = [*_better_waiting(option)]
-    for parameter in map_parameters(option):
-        if parameter.kind in NOTCHES:
-            notches += _notch(parameter, option)
-    branches, levers = list(maps_of(option)), list(_NOTCH_TEXTS)
-    return sorted(notches, key=lambda notch: (branches.index(notch.branch), levers.index(notch.lever)))
+    improvements = [*_list_waiting_improvements(option)]
+    for parameter in list_map_parameters(option):
+        if parameter.kind in IMPROVEMENT_STEPS:
+            improvements += _build_improvement(parameter, option)
+    branches, levers = list(get_branch_maps(option)), list(_IMPROVEMENT_TEXTS)
+    return sorted(
+        improvements,
+        key=lambda improvement: (branches.index(improvement.branch), levers.index(improvement.lever)),
+    )
 
 
-def _notch(parameter: Parameter, option: Option) -> Iterator[Notch]:
+def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
     """An improvement, if there is room for it and anybody feels it."""
-    move, place, journey = NOTCHES[parameter.kind], parameter.spot.loc[1], parameter.spot.journey(option)
+    perturbation, place, journey = (
+        IMPROVEMENT_STEPS[parameter.kind],
+        parameter.location.loc[1],
+        parameter.location.get_journey(option),
+    )
     try:
-        moved = parameter.moved(option, move)
-    except CannotMove:
+        perturbed = parameter.perturb(option, perturbation)
+    except PerturbationError:
         return
     touches = groups = tuple[str, ...]([place])
-    if parameter.kind is Kind.ATTENTIVE:
-        served = _points_with(journey, journey.staff[place].serves)
+    if parameter.kind is ParameterKind.ATTENTIVE:
+        served = _find_touchpoints_for_lines(journey, journey.staff[place].serves)
         front = [name for name in served if journey.touchpoints[name].lane == "front"]
         touches = tuple(
             name for name in front if journey.touchpoints[name].channel not in SELF_SERVICE_CHANNELS
         )
     else:
         groups = journey.groups_serving(journey.lines_of(journey.touchpoints[place]))
-    if moved.patches and touches:
-        detail = _(_NOTCH_TEXTS[parameter.kind][1]).format(
-            factor=f"{move.amount:g}",
-            before=translated(parameter.middle(option)),
-            after=translated(moved.text),
+    if perturbed.patches and touches:
+        detail = _(_IMPROVEMENT_TEXTS[parameter.kind][1]).format(
+            factor=f"{perturbation.amount:g}",
+            before=translated(parameter.format_base_value(option)),
+            after=translated(perturbed.text),
         )
-        yield Notch(parameter.kind, parameter.spot.branch, place, detail, moved.patches, touches, groups)
+        yield Improvement(
+            parameter.kind, parameter.location.branch, place, detail, perturbed.patches, touches, groups
+        )
 
 
-def _points_with(journey: Journey, lines: Iterable[str]) -> tuple[str, ...]:
+def _find_touchpoints_for_lines(journey: Journey, lines: Iterable[str]) -> tuple[str, ...]:
     wanted = set(lines)
     return tuple(name for name, point in journey.touchpoints.items() if wanted & set(journey.lines_of(point)))
 
 
-def _better_waiting(option: Option) -> Iterator[Notch]:
+def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
     """The next condition that a line lacks and that makes a wait feel shorter; a group gets it together."""
     factors = option.behaviour.waiting.conditions.model_dump()
     helpful = [condition for condition in _CONDITION_ORDER if factors[condition] < 1]
-    for branch, journey in maps_of(option).items():
+    for branch, journey in get_branch_maps(option).items():
         queues, line_groups = journey.queues, journey.line_groups()
         for place in dict.fromkeys(queue.line_group or name for name, queue in queues.items()):
             lines = line_groups.get(place, (place,))
-            touches, groups = _points_with(journey, lines), journey.groups_serving(lines)
+            touches, groups = _find_touchpoints_for_lines(journey, lines), journey.groups_serving(lines)
             for added in helpful:
                 patches = {
-                    Spot(("queues", name, "conditions"), branch).path: [*queues[name].conditions, added]
+                    ParameterLocation(("queues", name, "conditions"), branch).path: [
+                        *queues[name].conditions,
+                        added,
+                    ]
                     for name in lines
                     if added not in queues[name].conditions
                 }
                 if patches and touches:
-                    detail = _(_NOTCH_TEXTS[Kind.CONDITIONS][1]).format(after=translated(filled(added)))
-                    yield Notch(Kind.CONDITIONS, branch, place, detail, patches, touches, groups)
+                    detail = _(_IMPROVEMENT_TEXTS[ParameterKind.CONDITIONS][1]).format(
+                        after=translated(filled(added))
+                    )
+                    yield Improvement(
+                        ParameterKind.CONDITIONS, branch, place, detail, patches, touches, groups
+                    )
                     break
 
 
-def _share_of(spots: Mapping[str, Spot], key: str, kind: Kind, name: str) -> ShareAmong:
+def _build_share_parameter(
+    locations: Mapping[str, ParameterLocation], key: str, kind: ParameterKind, name: str
+) -> ShareParameter:
     """One of several numbers that sum to 1, each of which is set by itself."""
 
-    def shares(option: Option) -> Shares:
-        return {"": {other: float(spot.data(option)) for other, spot in spots.items()}}
+    def get_shares(option: Option) -> Shares:
+        return {"": {other: float(location.get_value(option)) for other, location in locations.items()}}
 
-    def patches(_: Option, moved: Shares) -> dict[str, Any]:
-        return {spots[other].path: share for other, share in moved[""].items()}
+    def build_patches(_: Option, perturbed: Shares) -> dict[str, Any]:
+        return {locations[other].path: share for other, share in perturbed[""].items()}
 
-    return ShareAmong(spots[key], kind, name, key, shares, patches)
+    return ShareParameter(locations[key], kind, name, key, get_shares, build_patches)
 
 
-def _segment_shares(branch: str, journey: Journey) -> list[Parameter]:
+def _list_segment_shares(branch: str, journey: Journey) -> list[VariableParameter]:
     if any(segment.share is None for segment in journey.segments.values()):
         return []
     title = _("share of {name}")
-    spots = {name: Spot(("segments", name, "share"), branch) for name in journey.segments}
-    return [_share_of(spots, name, Kind.SEGMENT, title.format(name=name)) for name in spots]
+    locations = {name: ParameterLocation(("segments", name, "share"), branch) for name in journey.segments}
+    return [
+        _build_share_parameter(locations, name, ParameterKind.SEGMENT, title.format(name=name))
+        for name in locations
+    ]
 
 
-def _need_shares(branch: str, journey: Journey) -> list[Parameter]:
+def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
     """Shares of needs, which sum to 1 for each segment."""
     if any(need.share is None for need in journey.needs.values()):
         return []
     title = _("share of {name}")
-    spots = {name: Spot(("needs", name, "share"), branch) for name in journey.needs}
+    locations = {name: ParameterLocation(("needs", name, "share"), branch) for name in journey.needs}
 
-    def shares(option: Option) -> Shares:
-        branch_map = Spot((), branch).journey(option)
+    def get_shares(option: Option) -> Shares:
+        branch_map = ParameterLocation((), branch).get_journey(option)
         return {
             segment: {name: need.share_for(segment) for name, need in branch_map.needs.items()}
             for segment in branch_map.segments
         }
 
-    def patches(_: Option, moved: Shares) -> dict[str, Any]:
+    def build_patches(_: Option, perturbed: Shares) -> dict[str, Any]:
         return {
-            spots[name].path: {segment: shares_of_needs[name] for segment, shares_of_needs in moved.items()}
-            for name in next(iter(moved.values()))
+            locations[name].path: {
+                segment: shares_of_needs[name] for segment, shares_of_needs in perturbed.items()
+            }
+            for name in next(iter(perturbed.values()))
         }
 
     return [
-        ShareAmong(spots[name], Kind.NEED, title.format(name=name), name, shares, patches)
+        ShareParameter(
+            locations[name], ParameterKind.NEED, title.format(name=name), name, get_shares, build_patches
+        )
         for name, need in journey.needs.items()
         if any(map(need.share_for, journey.segments))
     ]
 
 
-def _route_shares(branch: str, journey: Journey) -> Iterator[Parameter]:
+def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParameter]:
     """Where customers go next: probabilities of rules, and shares of their targets."""
     for point, touchpoint in journey.touchpoints.items():
-        where = Spot(("touchpoints", point, "next"), branch)
+        rules_location = ParameterLocation(("touchpoints", point, "next"), branch)
         for number, rule in enumerate(touchpoint.next):
             if 0 < rule.probability < 1:
-                yield _route(where, number, "", f" {_('or')} ".join(dict(rule.targets)))
+                yield _build_route_parameter(
+                    rules_location, number, "", f" {_('or')} ".join(dict(rule.targets))
+                )
             targets = [name for name, share in rule.targets if share > 0]
-            yield from _without_twins([_route(where, number, name, name) for name in targets])
+            yield from _drop_redundant_shares(
+                [_build_route_parameter(rules_location, number, name, name) for name in targets]
+            )
 
 
-def _route(where: Spot, number: int, target: str, onward: str) -> Parameter:
+def _build_route_parameter(
+    rules_location: ParameterLocation, number: int, target: str, onward: str
+) -> VariableParameter:
     """The share of one target of a rule; without a target, the probability of the rule."""
     key = "to" if target else "probability"
     loc = (number, key, target) if target else (number, key)
 
-    def shares(option: Option) -> Shares:
-        rules = where.data(option)
+    def get_shares(option: Option) -> Shares:
+        rules = rules_location.get_value(option)
         if get_nested(rules, loc) is None:
-            raise CannotMove(marked("the option has other routes"))
+            raise PerturbationError(marked("the option has other routes"))
         value = rules[number][key]
         return {"": dict(value) if target else {"": value, "not taken": 1 - value}}
 
-    def patches(option: Option, moved: Shares) -> dict[str, Any]:
-        rules = list(where.data(option))
-        rules[number] = {**rules[number], key: dict(moved[""]) if target else moved[""][""]}
-        return {where.path: rules}
+    def build_patches(option: Option, perturbed: Shares) -> dict[str, Any]:
+        rules = list(rules_location.get_value(option))
+        rules[number] = {**rules[number], key: dict(perturbed[""]) if target else perturbed[""][""]}
+        return {rules_location.path: rules}
 
-    spot = Spot((*where.loc, str(number + 1), *loc[1:]), where.branch)
-    title = _("{place} to {next}").format(place=where.loc[1], next=onward)
-    return ShareAmong(spot, Kind.ROUTE, title, target, shares, patches)
+    location = ParameterLocation((*rules_location.loc, str(number + 1), *loc[1:]), rules_location.branch)
+    title = _("{place} to {next}").format(place=rules_location.loc[1], next=onward)
+    return ShareParameter(location, ParameterKind.ROUTE, title, target, get_shares, build_patches)
 
 
-def _without_twins(shares: Sequence[Parameter]) -> Sequence[Parameter]:
+def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
     """Shares worth moving: of two, one move changes both; one alone cannot move."""
     return shares[:1] if len(shares) == 2 else shares if len(shares) > 2 else []
 
 
-def _bounds(loc: Sequence[str]) -> tuple[float, float]:
+def _get_schema_bounds(loc: Sequence[str]) -> tuple[float, float]:
     """Range of a constant that the format allows, infinite where it has no limit."""
     *sections, last = loc
     model: Any = Behaviour
     for part in sections:
         model = model.model_fields[part].annotation
     metadata = model.model_fields[last].metadata
-    least = next((limit.ge for limit in metadata if getattr(limit, "ge", None) is not None), float("-inf"))
-    most = next((limit.le for limit in metadata if getattr(limit, "le", None) is not None), float("inf"))
-    return least, most
+    minimum = next((limit.ge for limit in metadata if getattr(limit, "ge", None) is not None), float("-inf"))
+    maximum = next((limit.le for limit in metadata if getattr(limit, "le", None) is not None), float("inf"))
+    return minimum, maximum
 
 
-_COST = re.compile(r"\s*([^=]+?)\s*=\s*([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*(%?)\s*")
-_MOST = 1e12
-_WEEKS = 52
+_COST_PATTERN = re.compile(r"\s*([^=]+?)\s*=\s*([0-9]+(?:\.[0-9]*)?|\.[0-9]+)\s*(%?)\s*")
+_MAX_COST = 1e12
+_WEEKS_PER_YEAR = 52
 
 
 @dataclass(frozen=True)
@@ -499,28 +575,28 @@ Costs = Mapping[str, CostRule]
 """Rules by lever, such as ``service``, and of single places, such as ``service.counter``."""
 
 DEFAULT_COSTS: Costs = {
-    Kind.SERVICE: CostRule(0.05, True, marked("training and tools")),
-    Kind.ATTENTIVE: CostRule(0.05, True, marked("training and coaching")),
-    Kind.CONDITIONS: CostRule(5000.0, False, marked("furniture, displays and their upkeep")),
-    Kind.FAILS: CostRule(0.20, True, marked("maintenance and better equipment")),
+    ParameterKind.SERVICE: CostRule(0.05, True, marked("training and tools")),
+    ParameterKind.ATTENTIVE: CostRule(0.05, True, marked("training and coaching")),
+    ParameterKind.CONDITIONS: CostRule(5000.0, False, marked("furniture, displays and their upkeep")),
+    ParameterKind.FAILS: CostRule(0.20, True, marked("maintenance and better equipment")),
 }
 """Assumptions, in the currency of the map: no published costs are known to hold for branches in general, so
 planners should set their own."""
 
 
-def notch_costs(settings: Iterable[str] = (), notches: Iterable[Notch] = ()) -> Costs:
+def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable[Improvement] = ()) -> Costs:
     """The default costs, with those that settings replace; a place must be that of a notch.
 
     Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``; a value with % is a share, one without a sum.
     """
-    places = [(notch.lever, notch.place) for notch in notches]
-    return {**DEFAULT_COSTS, **dict(read_all(lambda setting: _cost_rule(setting, places), settings))}
+    places = [(improvement.lever, improvement.place) for improvement in improvements]
+    return {**DEFAULT_COSTS, **dict(read_all(lambda setting: _parse_cost_rule(setting, places), settings))}
 
 
-def _cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
+def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
     """Read the cost of a lever, or of one of the places where it can be pulled."""
-    where, match = f"--cost {show(setting)}", _COST.fullmatch(setting)
-    if match is None or not float(match.group(2)) <= _MOST:
+    where, match = f"--cost {show(setting)}", _COST_PATTERN.fullmatch(setting)
+    if match is None or not float(match.group(2)) <= _MAX_COST:
         hint = "service=5% of the yearly cost of those who serve there, or conditions=3000 a year"
         raise InputError.at(where, "LEVER=VALUE is required", hint=hint)
     name, value, percent = match.groups()
@@ -529,21 +605,23 @@ def _cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, Co
         hint = nearest(lever, list(DEFAULT_COSTS))
         raise InputError.at(where, "no lever has this name", lever, hint)
     if place and (lever, place) not in places:
-        hint = nearest(place, [other for of_lever, other in places if of_lever == lever])
+        hint = nearest(place, [other for other_lever, other in places if other_lever == lever])
         raise InputError.at(where, filled("nothing can be improved by {} there", lever), place, hint)
     return name, CostRule(float(value) / (100 if percent else 1), bool(percent))
 
 
-def cost_per_year(notch: Notch, costs: Costs, group_costs: Mapping[str, float]) -> float | None:
+def compute_improvement_cost(
+    improvement: Improvement, costs: Costs, group_costs: Mapping[str, float]
+) -> float | None:
     """Yearly cost of a notch; None where it is a share of staff costs that the map does not give."""
-    rule = costs.get(f"{notch.lever}.{notch.place}", costs[notch.lever])
+    rule = costs.get(f"{improvement.lever}.{improvement.place}", costs[improvement.lever])
     if not rule.is_share:
-        return rule.value * (len(notch.patches) if notch.lever is Kind.CONDITIONS else 1)
-    base = math.fsum(group_costs[name] for name in notch.groups)
+        return rule.value * (len(improvement.patches) if improvement.lever is ParameterKind.CONDITIONS else 1)
+    base = math.fsum(group_costs[name] for name in improvement.groups)
     return rule.value * base if base > 0 or rule.value == 0 else None
 
 
-def staff_costs(option: Option) -> dict[str, dict[str, float]]:
+def compute_annual_staff_costs(option: Option) -> dict[str, dict[str, float]]:
     """Yearly cost of every staff group of our branches, by branch and name; an only branch has no name.
 
     It counts rostered hours within opening hours, also of the absent, without overtime.
@@ -554,7 +632,9 @@ def staff_costs(option: Option) -> dict[str, dict[str, float]]:
             option.journey, [day.date for day in get_representative_days(option)]
         )
         staff = option.journey.staff
-        return {"": {name: _WEEKS * staff[name].cost_per_hour * paid for name, paid in hours.items()}}
+        return {
+            "": {name: _WEEKS_PER_YEAR * staff[name].cost_per_hour * paid for name, paid in hours.items()}
+        }
     timeline, years = Timeline.of(market, 0), market.months / MONTHS_PER_YEAR
     costs = {}
     for branch in market.banks[OURS].branches:

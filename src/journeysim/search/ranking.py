@@ -56,12 +56,12 @@ def earns_money(option: Option) -> bool:
     )
 
 
-def name_in_messages(scenario: Scenario | str | Path, name: str | None) -> str:
+def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str:
     """What messages call a scenario: a given name, its own, or its file."""
     return name or (scenario.name if isinstance(scenario, Scenario) else str(scenario))
 
 
-def confirmed_on(scenario: Scenario) -> str:
+def describe_confirmation(scenario: Scenario) -> str:
     """On what a search confirms its result, as words: the replications of another seed."""
     return _("in fresh worlds") if scenario.draws_worlds else _("with other customers")
 
@@ -88,14 +88,14 @@ def for_a_year(answer: str, scenario: Scenario, language: Language | None = None
     return condition.format(answer=answer, example="arrivals.day_factor: {15th: 1.6}")
 
 
-def too_few(replications: int) -> list[Problem]:
+def check_replications(replications: int) -> list[Problem]:
     """Why a number of replications is too small for an interval; empty where it is not."""
     if replications >= 2:
         return []
     return [Problem("", 0, 0, "", "at least 2 replications are required", str(replications))]
 
 
-def free_name(title: str, taken: set[str]) -> str:
+def claim_unique_name(title: str, taken: set[str]) -> str:
     """A name that no other option has: the title, shortened where it is too long."""
     name, number = title[:MAX_NAME_LENGTH].strip(), 2
     while name in taken:
@@ -105,42 +105,42 @@ def free_name(title: str, taken: set[str]) -> str:
     return name
 
 
-_KEPT = ("cost_once", "new_customers", "new_customers_come", "half_life_months")
+_INHERITED_KEYS = ("cost_once", "new_customers", "new_customers_come", "half_life_months")
 """What an option has beside its changes to the map and their cost."""
 
 
-def moved_option(
+def build_perturbed_option(
     scenario: Scenario, option: str, patches: Mapping[str, Any], cost_per_year: float = 0.0
 ) -> dict[str, Any]:
     """An option with a move, written as in a scenario file: its own changes, then those of the move."""
     written = scenario.resolved["options"].get(option, {})
     cost = written.get("cost_per_year", 0.0) + cost_per_year
-    kept = {key: written[key] for key in _KEPT if key in written}
-    return merge_option_changes(written, patches) | ({"cost_per_year": cost} if cost else {}) | kept
+    inherited = {key: written[key] for key in _INHERITED_KEYS if key in written}
+    return merge_option_changes(written, patches) | ({"cost_per_year": cost} if cost else {}) | inherited
 
 
-def side_by_side(
-    scenario: Scenario, part: str, sides: Sequence[Option], moved: Mapping[str, Mapping[str, Any]]
+def build_comparison_scenario(
+    scenario: Scenario, label: str, base_options: Sequence[Option], perturbed: Mapping[str, Mapping[str, Any]]
 ) -> Scenario:
     """Make moves options of one scenario, read and checked as any other.
 
     Parameters
     ----------
     scenario : whose map is moved.
-    part : what the new scenario is called beside its own name.
-    sides : options that stay as they are, the baseline first.
-    moved : options by name, each as `moved_option` returns it.
+    label : what the new scenario is called beside its own name.
+    base_options : options that stay as they are, the baseline first.
+    perturbed : options by name, each as `build_perturbed_option` returns it.
 
     Raises
     ------
     InputError
         A move makes no map that can be run.
     """
-    resolved = dict(scenario.with_options(part, sides, baseline=sides[0].name).resolved)
-    return loaded_again({**resolved, "options": resolved["options"] | moved}, scenario.files)
+    resolved = dict(scenario.with_options(label, base_options, baseline=base_options[0].name).resolved)
+    return reload_scenario({**resolved, "options": resolved["options"] | perturbed}, scenario.files)
 
 
-def loaded_again(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> Scenario:
+def reload_scenario(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> Scenario:
     """Read and check a changed scenario as any other.
 
     Parameters
@@ -160,31 +160,33 @@ def loaded_again(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> Sce
         return load_scenario(folder / "scenario.yaml")
 
 
-def metric_values(run: Run, metric: str) -> dict[str, FloatArray]:
+def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
     """Samples of a metric of everything, by option: shape (samples,) each; see `Run.samples`."""
     rows = run.samples.filter(scope="all", metric=metric, month=0)
-    key, nothing = MetricKey("all", "", metric), np.full(rows["replication"].n_unique(), math.nan)
+    key, missing = MetricKey("all", "", metric), np.full(rows["replication"].n_unique(), math.nan)
     return {
-        option.name: group_values_by_metric(rows, option.name).get(key, nothing)
+        option.name: group_values_by_metric(rows, option.name).get(key, missing)
         for option in run.scenario.options
     }
 
 
-def changes(run: Run, metric: str, sides: Sequence[str], moved: Sequence[Sequence[str]]) -> list[Comparison]:
+def compare_perturbations(
+    run: Run, metric: str, base_options: Sequence[str], perturbed: Sequence[Sequence[str]]
+) -> list[Comparison]:
     """Effect of each move on a metric, replication by replication, with Holm's p over all of them.
 
     Parameters
     ----------
-    sides : the option that was moved; with a second one, the change is that of their difference.
-    moved : names of the same options with each move.
+    base_options : the option that was moved; with a second one, the change is that of their difference.
+    perturbed : names of the same options with each move.
     """
-    values = metric_values(run, metric)
-    middle = [values[name] for name in sides]
-    gaps = [_change([values[name] for name in names], middle, metric) for names in moved]
+    values = get_metric_samples(run, metric)
+    base_values = [values[name] for name in base_options]
+    gaps = [_compute_change([values[name] for name in names], base_values, metric) for names in perturbed]
     adjusted = holm(np.array([gap.p for gap in gaps]))
     return [
-        Comparison(gap, float(p), bool(real))
-        for gap, p, real in zip(gaps, adjusted, is_real(adjusted), strict=True)
+        Comparison(gap, float(p), bool(significant))
+        for gap, p, significant in zip(gaps, adjusted, is_real(adjusted), strict=True)
     ]
 
 
@@ -196,7 +198,7 @@ def sign_of(change: Difference) -> int:
     return int(change.low > 0) - int(change.high < 0)
 
 
-def change_document(change: Comparison) -> dict[str, Any]:
+def serialise_change(change: Comparison) -> dict[str, Any]:
     """Return what a move changes as plain data."""
     return serialise_difference(change.difference) | {
         "p_adjusted": number_or_none(change.p_adjusted),
@@ -204,18 +206,20 @@ def change_document(change: Comparison) -> dict[str, Any]:
     }
 
 
-def folder_document(folder: Path | None) -> str | None:
+def serialise_folder(folder: Path | None) -> str | None:
     """Return where a run is kept as plain data; None where it is not."""
     return None if folder is None else str(folder)
 
 
-def _change(moved: Sequence[FloatArray], middle: Sequence[FloatArray], metric: str) -> Difference:
+def _compute_change(
+    perturbed: Sequence[FloatArray], base_values: Sequence[FloatArray], metric: str
+) -> Difference:
     """Change from the middle; without an interval where whole numbers agree, as a few do by chance."""
     is_whole = METRICS[metric].unit == "count" or metric == "queue_length_max"
-    if len(moved) > 1:
-        change = difference_of_differences(moved[1], moved[0], middle[1], middle[0])
+    if len(perturbed) > 1:
+        change = difference_of_differences(perturbed[1], perturbed[0], base_values[1], base_values[0])
     else:
-        change = paired_difference(moved[0], middle[0])
+        change = paired_difference(perturbed[0], base_values[0])
     if is_whole and change.difference != 0 and change.low == change.high:
         return replace(change, low=math.nan, high=math.nan, p=math.nan)
     return change

@@ -69,19 +69,19 @@ from journeysim.scenario import (
     list_journeys,
 )
 from journeysim.search.kim_nelson import Selection, SelectionRule
-from journeysim.search.perturbations import staff_costs
-from journeysim.search.ranking import confirmed_on, folder_document, name_in_messages
+from journeysim.search.perturbations import compute_annual_staff_costs
+from journeysim.search.ranking import describe_confirmation, get_scenario_label, serialise_folder
 from journeysim.statistics import Estimate, estimate
 from journeysim.units import FloatArray
 
-_NOTE = {
+_MARKER_FILES = {
     SELECTION_FILE: b"Replications by which `journeysim select` chose: options have different numbers of them.\n"
 }
-_LEAST_STAGE = 10
+_MIN_STAGE_SIZE = 10
 
 
 @dataclass(frozen=True)
-class Candidate:
+class SelectionCandidate:
     """What the selection found of an option."""
 
     name: str
@@ -113,7 +113,7 @@ class Selected:
     scenario: Scenario
     metric: str
     rule: SelectionRule
-    candidates: tuple[Candidate, ...]
+    candidates: tuple[SelectionCandidate, ...]
     best: str
     equals: tuple[str, ...]
     close: tuple[str, ...]
@@ -148,11 +148,11 @@ class Selected:
                 "one with a probability of at least {share}."
             ).format(
                 n=sum(candidate.excluded is None for candidate in self.candidates),
-                lead=self._lead_text(),
+                lead=self._format_lead(),
                 share=f"{100 * (1 - self.rule.alpha):.10g}%",
             )
 
-    def _lead_text(self) -> str:
+    def _format_lead(self) -> str:
         """The smallest difference worth telling apart, in the unit of the metric."""
         metric = METRICS[self.metric]
         lead = f"{self.rule.lead * metric.factor:,.10g}"
@@ -181,9 +181,9 @@ class Selected:
                 "replications": self._fresh_best.replications,
                 **serialise_estimate(self.estimate),
                 "versus_baseline": None if gap is None else serialise_difference(gap.difference),
-                "run": folder_document(self.fresh.folder),
+                "run": serialise_folder(self.fresh.folder),
             },
-            "run": folder_document(self.folder),
+            "run": serialise_folder(self.folder),
         }
 
     @property
@@ -231,46 +231,48 @@ def select(
     Replications are simulated in stages and looked at one by one in their order, so that neither the stages
     nor the number of jobs can change the choice.
     """
-    file = name_in_messages(scenario, name)
+    file = get_scenario_label(scenario, name)
     # Worlds that are spread evenly depend on each other, and the guarantee needs independent replications.
     loaded = execution.prepared(scenario).overridden(rule.first).with_worlds("random")
-    in_market = loaded.baseline_option.market is not None
-    problems = metric_problems(metric, file, "--metric", in_market=in_market)
+    has_market = loaded.baseline_option.market is not None
+    problems = metric_problems(metric, file, "--metric", in_market=has_market)
     problems += [Problem(file, 0, 0, "", fault) for fault in rule.faults(len(loaded.options))]
-    problems += [] if rules is None else check_custom_rules(rules, list_journeys(loaded), in_market=in_market)
-    refuse([*problems, *_short_log_problems(loaded, file)])
+    problems += (
+        [] if rules is None else check_custom_rules(rules, list_journeys(loaded), in_market=has_market)
+    )
+    refuse([*problems, *_check_log_length(loaded, file)])
     metric = get_comparable_metric(metric, loaded)
     # The note tells its folder from that of a run.
-    files = {**loaded.files, **_NOTE}
+    files = {**loaded.files, **_MARKER_FILES}
     if rules is not None and execution.out is not None:
         files[CUSTOM_RULES_FILE] = format_rules_source(rules).encode()
     part = replace(loaded.with_options("selection", loaded.options), files=files)
     selection = Selection(len(loaded.options), rule)
     with speaking(language), execution.workers(), execution.kept(part) as opened:
         folder = None if opened is None else opened.folder
-        kept = KeptReplications(part, metric, execution, folder, rules)
+        cache = ReplicationCache(part, metric, execution, folder, rules)
         try:
-            excluded = _choose(selection, kept, file)
+            excluded = _run_selection(selection, cache, file)
         except KeyboardInterrupt:
             raise StoppedEarly(filled("stopped after {} replications", selection.replications)) from None
         best = loaded.options[selection.best].name
         execution.watchers.begin(
             lambda: _("again {where}: {option}, {n} replications").format(
-                where=confirmed_on(loaded), option=best, n=rule.first
+                where=describe_confirmation(loaded), option=best, n=rule.first
             )
         )
-        again = [option for option in loaded.options if option.name in (loaded.baseline, best)]
-        fresh = loaded.with_options(_("the best again"), again)
+        finalists = [option for option in loaded.options if option.name in (loaded.baseline, best)]
+        fresh = loaded.with_options(_("the best again"), finalists)
         fresh = fresh.overridden(seed=derive_fresh_seed(loaded.seed, "selection"))
         confirmed = run_scenario(fresh, execution, rules=rules)
-        candidates, close = _candidates(selection, kept, excluded)
+        candidates, close = _summarise_candidates(selection, cache, excluded)
         result = Selected(
             scenario=loaded,
             metric=metric,
             rule=rule,
             candidates=tuple(candidates),
             best=best,
-            equals=tuple(loaded.options[at].name for at in selection.equals),
+            equals=tuple(loaded.options[index].name for index in selection.equals),
             close=tuple(close),
             guaranteed=selection.settled,
             fresh=confirmed,
@@ -283,37 +285,37 @@ def select(
     return result
 
 
-def _choose(selection: Selection, kept: KeptReplications, file: str) -> dict[str, Exclusion]:
+def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> dict[str, Exclusion]:
     """Replicate the options that are still in until the selection is finished; return those excluded."""
-    options, values = kept.scenario.options, kept.values(0)
+    options, values = cache.scenario.options, cache.get_values(0)
     excluded: dict[str, Exclusion] = {}
     while not selection.finished:
-        done, standing = selection.replications, selection.standing
+        done, survivors = selection.replications, selection.standing
         if done == len(values):
             # Processes idle at the end of a stage, so stages grow; of options that go out within one, at most
             # about half of what came before is simulated in vain.
-            longer = max(selection.rule.first, done + max(_LEAST_STAGE, done // 2))
+            longer = max(selection.rule.first, done + max(_MIN_STAGE_SIZE, done // 2))
             end = min(longer, selection.last_replication)
-            begun = filled("replications {} to {} of {} options", done + 1, end, len(standing))
-            kept.execution.watchers.begin(partial(translated, begun))
-            kept.simulate([options[at] for at in standing], end)
-            values = kept.values(end)
+            message = filled("replications {} to {} of {} options", done + 1, end, len(survivors))
+            cache.execution.watchers.begin(partial(translated, message))
+            cache.simulate_missing([options[index] for index in survivors], end)
+            values = cache.get_values(end)
             if not done:
-                card = Scorecard(kept.first_stage())
+                card = Scorecard(cache.build_first_stage_run())
                 excluded = {
                     each.name: reason for each in card.others if (reason := card.find_outcome_exclusion(each))
                 }
-                selection.exclude([at for at, option in enumerate(options) if option.name in excluded])
-        for at in standing:
-            if np.isnan(values[done, at]):
-                problem = filled("a value of {} in every replication is required", kept.metric)
-                value = filled("option {} has none in replication {}", options[at].name, done + 1)
+                selection.exclude([index for index, option in enumerate(options) if option.name in excluded])
+        for index in survivors:
+            if np.isnan(values[done, index]):
+                problem = filled("a value of {} in every replication is required", cache.metric)
+                value = filled("option {} has none in replication {}", options[index].name, done + 1)
                 raise InputError([Problem(file, 0, 0, "metric", problem, value)])
         selection.take(values[done])
     return excluded
 
 
-def _short_log_problems(scenario: Scenario, file: str) -> list[Problem]:
+def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
     """Return a problem if the recorded arrivals end before the slowest cases do."""
     logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
@@ -324,23 +326,25 @@ def _short_log_problems(scenario: Scenario, file: str) -> list[Problem]:
     return [Problem(file, 0, 0, "arrivals", problem, str(log.log_days), hint)]
 
 
-def _candidates(
-    selection: Selection, kept: KeptReplications, excluded: Mapping[str, Exclusion]
-) -> tuple[list[Candidate], list[str]]:
+def _summarise_candidates(
+    selection: Selection, cache: ReplicationCache, excluded: Mapping[str, Exclusion]
+) -> tuple[list[SelectionCandidate], list[str]]:
     """Every option, and the names of those that may be better than the chosen one."""
     candidates, close, best = [], [], selection.best
     sign = -1.0 if selection.rule.smallest else 1.0
-    values, by_part = kept.values(selection.replications), kept.by_part()
-    options = kept.scenario.options
-    for at, (option, count) in enumerate(zip(options, selection.counts, strict=True)):
-        behind = sign * float(np.mean(values[:count, best] - values[:count, at]))
-        mean, out = float(selection.means[at]), selection.eliminated_at.get(at)
-        candidates.append(Candidate(option.name, count, mean, out, behind, excluded.get(option.name)))
-        worth_telling = selection.rule.lead
+    values, by_part = cache.get_values(selection.replications), cache.compute_part_deviations()
+    options = cache.scenario.options
+    for index, (option, count) in enumerate(zip(options, selection.counts, strict=True)):
+        behind = sign * float(np.mean(values[:count, best] - values[:count, index]))
+        mean, out = float(selection.means[index]), selection.eliminated_at.get(index)
+        candidates.append(
+            SelectionCandidate(option.name, count, mean, out, behind, excluded.get(option.name))
+        )
+        min_difference = selection.rule.lead
         if by_part:  # recorded days may differ by more
             gaps = by_part[options[best].name] - by_part[option.name]
-            worth_telling = max(worth_telling, estimate(gaps).half_width)
-        if behind < worth_telling and at not in (best, *selection.equals) and option.name not in excluded:
+            min_difference = max(min_difference, estimate(gaps).half_width)
+        if behind < min_difference and index not in (best, *selection.equals) and option.name not in excluded:
             close.append(option.name)
     return candidates, close
 
@@ -373,14 +377,16 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
     elif market is not None and metric == "customers_end":
         total = sum(branch.customers for branch in market.banks[OURS].branches)
     elif market is not None and METRICS[metric].is_money:
-        total = sum(sum(groups.values()) for groups in staff_costs(scenario.baseline_option).values())
+        total = sum(
+            sum(groups.values()) for groups in compute_annual_staff_costs(scenario.baseline_option).values()
+        )
     if not total:
         problem, hint = "the smallest difference worth telling apart is required", "such as --lead 10"
         raise InputError([Problem(scenario.name, 0, 0, "--lead", problem, "", hint)])
     return float(f"{0.01 * total:.1g}")
 
 
-class KeptReplications:
+class ReplicationCache:
     """A metric of a scenario's options by replication, all with the same luck and on equal terms.
 
     Each is simulated once. What a folder keeps serves any later selection among the same options.
@@ -407,41 +413,41 @@ class KeptReplications:
         self._costs = compute_daily_option_costs(scenario) if metric == DAILY_NET_VALUE else {}
         self._first_stage: list[pl.DataFrame] = []
         self._values: dict[tuple[str, int], float] = {}
-        self._without_parts: list[pl.DataFrame] = []
+        self._leave_one_out: list[pl.DataFrame] = []
         for file in () if folder is None else folder.metrics_files():
-            self._remember(read_chunk(file))
+            self._store_metrics(read_chunk(file))
 
-    def values(self, replications: int) -> FloatArray:
+    def get_values(self, replications: int) -> FloatArray:
         """Values of the first replications; shape (replications, options), NaN where there is none."""
         names = [option.name for option in self.scenario.options]
         return np.array(
             [[self._values.get((name, number), math.nan) for name in names] for number in range(replications)]
         )
 
-    def first_stage(self) -> Run:
+    def build_first_stage_run(self) -> Run:
         """Return the scenario's own number of replications as a run, with the metrics of all visits."""
         metrics = pl.concat(self._first_stage).unique(
             ["option", "replication", "metric", "month"], maintain_order=True
         )
         return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
-    def by_part(self) -> dict[str, FloatArray]:
+    def compute_part_deviations(self) -> dict[str, FloatArray]:
         """How each option's values by part of recorded days lie about its mean; empty of other days."""
-        without = pl.concat(self._without_parts).unique(["option", "replication", "month"])
-        spreads = compute_pseudovalue_deviations(without).group_by("option").agg("value")
+        leave_one_out = pl.concat(self._leave_one_out).unique(["option", "replication", "month"])
+        spreads = compute_pseudovalue_deviations(leave_one_out).group_by("option").agg("value")
         return {option: np.array(values) for option, values in spreads.iter_rows()}
 
-    def simulate(self, options: Sequence[Option], replications: int) -> None:
+    def simulate_missing(self, options: Sequence[Option], replications: int) -> None:
         """Simulate what is missing of the first replications of some options."""
 
-        def lacking(number: int) -> list[Option]:
+        def list_missing_options(number: int) -> list[Option]:
             return [option for option in options if (option.name, number) not in self._values]
 
         packed: list[bytes] = []
         missing: list[list[range]] = []
-        for alike, group in groupby(range(replications), lacking):
-            if alike:
-                numbers, tasks = [*group], build_extra_tasks(self._work, alike)
+        for missing_options, group in groupby(range(replications), list_missing_options):
+            if missing_options:
+                numbers, tasks = [*group], build_extra_tasks(self._work, missing_options)
                 packed += tasks
                 missing += [[range(numbers[0], numbers[-1] + 1)]] * len(tasks)
         if not packed:
@@ -458,7 +464,7 @@ class KeptReplications:
                 self.execution.watchers.replications(len(wanted & self._values.keys()), len(wanted))
 
         def commit(result: ChunkResult) -> None:
-            self._remember(result.metrics)
+            self._store_metrics(result.metrics)
             if folder is not None:
                 chunk = replace(result.chunk, task=result.chunk.task + offset)
                 folder.commit(chunk, result.metrics, None)
@@ -471,7 +477,7 @@ class KeptReplications:
     def _work(self) -> SerialisedTasks:
         return build_tasks(self.scenario, ENGINES[0], steps=False, rules=self._rules)
 
-    def _remember(self, metrics: pl.DataFrame) -> None:
+    def _store_metrics(self, metrics: pl.DataFrame) -> None:
         """Remember the metric from a table of all."""
         is_first = pl.col("replication") < self.scenario.replications
         self._first_stage.append(metrics.filter(is_first, pl.col("scope") == "all", pl.col("month") <= 0))
@@ -479,7 +485,7 @@ class KeptReplications:
         factor = pl.col("option").replace_strict(self._factors, default=1.0, return_dtype=pl.Float64)
         metrics = metrics.with_columns(value=factor * pl.col("value") - cost)
         is_metric = (pl.col("scope") == "all") & (pl.col("metric") == self.metric)
-        self._without_parts.append(metrics.filter(is_metric, is_leave_one_out_row()))
+        self._leave_one_out.append(metrics.filter(is_metric, is_leave_one_out_row()))
         values = (
             metrics.filter(pl.col("month") == 0)
             .group_by("option", "replication")

@@ -46,36 +46,42 @@ from journeysim.market import HYPERCUBE_SIZE
 from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import DEFAULT_EXECUTION, Execution, RunFolder
 from journeysim.scenario import Option, Scenario
-from journeysim.search.compatibility import takes_found
-from journeysim.search.parameters import CannotMove, How, Kind, Move, Parameter
+from journeysim.search.compatibility import accept_found_keyword
+from journeysim.search.parameters import (
+    ParameterKind,
+    Perturbation,
+    PerturbationError,
+    PerturbationMode,
+    VariableParameter,
+)
 from journeysim.search.perturbations import (
-    Range,
-    behaviour_parameters,
-    further_parameters,
-    map_parameters,
-    money_parameters,
-    not_varied,
-    ranges_from,
-    share_parameters,
-    usual_range,
+    ParameterRange,
+    build_default_range,
+    describe_fixed_parameters,
+    list_behaviour_parameters,
+    list_map_parameters,
+    list_money_parameters,
+    list_optional_parameters,
+    list_share_parameters,
+    parse_ranges,
 )
 from journeysim.search.ranking import (
-    changes,
-    folder_document,
-    free_name,
-    metric_values,
-    moved_option,
-    name_in_messages,
-    side_by_side,
+    build_comparison_scenario,
+    build_perturbed_option,
+    check_replications,
+    claim_unique_name,
+    compare_perturbations,
+    get_metric_samples,
+    get_scenario_label,
+    serialise_folder,
     sign_of,
-    too_few,
 )
 from journeysim.statistics import Difference, Estimate, estimate, number_or_none, paired_difference
 
 DEFAULT_REPLICATIONS = 4
 """Replications of every end: under the same luck a few are enough to rank."""
 
-_MOST_NAMED = 3
+_MAX_LISTED = 3
 """How many names a sentence lists."""
 
 
@@ -107,7 +113,7 @@ class Swing:
 
     title: str
     path: str
-    kind: Kind
+    kind: ParameterKind
     middle: str
     low: End | None
     high: End | None
@@ -130,7 +136,7 @@ class Swing:
 
 
 @dataclass(frozen=True)
-class LeftOut:
+class SkippedParameter:
     """A parameter, or an end of one, that was not tried, and why."""
 
     title: str
@@ -161,7 +167,7 @@ class Sensitivity:
     option: str
     middle: Difference
     swings: tuple[Swing, ...]
-    left_out: tuple[LeftOut, ...] = field(repr=False)
+    left_out: tuple[SkippedParameter, ...] = field(repr=False)
     never: tuple[str, ...] = field(repr=False)
     run: Run = field(repr=False)
     unknowns: Unknowns | None = field(default=None, repr=False)
@@ -245,24 +251,30 @@ def sensitivity(
 
     Numbers are moved from the preset's own values, which are what worlds would draw anew.
     """
-    file = name_in_messages(scenario, name)
+    file = get_scenario_label(scenario, name)
     loaded, settings = execution.prepared(scenario, replications), tuple(vary)
-    sides = _sides(loaded, metric, option, file)
+    base_options = _select_base_options(loaded, metric, option, file)
     with speaking(language):
-        ranges = ranges_to_try(loaded, metric, settings, behaviour, everything)
-        plan = planned(loaded, sides, ranges)
-    refuse(Problem(file, 0, 0, f"--vary {what.title}", what.reason) for what in plan.left_out if settings)
+        ranges = select_ranges(loaded, metric, settings, behaviour, everything)
+        plan = plan_sensitivity(loaded, base_options, ranges)
+    refuse(
+        Problem(file, 0, 0, f"--vary {skipped.title}", skipped.reason) for skipped in plan.skipped if settings
+    )
     if not plan.ends:
-        reasons = one_text(filled("{}: {}", what.title, filled(what.reason)) for what in plan.left_out)
+        reasons = one_text(
+            filled("{}: {}", skipped.title, filled(skipped.reason)) for skipped in plan.skipped
+        )
         raise InputError([Problem(file, 0, 0, "", "nothing can be varied", reasons)])
     with speaking(language), execution.workers():
-        unknowns = None
+        uncertain = None
         if loaded.draws_worlds:
             if finished is None or finished.worlds.height < HYPERCUBE_SIZE:
                 execution.watchers.begin(lambda: _("{n} plausible worlds").format(n=HYPERCUBE_SIZE))
-                in_worlds = loaded.with_options("plausible worlds", sides).overridden(HYPERCUBE_SIZE)
-                finished = run_scenario(in_worlds, execution)
-            unknowns = unknowns_of(finished.on_equal_terms, metric, option or "")
+                sampled_scenario = loaded.with_options("plausible worlds", base_options).overridden(
+                    HYPERCUBE_SIZE
+                )
+                finished = run_scenario(sampled_scenario, execution)
+            uncertain = analyse_uncertain_parameters(finished.on_equal_terms, metric, option or "")
         execution.watchers.begin(
             lambda: _("{ends} with {ranges}, {n} replications each").format(
                 ends=plural("{n} trial", "{n} trials", len(plan.ends)).format(n=len(plan.ends)),
@@ -271,133 +283,158 @@ def sensitivity(
             )
         )
         run = run_scenario(plan.scenario, execution)
-        result = replace(_result(loaded, metric, plan, run, unknowns), language=language)
+        result = replace(_build_result(loaded, metric, plan, run, uncertain), language=language)
     if run.folder is not None:
         write_parquet(RunFolder(run.folder).tables / "sensitivity.parquet", result.table)
     return result
 
 
 @dataclass(frozen=True)
-class PlannedEnd:
+class PlannedRangeEnd:
     """An end that is simulated, as options of a scenario file by name; see `End`."""
 
-    parameter: Parameter
+    parameter: VariableParameter
     text: str
-    clipped: bool
+    is_clipped: bool
     options: Mapping[str, Mapping[str, Any]]
 
 
 @dataclass(frozen=True)
-class Plan:
+class SensitivityPlan:
     """All ends as options of one scenario, by number of the range, and ``low`` or ``high``."""
 
     scenario: Scenario
-    sides: Sequence[Option]
-    ends: Mapping[tuple[int, str], PlannedEnd]
-    left_out: tuple[LeftOut, ...]
+    base_options: Sequence[Option]
+    ends: Mapping[tuple[int, str], PlannedRangeEnd]
+    skipped: tuple[SkippedParameter, ...]
 
 
-def planned(scenario: Scenario, sides: Sequence[Option], ranges: Sequence[Range]) -> Plan:
-    """Make every end of some ranges an option; ``sides`` are simulated with each, the baseline first."""
-    scenario, names_taken = scenario.with_worlds("none"), {side.name for side in sides}
+def plan_sensitivity(
+    scenario: Scenario, base_options: Sequence[Option], ranges: Sequence[ParameterRange]
+) -> SensitivityPlan:
+    """Make every end of some ranges an option; ``base_options`` are simulated with each, the baseline first."""
+    scenario, names_taken = scenario.with_worlds("none"), {side.name for side in base_options}
     directions = {"low": _("downwards"), "high": _("upwards")}
-    ends: dict[tuple[int, str], PlannedEnd] = {}
+    ends: dict[tuple[int, str], PlannedRangeEnd] = {}
     refused: dict[tuple[str, str], list[str]] = {}  # directions, by parameter and reason
     for number, (parameter, low, high) in enumerate(ranges):
-        for side, move in (("low", low), ("high", high)):
+        for side, perturbation in (("low", low), ("high", high)):
             try:
-                ends[number, side] = _planned_end(scenario, sides, parameter, move, names_taken)
-            except CannotMove as error:
+                ends[number, side] = _plan_range_end(
+                    scenario, base_options, parameter, perturbation, names_taken
+                )
+            except PerturbationError as error:
                 refused.setdefault((parameter.title, error.args[0]), []).append(directions[side])
     try:
-        with_ends = _with_ends(scenario, sides, ends.values())
+        with_ends = _build_range_scenario(scenario, base_options, ends.values())
     except InputError:
         # Each end alone shows which of them are at fault.
         for (number, side), end in tuple(ends.items()):
             try:
-                _with_ends(scenario, sides, [end])
+                _build_range_scenario(scenario, base_options, [end])
             except InputError as error:
                 reason = error.problems[0].sentence
                 refused.setdefault((end.parameter.title, reason), []).append(directions[side])
                 del ends[number, side]
-        with_ends = _with_ends(scenario, sides, ends.values())
-    one_way = _("{name}, {detail}")
+        with_ends = _build_range_scenario(scenario, base_options, ends.values())
+    template = _("{name}, {detail}")
     left_out = tuple(
-        LeftOut(title if len(ways) > 1 else one_way.format(name=title, detail=ways[0]), reason)
-        for (title, reason), ways in refused.items()
+        SkippedParameter(
+            title
+            if len(refused_directions) > 1
+            else template.format(name=title, detail=refused_directions[0]),
+            reason,
+        )
+        for (title, reason), refused_directions in refused.items()
     )
-    return Plan(with_ends, sides, ends, left_out)
+    return SensitivityPlan(with_ends, base_options, ends, left_out)
 
 
-def _sides(scenario: Scenario, metric: str, option: str | None, file: str) -> tuple[Option, ...]:
+def _select_base_options(
+    scenario: Scenario, metric: str, option: str | None, file: str
+) -> tuple[Option, ...]:
     """The options that every end is simulated on: the baseline, and the one that is compared with it."""
     baseline = scenario.baseline_option
     problems = metric_problems(metric, file, "--metric", in_market=baseline.market is not None)
-    problems += too_few(scenario.replications)
+    problems += check_replications(scenario.replications)
     others = {side.name: side for side in scenario.options if side.name != baseline.name}
     if option is not None and option not in others:
         hint = nearest(option, list(others)) if others else "the scenario has the baseline alone"
         problem = "the name of an option beside the baseline is required"
         problems.append(Problem(file, 0, 0, "--option", problem, option, hint))
-    sides = (baseline, *(side for name, side in others.items() if name == option))
+    base_options = (baseline, *(side for name, side in others.items() if name == option))
     problems += [
         Problem(file, 0, 0, f"options.{side.name}.period", "an option with a period cannot be varied")
-        for side in sides
+        for side in base_options
         if side.passes
     ]
     refuse(problems)
-    return sides
+    return base_options
 
 
-def ranges_to_try(
+def select_ranges(
     scenario: Scenario, metric: str, vary: Sequence[str], behaviour: bool = False, everything: bool = False
-) -> list[Range]:
+) -> list[ParameterRange]:
     """What `sensitivity` moves, and how far; see there."""
     option = scenario.baseline_option
-    of_map, money, further = map_parameters(option), money_parameters(option), further_parameters(option)
+    map_inputs, money, further = (
+        list_map_parameters(option),
+        list_money_parameters(option),
+        list_optional_parameters(option),
+    )
     if vary:
-        constants = behaviour_parameters(scenario, measured=True)
-        return ranges_from(vary, [*of_map, *money, *further, *share_parameters(option), *constants], option)
+        behaviour_inputs = list_behaviour_parameters(scenario, include_measured=True)
+        return parse_ranges(
+            vary, [*map_inputs, *money, *further, *list_share_parameters(option), *behaviour_inputs], option
+        )
     chosen = (
-        of_map,
+        map_inputs,
         money if everything or METRICS[metric].is_money else (),
         further if everything else (),
-        behaviour_parameters(scenario, measured=everything) if behaviour or everything else (),
+        list_behaviour_parameters(scenario, include_measured=everything) if behaviour or everything else (),
     )
-    return [usual_range(parameter) for parameters in chosen for parameter in parameters]
+    return [build_default_range(parameter) for parameters in chosen for parameter in parameters]
 
 
-def _planned_end(
-    scenario: Scenario, sides: Sequence[Option], parameter: Parameter, move: Move, names_taken: set[str]
-) -> PlannedEnd:
-    """Move a parameter on every side; `CannotMove` where it has no such end."""
-    moved = [parameter.moved(side, move) for side in sides]
-    title, options = f"{parameter.title} {moved[0].text}", dict[str, Mapping[str, Any]]()
-    for side, end in zip(sides, moved, strict=True):
-        changes_of_side = scenario.resolved["options"].get(side.name, {}).get("set", {})
-        settings = [tuple(split_path(path)) for path in changes_of_side]
-        if move.how is How.TO and any(
+def _plan_range_end(
+    scenario: Scenario,
+    base_options: Sequence[Option],
+    parameter: VariableParameter,
+    perturbation: Perturbation,
+    names_taken: set[str],
+) -> PlannedRangeEnd:
+    """Move a parameter on every side; `PerturbationError` where it has no such end."""
+    perturbed = [parameter.perturb(side, perturbation) for side in base_options]
+    title, options = f"{parameter.title} {perturbed[0].text}", dict[str, Mapping[str, Any]]()
+    for side, end in zip(base_options, perturbed, strict=True):
+        base_changes = scenario.resolved["options"].get(side.name, {}).get("set", {})
+        settings = [tuple(split_path(path)) for path in base_changes]
+        if perturbation.mode is PerturbationMode.TO and any(
             overlaps_any(tuple(split_path(path)), settings) for path in end.patches
         ):
-            raise CannotMove(
+            raise PerturbationError(
                 marked("an option sets this itself: give steps or factors, such as -1..+1 or x0.8..x1.2")
             )
-        name = free_name(f"{side.name}, {title}" if options else title, names_taken)
-        options[name] = moved_option(scenario, side.name, end.patches)
-    return PlannedEnd(parameter, moved[0].text, any(end.clipped for end in moved), options)
+        name = claim_unique_name(f"{side.name}, {title}" if options else title, names_taken)
+        options[name] = build_perturbed_option(scenario, side.name, end.patches)
+    return PlannedRangeEnd(parameter, perturbed[0].text, any(end.is_clipped for end in perturbed), options)
 
 
-def _with_ends(scenario: Scenario, sides: Sequence[Option], ends: Iterable[PlannedEnd]) -> Scenario:
+def _build_range_scenario(
+    scenario: Scenario, base_options: Sequence[Option], ends: Iterable[PlannedRangeEnd]
+) -> Scenario:
     """The scenario with some ends beside the options that they are simulated on."""
-    moved = {name: option for end in ends for name, option in end.options.items()}
-    return side_by_side(scenario, _("sensitivity"), sides, moved)
+    perturbed = {name: option for end in ends for name, option in end.options.items()}
+    return build_comparison_scenario(scenario, _("sensitivity"), base_options, perturbed)
 
 
-def _result(scenario: Scenario, metric: str, plan: Plan, run: Run, unknowns: Unknowns | None) -> Sensitivity:
-    names, compared = [side.name for side in plan.sides], run.on_equal_terms
-    values = metric_values(compared, metric)
+def _build_result(
+    scenario: Scenario, metric: str, plan: SensitivityPlan, run: Run, uncertain: Unknowns | None
+) -> Sensitivity:
+    names, compared = [side.name for side in plan.base_options], run.on_equal_terms
+    values = get_metric_samples(compared, metric)
 
-    def value(options: Iterable[str]) -> Difference:
+    def compute_value(options: Iterable[str]) -> Difference:
         """The metric, or its difference between the option and the baseline."""
         first, *second = (values[name] for name in options)
         if second:
@@ -405,10 +442,17 @@ def _result(scenario: Scenario, metric: str, plan: Plan, run: Run, unknowns: Unk
         mean = estimate(first)
         return Difference(mean.mean, mean.low, mean.high, math.nan, mean.n, math.nan)
 
-    changed = changes(compared, metric, names, [list(end.options) for end in plan.ends.values()])
+    changed = compare_perturbations(
+        compared, metric, names, [list(end.options) for end in plan.ends.values()]
+    )
     ends = {
         place: End(
-            end.text, end.clipped, value(end.options), change.difference, change.p_adjusted, change.real
+            end.text,
+            end.is_clipped,
+            compute_value(end.options),
+            change.difference,
+            change.p_adjusted,
+            change.real,
         )
         for (place, end), change in zip(plan.ends.items(), changed, strict=True)
     }
@@ -417,7 +461,7 @@ def _result(scenario: Scenario, metric: str, plan: Plan, run: Run, unknowns: Unk
             parameter.title,
             parameter.path,
             parameter.kind,
-            parameter.middle(plan.sides[0]),
+            parameter.format_base_value(plan.base_options[0]),
             ends.get((number, "low")),
             ends.get((number, "high")),
         )
@@ -427,12 +471,12 @@ def _result(scenario: Scenario, metric: str, plan: Plan, run: Run, unknowns: Unk
         scenario=scenario,
         metric=metric,
         option=names[1] if len(names) > 1 else "",
-        middle=value(names),
+        middle=compute_value(names),
         swings=tuple(sorted(swings, key=lambda swing: (not swing.sure, -swing.most))),
-        left_out=plan.left_out,
-        never=tuple(not_varied(scenario)),
+        left_out=plan.skipped,
+        never=tuple(describe_fixed_parameters(scenario)),
         run=run,
-        unknowns=unknowns,
+        unknowns=uncertain,
     )
 
 
@@ -460,28 +504,28 @@ def value_text(value: Difference, column: MetricColumn) -> str:
     return text if math.isnan(half) else f"{text} ±{half:,.{digits}f}"
 
 
-@takes_found
+@accept_found_keyword
 def sensitivity_answer(result: Sensitivity) -> str:
     """Return what the metric depends on, in plain words, never stronger than the intervals allow."""
     count = len(result.swings)
-    sure = [swing.title for swing in result.swings if swing.sure]
+    significant = [swing.title for swing in result.swings if swing.sure]
     what = _("this") if result.option else METRICS[result.metric].phrases[spoken_language()]
-    if sure:
-        most = (
+    if significant:
+        sentence = (
             _("{what} depends most on {names}; {n} of the {count} numbers tried matter.")
             if count > 1
             else _("{what} depends most on {names}.")
         )
         what = what[:1].upper() + what[1:]
     elif count > 1:
-        most = _("None of the {count} numbers tried clearly changes {what}.")
+        sentence = _("None of the {count} numbers tried clearly changes {what}.")
     else:
-        most = _("The number tried does not clearly change {what}.")
-    names = join_names(sure[:_MOST_NAMED], _("and"))
-    most = most.format(what=what, names=names, n=len(sure), count=count)
+        sentence = _("The number tried does not clearly change {what}.")
+    names = join_names(significant[:_MAX_LISTED], _("and"))
+    sentence = sentence.format(what=what, names=names, n=len(significant), count=count)
     if not result.option:
-        return most
-    answer = _("{effect} {most}").format(effect=_effect_text(result), most=most)
+        return sentence
+    answer = _("{effect} {most}").format(effect=_describe_robustness(result), most=sentence)
     adviser = Adviser(result.run)
     option = adviser.get_result(result.option)
     if option is None or adviser.find_outcome_exclusion(option) is None:
@@ -489,17 +533,17 @@ def sensitivity_answer(result: Sensitivity) -> str:
     return one_after_another([adviser.explain_exclusion([option]), answer])
 
 
-def _effect_text(result: Sensitivity) -> str:
+def _describe_robustness(result: Sensitivity) -> str:
     """Whether the option's difference keeps its sign over all ranges, as far as its intervals say."""
     middle = sign_of(result.middle)
     texts = {"option": result.option, "what": METRICS[result.metric].phrases[spoken_language()]}
     if middle == 0:
         return _("{option} does not clearly change {what}.").format(**texts)
-    does = (_("{option} raises {what}") if middle > 0 else _("{option} lowers {what}")).format(**texts)
-    turned = (
+    effect = (_("{option} raises {what}") if middle > 0 else _("{option} lowers {what}")).format(**texts)
+    reversed_template = (
         _("{does}, but lowers it with {ends}.") if middle > 0 else _("{does}, but raises it with {ends}.")
     )
-    for sign, but in ((-middle, turned), (0, _("{does}, but not clearly with {ends}."))):
+    for sign, template in ((-middle, reversed_template), (0, _("{does}, but not clearly with {ends}."))):
         ends = [
             _("{number} at {value}").format(number=swing.title, value=translated(end.text))
             for swing in result.swings
@@ -507,12 +551,12 @@ def _effect_text(result: Sensitivity) -> str:
             if sign_of(end.value) == sign
         ]
         if ends:
-            more = [_("{n} more").format(n=len(ends) - _MOST_NAMED)] if len(ends) > _MOST_NAMED else []
-            return but.format(does=does, ends=join_names([*ends[:_MOST_NAMED], *more], _("or")))
-    return _("{does}, even if one of the numbers is wrong by as much as was tried.").format(does=does)
+            more = [_("{n} more").format(n=len(ends) - _MAX_LISTED)] if len(ends) > _MAX_LISTED else []
+            return template.format(does=effect, ends=join_names([*ends[:_MAX_LISTED], *more], _("or")))
+    return _("{does}, even if one of the numbers is wrong by as much as was tried.").format(does=effect)
 
 
-@takes_found
+@accept_found_keyword
 def sensitivity_document(result: Sensitivity) -> dict[str, Any]:
     """Return the answer as plain data."""
     scenario = result.scenario
@@ -524,39 +568,39 @@ def sensitivity_document(result: Sensitivity) -> dict[str, Any]:
         "option": result.option or None,
         "seed": result.run.scenario.seed,
         "replications": result.run.scenario.replications,
-        "run": folder_document(result.run.folder),
+        "run": serialise_folder(result.run.folder),
         "answer": sensitivity_answer(result),
-        "middle": _value_document(result.middle),
+        "middle": _serialise_value(result.middle),
         "parameters": [
             {
                 "parameter": swing.title,
                 "path": swing.path,
                 "kind": str(swing.kind),
                 "middle": swing.middle,
-                "low": _end_document(swing.low),
-                "high": _end_document(swing.high),
+                "low": _serialise_range_end(swing.low),
+                "high": _serialise_range_end(swing.high),
                 "most": number_or_none(swing.most),
             }
             for swing in result.swings
         ],
-        "left_out": [{"parameter": what.title, "reason": what.reason} for what in result.left_out],
+        "left_out": [{"parameter": skipped.title, "reason": skipped.reason} for skipped in result.left_out],
         "never_varied": list(result.never),
     } | ({} if result.unknowns is None else {"worlds": result.unknowns.document()})
 
 
-def _end_document(end: End | None) -> dict[str, Any] | None:
+def _serialise_range_end(end: End | None) -> dict[str, Any] | None:
     if end is None:
         return None
     return {
         "at": end.text,
         "clipped": end.clipped,
-        "value": _value_document(end.value),
+        "value": _serialise_value(end.value),
         "change": serialise_difference(end.change)
         | {"p_adjusted": number_or_none(end.p_adjusted), "real": end.real, "n": end.change.n},
     }
 
 
-def _value_document(value: Difference) -> dict[str, Any]:
+def _serialise_value(value: Difference) -> dict[str, Any]:
     """A value or a difference as plain data, written like an estimate."""
     return serialise_estimate(Estimate(value.difference, value.low, value.high, value.n))
 
@@ -565,7 +609,7 @@ def _value_document(value: Difference) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class Half:
+class SampleHalf:
     """Half of the worlds: ends of the unknown number in them, and what the metric is on average."""
 
     least: float
@@ -589,8 +633,8 @@ class Unknown:
     what: str
     path: str
     setting: str
-    low: Half
-    high: Half
+    low: SampleHalf
+    high: SampleHalf
 
     @property
     def gap(self) -> float:
@@ -619,7 +663,7 @@ class Unknowns:
         return asdict(self)
 
 
-def unknowns_of(run: Run, metric: str, option: str) -> Unknowns | None:
+def analyse_uncertain_parameters(run: Run, metric: str, option: str) -> Unknowns | None:
     """Compare the worlds of a run by each number that they drew; None where they drew none.
 
     Parameters
@@ -632,26 +676,23 @@ def unknowns_of(run: Run, metric: str, option: str) -> Unknowns | None:
     If a number does not matter, its halves are two random ones, whose means differ with a standard error of
     2 s / sqrt(n): twice that of the mean over all n worlds.
     """
-    values, baseline = metric_values(run, metric), run.scenario.baseline
-    of_option = values[option] - values[baseline] if option else values[baseline]
-    has_value = np.isfinite(of_option)
-    drawn, known = run.worlds.drop("replication", strict=False), of_option[has_value]
+    values, baseline = get_metric_samples(run, metric), run.scenario.baseline
+    outcomes = values[option] - values[baseline] if option else values[baseline]
+    has_value = np.isfinite(outcomes)
+    drawn, known = run.worlds.drop("replication", strict=False), outcomes[has_value]
     if not drawn.columns or known.size < 2:
         return None
     numbers = []
     for name in drawn.columns:
-        paths, learned = (
-            run.scenario.behaviour.behaviour.worlds[name],
-            get_parameter_guide(run.scenario, name),
-        )
+        paths, guide = run.scenario.behaviour.behaviour.worlds[name], get_parameter_guide(run.scenario, name)
         if affects_only_money(paths) and not METRICS[metric].is_money:
             continue
         number = drawn[name].to_numpy()[has_value]
         order, half = np.argsort(number, kind="stable"), known.size // 2
         low, high = (
-            Half(float(number[worlds[0]]), float(number[worlds[-1]]), float(known[worlds].mean()))
-            for worlds in (order[:half], order[-half:])
+            SampleHalf(float(number[indices[0]]), float(number[indices[-1]]), float(known[indices].mean()))
+            for indices in (order[:half], order[-half:])
         )
-        numbers.append(Unknown(name, learned.description, next(iter(paths)), learned.setting, low, high))
-    numbers.sort(key=lambda unknown: -unknown.gap)
+        numbers.append(Unknown(name, guide.description, next(iter(paths)), guide.setting, low, high))
+    numbers.sort(key=lambda parameter: -parameter.gap)
     return Unknowns(known.size, tuple(numbers), 2 * estimate(known).half_width)

@@ -16,7 +16,7 @@ from journeysim.report.first_page import first_page
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, golden, select, sensitivity, usual_lead, usual_metric
-from journeysim.search.golden_point import golden_answer, ranked
+from journeysim.search.golden_point import golden_answer, rank_gains
 from journeysim.search.sensitivity_analysis import sensitivity_answer
 
 MORTGAGE = """\
@@ -191,7 +191,7 @@ def test_golden_counts_values_without_margins_and_rules_out_lost_successes():
     assert result.point.notch.title.startswith("shorter service")
     losing = replace(result.ranking[0], loses_successes=True)
     assert not losing.pays
-    assert ranked([losing, *result.ranking[1:]])[-1] is losing
+    assert rank_gains([losing, *result.ranking[1:]])[-1] is losing
     assert "Ruled out, because outcomes get worse or are not named in the map" in golden_answer(
         replace(result, ranking=(losing,))
     )

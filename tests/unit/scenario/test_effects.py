@@ -18,7 +18,7 @@ from journeysim.language import speaking
 from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
 from journeysim.scenario import describe_changes_for_all_banks, find_option_effect, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
-from journeysim.search.ranking import loaded_again
+from journeysim.search.ranking import reload_scenario
 
 MARKET = {"customers": 300, "months": 2, "burn_in_months": 1}
 SMALL_MAP = parse_journey(MAP.replace("probability: 0}", "probability: 0.01}"))
@@ -257,7 +257,7 @@ def test_a_grid_gets_one_warning_for_an_inert_key_and_none_for_the_present_value
     (warning,) = what_if(SMALL_MAP, {"Today": {}}, grid=grid, market=MARKET).warnings
     assert warning.path == 'grid."behaviour.leaving.per_year"'
     plain = what_if(SMALL_MAP, {"Today": {}}, grid={"staff.greeters.count": [1, 2]})
-    assert plain.warnings == loaded_again(plain.resolved, plain.files).warnings == ()
+    assert plain.warnings == reload_scenario(plain.resolved, plain.files).warnings == ()
 
 
 def test_calibrating_the_baseline_in_its_own_option_gets_no_warning():

@@ -14,8 +14,8 @@ from journeysim.branch import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import load_journey
 from journeysim.scenario import load_scenario, scenario_from_journey, write_shifts
-from journeysim.search.ranking import loaded_again
-from journeysim.search.sensitivity_analysis import planned, ranges_to_try
+from journeysim.search.ranking import reload_scenario
+from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 
 MAP = """\
 journey: Two days on record
@@ -297,8 +297,8 @@ def test_who_came_in_what_is_now_a_break_does_not_enter(path, scale):
 
 def test_a_search_tries_one_more_and_one_fewer_of_those_who_were_there(path):
     scenario = load_scenario(path)
-    ranges = ranges_to_try(scenario, "wait_mean_min", ["staff.tellers.count=-1..+1"])
-    ends = planned(scenario, [scenario.baseline_option], ranges).scenario.options[1:]
+    ranges = select_ranges(scenario, "wait_mean_min", ["staff.tellers.count=-1..+1"])
+    ends = plan_sensitivity(scenario, [scenario.baseline_option], ranges).scenario.options[1:]
     assert [on_duty(end.journey) for end in ends] == [[[0, 1], [3]], [[2, 3], [5]]]
 
 
@@ -343,7 +343,7 @@ def test_removing_the_recorded_days_gives_every_option_the_usual_day(path, rest)
     file = path.with_name("usual.yaml")
     file.write_text(f"scenario: Usual\njourney: map.yaml\n{rest}\n")
     scenario = load_scenario(file)
-    for loaded in (scenario, loaded_again(scenario.resolved, scenario.files)):
+    for loaded in (scenario, reload_scenario(scenario.resolved, scenario.files)):
         for option in loaded.options:
             assert option.journey.arrivals.recorded is None
             assert option.journey.arrivals.per_hour == 30

@@ -3,7 +3,7 @@
 import pytest
 
 from journeysim.errors import InputError
-from journeysim.search.branches import asked_of_branches
+from journeysim.search.branches import split_question_by_branch
 
 MAP = """\
 journey: {}
@@ -27,7 +27,7 @@ def ask(tmp_path):
             (tmp_path / f"{file}.csv").write_text(f"arrived\n2027-02-01 09:00:00\n2027-{last} 16:00:00\n")
         question = tmp_path / "question.yaml"
         question.write_text(f"scenario: Who?\njourney: all branches\noptions: {options}", encoding="utf-8")
-        return asked_of_branches(question)
+        return split_question_by_branch(question)
 
     return asked
 
@@ -37,7 +37,7 @@ def test_a_move_concerns_the_branches_that_it_names(ask):
     asked = ask(f"{{Today: {{}}, Move: {{set: {{{changes}}}}}}}")
     changes = {one.branch: one.document.data["options"]["Move"]["set"] for one in asked.branches}
     assert changes == {"León": {"staff.people.count": -1}, "Elche": {"staff.people.count": "+1"}}
-    assert asked.moves == ("Move",)
+    assert asked.branch_specific_options == ("Move",)
     assert all(one.is_named for one in asked.branches)
 
 

@@ -10,7 +10,7 @@ from journeysim.errors import InputError
 from journeysim.running import Execution
 from journeysim.scenario import what_if
 from journeysim.search import Spending, budget_answer, budget_document, spend
-from journeysim.search.budget import _own_options, _with_combinations
+from journeysim.search.budget import _build_combination_scenario, _list_scenario_changes
 
 MAP = """\
 journey: Branch
@@ -122,10 +122,12 @@ def test_a_course_is_tried_from_the_first_day_on_and_what_ends_is_not():
     helper = {"set": {"staff.tellers.count": 3}, "period": {"from": "2027-01-04", "until": "2027-02-28"}}
     faster = {"set": {"staff.tellers.time_factor": 0.9}, "cost_once": 900}
     scenario = scenario_of({"Today": {}, "Course": course, "Helper": helper, "Faster": faster})
-    offered = {change.name: change for change in _own_options(scenario, {})}
+    offered = {change.name: change for change in _list_scenario_changes(scenario, {})}
     assert list(offered) == ["Course", "Faster"]
     assert not offered["Course"].fits(offered["Faster"]), "one of them is forgotten, the other is not"
-    tried = _with_combinations(scenario, "budget", [(offered["Course"],)]).resolved["options"]["Course"]
+    tried = _build_combination_scenario(scenario, "budget", [(offered["Course"],)]).resolved["options"][
+        "Course"
+    ]
     assert (tried["half_life_months"], "period" in tried) == (6, False)
 
 

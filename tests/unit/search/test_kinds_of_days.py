@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 
 from journeysim.journey import parse_journey
-from journeysim.search.staffing import kinds_of_days
+from journeysim.search.staffing import classify_days
 
 MAP = """\
 journey: Branch
@@ -30,7 +30,7 @@ Kind = tuple[str, int, tuple[str, ...]]
 def kinds(arrivals: str, hours: str = USUAL_HOURS, rush: str = "mon") -> list[Kind]:
     journey = parse_journey(MAP.format(arrivals=arrivals, hours=hours, rush=rush), "map.yaml")
     dates = [day for day in FOUR_WEEKS if journey.hours_on(day) is not None]
-    return [(kind.name, len(kind.dates), kind.beside) for kind in kinds_of_days(journey, dates)]
+    return [(kind.name, len(kind.dates), kind.beside) for kind in classify_days(journey, dates)]
 
 
 @pytest.mark.parametrize(

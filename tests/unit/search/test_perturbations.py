@@ -19,23 +19,23 @@ from journeysim.files import to_yaml
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from journeysim.search.golden_point import (
     Gain,
-    ahead_of_second,
-    notched,
-    priced_notches,
-    ranked,
+    build_improvement_scenario,
+    compute_lead_over_second,
+    price_improvements,
+    rank_gains,
 )
-from journeysim.search.parameters import CannotMove, How, Kind, Move
+from journeysim.search.parameters import ParameterKind, Perturbation, PerturbationError, PerturbationMode
 from journeysim.search.perturbations import (
-    Notch,
-    behaviour_parameters,
-    cost_per_year,
-    further_parameters,
-    money_parameters,
-    notch_costs,
-    notches_of,
+    Improvement,
+    compute_improvement_cost,
+    list_behaviour_parameters,
+    list_improvements,
+    list_money_parameters,
+    list_optional_parameters,
+    parse_improvement_costs,
 )
-from journeysim.search.ranking import changes, free_name
-from journeysim.search.sensitivity_analysis import planned, ranges_to_try
+from journeysim.search.ranking import claim_unique_name, compare_perturbations
+from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 from journeysim.statistics import Difference
 
 NOTCHES = 11
@@ -59,24 +59,26 @@ def by_place(notches, lever):
     ],
 )
 def test_who_is_always_attentive_or_meets_nobody_cannot_be_more_attentive(change, left):
-    assert list(by_place(notches_of(option_of(MAP.replace(*change))), Kind.ATTENTIVE)) == left
+    assert list(by_place(list_improvements(option_of(MAP.replace(*change))), ParameterKind.ATTENTIVE)) == left
 
 
 def test_an_estimated_margin_that_moves_is_no_price():
     """So that a what-if that raises prices keeps its own rise, whatever the margin is."""
     scenario = load_scenario(Path(__file__).parents[3] / "scenarios/lunch-hour.yaml")
-    margin = next(each for each in money_parameters(scenario.baseline_option) if "margin" in each.path)
-    moved = margin.moved(scenario.baseline_option, Move(How.TIMES, 1.2))
+    margin = next(each for each in list_money_parameters(scenario.baseline_option) if "margin" in each.path)
+    moved = margin.perturb(scenario.baseline_option, Perturbation(PerturbationMode.TIMES, 1.2))
     assert (margin.path, moved.text) == ("segments.regular.margin_per_year", "1080")
     assert moved.patches == {"segments.regular.sold": 1.2}
-    assert margin.moved(scenario.baseline_option, Move(How.TO, -90)).patches == {margin.path: -90}
+    assert margin.perturb(scenario.baseline_option, Perturbation(PerturbationMode.TO, -90)).patches == {
+        margin.path: -90
+    }
 
 
 def test_a_share_is_not_moved_where_an_option_routes_otherwise():
-    (share,) = (each for each in further_parameters(option_of(MAP)) if each.kind is Kind.ROUTE)
+    (share,) = (each for each in list_optional_parameters(option_of(MAP)) if each.kind is ParameterKind.ROUTE)
     option = option_of(MAP.replace("{to: {kiosk: 0.4, counter: 0.6}}", "{to: kiosk}"))
-    with pytest.raises(CannotMove, match="the option has other routes"):
-        share.moved(option, Move(How.TIMES, 0.8))
+    with pytest.raises(PerturbationError, match="the option has other routes"):
+        share.perturb(option, Perturbation(PerturbationMode.TIMES, 0.8))
 
 
 def test_a_condition_that_does_not_help_is_passed_over():
@@ -84,8 +86,8 @@ def test_a_condition_that_does_not_help_is_passed_over():
     behaviour = option.behaviour
     conditions = behaviour.waiting.conditions.model_copy(update={"informed": 1.0})
     waiting = behaviour.waiting.model_copy(update={"conditions": conditions})
-    notches = notches_of(replace(option, behaviour=behaviour.model_copy(update={"waiting": waiting})))
-    patches = by_place(notches, Kind.CONDITIONS)["line"].patches
+    notches = list_improvements(replace(option, behaviour=behaviour.model_copy(update={"waiting": waiting})))
+    patches = by_place(notches, ParameterKind.CONDITIONS)["line"].patches
     assert patches == {"queues.line.conditions": ["seated", "explained"]}
 
 
@@ -96,25 +98,25 @@ def test_lines_of_a_group_are_equipped_together_and_each_costs():
     )
     text = text.replace("queue: line", "queue: tills").replace("queue: desk_line", "queue: tills")
     text = text.replace("serves: [line, desk_line]", "serves: [line, desk_line, third]")
-    notch = by_place(notches_of(option_of(text)), Kind.CONDITIONS)["tills"]
+    notch = by_place(list_improvements(option_of(text)), ParameterKind.CONDITIONS)["tills"]
     assert notch.patches == {"queues.line.conditions": ["seated"], "queues.third.conditions": ["seated"]}
     assert notch.touches == ("counter", "desk")
-    assert cost_per_year(notch, notch_costs(["conditions=700"]), {}) == 1400
+    assert compute_improvement_cost(notch, parse_improvement_costs(["conditions=700"]), {}) == 1400
 
 
 def test_a_share_of_an_unknown_cost_is_unknown_and_no_share_is_free():
-    notch = by_place(notches_of(option_of(MAP)), Kind.SERVICE)["counter"]
+    notch = by_place(list_improvements(option_of(MAP)), ParameterKind.SERVICE)["counter"]
     unknown = {"tellers": 0.0}
-    assert cost_per_year(notch, notch_costs(), unknown) is None
-    assert cost_per_year(notch, notch_costs(["service=0%"]), unknown) == 0
-    assert cost_per_year(notch, notch_costs(["service=0"]), unknown) == 0
+    assert compute_improvement_cost(notch, parse_improvement_costs(), unknown) is None
+    assert compute_improvement_cost(notch, parse_improvement_costs(["service=0%"]), unknown) == 0
+    assert compute_improvement_cost(notch, parse_improvement_costs(["service=0"]), unknown) == 0
 
 
 def read_again(folder, text):
     """Every notch of a scenario's baseline as an option, after it was written and read again."""
     scenario = load_scenario(write_market(folder, text))
-    priced, _ = priced_notches(scenario, "s.yaml")
-    improved = notched(scenario, priced, "part")
+    priced, _ = price_improvements(scenario, "s.yaml")
+    improved = build_improvement_scenario(scenario, priced, "part")
     (folder / "again.yaml").write_text(to_yaml(improved.resolved))
     again = load_scenario(folder / "again.yaml")
     assert maps(again) == maps(improved)
@@ -162,7 +164,7 @@ def test_each_branch_has_notches_of_its_own(tmp_path):
 
 
 def gain(name, gained, half, cost):
-    notch = Notch(Kind.SERVICE, "", name, "", {}, (name,), ())
+    notch = Improvement(ParameterKind.SERVICE, "", name, "", {}, (name,), ())
     worth = Comparison(Difference(gained, gained - half, gained + half, 0.01, 4, math.nan), 0.01, real=True)
     return Gain(replace(notch, option=name, cost_per_year=cost), worth, worth)
 
@@ -178,11 +180,11 @@ def test_ranking_is_by_worth_for_its_cost_among_equally_sure_ones():
         gain("free", 1, 0.5, 0),
         gain("nothing", 0, 0, 10),
     ]
-    assert [gain.notch.option for gain in ranked(gains)] == [
+    assert [gain.notch.option for gain in rank_gains(gains)] == [
         "free", "cheap", "dear", "unknown", "cheap but unsure", "nothing", "loses", "loses more",
     ]  # fmt: skip
     without = [gain("a", 1, 0.1, None), gain("b", 2, 0.1, None), gain("c", 1, 0.1, None)]
-    assert [gain.notch.option for gain in ranked(without)] == ["b", "a", "c"]
+    assert [gain.notch.option for gain in rank_gains(without)] == ["b", "a", "c"]
 
 
 def test_a_known_cost_is_not_compared_with_an_unknown_one():
@@ -190,7 +192,7 @@ def test_a_known_cost_is_not_compared_with_an_unknown_one():
     run = made_run("  Today: {}\n  a: {}\n  b: {}\n", worth, months=1)
 
     def ahead(first, second):
-        return ahead_of_second(run, [gain("a", 0, 0, first).notch, gain("b", 0, 0, second).notch])
+        return compute_lead_over_second(run, [gain("a", 0, 0, first).notch, gain("b", 0, 0, second).notch])
 
     assert ahead(10, None) is None
     assert ahead(10, 20).difference == pytest.approx(300 / 10 - 100 / 20)
@@ -200,22 +202,24 @@ def test_a_known_cost_is_not_compared_with_an_unknown_one():
 @pytest.mark.slow
 def test_every_end_of_everything_makes_a_scenario_that_can_be_run(tmp_path):
     loaded = load_scenario(write_market(tmp_path)).overridden(2)
-    ranges = ranges_to_try(loaded, "retained_fraction", [], everything=True)
-    plan = planned(loaded, [loaded.baseline_option], ranges)
-    reasons = {left_out.reason for left_out in plan.left_out}
+    ranges = select_ranges(loaded, "retained_fraction", [], everything=True)
+    plan = plan_sensitivity(loaded, [loaded.baseline_option], ranges)
+    reasons = {left_out.reason for left_out in plan.skipped}
     assert reasons == {"nobody can be spared", "it is 0", "it is at its limit of 1"}
     assert len(plan.scenario.options) == 1 + len(plan.ends)
 
 
 def test_constants_are_those_that_rest_on_an_assumption_and_sum_to_one_together(tmp_path):
     loaded = load_scenario(write_market(tmp_path))
-    some = {parameter.path for parameter in behaviour_parameters(loaded, measured=False)}
-    every = {parameter.path: parameter for parameter in behaviour_parameters(loaded, measured=True)}
+    some = {parameter.path for parameter in list_behaviour_parameters(loaded, include_measured=False)}
+    every = {
+        parameter.path: parameter for parameter in list_behaviour_parameters(loaded, include_measured=True)
+    }
     assert "behaviour.leaving.heard" in some
     assert "behaviour.telling.told_bad" in every.keys() - some
     assert "behaviour.leaving.per_year" not in every
     peak = every["behaviour.visits.peak"]
-    assert peak.moved(loaded.baseline_option, Move(How.TIMES, 1.2)).patches == {
+    assert peak.perturb(loaded.baseline_option, Perturbation(PerturbationMode.TIMES, 1.2)).patches == {
         "behaviour.visits.peak": 0.48,
         "behaviour.visits.end": 0.26,
         "behaviour.visits.mean": 0.26,
@@ -225,7 +229,7 @@ def test_constants_are_those_that_rest_on_an_assumption_and_sum_to_one_together(
 def test_who_comes_at_another_time_is_varied_where_an_option_closes():
     def is_varied(change):
         text = small_scenario(f"options: {{Today: {{}}, Other: {{set: {{{change}}}}}}}\n")
-        found = behaviour_parameters(parse_scenario(text), measured=False)
+        found = list_behaviour_parameters(parse_scenario(text), include_measured=False)
         return "behaviour.choosing.another_time" in {parameter.path for parameter in found}
 
     assert is_varied("hours.wed: closed")
@@ -234,7 +238,8 @@ def test_who_comes_at_another_time_is_varied_where_an_option_closes():
 
 def test_without_a_market_only_constants_of_judging_a_visit_are_varied():
     sections = {
-        parameter.path.split(".")[1] for parameter in behaviour_parameters(parse_scenario(MAP), measured=True)
+        parameter.path.split(".")[1]
+        for parameter in list_behaviour_parameters(parse_scenario(MAP), include_measured=True)
     }
     assert sections == {"waiting", "encounters", "effort", "visits"}
 
@@ -243,7 +248,7 @@ def test_without_a_market_only_constants_of_judging_a_visit_are_varied():
 def test_counts_that_agree_by_chance_are_not_taken_for_sure(metric, has_interval):
     options = "  Today: {}\n  One more: {}\n  Same: {}\n"
     run = made_run(options, {"One more": {metric: (1, 0)}}, months=1, replications=4)
-    more, same = changes(run, metric, ["Today"], [["One more"], ["Same"]])
+    more, same = compare_perturbations(run, metric, ["Today"], [["One more"], ["Same"]])
     assert more.difference.difference == pytest.approx(1)
     assert math.isnan(more.difference.low) is not has_interval
     assert more.real is has_interval
@@ -252,6 +257,6 @@ def test_counts_that_agree_by_chance_are_not_taken_for_sure(metric, has_interval
 
 def test_names_of_options_are_short_enough_and_none_is_taken_twice():
     taken = {"service at counter"}
-    names = [free_name(title, taken) for title in ("x" * 90, "x" * 90, "service at counter")]
+    names = [claim_unique_name(title, taken) for title in ("x" * 90, "x" * 90, "service at counter")]
     assert len({*names, "service at counter"}) == 4
     assert max(map(len, names)) == 80

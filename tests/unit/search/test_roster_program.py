@@ -12,17 +12,17 @@ import pytest
 
 from journeysim.journey import RosterViolation
 from journeysim.search import ShiftRule
-from journeysim.search.staffing.curves import Curves
-from journeysim.search.staffing.program import IntegerProgram, cheapest
-from journeysim.search.staffing.roster_problem import Plan, RosterProblem, Worker
-from journeysim.search.staffing.shifts import KindOfDay, Shift, allowed_shifts
+from journeysim.search.staffing.curves import StaffingCurves
+from journeysim.search.staffing.program import IntegerProgram, solve_cheapest_roster
+from journeysim.search.staffing.roster_problem import NamedWorker, RosterPlan, RosterProblem
+from journeysim.search.staffing.shifts import PlannedShift, RosterDayKind, list_allowed_shifts
 
 DAY, MONDAY = ((540, 1020),), date(2027, 2, 1)
 COST = {"clerks": 25.0, "advisers": 35.0}
 SERVING = {"till": dict.fromkeys(COST, 1.0), "desk": {"advisers": 1.0}}
 
 
-def curves(needed: Mapping[str, int | list[int]], kinds: list[str]) -> Curves:
+def curves(needed: Mapping[str, int | list[int]], kinds: list[str]) -> StaffingCurves:
     """Ten customers in each half hour, all late for each person who is missing."""
     late, come = {}, {}
     for point, people in {**dict.fromkeys(SERVING, 0), **needed}.items():
@@ -30,13 +30,13 @@ def curves(needed: Mapping[str, int | list[int]], kinds: list[str]) -> Curves:
             wanted = np.broadcast_to(people, 16)
             come[point, kind] = np.where(wanted, 10.0, 0.0)
             late[point, kind] = 10.0 * np.clip(wanted[:, None] - np.arange(6), 0, None)
-    return Curves(late, come)
+    return StaffingCurves(late, come)
 
 
-def problem(rule: ShiftRule, workers: list[Worker] | None = None, *, days: int = 1) -> RosterProblem:
+def problem(rule: ShiftRule, workers: list[NamedWorker] | None = None, *, days: int = 1) -> RosterProblem:
     names = [date.fromordinal(MONDAY.toordinal() + number) for number in range(days)]
-    kinds = [KindOfDay(day.isoformat(), (day,), DAY) for day in names]
-    shifts = allowed_shifts(DAY, rule, COST)
+    kinds = [RosterDayKind(day.isoformat(), (day,), DAY) for day in names]
+    shifts = list_allowed_shifts(DAY, rule, COST)
     return RosterProblem(
         kinds,
         {kind.name: shifts for kind in kinds},
@@ -48,17 +48,17 @@ def problem(rule: ShiftRule, workers: list[Worker] | None = None, *, days: int =
     )
 
 
-def solved(asked: RosterProblem, needed: Mapping[str, int | list[int]], share: float = 0.99) -> Plan:
+def solved(asked: RosterProblem, needed: Mapping[str, int | list[int]], share: float = 0.99) -> RosterPlan:
     known = curves(needed, list(asked.slots))
-    return cheapest(asked, known, dict.fromkeys(known.late, share))
+    return solve_cheapest_roster(asked, known, dict.fromkeys(known.late, share))
 
 
 def test_a_dear_group_comes_only_for_what_it_alone_can_do() -> None:
     asked = problem(ShiftRule((240,), 0))
     plan = solved(asked, {"till": 2, "desk": 1})
     # One of each all day, in two halves: 8 h at 25 and 8 h at 35.
-    assert asked.cost(plan.rosters) == 480
-    assert {group: {*people} for (group, _), people in asked.duty(plan.rosters).items()} == {
+    assert asked.compute_cost(plan.rosters) == 480
+    assert {group: {*people} for (group, _), people in asked.count_on_duty(plan.rosters).items()} == {
         "clerks": {1},
         "advisers": {1},
     }
@@ -71,7 +71,7 @@ def test_a_weak_half_hour_is_paid_for_by_the_others() -> None:
     needed[6] = 2
     asked = problem(ShiftRule((240,), 0))
     dear, cheap = (solved(asked, {"till": needed}, share) for share in (0.99, 0.9))
-    assert (asked.cost(dear.rosters), asked.cost(cheap.rosters)) == (300, 200)
+    assert (asked.compute_cost(dear.rosters), asked.compute_cost(cheap.rosters)) == (300, 200)
 
 
 def test_a_window_is_left_only_where_the_planner_says_so() -> None:
@@ -79,23 +79,23 @@ def test_a_window_is_left_only_where_the_planner_says_so() -> None:
     costs = []
     for rule in (ShiftRule((240,), 0), ShiftRule((240,), 0, least_of={"advisers": 0})):
         asked = problem(rule)
-        costs.append(asked.cost(solved(asked, {"desk": 1}, 0.5).rosters))
+        costs.append(asked.compute_cost(solved(asked, {"desk": 1}, 0.5).rosters))
     assert costs == [280, 140]
 
 
 def test_whoever_is_alone_at_a_window_shuts_it_for_their_break_unless_a_colleague_waits() -> None:
     costs = []
     for waited_for in (False, True):
-        asked = replace(problem(ShiftRule((240, 480), 30)), never_left={"desk": waited_for})
-        costs.append(asked.cost(solved(asked, {"desk": 1}, 0.5).rosters))
+        asked = replace(problem(ShiftRule((240, 480), 30)), always_staffed={"desk": waited_for})
+        costs.append(asked.compute_cost(solved(asked, {"desk": 1}, 0.5).rosters))
     assert costs == [7.5 * 35, 8 * 35]
 
 
 def test_a_cheaper_roster_lets_customers_wait_and_keeps_the_rules() -> None:
     asked, needed = problem(ShiftRule((240,), 0)), {"till": 2, "desk": 1}
     known = curves(needed, list(asked.slots))
-    plan = cheapest(asked, known, dict.fromkeys(known.late, 0.99), below=480)
-    assert asked.cost(plan.rosters) == 380
+    plan = solve_cheapest_roster(asked, known, dict.fromkeys(known.late, 0.99), cost_ceiling=480)
+    assert asked.compute_cost(plan.rosters) == 380
     assert not plan.lacks
 
 
@@ -117,15 +117,17 @@ def test_too_few_people_are_there_when_most_are_needed_and_the_rest_is_named() -
 
 def test_whoever_works_past_midnight_is_there_in_the_morning() -> None:
     rule, spans = ShiftRule((480,), 0), ((0, 1440),)
-    kind = KindOfDay("every day", (MONDAY,), spans)
-    shifts = {kind.name: allowed_shifts(spans, rule, ["clerks"], never_closes=True)}
+    kind = RosterDayKind("every day", (MONDAY,), spans)
+    shifts = {kind.name: list_allowed_shifts(spans, rule, ["clerks"], never_closes=True)}
     night = {kind.name: kind.name}
     cost = {"clerks": 1.0}
-    asked = RosterProblem([kind], shifts, {"till": cost}, cost, rule, {"till": True}, after=night)
+    asked = RosterProblem([kind], shifts, {"till": cost}, cost, rule, {"till": True}, next_day_kind=night)
     come, late = np.full(48, 10.0), np.tile([10.0, 0.0, 0.0], (48, 1))
-    plan = cheapest(asked, Curves({("till", "every day"): late}, {("till", "every day"): come}), {})
-    assert asked.cost(plan.rosters) == 24
-    assert {*asked.duty(plan.rosters)["clerks", "every day"]} == {1}
+    plan = solve_cheapest_roster(
+        asked, StaffingCurves({("till", "every day"): late}, {("till", "every day"): come}), {}
+    )
+    assert asked.compute_cost(plan.rosters) == 24
+    assert {*asked.count_on_duty(plan.rosters)["clerks", "every day"]} == {1}
 
 
 LENGTHS = ShiftRule((240, 480), 30)
@@ -135,7 +137,7 @@ def week(days: int) -> list[str]:
     return [date.fromordinal(MONDAY.toordinal() + number).isoformat() for number in range(days)]
 
 
-def names(*, keys: int = 2, hours: float | None = 37.5, days: int = 5) -> list[Worker]:
+def names(*, keys: int = 2, hours: float | None = 37.5, days: int = 5) -> list[NamedWorker]:
     groups = {
         "Anna": "clerks",
         "Ben": "clerks",
@@ -144,10 +146,10 @@ def names(*, keys: int = 2, hours: float | None = 37.5, days: int = 5) -> list[W
         "George": "advisers",
     }
     return [
-        Worker(
+        NamedWorker(
             name,
             (group,),
-            dict.fromkeys(week(days), frozenset(allowed_shifts(DAY, LENGTHS, [group]))),
+            dict.fromkeys(week(days), frozenset(list_allowed_shifts(DAY, LENGTHS, [group]))),
             min(5, days),
             hours,
             number < keys,
@@ -156,7 +158,7 @@ def names(*, keys: int = 2, hours: float | None = 37.5, days: int = 5) -> list[W
     ]
 
 
-def away(worker: Worker, *days: str) -> Worker:
+def away(worker: NamedWorker, *days: str) -> NamedWorker:
     left = {day: shifts for day, shifts in worker.shifts_on.items() if day not in days}
     return replace(worker, shifts_on=left, most_days=min(worker.most_days, len(left)))
 
@@ -187,7 +189,7 @@ def test_people_have_their_hours_their_days_and_lunch_in_turn() -> None:
         ([*names(days=1, keys=1, hours=7.5)[1:], away(names(keys=1, days=1)[0], "2027-02-01")], "keys"),
     ],
 )
-def test_what_cannot_be_held_is_named(people: list[Worker], lack: RosterViolation | str) -> None:
+def test_what_cannot_be_held_is_named(people: list[NamedWorker], lack: RosterViolation | str) -> None:
     lacks = solved(problem(LENGTHS, people), {"till": 1}, 0.8).lacks
     assert lack in lacks or lack in {found.rule for found in lacks}
 
@@ -218,7 +220,9 @@ def test_somebody_with_keys_opens_and_closes_and_two_if_it_can_be_every_day(
     people = [away(worker, week(5)[number]) for number, worker in enumerate(people)]
     if holders == 1:
         people[0] = names(keys=1, hours=None)[0]
-    plan = solved(replace(problem(LENGTHS, people, days=5), keys=keys), {"till": 1, "desk": 1}, 0.8)
+    plan = solved(
+        replace(problem(LENGTHS, people, days=5), keyholder_count=keys), {"till": 1, "desk": 1}, 0.8
+    )
     there = [
         sum(
             shift.start <= minute < shift.end
@@ -241,8 +245,8 @@ def test_saturdays_go_to_whoever_had_fewest() -> None:
 
 def test_of_a_roster_that_people_know_only_what_must_be_changes() -> None:
     people = names(keys=0, hours=None, days=1)
-    late = Shift("clerks", 780, 1020, 1020, 1020)
-    lunch = Shift("advisers", 540, 1020, 780, 810)
+    late = PlannedShift("clerks", 780, 1020, 1020, 1020)
+    lunch = PlannedShift("advisers", 540, 1020, 780, 810)
     before = {"Ben": late, "Farah": lunch}
     people = [
         replace(worker, before={"2027-02-01": before[worker.name]} if worker.name in before else {})
@@ -260,8 +264,8 @@ def test_of_a_roster_that_people_know_only_what_must_be_changes() -> None:
 def test_a_roster_that_is_far_from_the_best_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, needed = problem(LENGTHS, names(), days=5), {"till": 2, "desk": 1}
     assert solved(asked, needed).gap == 0
-    solve = IntegerProgram.solved
+    solve = IntegerProgram.solve
     monkeypatch.setattr(
-        IntegerProgram, "solved", lambda program, *_: solve(program, 100, 0.02)._replace(gap=0.37, saving=9.0)
+        IntegerProgram, "solve", lambda program, *_: solve(program, 100, 0.02)._replace(gap=0.37, saving=9.0)
     )
     assert solved(asked, needed).gap == 0.37

@@ -7,10 +7,10 @@ import pytest
 from journeysim.errors import InputError
 from journeysim.search import ShiftRule, Target, parse_lengths
 from journeysim.search.staffing.shifts import (
-    Shift,
-    allowed_shifts,
-    people_needed,
-    slots_of,
+    PlannedShift,
+    compute_headcount,
+    list_allowed_shifts,
+    list_open_slots,
 )
 from journeysim.search.staffing.targets import parse_target
 
@@ -18,7 +18,7 @@ DAY = ((540, 1020),)
 
 
 def test_shifts_begin_every_half_hour_and_long_ones_have_a_break_away_from_their_ends() -> None:
-    shifts = allowed_shifts(DAY, ShiftRule((240, 480), 30), ["clerks"])
+    shifts = list_allowed_shifts(DAY, ShiftRule((240, 480), 30), ["clerks"])
     short = [shift for shift in shifts if shift.end - shift.start == 240]
     assert [shift.start for shift in short] == list(range(540, 781, 30))
     assert all(shift.break_start == shift.break_end for shift in short)
@@ -33,64 +33,66 @@ def test_shifts_begin_every_half_hour_and_long_ones_have_a_break_away_from_their
     [(360, 30, 0), (480, 30, 30), (570, 30, 30), (600, 30, 45), (600, 60, 60)],
 )
 def test_breaks_are_longer_after_nine_hours_of_work(length: int, asked: int, break_min: int) -> None:
-    shifts = allowed_shifts(((480, 1200),), ShiftRule((length,), asked), ["clerks"])
+    shifts = list_allowed_shifts(((480, 1200),), ShiftRule((length,), asked), ["clerks"])
     assert {shift.break_end - shift.break_start for shift in shifts} == {break_min}
 
 
 @pytest.mark.parametrize(
     ("shift", "people", "days", "hours_a_week", "needed"),
     [
-        (Shift("clerks", 540, 1020, 720, 750), 3, 5, 38, 3),
-        (Shift("clerks", 540, 1020, 720, 750), 3, 5, 30, 4),
+        (PlannedShift("clerks", 540, 1020, 720, 750), 3, 5, 38, 3),
+        (PlannedShift("clerks", 540, 1020, 720, 750), 3, 5, 30, 4),
         # Eight a day would do for the hours, but nobody works on seven days.
-        (Shift("clerks", 720, 960, 960, 960), 8, 7, 38, 10),
+        (PlannedShift("clerks", 720, 960, 960, 960), 8, 7, 38, 10),
     ],
 )
 def test_people_have_their_hours_and_a_day_off(
-    shift: Shift, people: int, days: int, hours_a_week: float, needed: int
+    shift: PlannedShift, people: int, days: int, hours_a_week: float, needed: int
 ) -> None:
-    assert people_needed([[shift.paid_hours] * people] * days, hours_a_week) == needed
+    assert compute_headcount([[shift.paid_hours] * people] * days, hours_a_week) == needed
 
 
 def test_a_short_day_is_worked_whole() -> None:
-    assert allowed_shifts(((540, 720),), ShiftRule(), ["clerks"]) == [Shift("clerks", 540, 720, 720, 720)]
-    saturday = allowed_shifts(((540, 960),), ShiftRule((240, 480), 30), ["clerks"])
+    assert list_allowed_shifts(((540, 720),), ShiftRule(), ["clerks"]) == [
+        PlannedShift("clerks", 540, 720, 720, 720)
+    ]
+    saturday = list_allowed_shifts(((540, 960),), ShiftRule((240, 480), 30), ["clerks"])
     assert {(shift.start, shift.end) for shift in saturday if shift.end - shift.start > 240} == {(540, 960)}
 
 
 def test_nobody_is_paid_between_two_parts_of_a_day() -> None:
     spans = ((540, 720), (780, 1020))
-    shifts = allowed_shifts(spans, ShiftRule((240, 480), 30), ["clerks"])
-    assert Shift("clerks", 540, 1020, 720, 780) in shifts
+    shifts = list_allowed_shifts(spans, ShiftRule((240, 480), 30), ["clerks"])
+    assert PlannedShift("clerks", 540, 1020, 720, 780) in shifts
     for shift in shifts:
         on_duty = {*range(shift.start, shift.end)} - {*range(shift.break_start, shift.break_end)}
         assert not on_duty & {*range(720, 780)}
     # Of four hours from nine on the last would be paid for nothing.
     assert [shift for shift in shifts if shift.end - shift.start < 240] == [
-        Shift("clerks", 540, 720, 720, 720)
+        PlannedShift("clerks", 540, 720, 720, 720)
     ]
 
 
 def test_a_long_break_lies_around_the_time_when_the_branch_is_shut() -> None:
-    (shift,) = allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 30), ["clerks"])
+    (shift,) = list_allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 30), ["clerks"])
     assert (shift.break_start, shift.break_end) == (750, 780)
-    shifts = allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 60), ["clerks"])
+    shifts = list_allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 60), ["clerks"])
     assert [(shift.break_start, shift.break_end) for shift in shifts] == [(720, 780), (750, 810)]
 
 
 def test_half_hours_while_the_doors_are_shut_need_nobody() -> None:
-    assert slots_of(((540, 600), (660, 720))) == (540, 570, 660, 690)
+    assert list_open_slots(((540, 600), (660, 720))) == (540, 570, 660, 690)
 
 
 def test_where_the_doors_never_shut_a_shift_may_go_on_past_midnight() -> None:
-    shifts = allowed_shifts(((0, 1440),), ShiftRule((480,), 30), ["clerks"], never_closes=True)
+    shifts = list_allowed_shifts(((0, 1440),), ShiftRule((480,), 30), ["clerks"], never_closes=True)
     night = next(shift for shift in reversed(shifts) if shift.start == 1320)
     assert night.written(1, "every day")["hours"] == "22:00-06:00"
     assert [night.covers(slot) for slot in (1290, 1320, 1440, 1770, 1800)] == [False, True, True, True, False]
 
 
 def test_a_night_is_written_by_the_clock() -> None:
-    night = Shift("clerks", 1320, 1800, 1560, 1590)
+    night = PlannedShift("clerks", 1320, 1800, 1560, 1590)
     assert night.written(2, "fri") == {
         "people": 2, "on": "fri", "hours": "22:00-06:00", "break": "30 min", "between": "02:00-02:30",
     }  # fmt: skip

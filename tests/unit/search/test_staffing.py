@@ -18,8 +18,8 @@ from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.scenario import load_scenario, write_shifts
 from journeysim.search import ShiftRule, Staffing, Target, staff
-from journeysim.search.staffing import Plan
-from journeysim.search.staffing.shifts import Shift
+from journeysim.search.staffing import RosterPlan
+from journeysim.search.staffing.shifts import PlannedShift
 from journeysim.statistics import Estimate
 
 MAP = """\
@@ -207,8 +207,8 @@ def test_a_break_while_the_branch_is_shut_is_none_that_today_lacks(staffing: Sta
     today = staffing.run.scenario.baseline_option
     dearer = today.journey.patched({"staff.clerks.count": 9})
     for pause, mentioned in (((720, 780), False), ((780, 840), True)):
-        rosters = {kind.name: {Shift("clerks", 540, 1020, *pause): 1}}
-        text = staffing_text(replace(staffing, journey=dearer, kinds=(kind,), plan=Plan(rosters)))
+        rosters = {kind.name: {PlannedShift("clerks", 540, 1020, *pause): 1}}
+        text = staffing_text(replace(staffing, journey=dearer, kinds=(kind,), plan=RosterPlan(rosters)))
         assert ("clerks have no break on the map" in " ".join(text.split())) is mentioned
     assert "which can mislead" in " ".join(text.split())
     assert "can mislead" not in staffing_text(replace(staffing, replications=10))

@@ -15,7 +15,7 @@ from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search import sensitivity, sensitivity_analysis
-from journeysim.search.sensitivity_analysis import unknowns_of
+from journeysim.search.sensitivity_analysis import analyse_uncertain_parameters
 
 LEAVING = [0.03, 0.2, 0.04, 0.1, 0.05, 0.12, 0.06, 0.15]
 GAINS = [10, 50, 12, 52, 8, 48, 10, 50]
@@ -47,7 +47,7 @@ def eight_worlds(scenario):
 
 
 def test_the_number_that_tells_most_comes_first_with_how_to_enter_it(eight_worlds):
-    unknowns = unknowns_of(eight_worlds, "customers_end", "One more teller")
+    unknowns = analyse_uncertain_parameters(eight_worlds, "customers_end", "One more teller")
     leaving, memory = unknowns.numbers
     assert (leaving.name, leaving.setting) == ("leaving", "--set behaviour.leaving.per_year=0.05")
     assert (leaving.low.least, leaving.low.most, leaving.low.mean) == (0.03, 0.06, 10)
@@ -57,7 +57,7 @@ def test_the_number_that_tells_most_comes_first_with_how_to_enter_it(eight_world
 
 
 def test_what_only_prices_customers_matters_for_money_alone(eight_worlds):
-    of_money = unknowns_of(eight_worlds, "worth_3_years", "One more teller")
+    of_money = analyse_uncertain_parameters(eight_worlds, "worth_3_years", "One more teller")
     assert "--set segments.regular.margin_per_year=500" in {number.setting for number in of_money.numbers}
     assert len(of_money.numbers) == 3
 
@@ -81,7 +81,7 @@ def test_worlds_are_simulated_unless_a_finished_run_has_them(scenario, monkeypat
     finished = run(today, replications=4, jobs=1, steps=False)
     result = asked(finished)
     assert stages == ["2 trials with 1 number, 2 replications each"]
-    assert result.unknowns == unknowns_of(finished, "customers_end", "")
+    assert result.unknowns == analyse_uncertain_parameters(finished, "customers_end", "")
     assert result.run.worlds.is_empty()
     assert asked(None).unknowns == result.unknowns
     assert stages[1] == "4 plausible worlds"

@@ -21,10 +21,10 @@ from journeysim.running import Execution
 from journeysim.scenario import clear_planned_days, what_if, write_shifts
 from journeysim.search import Illness, ShiftRule, Staffing, Target, staff
 from journeysim.search.staffing import RosterViolation
-from journeysim.search.staffing.curves import judged_steps
-from journeysim.search.staffing.roster_problem import RosterRules, workers_on, works_on
+from journeysim.search.staffing.curves import flag_steps_within_target
+from journeysim.search.staffing.roster_problem import RosterSettings, list_workers, read_current_roster
 from journeysim.search.staffing.search import _RosterSearch
-from journeysim.search.staffing.shifts import dates_apart
+from journeysim.search.staffing.shifts import build_single_date_kinds
 
 MAP = """\
 journey: High Street
@@ -55,7 +55,7 @@ NUMBERS = """\
   advisers: {count: 1, serves: [desk_line], cost_per_hour: 30}
 queues"""
 MONDAY, QUICK = date(2027, 2, 1), Execution(replications=2, jobs=1)
-RULES = RosterRules(ShiftRule())
+RULES = RosterSettings(ShiftRule())
 
 
 @pytest.fixture(scope="module")
@@ -72,8 +72,8 @@ def staffing(path: Path) -> Staffing:
 
 def test_a_contract_leaves_fewer_hours_in_a_week_with_leave_or_a_closed_day(path: Path) -> None:
     journey = load_journey(path)
-    days = dates_apart(journey, [date(2027, 2, day) for day in (1, 2, 3, 4)])
-    workers = {worker.name: worker for worker in workers_on(journey, days, list(journey.staff), RULES)}
+    days = build_single_date_kinds(journey, [date(2027, 2, day) for day in (1, 2, 3, 4)])
+    workers = {worker.name: worker for worker in list_workers(journey, days, list(journey.staff), RULES)}
     # On Friday the branch is closed, on Wednesday Ben is on leave.
     assert [workers[name].hours for name in ("Anna", "Ben", "Eva")] == [30, 22.5, 20]
     assert "2027-02-03" not in workers["Ben"].shifts_on
@@ -98,8 +98,8 @@ def test_the_weeks_that_stand_on_the_map_say_whose_turn_it_is_and_what_is_owed(p
         "Anna 2027-02-04": "13:00-21:00",
     }
     journey = with_duties(path, duties)
-    days = dates_apart(journey, [date(2027, 2, day) for day in (8, 9, 10, 11, 12, 13)])
-    workers = {worker.name: worker for worker in workers_on(journey, days, list(journey.staff), RULES)}
+    days = build_single_date_kinds(journey, [date(2027, 2, day) for day in (8, 9, 10, 11, 12, 13)])
+    workers = {worker.name: worker for worker in list_workers(journey, days, list(journey.staff), RULES)}
     assert [workers[name].turns for name in ("Anna", "Ben", "Eva")] == [(0, 1), (1, 0), (0, 1)]
     # Eva worked 6 of 20 hours in January, and 0 in the week after: a fifth more is due at most.
     assert workers["Eva"].hours == 24
@@ -107,10 +107,10 @@ def test_the_weeks_that_stand_on_the_map_say_whose_turn_it_is_and_what_is_owed(p
 
 def test_duties_are_known_unless_the_week_is_planned_anew(path: Path) -> None:
     journey = with_duties(path, {"Anna 2027-02-01": "09:00-17:00"})
-    days = dates_apart(journey, [MONDAY, MONDAY + timedelta(days=1)])
+    days = build_single_date_kinds(journey, [MONDAY, MONDAY + timedelta(days=1)])
     known, anew = (
-        {worker.name: worker.before for worker in workers_on(journey, days, ["clerks"], rules)}
-        for rules in (RULES, replace(RULES, anew=True))
+        {worker.name: worker.before for worker in list_workers(journey, days, ["clerks"], rules)}
+        for rules in (RULES, replace(RULES, from_scratch=True))
     )
     assert known["Anna"] is not None
     assert [*known["Anna"]] == ["2027-02-01"]
@@ -132,8 +132,11 @@ def test_a_comparison_of_rosters_names_the_hours_that_contracts_pay_anyway(path:
 def test_whoever_worked_late_on_sunday_begins_late_on_monday(path: Path) -> None:
     journey = with_duties(path, {"Anna 2027-01-31": "14:00-23:00", "Ben 2027-02-02": "02:00-10:00"})
     journey = journey.patched({"hours.sun": "09:00-23:00"})
-    monday = dates_apart(journey, [MONDAY])
-    workers = {w.name: w for w in workers_on(journey, monday, list(journey.staff), replace(RULES, anew=True))}
+    monday = build_single_date_kinds(journey, [MONDAY])
+    workers = {
+        w.name: w
+        for w in list_workers(journey, monday, list(journey.staff), replace(RULES, from_scratch=True))
+    }
     assert min(shift.start for shift in workers["Anna"].shifts_on["2027-02-01"]) == 600
     assert max(shift.end for shift in workers["Ben"].shifts_on["2027-02-01"]) == 900
 
@@ -147,13 +150,13 @@ def test_weeks_that_are_simulated_together_are_like_weeks_by_themselves(
     option = replace(loaded.baseline_option, days=days)
     weeks = []
     for alike in (True, False):
-        monkeypatch.setattr(_RosterSearch, "weeks_are_alike", alike)
+        monkeypatch.setattr(_RosterSearch, "can_batch_weeks", alike)
         search = object.__new__(_RosterSearch)
         search.scenario, search.option, search.execution = loaded, option, QUICK
-        steps = search.simulated_weeks([option], 100, 5)
+        steps = search.simulate_weeks([option], 100, 5)
         assert steps["replication"].n_unique() == 100
-        kinds = dates_apart(option.journey, [day.date for day in days])
-        judged = judged_steps(steps, kinds, [Target(0.8, 5, "till")])
+        kinds = build_single_date_kinds(option.journey, [day.date for day in days])
+        judged = flag_steps_within_target(steps, kinds, [Target(0.8, 5, "till")])
         by_week = judged.group_by("kind", "replication").agg(pl.len(), pl.col("in_time").mean())
         weeks.append(by_week.group_by("kind").agg(pl.col("len", "in_time").mean()).sort("kind"))
     together, apart = weeks
@@ -207,12 +210,12 @@ def test_the_map_takes_the_names(staffing: Staffing, path: Path, tmp_path: Path)
     assert write_shifts(written, staffing.patches) == (written, True)
     assert "# has the combination" in written.read_text(encoding="utf-8")
     journey = load_journey(written)
-    assert works_on(journey, [MONDAY]).works == {
+    assert read_current_roster(journey, [MONDAY]).works == {
         key: shift for key, shift in staffing.plan.works.items() if key[0] == "2027-02-01"
     }
     # In other weeks people work by their contracts, as before.
     later = date(2027, 2, 8)
-    assert works_on(journey, [later]) == works_on(load_journey(path), [later])
+    assert read_current_roster(journey, [later]) == read_current_roster(load_journey(path), [later])
 
 
 @pytest.mark.parametrize(
@@ -259,7 +262,7 @@ def test_a_week_is_written_after_another(tmp_path: Path) -> None:
         for day in (MONDAY, MONDAY + timedelta(weeks=1)):
             assert after.roster_on(group, day) != before.roster_on(group, day)
         for day in (MONDAY - timedelta(weeks=1), MONDAY + timedelta(weeks=2)):
-            assert works_on(after, [day]) == works_on(before, [day])
+            assert read_current_roster(after, [day]) == read_current_roster(before, [day])
 
 
 @pytest.mark.slow
@@ -286,7 +289,12 @@ def test_who_is_ill_is_absent_beside_others(path: Path) -> None:
     for name in ("Anna", "Anna", "Farah"):
         journey = Illness(name, wednesday).as_leave(journey)
     assert journey.staff["clerks"].absent == {"2027-02-03": ("Anna", "Ben")}
-    assert {name for _, name in works_on(journey, [wednesday]).works} == {"Chiara", "David", "Eva", "George"}
+    assert {name for _, name in read_current_roster(journey, [wednesday]).works} == {
+        "Chiara",
+        "David",
+        "Eva",
+        "George",
+    }
 
 
 def test_when_somebody_is_ill_few_others_move(path: Path) -> None:
@@ -294,14 +302,14 @@ def test_when_somebody_is_ill_few_others_move(path: Path) -> None:
     staffing = staff(path, ill=Illness("Farah", tuesday), fresh=2, execution=QUICK)
     before, after = (
         {name: (shift.group, shift.start, shift.end) for (_, name), shift in plan.works.items()}
-        for plan in (works_on(load_journey(path), [tuesday]), staffing.plan)
+        for plan in (read_current_roster(load_journey(path), [tuesday]), staffing.plan)
     )
     assert {*before} - {*after} == {"Farah"}
     assert 0 < len(after.items() - before.items()) <= 3
     assert re.match(r"Answer +\w+ moves to advisers .*, from clerks", staffing_text(staffing))
     # The other days of that week stay in what is written.
-    monday = works_on(staffing.journey, [MONDAY])
-    assert {*monday.works} == {*works_on(load_journey(path), [MONDAY]).works}
+    monday = read_current_roster(staffing.journey, [MONDAY])
+    assert {*monday.works} == {*read_current_roster(load_journey(path), [MONDAY]).works}
     assert staffing.kinds[0].dates == (tuesday,)
 
 

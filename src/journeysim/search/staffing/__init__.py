@@ -4,22 +4,22 @@ Owns the targets, the kinds of days, the shifts that may be worked, and the sear
 """
 
 from journeysim.journey import RosterViolation
-from journeysim.search.staffing.curves import MoreHours, late_hours
-from journeysim.search.staffing.roster_problem import Illness, Plan, Staffing
+from journeysim.search.staffing.curves import ExtraShift, propose_extra_shifts
+from journeysim.search.staffing.roster_problem import Illness, RosterPlan, Staffing
 from journeysim.search.staffing.search import staff
-from journeysim.search.staffing.shifts import KindOfDay, ShiftRule, kinds_of_days
+from journeysim.search.staffing.shifts import RosterDayKind, ShiftRule, classify_days
 from journeysim.search.staffing.targets import Target
 
 __all__ = [
+    "ExtraShift",
     "Illness",
-    "KindOfDay",
-    "MoreHours",
-    "Plan",
+    "RosterDayKind",
+    "RosterPlan",
     "RosterViolation",
     "ShiftRule",
     "Staffing",
     "Target",
-    "kinds_of_days",
-    "late_hours",
+    "classify_days",
+    "propose_extra_shifts",
     "staff",
 ]  # fmt: skip

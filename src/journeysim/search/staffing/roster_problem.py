@@ -36,48 +36,48 @@ from journeysim.journey import (
     parse_weekdays,
 )
 from journeysim.language import marked
-from journeysim.search.ranking import folder_document
-from journeysim.search.staffing.curves import Duty
+from journeysim.search.ranking import serialise_folder
+from journeysim.search.staffing.curves import StaffOnDuty
 from journeysim.search.staffing.shifts import (
     SATURDAY,
-    KindOfDay,
+    PlannedShift,
     Roster,
-    Shift,
+    RosterDayKind,
     ShiftRule,
-    allowed_shifts,
-    is_late,
-    people_needed,
+    compute_headcount,
+    is_late_shift,
+    list_allowed_shifts,
 )
-from journeysim.search.staffing.targets import Serving, Target
+from journeysim.search.staffing.targets import ServingGroups, Target
 from journeysim.statistics import Estimate
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
-Works = Mapping[tuple[str, str], Shift]
+ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
 """The shift of each person with a name, by kind of day and name."""
 
 
 @dataclass(frozen=True)
-class Worker:
+class NamedWorker:
     """Somebody with a name who can be planned."""
 
     name: str
     groups: tuple[str, ...]  # in which they can work, their own first
-    shifts_on: Mapping[str, frozenset[Shift]]  # what they can work on each kind of day
+    shifts_on: Mapping[str, frozenset[PlannedShift]]  # what they can work on each kind of day
     most_days: int  # on how many of them they should at most
     # paid hours that their contract leaves for these days; None: as many as are needed
     hours: float | None = None
     keys: bool = False  # whether they may open and close the safe
     turns: tuple[int, int] = (0, 0)  # Saturdays and late shifts that they had in the weeks before
     # what they were to work, if people know that already; None: nobody does
-    before: Mapping[str, Shift] | None = None
+    before: Mapping[str, PlannedShift] | None = None
 
 
 @dataclass(frozen=True)
-class Plan:
+class RosterPlan:
     """Who works when."""
 
     rosters: Mapping[str, Roster] = field(default_factory=dict)  # people by shift, by name of the kind of day
-    works: Works = field(default_factory=dict)
+    works: ShiftAssignments = field(default_factory=dict)
     lacks: tuple[RosterViolation, ...] = ()  # what cannot be held
     # share by which a better one might be cheaper, rules and customers counted; 0: next to nothing
     gap: float = 0.0
@@ -85,43 +85,45 @@ class Plan:
     @property
     def broken_rules(self) -> float:
         """How many people the rules miss, contracts apart."""
-        return sum(lack.missing for lack in self.lacks if lack.rule != "hours")
+        return sum(shortfall.missing for shortfall in self.lacks if shortfall.rule != "hours")
 
 
-def together(plans: Iterable[Plan]) -> Plan:
+def merge_plans(plans: Iterable[RosterPlan]) -> RosterPlan:
     """The plans of different days or groups as one."""
-    plans, rosters = [*plans], defaultdict[str, dict[Shift, int]](dict)
+    plans, rosters = [*plans], defaultdict[str, dict[PlannedShift, int]](dict)
     for kind, roster in (pair for plan in plans for pair in plan.rosters.items()):
         rosters[kind] |= roster
-    works = {key: shift for plan in plans for key, shift in plan.works.items()}
-    lacks = sorted(lack for plan in plans for lack in plan.lacks)
-    return Plan(dict(rosters), works, tuple(lacks), max((plan.gap for plan in plans), default=0.0))
+    assignments = {key: shift for plan in plans for key, shift in plan.works.items()}
+    shortfalls = sorted(shortfall for plan in plans for shortfall in plan.lacks)
+    return RosterPlan(
+        dict(rosters), assignments, tuple(shortfalls), max((plan.gap for plan in plans), default=0.0)
+    )
 
 
 @dataclass(frozen=True)
 class RosterProblem:
     """Days that are planned together."""
 
-    kinds: Sequence[KindOfDay]
-    shifts: Mapping[str, Sequence[Shift]]
-    serving: Serving
+    kinds: Sequence[RosterDayKind]
+    shifts: Mapping[str, Sequence[PlannedShift]]
+    serving: ServingGroups
     cost_per_hour: Mapping[str, float]  # by group; all 1 where hours are to be few
     rule: ShiftRule
-    never_left: Mapping[str, bool]  # see `never_left`
-    workers: Sequence[Worker] = ()  # people with names; in their own groups nobody else works
+    always_staffed: Mapping[str, bool]  # see `find_always_staffed`
+    workers: Sequence[NamedWorker] = ()  # people with names; in their own groups nobody else works
     # people who are there anyway, by group and kind of day
-    beside: Mapping[str, Sequence[Roster]] = field(default_factory=dict)
+    fixed_rosters: Mapping[str, Sequence[Roster]] = field(default_factory=dict)
     # kind of day into which the nights of another go on
-    after: Mapping[str, str] = field(default_factory=dict)
+    next_day_kind: Mapping[str, str] = field(default_factory=dict)
     rest_min: int = 660  # least time between two days of work
     # how many with keys open, and how many close; 0: two if there can be two every day, else one
-    keys: int = 0
+    keyholder_count: int = 0
 
-    def own(self, shares: Mapping[tuple[str, str], float]) -> dict[tuple[str, str], float]:
+    def filter_shares(self, shares: Mapping[tuple[str, str], float]) -> dict[tuple[str, str], float]:
         """Of shares by touchpoint and kind of day, those of these days and groups."""
         return {key: n for key, n in shares.items() if key[0] in self.serving and key[1] in self.slots}
 
-    def cost(self, rosters: Mapping[str, Roster]) -> float:
+    def compute_cost(self, rosters: Mapping[str, Roster]) -> float:
         """Cost of rosters; the hours of a contract are paid anyway."""
         contracts = {worker.groups[0] for worker in self.workers if worker.hours is not None}
         worked = [(shift, people) for roster in rosters.values() for shift, people in roster.items()]
@@ -129,38 +131,38 @@ class RosterProblem:
         hours += [(worker.groups[0], worker.hours or 0.0) for worker in self.workers]
         return math.fsum(self.cost_per_hour[group] * n for group, n in hours)
 
-    def at_work(self, kind: str, shift: Shift) -> Iterator[tuple[str, int, bool]]:
+    def list_shift_slots(self, kind: str, shift: PlannedShift) -> Iterator[tuple[str, int, bool]]:
         """Kind of day and number of each half hour of a shift, and whether somebody on it is on duty then."""
-        for on, later in ((kind, 0), (self.after.get(kind, ""), MINUTES_PER_DAY)):
+        for on, offset_min in ((kind, 0), (self.next_day_kind.get(kind, ""), MINUTES_PER_DAY)):
             for number, slot in enumerate(self.slots.get(on, ())):
-                if shift.start <= slot + later < shift.end:
-                    yield on, number, shift.covers(slot + later)
+                if shift.start <= slot + offset_min < shift.end:
+                    yield on, number, shift.covers(slot + offset_min)
 
     @cached_property
     def slots(self) -> dict[str, tuple[int, ...]]:
         """Half hours of each kind of day, minutes after midnight."""
         return {kind.name: kind.slots for kind in self.kinds}
 
-    def duty(self, rosters: Mapping[str, Roster]) -> Duty:
+    def count_on_duty(self, rosters: Mapping[str, Roster]) -> StaffOnDuty:
         """People on duty in each half hour, beside those who are there anyway."""
         duty: dict[tuple[str, str], IntArray] = {}
         for group in self.cost_per_hour:
             for kind, slots in self.slots.items():
-                there = [
+                fixed_staff = [
                     [sum(n for s, n in roster.items() if s.group == group and s.covers(t)) for t in slots]
-                    for roster in self.beside.get(kind, ())
+                    for roster in self.fixed_rosters.get(kind, ())
                 ]
                 # Some of the days on which this kind falls may have fewer of them than others.
-                duty[group, kind] = np.min(there or [[0] * len(slots)], axis=0)
+                duty[group, kind] = np.min(fixed_staff or [[0] * len(slots)], axis=0)
         for kind, roster in rosters.items():
             for shift, people in roster.items():
-                for on, number, on_duty in self.at_work(kind, shift):
+                for on, number, on_duty in self.list_shift_slots(kind, shift):
                     duty[shift.group, on][number] += people * on_duty
         return duty
 
 
 _DAY, _WEEK = timedelta(days=1), timedelta(weeks=1)
-_WEEKS_IN_TURN = 8
+_ROTATION_WEEKS = 8
 """Weeks of the map that count for whose turn it is."""
 
 
@@ -174,7 +176,9 @@ class Illness:
     @property
     def other_days(self) -> list[date]:
         """The rest of that week, which begins on Monday."""
-        return [day for day in _week_from(self.day - timedelta(days=self.day.weekday())) if day != self.day]
+        return [
+            day for day in _list_week_dates(self.day - timedelta(days=self.day.weekday())) if day != self.day
+        ]
 
     def as_leave(self, journey: Journey) -> Journey:
         """The map with the person on leave on that date."""
@@ -185,9 +189,11 @@ class Illness:
             day, others = f"{day}..{day}", ()
         return journey.patched({join_path("staff", group, "absent", day): sorted({*others, self.name})})
 
-    def able_to_help(self, journey: Journey, workers: Iterable[Worker], before: Plan) -> list[Worker]:
+    def able_to_help(
+        self, journey: Journey, workers: Iterable[NamedWorker], before: RosterPlan
+    ) -> list[NamedWorker]:
         """Who may be asked to work on that date: nobody who works on five others of that week."""
-        days = Counter(name for _, name in works_on(journey, self.other_days).works)
+        days = Counter(name for _, name in read_current_roster(journey, self.other_days).works)
         return [
             replace(worker, most_days=1, hours=None)
             for worker in workers
@@ -196,88 +202,100 @@ class Illness:
         ]
 
 
-def open_dates_of(
-    journey: Journey, first: date, closed: Collection[str] = (), ill: Illness | None = None
+def list_planning_dates(
+    journey: Journey, first: date, closed: Collection[str] = (), absence: Illness | None = None
 ) -> list[date]:
     """The open dates of seven days, or the one on which somebody is ill; refuses to plan without any."""
-    if ill is not None and ill.name not in journey.people:
+    if absence is not None and absence.name not in journey.people:
         problem = "the name of somebody on the map is required"
-        raise InputError.at("--ill", problem, ill.name, nearest(ill.name, journey.people))
-    week = _week_from(first) if ill is None else [ill.day]
+        raise InputError.at("--ill", problem, absence.name, nearest(absence.name, journey.people))
+    week = _list_week_dates(first) if absence is None else [absence.day]
     dates = [day for day in week if journey.hours_on(day) and day.isoformat() not in closed]
     if not dates:
         problem = marked("days on which the branch is open are required")
-        raise InputError.at("--week" if ill is None else "--ill", problem, week[0].isoformat())
+        raise InputError.at("--week" if absence is None else "--ill", problem, week[0].isoformat())
     return dates
 
 
 @dataclass(frozen=True)
-class RosterRules:
+class RosterSettings:
     """How people with names are planned."""
 
-    shifts: ShiftRule  # which may be worked
-    anew: bool = False  # whether a week that stands on the map may change as a whole
-    ill: Illness | None = None  # somebody who is ill: then everybody else's day stands
+    shift_rule: ShiftRule  # which may be worked
+    from_scratch: bool = False  # whether a week that stands on the map may change as a whole
+    absence: Illness | None = None  # somebody who is ill: then everybody else's day stands
     never_closes: bool = False  # whether work goes on past midnight
 
 
-def workers_on(
-    journey: Journey, kinds: Sequence[KindOfDay], groups: Collection[str], rules: RosterRules
-) -> tuple[Worker, ...]:
+def list_workers(
+    journey: Journey, kinds: Sequence[RosterDayKind], groups: Collection[str], rules: RosterSettings
+) -> tuple[NamedWorker, ...]:
     """Everybody with a name in some groups, and what they may work on the dates that are planned."""
     planned = {day: kind for kind in kinds for day in kind.dates}
     first = find_week_start(planned)
-    dates = {*find_rostered_dates(journey, first - _WEEKS_IN_TURN * _WEEK, max(planned) + 2 * _DAY)}
-    known = collect_work_by_name(journey, sorted(dates | {*_week_from(first)} if rules.ill else dates))
-    people = _PeopleOfWeek(journey, planned, frozenset(groups), rules, known, first)
+    dates = {*find_rostered_dates(journey, first - _ROTATION_WEEKS * _WEEK, max(planned) + 2 * _DAY)}
+    existing_work = collect_work_by_name(
+        journey, sorted(dates | {*_list_week_dates(first)} if rules.absence else dates)
+    )
+    people = _WorkerBuilder(journey, planned, frozenset(groups), rules, existing_work, first)
     workers = [
-        people.worker(name, group)
+        people.build_worker(name, group)
         for group, members in journey.staff.items()
         for name in (members.people or ())
         if group in groups
     ]
-    if rules.ill:
-        workers = rules.ill.able_to_help(journey, workers, works_on(journey, planned))
+    if rules.absence:
+        workers = rules.absence.able_to_help(journey, workers, read_current_roster(journey, planned))
     return tuple(workers)
 
 
 @dataclass(frozen=True)
-class _PeopleOfWeek:
+class _WorkerBuilder:
     """What contracts, leave and the weeks that stand on a map leave for people to work."""
 
     journey: Journey
-    planned: Mapping[date, KindOfDay]
+    planned: Mapping[date, RosterDayKind]
     groups: frozenset[str]
-    rules: RosterRules
-    known: WorkByName
-    first: date  # of the seven days by which contracts are counted
+    rules: RosterSettings
+    existing_work: WorkByName
+    week_start: date  # of the seven days by which contracts are counted
 
-    def worker(self, name: str, group: str) -> Worker:
+    def build_worker(self, name: str, group: str) -> NamedWorker:
         """Somebody, with what they may work."""
         journey, members, rules = self.journey, self.journey.staff[group], self.rules
-        worked = {day: of_day[name] for day, of_day in self.known.items() if name in of_day}
-        beside = {day: work for day, work in worked.items() if day not in self.planned}
-        before = {kind.name: _shift_of(worked[day]) for day, kind in self.planned.items() if day in worked}
-        can = (group, *(other for other in journey.people[name].also or () if other in self.groups))
+        worked = {day: day_work[name] for day, day_work in self.existing_work.items() if name in day_work}
+        other_days = {day: work for day, work in worked.items() if day not in self.planned}
+        before = {
+            kind.name: _convert_to_shift(worked[day]) for day, kind in self.planned.items() if day in worked
+        }
+        eligible_groups = (
+            group,
+            *(other for other in journey.people[name].also or () if other in self.groups),
+        )
         shifts_on = {}
         for day, kind in self.planned.items():
-            window = self._window_on(name, day, beside)
+            window = self._compute_available_window(name, day, other_days)
             if window[0] < window[1] and not members.is_away(name, journey.calendar, day):
-                shifts = self._shifts_in(kind.spans, window, can)
-                now = before.get(kind.name)
-                if now and now.group in self.groups and window[0] <= now.start and now.end <= window[1]:
-                    shifts |= {now}
+                shifts = self._list_shifts_in_window(kind.spans, window, eligible_groups)
+                current_shift = before.get(kind.name)
+                if (
+                    current_shift
+                    and current_shift.group in self.groups
+                    and window[0] <= current_shift.start
+                    and current_shift.end <= window[1]
+                ):
+                    shifts |= {current_shift}
                 shifts_on[kind.name] = frozenset(shifts)
-        days, hours = compute_work_due(journey, name, self.first, self.planned, self.known)
-        stands = any(members.is_planned(journey.calendar, day) for day in self.planned)
+        days, hours = compute_work_due(journey, name, self.week_start, self.planned, self.existing_work)
+        is_planned = any(members.is_planned(journey.calendar, day) for day in self.planned)
         past = [
-            (day.weekday() == SATURDAY, is_late(work.spans[-1][1], opened.close_min))
+            (day.weekday() == SATURDAY, is_late_shift(work.spans[-1][1], opened.close_min))
             for day, work in worked.items()
-            if day < self.first and (opened := journey.hours_on(day))
+            if day < self.week_start and (opened := journey.hours_on(day))
         ]
-        return Worker(
+        return NamedWorker(
             name,
-            groups=can,
+            groups=eligible_groups,
             shifts_on=shifts_on,
             most_days=days,
             hours=hours,
@@ -286,59 +304,65 @@ class _PeopleOfWeek:
                 sum(saturday for saturday, _ in past),
                 sum(late and not saturday for saturday, late in past),
             ),
-            before=before if rules.ill or (stands and not rules.anew) else None,
+            before=before if rules.absence or (is_planned and not rules.from_scratch) else None,
         )
 
-    def _window_on(self, name: str, day: date, beside: Mapping[date, DailyWork]) -> Span:
+    def _compute_available_window(self, name: str, day: date, other_days: Mapping[date, DailyWork]) -> Span:
         """From when to when somebody can work on a date, rested from the day before and for the day after."""
         begin, end = self.journey.people[name].window_on(self.journey.calendar, day)
         rest = int(self.journey.rules.rest)
-        if night := beside.get(day - _DAY):
+        if night := other_days.get(day - _DAY):
             begin = max(begin, night.spans[-1][1] + rest - MINUTES_PER_DAY)
-        if morning := beside.get(day + _DAY):
+        if morning := other_days.get(day + _DAY):
             end = min(end, morning.spans[0][0] - rest + MINUTES_PER_DAY)
         return begin, end
 
-    def _shifts_in(self, hours: Sequence[Span], window: Span, groups: Collection[str]) -> set[Shift]:
+    def _list_shifts_in_window(
+        self, hours: Sequence[Span], window: Span, groups: Collection[str]
+    ) -> set[PlannedShift]:
         """Shifts within somebody's own hours, which begin at the branch's half hours."""
         spans = []
-        for opened, shut in hours:
+        for opened, closed_min in hours:
             late = -(-max(window[0] - opened, 0) // HALF_HOUR_MIN) * HALF_HOUR_MIN
-            if opened + late < min(shut, window[1]):
-                spans.append((opened + late, min(shut, window[1])))
+            if opened + late < min(closed_min, window[1]):
+                spans.append((opened + late, min(closed_min, window[1])))
         if not spans:
             return set()
         never_closes = self.rules.never_closes and spans == [*hours]
-        return {*allowed_shifts(spans, self.rules.shifts, groups, never_closes=never_closes, few_starts=True)}
+        return {
+            *list_allowed_shifts(
+                spans, self.rules.shift_rule, groups, never_closes=never_closes, few_starts=True
+            )
+        }
 
 
-def _week_from(first: date) -> list[date]:
+def _list_week_dates(first: date) -> list[date]:
     return [first + timedelta(days=number) for number in range(_WEEK.days)]
 
 
-def works_on(journey: Journey, dates: Iterable[date]) -> Plan:
+def read_current_roster(journey: Journey, dates: Iterable[date]) -> RosterPlan:
     """Who works when on the map."""
-    rosters: dict[str, Counter[Shift]] = {}
-    works: dict[tuple[str, str], Shift] = {}
+    rosters: dict[str, Counter[PlannedShift]] = {}
+    assignments: dict[tuple[str, str], PlannedShift] = {}
     for day in dates:
         roster = rosters[day.isoformat()] = Counter()
         people = [name for name, group in journey.staff.items() if group.kind == "person"]
         for work in (work for group in people for work in list_daily_work(journey, group, day)):
-            shift = _shift_of(work)
+            shift = _convert_to_shift(work)
             roster[shift] += 1
             if isinstance(work.person, str):
-                works[day.isoformat(), work.person] = shift
-    return Plan(rosters, works)
+                assignments[day.isoformat(), work.person] = shift
+    return RosterPlan(rosters, assignments)
 
 
-def _shift_of(work: DailyWork) -> Shift:
+def _convert_to_shift(work: DailyWork) -> PlannedShift:
     """What somebody does on a day as a shift with one break."""
     start, end = work.spans[0][0], work.spans[-1][1]
-    pause = (work.spans[0][1], work.spans[1][0]) if len(work.spans) > 1 else (end, end)
-    return Shift(work.group, start, end, *pause)
+    break_span = (work.spans[0][1], work.spans[1][0]) if len(work.spans) > 1 else (end, end)
+    return PlannedShift(work.group, start, end, *break_span)
 
 
-TODAY, FOUND = marked("Today"), marked("Shifts found")
+TODAY, SHIFTS_FOUND = marked("Today"), marked("Shifts found")
 """Options of the run, in this order; there they are named in the language of the search."""
 
 
@@ -365,14 +389,14 @@ class Staffing:
     run: Run
     journey: Journey = field(repr=False)
     patches: Mapping[str, Any] = field(repr=False)
-    kinds: tuple[KindOfDay, ...]
-    plan: Plan
+    kinds: tuple[RosterDayKind, ...]
+    plan: RosterPlan
     targets: tuple[Target, ...]
     served_in_time: Mapping[tuple[str, str, str], Estimate]
     rounds: int
     replications: int
     to_match_today: float | None = None
-    before: Plan | None = None
+    before: RosterPlan | None = None
     weeks: int = 0
     ill: Illness | None = None
 
@@ -384,15 +408,17 @@ class Staffing:
     @property
     def missed(self) -> tuple[tuple[str, str], ...]:
         """Kinds of days and touchpoints that miss their target on fresh luck."""
-        return tuple((kind.name, t.touchpoint) for kind, t, _, found in self.results() if t.missed_by(found))
+        return tuple(
+            (kind.name, t.touchpoint) for kind, t, _, proposed in self.results() if t.missed_by(proposed)
+        )
 
     @property
     def nearly_met(self) -> tuple[tuple[str, str, float], ...]:
         """Kinds of days and touchpoints just short of a target that counts as met, and their share."""
         return tuple(
-            (kind.name, target.touchpoint, found.mean)
-            for kind, target, _, found in self.results()
-            if found.mean < target.share and not target.missed_by(found)
+            (kind.name, target.touchpoint, proposed.mean)
+            for kind, target, _, proposed in self.results()
+            if proposed.mean < target.share and not target.missed_by(proposed)
         )
 
     @property
@@ -400,13 +426,13 @@ class Staffing:
         """The same of today's roster."""
         return tuple((kind.name, t.touchpoint) for kind, t, today, _ in self.results() if t.missed_by(today))
 
-    def results(self) -> Iterator[tuple[KindOfDay, Target, Estimate, Estimate]]:
+    def results(self) -> Iterator[tuple[RosterDayKind, Target, Estimate, Estimate]]:
         """Share served in time today and with the shifts found, for each kind of day and touchpoint."""
         for kind, target in product(self.kinds, self.targets):
             today = self.served_in_time.get((TODAY, kind.name, target.touchpoint))
-            found = self.served_in_time.get((FOUND, kind.name, target.touchpoint))
-            if today and found:
-                yield kind, target, today, found
+            proposed = self.served_in_time.get((SHIFTS_FOUND, kind.name, target.touchpoint))
+            if today and proposed:
+                yield kind, target, today, proposed
 
     @property
     def by_date(self) -> bool:
@@ -416,24 +442,28 @@ class Staffing:
     @property
     def keeps_today(self) -> bool:
         """Whether today's roster also meets every target, and costs no more; a week by date needs its own."""
-        today, found = self.amounts_per_week
-        return not self.by_date and not self.missed_today and today <= found
+        today, proposed = self.amounts_per_week
+        return not self.by_date and not self.missed_today and today <= proposed
 
     @property
     def amounts_per_week(self) -> tuple[float, float]:
         """Costs of today's roster and of the shifts found; hours on a map without costs."""
-        costs = self.cost_per_week(TODAY), self.cost_per_week(FOUND)
-        return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(FOUND))
+        costs = self.cost_per_week(TODAY), self.cost_per_week(SHIFTS_FOUND)
+        return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(SHIFTS_FOUND))
 
     def cost_per_week(self, option: str) -> float:
         """Cost of all staff in a week with every weekday that is open; see `compute_weekly_paid_hours`."""
         staff = self.journey.staff
-        return math.fsum(n * staff[name].cost_per_hour for name, n in self._paid_hours(option).items())
+        return math.fsum(
+            n * staff[name].cost_per_hour for name, n in self._compute_paid_hours(option).items()
+        )
 
     def hours_per_week(self, option: str) -> float:
         """Hours for which people are paid in such a week."""
         staff = self.journey.staff
-        return math.fsum(n for name, n in self._paid_hours(option).items() if staff[name].kind == "person")
+        return math.fsum(
+            n for name, n in self._compute_paid_hours(option).items() if staff[name].kind == "person"
+        )
 
     @property
     def unplanned_hours(self) -> tuple[float, float]:
@@ -446,7 +476,7 @@ class Staffing:
             else (0.0, 0.0)
         )
 
-    def _paid_hours(self, option: str) -> dict[str, float]:
+    def _compute_paid_hours(self, option: str) -> dict[str, float]:
         today = self.run.scenario.baseline_option
         journey = today.journey if option == TODAY else self.journey
         return compute_weekly_paid_hours(journey, [day.date for day in today.days])
@@ -464,7 +494,7 @@ class Staffing:
         """How many people of each group the shifts of a usual week take, if each works so many hours."""
         week = [[shift for shift, n in day.items() for _ in range(n)] for day in self.usual_week().values()]
         return {
-            group: people_needed(
+            group: compute_headcount(
                 [[s.paid_hours for s in day if s.group == group] for day in week], hours_a_week
             )
             for group in sorted({shift.group for day in week for shift in day})
@@ -473,20 +503,23 @@ class Staffing:
     @property
     def document(self) -> dict[str, Any]:
         """The answer as plain data, as ``--json`` prints it."""
-        works: dict[str, dict[str, Any]] = {on: {} for on in self.rosters if self.plan.works}
+        assignments: dict[str, dict[str, Any]] = {on: {} for on in self.rosters if self.plan.works}
         for (on, name), shift in sorted(self.plan.works.items()):
-            works[on][name] = shift.written([name], on)
-        lacks = [asdict(lack) for lack in self.plan.lacks]
+            assignments[on][name] = shift.written([name], on)
+        shortfalls = [asdict(shortfall) for shortfall in self.plan.lacks]
         return {
             "scenario": self.run.scenario.name,
             **self.run.scenario.scale_document,
-            "run": folder_document(self.run.folder),
+            "run": serialise_folder(self.run.folder),
             "seed": self.run.scenario.seed,
             "currency": self.journey.currency or None,
             "meets_targets": not self.missed,
             "keeps_today": self.keeps_today,
-            "cost_per_week": {"today": self.cost_per_week(TODAY), "found": self.cost_per_week(FOUND)},
-            "hours_per_week": {"today": self.hours_per_week(TODAY), "found": self.hours_per_week(FOUND)},
+            "cost_per_week": {"today": self.cost_per_week(TODAY), "found": self.cost_per_week(SHIFTS_FOUND)},
+            "hours_per_week": {
+                "today": self.hours_per_week(TODAY),
+                "found": self.hours_per_week(SHIFTS_FOUND),
+            },
             "unplanned_hours_per_week": dict(zip(("today", "found"), self.unplanned_hours, strict=True)),
             "touchpoints": [
                 {
@@ -499,6 +532,6 @@ class Staffing:
                 }
                 for kind, target, today, with_shifts in self.results()
             ],
-            **({"week": {"works": works, "lacks": lacks}} if works else {}),
+            **({"week": {"works": assignments, "lacks": shortfalls}} if assignments else {}),
             "set": dict(self.patches),
         }

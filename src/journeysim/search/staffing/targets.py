@@ -11,23 +11,25 @@ from journeysim.journey import Journey, find_skippable_touchpoints, parse_durati
 from journeysim.language import filled, marked
 from journeysim.statistics import Estimate
 
-USUAL_SHARE = 0.8
+DEFAULT_SERVICE_LEVEL = 0.8
 """Share of customers to be served in time by default: the rule of thumb of call centres (Gans, Koole &
 Mandelbaum, 2003)."""
 
-_JUST_SHORT, _CHANCE = 0.02, 0.03
+_TARGET_TOLERANCE, _MAX_SAMPLING_TOLERANCE = 0.02, 0.03
 """A target that is missed by less than the first, or by chance, counts as met, and the answer names it.
 
 With few replications chance explains anything, so it explains no more than the second.
 """
-_CALLS_OTHERS_FIRST = 0.9
+_SECONDARY_SERVER_WEIGHT = 0.9
 """How much somebody counts at a touchpoint whose customers they call after others: assumption."""
 
-Serving = Mapping[str, Mapping[str, float]]
+ServingGroups = Mapping[str, Mapping[str, float]]
 """By touchpoint, the groups of people who serve it, and how much one of each counts there."""
 
-_TARGET = re.compile(r"(?:(?P<name>.+?)\s*:)?\s*(?P<share>[0-9]+(?:\.[0-9]+)?)\s*%\s*in\s+(?P<limit>.+)")
-_HINT = marked("80% in 10 min, or counter: 80% in 10 min")
+_TARGET_PATTERN = re.compile(
+    r"(?:(?P<name>.+?)\s*:)?\s*(?P<share>[0-9]+(?:\.[0-9]+)?)\s*%\s*in\s+(?P<limit>.+)"
+)
+_TARGET_HINT = marked("80% in 10 min, or counter: 80% in 10 min")
 
 
 @dataclass(frozen=True)
@@ -47,7 +49,9 @@ class Target:
 
     def missed_by(self, served: Estimate) -> bool:
         """Whether clearly fewer are served in time."""
-        return served.mean < self.share - max(_JUST_SHORT, min(served.half_width, _CHANCE))
+        return served.mean < self.share - max(
+            _TARGET_TOLERANCE, min(served.half_width, _MAX_SAMPLING_TOLERANCE)
+        )
 
 
 def parse_target(text: str) -> Target:
@@ -58,10 +62,10 @@ def parse_target(text: str) -> Target:
     InputError
         The text is not a target.
     """
-    match = _TARGET.fullmatch(text.strip())
+    match = _TARGET_PATTERN.fullmatch(text.strip())
     if match is None:
         problem = "a share of customers and the wait that is in time are required"
-        raise InputError.at("--target", problem, text, _HINT)
+        raise InputError.at("--target", problem, text, _TARGET_HINT)
     limit_min, share = parse_duration_option("--target", match["limit"]), float(match["share"]) / 100
     if not 0 < share < 1 or limit_min < 0:
         # No number of people can serve every customer in time.
@@ -70,7 +74,7 @@ def parse_target(text: str) -> Target:
     return Target(share, limit_min, match["name"] or "")
 
 
-def served_by_people(journey: Journey) -> Serving:
+def find_serving_groups(journey: Journey) -> ServingGroups:
     """Who serves each touchpoint that needs people.
 
     Groups with slots for appointments are left out: with more people more customers would be booked.
@@ -79,19 +83,20 @@ def served_by_people(journey: Journey) -> Serving:
     for name, touchpoint in journey.touchpoints.items():
         lines = journey.lines_of(touchpoint)
         order = {
-            group: min(at for at, line in enumerate(journey.staff[group].serves) if line in lines)
+            group: min(position for position, line in enumerate(journey.staff[group].serves) if line in lines)
             for group in sorted(journey.groups_always_serving(lines))
             if group not in booked and journey.staff[group].kind == "person"
         }
         if order:
             first = min(order.values())
             serving[name] = {
-                group: 1.0 if at == first else _CALLS_OTHERS_FIRST for group, at in order.items()
+                group: 1.0 if position == first else _SECONDARY_SERVER_WEIGHT
+                for group, position in order.items()
             }
     return serving
 
 
-def never_left(journey: Journey) -> dict[str, bool]:
+def find_always_staffed(journey: Journey) -> dict[str, bool]:
     """Touchpoints at which somebody works whenever customers come, and whether breaks are no exception.
 
     Whoever is alone at a window may shut it for their break, but not where a colleague waits for them. Work
@@ -106,25 +111,31 @@ def never_left(journey: Journey) -> dict[str, bool]:
     }
 
 
-def targets_of(journey: Journey, targets: Iterable[Target], usual_limit_min: float) -> tuple[Target, ...]:
+def resolve_targets(
+    journey: Journey, targets: Iterable[Target], default_limit_min: float
+) -> tuple[Target, ...]:
     """A target for every touchpoint that people serve, in map order.
 
     Parameters
     ----------
-    targets : in place of `USUAL_SHARE` within ``usual_limit_min``; of two for one touchpoint the last counts.
+    targets : in place of `DEFAULT_SERVICE_LEVEL` within ``default_limit_min``; of two for one touchpoint the last counts.
 
     Raises
     ------
     InputError
         A target names a touchpoint that people do not serve; all such problems at once.
     """
-    known = served_by_people(journey)
-    by_name = {"": Target(USUAL_SHARE, usual_limit_min)} | {target.touchpoint: target for target in targets}
-    refuse(_unserved(journey, by_name.keys() - {"", *known}, known))
+    known = find_serving_groups(journey)
+    by_name = {"": Target(DEFAULT_SERVICE_LEVEL, default_limit_min)} | {
+        target.touchpoint: target for target in targets
+    }
+    refuse(_report_invalid_targets(journey, by_name.keys() - {"", *known}, known))
     return tuple(replace(by_name.get(name, by_name[""]), touchpoint=name) for name in known)
 
 
-def _unserved(journey: Journey, names: Iterable[str], known: Iterable[str]) -> Iterator[Problem]:
+def _report_invalid_targets(
+    journey: Journey, names: Iterable[str], known: Iterable[str]
+) -> Iterator[Problem]:
     for name in sorted(names):
         exists = name in journey.touchpoints
         problem = "nobody waits for people here" if exists else "no touchpoint has this name"

@@ -12,7 +12,7 @@ from journeysim.errors import InputError
 from journeysim.market import MarketOption, project_options
 from journeysim.scenario.resolved import to_yaml
 from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.search.ranking import moved_option
+from journeysim.search.ranking import build_perturbed_option
 
 NOBODY_ELSE = {"rivals": {}}
 
@@ -219,7 +219,7 @@ def test_of_several_branches_each_has_its_own_people():
 
 def test_a_search_from_an_option_keeps_its_new_customers():
     scenario = scenario_of({"Today": {}, "Joined": {"new_customers": 150}})
-    written = moved_option(scenario, "Joined", {"staff.tellers.count": 3})
+    written = build_perturbed_option(scenario, "Joined", {"staff.tellers.count": 3})
     assert written == {"set": {"staff.tellers.count": 3}, "new_customers": 150}
 
 
