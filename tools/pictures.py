@@ -26,7 +26,7 @@ from journeysim.demo import FIRST_LESSON, LessonPage, lessons_in, with_translati
 from journeysim.journey import load_journey
 from journeysim.language import speaking
 from journeysim.report import wait_by_time, write_report
-from journeysim.report.drawing import drawing_content, save_drawing
+from journeysim.report.drawing import build_drawing_content, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search import golden, golden_answer
 
@@ -125,7 +125,7 @@ def draw_city_branch() -> None:
     search = golden(scenario, replications=4, fresh=6)
     point = search.point
     improved = () if point is None else point.notch.touches
-    content = drawing_content(journey, found, golden=improved, notes=[golden_answer(search)])
+    content = build_drawing_content(journey, found, golden=improved, notes=[golden_answer(search)])
     save_drawing(content, PICTURES / "city-branch.svg")
 
 

@@ -24,7 +24,7 @@ from journeysim.errors import InputError
 from journeysim.journey import WriterVersion, get_nested
 from journeysim.market.parameters.behaviour import Behaviour
 from journeysim.market.parameters.presets import load_behaviour, load_preset
-from journeysim.report.page_sections import assumed_in
+from journeysim.report.page_sections import build_assumptions_section
 from journeysim.running.older_runs import RENAMED_METRICS
 from journeysim.running.store import FORMAT
 from journeysim.scenario import RESULTS, format_saved_scenario, to_yaml
@@ -96,12 +96,12 @@ def test_what_a_run_never_said_is_not_made_up():
         "So few runs cannot tell whether a change helps: ask for more replications.",
     )
     assert not any("worth" in heading for heading in build_headline_table(run).head)
-    assumed = assumed_in(run)
-    listed = {row[0] for row in assumed.every.rows}
+    assumed = build_assumptions_section(run)
+    listed = {row[0] for row in assumed.all_parameters.rows}
     assert "leaving.contagion_months" in listed
     assert "leaving.usual_heard" not in listed
     # What the preset had then is not what this scenario has set.
-    assert assumed.own is None
+    assert assumed.overridden is None
 
 
 @pytest.mark.parametrize(("lost", "left"), [("0001-0000001-0000001", 1), ("0001-0000000-0000000", 0)])

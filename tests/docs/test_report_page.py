@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from tests.conftest import ROOT
 
-from journeysim.report.page import LEAST_OPTIONS
-from journeysim.report.page_figures import MOST_FIGURES, MOST_LINES
+from journeysim.report.page import MIN_OPTIONS_FOR_OVERVIEW
+from journeysim.report.page_figures import MAX_FIGURES, MAX_LINES
 from journeysim.running.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (
@@ -16,8 +16,8 @@ WORDS = {5: "five", 6: "six"}
 
 
 def test_limits_are_those_of_the_program() -> None:
-    assert f"{WORDS[MOST_FIGURES]} at most" in REPORT
-    assert f"Of more than {WORDS[MOST_LINES]} options" in REPORT
-    assert f"the {WORDS[MOST_LINES - 1]} whose waits" in REPORT
-    assert f"With {WORDS[LEAST_OPTIONS]} options or more beside the baseline" in REPORT
+    assert f"{WORDS[MAX_FIGURES]} at most" in REPORT
+    assert f"Of more than {WORDS[MAX_LINES]} options" in REPORT
+    assert f"the {WORDS[MAX_LINES - 1]} whose waits" in REPORT
+    assert f"With {WORDS[MIN_OPTIONS_FOR_OVERVIEW]} options or more beside the baseline" in REPORT
     assert f"{MIN_REPLICATIONS} at least" in COMMANDS

@@ -11,7 +11,7 @@ import pytest
 from tests.support import synthetic_runs
 
 from journeysim.answer import build_headline_table, describe_main_effects, recommend_option
-from journeysim.report.first_page import first_page
+from journeysim.report.first_page import build_first_page
 
 NAMES = ("Alpha", "Beta", "Gamma", "Event")
 OPTIONS = """\
@@ -127,7 +127,7 @@ def test_sentences_quote_the_numbers_of_the_table(months, with_outcomes):
 def test_the_first_page_shows_the_numbers_of_the_table(months):
     for seed in range(4):
         run = random_run(seed, months, with_outcomes=False)
-        table, changes = build_headline_table(run), first_page(run).changes
+        table, changes = build_headline_table(run), build_first_page(run).changes
         start = "3-year NPV" if months else "served in" if "Served" in changes.head[2] else "satisfied"
         column = next(column for column in table.columns if column.heading.startswith(start))
         cost = next(column for column in table.columns if column.heading.startswith("cost a"))
@@ -138,11 +138,11 @@ def test_the_first_page_shows_the_numbers_of_the_table(months):
             assert (row.costs in ("0", "none")) == (cost.texts[place] == "same")
             assert row.other_costs == (("+5,000 CNY once",) if row.name == "Beta" else ())
             if months:
-                assert cell in (row.brings, f"{row.brings} ({row.interval})")
+                assert cell in (row.effect, f"{row.effect} ({row.interval})")
             elif cell == "same":
-                assert row.brings == "same"
+                assert row.effect == "same"
             else:
-                assert value_of(row.brings) == pytest.approx(value_of(cell) - value_of(column.texts[0]))
+                assert value_of(row.effect) == pytest.approx(value_of(cell) - value_of(column.texts[0]))
 
 
 @pytest.mark.parametrize("months", [0, 12])

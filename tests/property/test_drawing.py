@@ -14,10 +14,10 @@ from tests.support.pages.drawings import clashes, contents
 
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey
-from journeysim.report.drawing import drawing_content
-from journeysim.report.drawing.content import Content
-from journeysim.report.drawing.layout import lay_out
-from journeysim.report.drawing.paint import painted
+from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.content import DrawingContent
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.shapes import TextBlock
 
 MAPS = sorted((ROOT / "journeys").glob("*.yaml"))
@@ -32,14 +32,14 @@ PAINTED = ("city-branch", "wangdian")
 @given(contents(st.integers(1, 60)))
 @settings(max_examples=25)
 def test_nothing_overlaps_for_any_number_of_touchpoints(content):
-    assert clashes(lay_out(content)) == []
+    assert clashes(lay_out_drawing(content)) == []
 
 
 @pytest.mark.claims
 @given(contents(st.integers(4, 130)))
 @settings(max_examples=60)
 def test_nothing_overlaps_on_many_more_maps(content):
-    assert clashes(lay_out(content)) == []
+    assert clashes(lay_out_drawing(content)) == []
 
 
 @given(contents(st.sampled_from([4, 40])))
@@ -51,23 +51,23 @@ def test_neither_does_it_when_painted(content):
 @pytest.mark.parametrize("file", MAPS, ids=lambda file: file.stem)
 def test_shipped_maps_as_planned_and_after_a_run(file):
     journey = load_journey(file)
-    planned = lay_out(drawing_content(journey, None))
+    planned = lay_out_drawing(build_drawing_content(journey, None))
     assert clashes(planned) == []
     # None is broken into rows.
     assert not planned.breaks
     done = run(journey, replications=2, jobs=1, steps=False)
     golden = list(journey.touchpoints)[:2]
-    content = drawing_content(journey, done, golden=golden)
-    assert content.was_run
-    assert clashes(lay_out(content)) == []
+    content = build_drawing_content(journey, done, golden=golden)
+    assert content.has_results
+    assert clashes(lay_out_drawing(content)) == []
     if file.stem in PAINTED:
         assert painted_clashes(content) == []
 
 
-def painted_clashes(content: Content) -> list[str]:
+def painted_clashes(content: DrawingContent) -> list[str]:
     """What a notebook shows elsewhere than the layout says, or over something else."""
-    picture = lay_out(content)
-    figure = painted(picture)
+    picture = lay_out_drawing(content)
+    figure = paint_drawing(picture)
     figure.set_dpi(DPI)
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", "Glyph")

@@ -247,7 +247,7 @@ def validate(
     from journeysim.cli.terminal import progress_bar
     from journeysim.files import make_folder, refuse_unwritable_folder
     from journeysim.journey import load_journey
-    from journeysim.report import happened_and_simulated, work_of_cases, write_picture
+    from journeysim.report import plot_backtest, plot_case_backtest, save_figure
 
     folder = journey.parent if out is None else out
     refuse_unwritable_folder(folder)
@@ -274,10 +274,10 @@ def validate(
     picture = folder / f"{journey.stem}-validation.svg"
     with speaking(language_for(branch, lang, as_json=json_)):
         if isinstance(verdict, CaseVerdict):
-            text, figure = cases_text(verdict, branch.limitations), work_of_cases(verdict)
+            text, figure = cases_text(verdict, branch.limitations), plot_case_backtest(verdict)
         else:
-            text, figure = validation_text(verdict, branch.limitations), happened_and_simulated(verdict)
-        write_picture(figure, picture)
+            text, figure = validation_text(verdict, branch.limitations), plot_backtest(verdict)
+        save_figure(figure, picture)
         trust = _trust_in_map(branch, verdict, write=write)
         if json_:
             show_json({**verdict.document, "limitations": list(branch.limitations), "months": kept})

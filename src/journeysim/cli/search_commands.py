@@ -236,9 +236,9 @@ def sensitivity(
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
 
     if picture is not None:
-        from journeysim.report import picture_kind
+        from journeysim.report import get_image_format
 
-        picture_kind(picture)
+        get_image_format(picture)
         refuse_unwritable_file(picture)
     finished = None
     if scenario.is_dir():
@@ -278,7 +278,7 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     import polars as pl
 
     from journeysim.cli.search_texts import sensitivity_question
-    from journeysim.report import tornado, write_picture
+    from journeysim.report import save_figure, tornado
 
     beyond_chance = (pl.col("low") > 0) | (pl.col("high") < 0)
     # Only what is beyond chance gets a bar, unless nothing is.
@@ -289,7 +289,7 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     currency = result.scenario.baseline_option.journey.currency
     figure = tornado(table, result.metric, currency=currency, title=sensitivity_question(result))
     for file in files:
-        write_picture(figure, file)
+        save_figure(figure, file)
     return files
 
 
@@ -411,13 +411,15 @@ def staff(
         save_answer(staffing.run, lambda: Recommendation(option, (staffing_answer(staffing, loaded),)))
         say_notes(staffing.run.notes)
         if staffing.by_date and staffing.run.folder:
-            from journeysim.report import write_week
+            from journeysim.report import write_weekly_roster
 
             known = loaded.baseline_option.journey if staffing.before else None
             first = staffing.kinds[0].dates[0]
             first -= timedelta(days=first.weekday() if illness else 0)
             page = staffing.run.folder / WALL_PAGE
-            write_week(staffing.journey, first, page, spoken_language(), before=known, notes=doubts(staffing))
+            write_weekly_roster(
+                staffing.journey, first, page, spoken_language(), before=known, notes=doubts(staffing)
+            )
         if json_:
             people = {} if hours_a_week is None else {"people": staffing.people_needed(hours_a_week)}
             show_json(staffing.document | people)

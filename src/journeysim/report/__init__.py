@@ -24,28 +24,28 @@ from typing import NoReturn
 
 from journeysim.report.curve_figures import reputation_by_month, retention_curve
 from journeysim.report.day_figures import (
-    happened_and_simulated as happened_and_simulated,
+    plot_backtest as plot_backtest,
+    plot_case_backtest as plot_case_backtest,
     queue_lengths_by_time,
     utilisation_by_hour,
     wait_by_time,
     waits_by_hour,
-    work_of_cases as work_of_cases,
 )
 from journeysim.report.drawing import draw_journey
 from journeysim.report.drawing.content import (
-    KeptGolden as KeptGolden,
-    drawing_content as drawing_content,
-    read_golden as read_golden,
+    SavedGoldenPoint as SavedGoldenPoint,
+    build_drawing_content as build_drawing_content,
+    read_golden_point as read_golden_point,
 )
 from journeysim.report.drawing.paint import save_drawing as save_drawing
 from journeysim.report.exports import (
-    EXPORTS as EXPORTS,
-    excel_advice as excel_advice,
+    EXPORTS_FOLDER as EXPORTS_FOLDER,
+    check_export_options as check_export_options,
+    describe_excel_row_limit as describe_excel_row_limit,
     export,
-    refuse_ignored as refuse_ignored,
 )
 from journeysim.report.market_figures import bank_flows, churn_by_reason, customers_by_rung, told_by_month
-from journeysim.report.notebook import notebook_html, teach_notebook
+from journeysim.report.notebook import notebook_html, register_notebook_formatters
 from journeysim.report.option_figures import (
     gains_by_world,
     option_differences,
@@ -53,17 +53,17 @@ from journeysim.report.option_figures import (
     tornado,
 )
 from journeysim.report.page import (
-    font_note as font_note,
+    describe_missing_report_fonts as describe_missing_report_fonts,
     report_html,
     write_month_page as write_month_page,
     write_report,
 )
-from journeysim.report.roster import write_week as write_week
+from journeysim.report.roster import write_weekly_roster as write_weekly_roster
 from journeysim.report.sheet import (
-    font_advice as font_advice,
-    picture_kind as picture_kind,
+    describe_missing_fonts as describe_missing_fonts,
+    get_image_format as get_image_format,
     quiet_style,
-    write_picture as write_picture,
+    save_figure as save_figure,
 )
 from journeysim.report.story_figures import story_spread
 from journeysim.report.visit_figures import emotion_curve, outcome_flows, wait_against_score
@@ -105,4 +105,4 @@ def __getattr__(name: str) -> NoReturn:
     raise AttributeError(message)
 
 
-teach_notebook()
+register_notebook_formatters()

@@ -1,6 +1,6 @@
 """Drawing a figure on the caller's axes: the argument ``ax`` of the public figures.
 
-`sheet` enters `drawing_on`, and its helpers for panels and legends then use `current_target`. The code of a
+`sheet` enters `use_target_axes`, and its helpers for panels and legends then use `get_target_axes`. The code of a
 figure is therefore the same for a new figure and for the caller's axes.
 """
 
@@ -24,11 +24,11 @@ from numpy.typing import NDArray
 AxesLike = Axes | Sequence[Axes] | NDArray[np.object_]
 """One set of axes, or one for each panel as `matplotlib.pyplot.subplots` returns them."""
 
-_TARGET: ContextVar[Target | None] = ContextVar("target", default=None)
+_TARGET: ContextVar[TargetAxes | None] = ContextVar("target", default=None)
 
 
 @dataclass
-class Target:
+class TargetAxes:
     """The caller's axes while a figure is drawn on them."""
 
     axes: list[Axes]
@@ -41,7 +41,9 @@ class Target:
         figure: Figure = self.axes[0].figure.figure
         return figure
 
-    def claim_panels(self, count: int, divide: Callable[[SubplotSpec], Sequence[SubplotSpec]]) -> list[Axes]:
+    def allocate_panels(
+        self, count: int, divide: Callable[[SubplotSpec], Sequence[SubplotSpec]]
+    ) -> list[Axes]:
         """Return ``count`` panels: the given axes, or parts of the place of a single one.
 
         A single one shrinks to the first of the cells that ``divide`` makes of its place.
@@ -69,7 +71,7 @@ class Target:
         legend = self.axes[-1].legend(handles, labels, fontsize=size, frameon=True, edgecolor="none")
         legend.set_in_layout(False)
 
-    def finish(self, title: str, fonts: list[str]) -> None:
+    def apply_title_and_fonts(self, title: str, fonts: list[str]) -> None:
         """Write the title above the first panel, and use fonts that have the letters of all names."""
         first = self.axes[0]
         if len(self.axes) == 1:
@@ -86,7 +88,7 @@ class Target:
                     text.set_parse_math(False)
 
 
-def read_target(ax: AxesLike) -> Target:
+def parse_target_axes(ax: AxesLike) -> TargetAxes:
     """Return the target that the argument ``ax`` means.
 
     Raises
@@ -97,12 +99,12 @@ def read_target(ax: AxesLike) -> Target:
     axes = list(np.asarray(ax, dtype=object).ravel())
     if not axes or not all(isinstance(each, Axes) for each in axes):
         raise TypeError(f"ax: matplotlib axes are required, found {type(ax).__name__}")
-    return Target(axes)
+    return TargetAxes(axes)
 
 
 @contextmanager
-def drawing_on(target: Target) -> Iterator[None]:
-    """Make a target the `current_target` within the block."""
+def use_target_axes(target: TargetAxes) -> Iterator[None]:
+    """Make a target the `get_target_axes` within the block."""
     token = _TARGET.set(target)
     try:
         yield
@@ -110,6 +112,6 @@ def drawing_on(target: Target) -> Iterator[None]:
         _TARGET.reset(token)
 
 
-def current_target() -> Target | None:
+def get_target_axes() -> TargetAxes | None:
     """Return the caller's axes that are being drawn on; None while a figure of our own is drawn."""
     return _TARGET.get()

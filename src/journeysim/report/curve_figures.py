@@ -18,18 +18,18 @@ from journeysim.language import Language, _, marked, speaking
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
-    INK,
+    TEXT_COLOUR,
     WIDTH_IN,
-    ends_of,
-    estimates_of,
-    line_styles,
-    lines_with_bands,
-    name_options,
-    options_of,
-    panels,
-    required,
-    sheet,
-    wrapped,
+    add_option_legend,
+    create_panels,
+    draw_lines_with_bands,
+    get_interval_bounds,
+    list_unique_names,
+    make_line_styles,
+    open_figure,
+    require_table,
+    select_estimates,
+    wrap_label,
 )
 from journeysim.statistics import estimates
 from journeysim.units import FloatArray
@@ -67,13 +67,16 @@ def reputation_by_month(
     ValueError
         The run has no market.
     """
-    table = required(run, "summary", ["option"])
+    table = require_table(run, "summary", ["option"])
     is_difference = "difference" in table.columns
     curves = select_curves(table, "heard_mean")
-    with speaking(choose_language(run, language)), _open_axes(ax, _(title), list(curves)) as (figure, axes):
+    with (
+        speaking(choose_language(run, language)),
+        _open_curve_axes(ax, _(title), list(curves)) as (figure, axes),
+    ):
         draw_curves(axes, curves)
         if is_difference:
-            axes.axhline(0, color=INK, linewidth=0.8)
+            axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
         axes.set_ylabel(_("difference from the baseline") if is_difference else _("reputation, −1 to 1"))
     return figure
 
@@ -121,7 +124,7 @@ def retention_curve(
         lines = (
             first if len(first) > 1 else {name: next(iter(each.values())) for name, each in groups.items()}
         )
-        with _open_axes(ax, f"{_(title)} ({segment})" if segment else _(title), list(lines)) as (
+        with _open_curve_axes(ax, f"{_(title)} ({segment})" if segment else _(title), list(lines)) as (
             figure,
             axes,
         ):
@@ -133,17 +136,17 @@ def retention_curve(
 def select_curves(table: pl.DataFrame, metric: str) -> Curves:
     """Return each option's curve of a monthly metric, from `Run.summary` or `Run.differences`."""
     table = table.rename({"difference": "mean"}, strict=False)
-    rows = estimates_of(table, "all", [metric], monthly=True, without=_NO_MARKET)
-    by_option = {option: rows.filter(option=option).sort("month") for option in options_of(rows)}
+    rows = select_estimates(table, "all", [metric], monthly=True, missing_reason=_NO_MARKET)
+    by_option = {option: rows.filter(option=option).sort("month") for option in list_unique_names(rows)}
     return {
-        option: (months["month"].to_numpy(), months["mean"].to_numpy(), *ends_of(months))
+        option: (months["month"].to_numpy(), months["mean"].to_numpy(), *get_interval_bounds(months))
         for option, months in by_option.items()
     }
 
 
 def draw_curves(axes: Axes, curves: Curves) -> None:
     """Draw lines with their bands over an axis of months."""
-    lines_with_bands(axes, curves)
+    draw_lines_with_bands(axes, curves)
     axes.xaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, min_n_ticks=1, steps=[1, 2, 3, 6, 10]))
     axes.set_xlabel(_("month"))
 
@@ -156,7 +159,7 @@ def format_percent(share: float, _position: float) -> str:
 def _estimate_retention(metrics: Run | pl.DataFrame) -> Mapping[str, Curves]:
     """Return the retention curves from month 0 by segment ("" for all customers) and option."""
     keys = ["name", "option", "replication"]
-    metrics = required(metrics, "metrics", [*keys, "scope", "metric", "month", "value"])
+    metrics = require_table(metrics, "metrics", [*keys, "scope", "metric", "month", "value"])
     metrics = metrics.filter(pl.col("scope").is_in(["all", "segment"]))
     retained = metrics.filter(pl.col("month") > 0, metric="retained")
     if retained.is_empty():
@@ -185,24 +188,24 @@ def _draw_retention(axes: Axes, curves: Curves) -> None:
 def _draw_retention_panels(groups: Mapping[str, Curves], title: str, ax: AxesLike | None) -> Figure:
     """Draw a panel for each group of customers, all on one scale, with a line for each option."""
     columns = 2 if len(groups) == 4 else min(len(groups), 3)
-    with sheet(title, 2.1 * ceil(len(groups) / columns) + 0.7, ax) as figure:
-        grid = panels(figure, len(groups), columns)
+    with open_figure(title, 2.1 * ceil(len(groups) / columns) + 0.7, ax) as figure:
+        grid = create_panels(figure, len(groups), columns)
         for axes, (name, curves) in zip(grid, groups.items(), strict=True):
             _draw_retention(axes, curves)
-            axes.set_title(wrapped(name, int(WIDTH_IN * 12 / columns) - 5))
+            axes.set_title(wrap_label(name, int(WIDTH_IN * 12 / columns) - 5))
         for axes in grid[:-columns]:
             axes.set_xlabel("")
         for axes in grid[::columns]:
             axes.set_ylabel(_("still customers"))
         options = list(next(iter(groups.values())))
-        name_options(figure, options, line_styles(len(options)), linewidth=1.8)
+        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
     return figure
 
 
 @contextmanager
-def _open_axes(ax: AxesLike | None, title: str, names: Sequence[str]) -> Iterator[tuple[Figure, Axes]]:
+def _open_curve_axes(ax: AxesLike | None, title: str, names: Sequence[str]) -> Iterator[tuple[Figure, Axes]]:
     """Yield a figure with its only panel, and add a legend of the lines."""
-    with sheet(title, 3.2, ax) as figure:
-        (axes,) = panels(figure, 1)
+    with open_figure(title, 3.2, ax) as figure:
+        (axes,) = create_panels(figure, 1)
         yield figure, axes
-        name_options(figure, names, line_styles(len(names)), linewidth=1.8)
+        add_option_legend(figure, names, make_line_styles(len(names)), linewidth=1.8)

@@ -17,27 +17,27 @@ from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
     COLOURS,
-    INK,
-    dot_styles,
-    legend_below,
-    line_styles,
-    lines_with_bands,
-    name_options,
-    offsets,
-    one_branch,
-    option_panels,
-    options_of,
-    panels,
-    plain_numbers,
-    required,
-    sheet,
-    tiles,
-    wrapped,
+    TEXT_COLOUR,
+    add_legend_below,
+    add_option_legend,
+    check_single_branch,
+    compute_dodge_offsets,
+    create_option_panels,
+    create_panels,
+    draw_heat_map,
+    draw_lines_with_bands,
+    list_unique_names,
+    make_dot_styles,
+    make_line_styles,
+    open_figure,
+    require_table,
+    set_number_formatter,
+    wrap_label,
 )
 from journeysim.statistics import estimate
 from journeysim.units import FloatArray, IntArray, show_time
 
-_STEPS = ("option", "replication", "touchpoint", "joined_min", "started_min", "ended_min",
+_STEP_COLUMNS = ("option", "replication", "touchpoint", "joined_min", "started_min", "ended_min",
           "queue_length_seen", "outcome")  # fmt: skip
 _QUANTILES = (0.05, 0.25, 0.5, 0.75, 0.95)
 """Quantiles over the days at which the bands and the line of queue lengths are drawn."""
@@ -70,19 +70,23 @@ def wait_by_time(
         if nobody joined a queue at the touchpoint.
     """
     waits = (
-        joined_waits(steps, touchpoint, slot_min)
+        compute_queue_waits(steps, touchpoint, slot_min)
         .group_by("option", "slot", "replication", maintain_order=True)
         .agg(pl.col("wait").mean())
     )
-    options = options_of(waits)
-    with sheet(title or _wait_title(touchpoint, "Wait by time of day"), 3.0, ax) as figure:
-        (axes,) = panels(figure, 1)
-        lines_with_bands(
-            axes, {option: _by_slot(waits.filter(pl.col("option") == option), slot_min) for option in options}
+    options = list_unique_names(waits)
+    with open_figure(title or _format_wait_title(touchpoint, "Wait by time of day"), 3.0, ax) as figure:
+        (axes,) = create_panels(figure, 1)
+        draw_lines_with_bands(
+            axes,
+            {
+                option: _estimate_waits_by_slot(waits.filter(pl.col("option") == option), slot_min)
+                for option in options
+            },
         )
         axes.set(ylim=(0, None), ylabel="mean wait, min")
-        _mark_hours(axes, *np.quantile(waits["slot"], (0, 1)))
-        name_options(figure, options, line_styles(len(options)), linewidth=1.8)
+        _set_hour_ticks(axes, *np.quantile(waits["slot"], (0, 1)))
+        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
     return figure
 
 
@@ -113,28 +117,33 @@ def waits_by_hour(
         if nobody joined a queue at the touchpoint.
     """
     language = choose_language(steps, language)
-    joined = joined_waits(steps, touchpoint, 60)
-    options = options_of(joined)
-    styles = dot_styles(len(options))
+    joined = compute_queue_waits(steps, touchpoint, 60)
+    options = list_unique_names(joined)
+    styles = make_dot_styles(len(options))
     waits = joined.group_by("option", "slot", maintain_order=True).agg(
         mean=pl.col("wait").mean(), p90=pl.col("wait").quantile(0.9, "linear")
     )
-    with speaking(language), sheet(title or _wait_title(touchpoint, _("Wait by hour")), 3.0, ax) as figure:
-        (axes,) = panels(figure, 1)
-        for option, style, offset in zip(options, styles, offsets(len(options), 44), strict=True):
-            of_option = waits.filter(pl.col("option") == option).sort("slot")
-            at = of_option["slot"].to_numpy() + 30 + offset
-            mean, p90 = of_option["mean"].to_numpy(), of_option["p90"].to_numpy()
+    with (
+        speaking(language),
+        open_figure(title or _format_wait_title(touchpoint, _("Wait by hour")), 3.0, ax) as figure,
+    ):
+        (axes,) = create_panels(figure, 1)
+        for option, style, offset in zip(
+            options, styles, compute_dodge_offsets(len(options), 44), strict=True
+        ):
+            option_rows = waits.filter(pl.col("option") == option).sort("slot")
+            at = option_rows["slot"].to_numpy() + 30 + offset
+            mean, p90 = option_rows["mean"].to_numpy(), option_rows["p90"].to_numpy()
             axes.vlines(at, mean, p90, color=style["color"], linewidth=1.2)
             axes.plot(at, p90, marker="_", markersize=6, color=style["color"], linestyle="none")
             axes.plot(at, mean, markersize=4.5, label=option, **style)
         axes.set(ylim=(0, None), ylabel=_("wait, min"))
-        plain_numbers(axes.yaxis)
-        _mark_hours(axes, *np.quantile(waits["slot"], (0, 1)))
+        set_number_formatter(axes.yaxis)
+        _set_hour_ticks(axes, *np.quantile(waits["slot"], (0, 1)))
         marks = [Line2D([], [], **style) for style in styles]
         bar = Line2D([], [], linestyle="none", marker="_", color="#444444")
         names = options if len(options) > 1 else [_("mean")]
-        legend_below(figure, [*marks, bar], [*names, _("90th percentile")])
+        add_legend_below(figure, [*marks, bar], [*names, _("90th percentile")])
     return figure
 
 
@@ -166,34 +175,38 @@ def queue_lengths_by_time(
     ValueError
         if nobody joined the queue, or if the steps are those of several branches.
     """
-    steps = required(steps, "steps", (*_STEPS, "day", "queue"))
-    one_branch(steps)
+    steps = require_table(steps, "steps", (*_STEP_COLUMNS, "day", "queue"))
+    check_single_branch(steps)
     if queue is None:
-        totals = joined_waits(steps, None, 60).group_by("queue", maintain_order=True).agg(pl.sum("wait"))
+        totals = (
+            compute_queue_waits(steps, None, 60).group_by("queue", maintain_order=True).agg(pl.sum("wait"))
+        )
         queue = totals.sort("wait", descending=True, maintain_order=True)["queue"][0]
-    waiting = _joined(steps).filter(pl.col("queue") == queue)
+    waiting = _select_queued_steps(steps).filter(pl.col("queue") == queue)
     if waiting.is_empty():
         known = ", ".join(str(name) for name in steps["queue"].drop_nulls().unique(maintain_order=True))
         raise ValueError(f"queue: one that somebody joined is required, found {queue!r}; there are {known}")
-    options = options_of(steps)
+    options = list_unique_names(steps)
     first = steps.select(pl.col("joined_min").min() // 60 * 60).item()
     last = waiting.select(pl.coalesce("started_min", "ended_min").max()).item()
-    moments = np.arange(first, min(last, first + _DAY) + every_min, every_min, dtype=np.float64)
+    moments = np.arange(first, min(last, first + _DAY_MIN) + every_min, every_min, dtype=np.float64)
     columns = 1 if len(options) == 1 else 2 if len(options) < 5 else 3
     rows = -(-len(options) // columns)
-    with sheet(title or f"People waiting: {queue}", (2.7 if rows == 1 else 1.7 * rows) + 0.2, ax) as figure:
-        grid = option_panels(figure, options, columns)
+    with open_figure(
+        title or f"People waiting: {queue}", (2.7 if rows == 1 else 1.7 * rows) + 0.2, ax
+    ) as figure:
+        grid = create_option_panels(figure, options, columns)
         for option, axes in zip(options, grid, strict=True):
             is_option = pl.col("option") == option
-            lengths = _lengths(steps.filter(is_option), waiting.filter(is_option), moments)
+            lengths = _compute_queue_lengths(steps.filter(is_option), waiting.filter(is_option), moments)
             outer_low, low, median, high, outer_high = np.quantile(lengths, _QUANTILES, axis=0)
             axes.fill_between(moments, outer_low, outer_high, color=COLOURS[0], alpha=0.18, linewidth=0)
             axes.fill_between(moments, low, high, color=COLOURS[0], alpha=0.35, linewidth=0)
             axes.plot(moments, median, color=COLOURS[0], linewidth=1.8)
             axes.tick_params(labelsize=9 if columns < 3 else 8)
-            _mark_hours(axes, moments[0], moments[-1] if columns == 1 else moments[0] + 60 * 16)
+            _set_hour_ticks(axes, moments[0], moments[-1] if columns == 1 else moments[0] + 60 * 16)
         grid[0].set_ylim(bottom=0)
-        plain_numbers(grid[0].yaxis)
+        set_number_formatter(grid[0].yaxis)
         for axes in grid[::columns]:
             axes.set_ylabel("people waiting")
         handles = [
@@ -201,14 +214,14 @@ def queue_lengths_by_time(
             Patch(color=COLOURS[0], alpha=0.45, linewidth=0),
             Patch(color=COLOURS[0], alpha=0.18, linewidth=0),
         ]
-        legend_below(figure, handles, ["median of the days", "half of the days", "9 days in 10"])
+        add_legend_below(figure, handles, ["median of the days", "half of the days", "9 days in 10"])
     return figure
 
 
-def _lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: FloatArray) -> FloatArray:
+def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: FloatArray) -> FloatArray:
     """People waiting at each moment, shape (days of all replications, moments), of one option."""
     days = steps.select("replication", "day").unique().sort("replication", "day").with_row_index()
-    queued = _by_the_clock(waiting).join(days, on=["replication", "day"])
+    queued = _repeat_overnight_steps(waiting).join(days, on=["replication", "day"])
     change = np.zeros((days.height, moments.size + 1))
     day = queued["index"].to_numpy()
     left_min = queued.select(pl.coalesce("started_min", "ended_min")).to_series().to_numpy()
@@ -218,25 +231,25 @@ def _lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: FloatArray) ->
     return np.cumsum(change, axis=1)[:, :-1]
 
 
-def _by_the_clock(steps: pl.DataFrame) -> pl.DataFrame:
+def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
     """The steps, and those that last beyond midnight once more on the next day, by its clock.
 
     They matter where that day begins at midnight; others begin after these have ended.
     """
-    later = steps.filter(pl.col("ended_min") > _DAY)
+    later = steps.filter(pl.col("ended_min") > _DAY_MIN)
     return pl.concat(
-        [steps, later.with_columns(pl.col("day") + 1, pl.col("^(joined|started|ended)_min$") - _DAY)]
+        [steps, later.with_columns(pl.col("day") + 1, pl.col("^(joined|started|ended)_min$") - _DAY_MIN)]
     )
 
 
-def _joined(steps: pl.DataFrame) -> pl.DataFrame:
+def _select_queued_steps(steps: pl.DataFrame) -> pl.DataFrame:
     """Steps at which somebody joined a queue, also where service began at once."""
     return steps.filter(
         pl.col("queue_length_seen").is_not_null() & ~pl.col("outcome").is_in(["balked", "rejected"])
     )
 
 
-def joined_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
+def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
     """Steps at which somebody joined a queue, with the wait and the first minute of the slot of the day.
 
     Raises
@@ -244,8 +257,8 @@ def joined_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: in
     ValueError
         if nobody joined a queue at the touchpoint; None takes every touchpoint.
     """
-    steps = required(steps, "steps", _STEPS)
-    joined = _joined(steps)
+    steps = require_table(steps, "steps", _STEP_COLUMNS)
+    joined = _select_queued_steps(steps)
     if touchpoint is not None:
         joined = joined.filter(pl.col("touchpoint") == touchpoint)
     if joined.is_empty():
@@ -256,29 +269,29 @@ def joined_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: in
     )
 
 
-def _by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatArray, ...]:
+def _estimate_waits_by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatArray, ...]:
     """Middle of each slot of the day, with the mean wait and both ends of its interval."""
     slots = []
-    for (slot,), of_slot in waits.sort("slot").group_by("slot", maintain_order=True):
-        wait = estimate(of_slot["wait"].to_numpy())
+    for (slot,), slot_rows in waits.sort("slot").group_by("slot", maintain_order=True):
+        wait = estimate(slot_rows["wait"].to_numpy())
         ends = (wait.low, wait.high) if wait.n > 1 else (wait.mean, wait.mean)
         slots.append((float(str(slot)) + slot_min / 2, wait.mean, *ends))
     return tuple(np.array(slots).T)
 
 
-def _wait_title(touchpoint: str | None, title: str) -> str:
+def _format_wait_title(touchpoint: str | None, title: str) -> str:
     return title + (f": {touchpoint}" if touchpoint else "")
 
 
-def _mark_hours(axes: Axes, first_min: float, last_min: float) -> None:
+def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
     """Mark an axis of minutes after midnight with times of day."""
     axes.xaxis.set_major_locator(MultipleLocator(60 if last_min - first_min <= 60 * 12 else 120))
     axes.xaxis.set_major_formatter(FuncFormatter(lambda minute, _: show_time(int(minute))))
 
 
-_HOUR = 60.0
-_DAY = 24 * _HOUR
-_APART = 2 * _DAY
+_HOUR_MIN = 60.0
+_DAY_MIN = 24 * _HOUR_MIN
+_DAY_SPACING_MIN = 2 * _DAY_MIN
 """Minutes between the midnights of two days laid end to end: no day runs into the next."""
 
 
@@ -321,53 +334,57 @@ def utilisation_by_hour(
         if not isinstance(steps, Run):
             raise TypeError("rosters: required beside a table of steps; hint: pass the run, or run.rosters")
         rosters = steps.rosters
-    steps = required(
+    steps = require_table(
         steps, "steps", ("option", "replication", "day", "date", "staff_group", "started_min", "ended_min")
     )
-    rosters = required(
+    rosters = require_table(
         rosters, "rosters", ("option", "date", "staff_group", "from_min", "until_min", "count")
     )
-    one_branch(steps)
-    options = options_of(steps)
+    check_single_branch(steps)
+    options = list_unique_names(steps)
     missing = [option for option in options if option not in rosters["option"].unique()]
     if missing:
         raise ValueError(f"rosters: every option of the steps is required, not found {', '.join(missing)}")
-    groups = options_of(rosters, "staff_group")
-    first = int(rosters.select(pl.col("from_min").min() // _HOUR).item())
-    last = int(rosters.select((pl.col("until_min").max() / _HOUR).ceil()).item())
+    groups = list_unique_names(rosters, "staff_group")
+    first = int(rosters.select(pl.col("from_min").min() // _HOUR_MIN).item())
+    last = int(rosters.select((pl.col("until_min").max() / _HOUR_MIN).ceil()).item())
     heads = [*(f"{hour % 24:02d}" for hour in range(first, last)), "all day"]
-    names = [wrapped(name, 20, lines=1) for name in groups]
-    with sheet(title, len(options) * (0.5 + 0.27 * len(groups)) + 0.5, ax) as figure:
-        grid = option_panels(figure, options, 1, share=False)
+    names = [wrap_label(name, 20, lines=1) for name in groups]
+    with open_figure(title, len(options) * (0.5 + 0.27 * len(groups)) + 0.5, ax) as figure:
+        grid = create_option_panels(figure, options, 1, share=False)
         for option, axes in zip(options, grid, strict=True):
             is_option = pl.col("option") == option
-            of_option = steps.filter(is_option), rosters.filter(is_option)
-            shares = np.array([_shares(*of_option, group, first, last) for group in groups])
-            tiles(axes, shares * 100, names, heads, most=100.0, text="{:.0f}")
-            axes.axvline(len(heads) - 1.5, color=INK, linewidth=1.2)
+            option_rows = steps.filter(is_option), rosters.filter(is_option)
+            shares = np.array(
+                [_compute_hourly_utilisation(*option_rows, group, first, last) for group in groups]
+            )
+            draw_heat_map(axes, shares * 100, names, heads, vmax=100.0, number_format="{:.0f}")
+            axes.axvline(len(heads) - 1.5, color=TEXT_COLOUR, linewidth=1.2)
         grid[-1].set_xlabel("hour from, and the whole day; % of rostered time")
     return figure
 
 
-def _shares(steps: pl.DataFrame, rosters: pl.DataFrame, group: str, first: int, last: int) -> FloatArray:
+def _compute_hourly_utilisation(
+    steps: pl.DataFrame, rosters: pl.DataFrame, group: str, first: int, last: int
+) -> FloatArray:
     """Share of a group's rostered time spent serving, of each hour and of all; NaN without roster."""
     days = steps.select("replication", "day", "date").unique().sort("replication", "day").with_row_index()
     served = (
-        _by_the_clock(steps.filter(pl.col("staff_group") == group))
+        _repeat_overnight_steps(steps.filter(pl.col("staff_group") == group))
         .drop_nulls("started_min")
         .join(days, on=["replication", "day"])
     )
     duty = rosters.filter(pl.col("staff_group") == group).join(days, on="date")
-    hours = np.arange(first, last + 1) * _HOUR
-    marks = (np.arange(days.height)[:, np.newaxis] * _APART + hours).ravel()
-    services = _end_to_end(served, "started_min"), _end_to_end(served, "ended_min")
-    shifts = _end_to_end(duty, "from_min"), _end_to_end(duty, "until_min")
+    hours = np.arange(first, last + 1) * _HOUR_MIN
+    marks = (np.arange(days.height)[:, np.newaxis] * _DAY_SPACING_MIN + hours).ravel()
+    services = _to_timeline_minutes(served, "started_min"), _to_timeline_minutes(served, "ended_min")
+    shifts = _to_timeline_minutes(duty, "from_min"), _to_timeline_minutes(duty, "until_min")
     moments = np.unique(np.concatenate([marks, *services, *shifts]))
-    busy = _present(moments, *services, np.ones(served.height))
-    on_duty = _present(moments, *shifts, duty["count"].to_numpy())
+    busy = _count_present(moments, *services, np.ones(served.height))
+    on_duty = _count_present(moments, *shifts, duty["count"].to_numpy())
     spans = np.diff(moments)
-    hour = ((moments[:-1] % _APART) // _HOUR).astype(np.int64) - first
-    inside = (hour >= 0) & (hour < last - first) & (spans < _APART / 2)
+    hour = ((moments[:-1] % _DAY_SPACING_MIN) // _HOUR_MIN).astype(np.int64) - first
+    inside = (hour >= 0) & (hour < last - first) & (spans < _DAY_SPACING_MIN / 2)
     by_hour = [
         np.bincount(hour[inside], (spans * values)[inside], minlength=last - first)
         for values in (np.minimum(busy, on_duty), on_duty)
@@ -376,24 +393,26 @@ def _shares(steps: pl.DataFrame, rosters: pl.DataFrame, group: str, first: int, 
     return np.where(time > 0.0, work / np.where(time > 0.0, time, 1.0), np.nan)
 
 
-def _present(moments: FloatArray, since: FloatArray, until: FloatArray, counts: FloatArray) -> FloatArray:
+def _count_present(
+    moments: FloatArray, since: FloatArray, until: FloatArray, counts: FloatArray
+) -> FloatArray:
     """How many are present from each moment to the next."""
-    came, went = (
+    arrivals, departures = (
         np.bincount(np.searchsorted(moments, at), counts, minlength=moments.size) for at in (since, until)
     )
-    return np.cumsum(came - went)[:-1]
+    return np.cumsum(arrivals - departures)[:-1]
 
 
-def _end_to_end(rows: pl.DataFrame, minute: str) -> FloatArray:
+def _to_timeline_minutes(rows: pl.DataFrame, minute: str) -> FloatArray:
     """Times of the rows, in minutes on an axis on which the days lie end to end."""
-    return np.asarray(rows["index"].to_numpy() * _APART + rows[minute].to_numpy(), dtype=np.float64)
+    return np.asarray(rows["index"].to_numpy() * _DAY_SPACING_MIN + rows[minute].to_numpy(), dtype=np.float64)
 
 
-_FEWEST = 0.002
+_MIN_CUSTOMER_SHARE = 0.002
 """Share of all customers below which an hour or a need is left out."""
 
 
-def happened_and_simulated(verdict: Verdict) -> Figure:
+def plot_backtest(verdict: Verdict) -> Figure:
     """Mean wait and share who gave up, by hour and by need.
 
     Returns
@@ -409,7 +428,7 @@ def happened_and_simulated(verdict: Verdict) -> Figure:
         measures.append((GAVE_UP, _("gave up, %"), 100.0))
     by_hour, by_need = ([sums.sum(axis=axis) for sums in (test.observed, test.simulated)] for axis in (3, 2))
     many_needs = len(test.needs) > 1
-    with sheet(translated(verdict.sentence), 2.3 * len(measures)) as figure:
+    with open_figure(translated(verdict.sentence), 2.3 * len(measures)) as figure:
         grid = figure.subplots(
             len(measures),
             1 + many_needs,
@@ -419,41 +438,41 @@ def happened_and_simulated(verdict: Verdict) -> Figure:
             width_ratios=[3, 1.2][: 1 + many_needs],
         )
         for row, (measure, title, factor) in zip(grid, measures, strict=True):
-            shown = _panel(row[0], measure, factor, *by_hour)
+            shown = _draw_backtest_panel(row[0], measure, factor, *by_hour)
             erlang = factor * by_row(test.erlang.sum(axis=1), measure)
             (dashes,) = row[0].plot(shown, erlang[shown], "--", linewidth=1.2, color=COLOURS[1])
             row[0].set_ylabel(title)
             row[0].set_xticks(shown[::2], [f"{hour}:00" for hour in shown[::2]])
             if many_needs:
-                shown = _panel(row[1], measure, factor, *by_need, line="none")
-                names = [wrapped(test.needs[need], 14, lines=1) for need in shown]
+                shown = _draw_backtest_panel(row[1], measure, factor, *by_need, line="none")
+                names = [wrap_label(test.needs[need], 14, lines=1) for need in shown]
                 row[1].set_xticks(shown, names, rotation=90)
             row[0].set_ylim(bottom=0)  # when all is drawn, as the panels of a row share it
             for axes in row:
                 axes.tick_params(labelsize=9)
         handles = [*grid[0][0].containers[:1], *grid[0][0].lines[-2:-1], dashes]
         labels = [_("happened, 95% interval over days"), _("simulated"), _("stationary Erlang A")]
-        legend_below(figure, handles, labels)
+        add_legend_below(figure, handles, labels)
     return figure
 
 
-def work_of_cases(verdict: CaseVerdict) -> Figure:
+def plot_case_backtest(verdict: CaseVerdict) -> Figure:
     """How often each activity was done a case, as it happened and as it was simulated."""
     test = verdict.test
     first = len(verdict.names) - len(test.activities)
     observed, simulated = (sums[:, :, first:] for sums in (test.observed, test.simulated))
-    with sheet(translated(verdict.sentence), 2.8) as figure:
+    with open_figure(translated(verdict.sentence), 2.8) as figure:
         axes = figure.subplots(squeeze=False)[0][0]
-        shown = _panel(axes, 1, 1.0, observed, simulated, line="none")
-        axes.set_xticks(shown, [wrapped(test.activities[row], 14, lines=3) for row in shown])
+        shown = _draw_backtest_panel(axes, 1, 1.0, observed, simulated, line="none")
+        axes.set_xticks(shown, [wrap_label(test.activities[row], 14, lines=3) for row in shown])
         axes.set(ylim=(0, None), ylabel=_("times a case"))
         axes.tick_params(labelsize=9)
         handles = [*axes.containers[:1], *axes.lines[-1:]]
-        legend_below(figure, handles, [_("happened, 95% interval over days"), _("simulated")])
+        add_legend_below(figure, handles, [_("happened, 95% interval over days"), _("simulated")])
     return figure
 
 
-def _panel(
+def _draw_backtest_panel(
     axes: Axes, measure: int, factor: float, observed: FloatArray, simulated: FloatArray, *, line: str = "-"
 ) -> IntArray:
     """Draw what happened and what was simulated; return the rows with enough customers to show.
@@ -463,12 +482,12 @@ def _panel(
     observed, simulated : shape (3, days, rows), sums.
     """
     count = observed[CUSTOMERS].sum(axis=0)
-    shown = np.flatnonzero(count > _FEWEST * count.sum())
-    happened = [over_days(observed[:, :, row], measure) for row in shown]
-    mean = factor * np.array([estimate.mean for estimate in happened])
-    half = factor * np.nan_to_num([estimate.half_width for estimate in happened])
-    axes.errorbar(shown, mean, half, fmt="o", markersize=4, color=INK, elinewidth=1)
+    shown = np.flatnonzero(count > _MIN_CUSTOMER_SHARE * count.sum())
+    observed_estimates = [over_days(observed[:, :, row], measure) for row in shown]
+    mean = factor * np.array([estimate.mean for estimate in observed_estimates])
+    half = factor * np.nan_to_num([estimate.half_width for estimate in observed_estimates])
+    axes.errorbar(shown, mean, half, fmt="o", markersize=4, color=TEXT_COLOUR, elinewidth=1)
     predicted = factor * by_row(simulated.sum(axis=1), measure)[shown]
     axes.plot(shown, predicted, color=COLOURS[0], linestyle=line, linewidth=1.8, marker="s", markersize=4)
-    plain_numbers(axes.yaxis)
+    set_number_formatter(axes.yaxis)
     return shown

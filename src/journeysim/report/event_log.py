@@ -19,10 +19,10 @@ from journeysim.running import RunFolder, add_server_column
 from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY
 
-_WITHOUT_SERVICE = frozenset({"balked", "reneged", "rejected", "closed"})
+_UNSERVED_OUTCOMES = frozenset({"balked", "reneged", "rejected", "closed"})
 
 
-class Moment(StrEnum):
+class StepEventKind(StrEnum):
     """Events of a step."""
 
     JOINED = "joined"
@@ -32,16 +32,16 @@ class Moment(StrEnum):
 
 
 @dataclass(frozen=True)
-class Event:
+class StepEvent:
     """One moment of one step, by the branch's clock and in minutes since the first day of the run began."""
 
-    moment: Moment
-    at: datetime
+    kind: StepEventKind
+    timestamp: datetime
     day_min: float
 
 
 @dataclass(frozen=True)
-class Step:
+class ExportedStep:
     """One touchpoint of one visit, as its row of the steps table has it.
 
     Visit, case and customer are numbers as text, the first two with the branch where there are several. A
@@ -84,25 +84,25 @@ class Step:
         """Minutes of service; None where there was none."""
         return None if self.started_min is None else self.ended_min - self.started_min
 
-    def events(self) -> Iterator[Event]:
+    def iter_events(self) -> Iterator[StepEvent]:
         """Events in order; a step without a queue begins with its service."""
         if self.queue:
-            yield self._event(Moment.JOINED, self.joined_min)
+            yield self._make_event(StepEventKind.JOINED, self.joined_min)
         if self.started_min is not None:
-            yield self._event(Moment.STARTED, self.started_min)
+            yield self._make_event(StepEventKind.STARTED, self.started_min)
             if self.outcome != "in_progress":
-                yield self._event(Moment.ENDED, self.ended_min)
-        elif self.outcome in _WITHOUT_SERVICE:
-            yield self._event(Moment.LEFT, self.ended_min)
+                yield self._make_event(StepEventKind.ENDED, self.ended_min)
+        elif self.outcome in _UNSERVED_OUTCOMES:
+            yield self._make_event(StepEventKind.LEFT, self.ended_min)
 
-    def _event(self, moment: Moment, minute: float) -> Event:
+    def _make_event(self, moment: StepEventKind, minute: float) -> StepEvent:
         midnight = datetime(self.date.year, self.date.month, self.date.day)  # noqa: DTZ001 -- no zone is known
         at = midnight + timedelta(milliseconds=round(minute * 60_000))
-        return Event(moment, at, self.day * MINUTES_PER_DAY + minute)
+        return StepEvent(moment, at, self.day * MINUTES_PER_DAY + minute)
 
 
 @dataclass(frozen=True)
-class Log:
+class ExportedLog:
     """One replication (from 0) of one option; cases together, in the order in which they began."""
 
     run: Run
@@ -115,7 +115,7 @@ class Log:
         """Name of the log."""
         return f"{self.run.scenario.name}: {self.option.name}, replication {self.replication + 1}"
 
-    def rows(self) -> Iterator[Step]:
+    def iter_steps(self) -> Iterator[ExportedStep]:
         """The steps, case by case, each in the order of its visits and of their steps."""
         several = "branch" in self.steps.columns
         branch = pl.col("branch").cast(pl.String) if several else pl.lit("")
@@ -133,21 +133,21 @@ class Log:
             case=pl.concat_str(prefix, "case_id"),
             customer=pl.col("customer_id").cast(pl.String).fill_null(""),
         )
-        names = [field.name for field in fields(Step)]
-        return (Step(**row) for row in steps.select(names).iter_rows(named=True))
+        names = [field.name for field in fields(ExportedStep)]
+        return (ExportedStep(**row) for row in steps.select(names).iter_rows(named=True))
 
-    def journey(self, branch: str) -> Journey:
+    def get_journey(self, branch: str) -> Journey:
         """The map of a branch."""
         market = self.option.market
         if market is None or not branch:
             return self.option.journey
         return next(ours.journey for ours in market.banks[OURS].branches if ours.name == branch)
 
-    def cost(self, step: Step) -> float | None:
-        """Return the touchpoint's ``cost`` plus the server's time without wrap-up; None if both are 0."""
+    def compute_step_cost(self, step: ExportedStep) -> float | None:
+        """Return the touchpoint's ``compute_step_cost`` plus the server's time without wrap-up; None if both are 0."""
         if step.service_min is None:
             return None
-        journey = self.journey(step.branch)
+        journey = self.get_journey(step.branch)
         per_hour = journey.staff[step.staff_group].cost_per_hour if step.staff_group else 0.0
         fixed = journey.touchpoints[step.touchpoint].cost
         return fixed + per_hour * step.service_min / 60 if fixed or per_hour else None
@@ -157,10 +157,10 @@ class Log:
         """The outcome of each case that has ended, in a map with outcomes."""
         if "case_outcome" not in self.steps.columns or self.steps["case_outcome"].is_null().all():
             return {}
-        return {step.case: step.case_outcome for step in self.rows() if step.case_outcome}
+        return {step.case: step.case_outcome for step in self.iter_steps() if step.case_outcome}
 
 
-def option_of(run: Run, name: str | None) -> Option:
+def find_option(run: Run, name: str | None) -> Option:
     """Return the option of that name, for None the baseline; an InputError where the run has none."""
     if name is None:
         return run.scenario.baseline_option
@@ -168,18 +168,20 @@ def option_of(run: Run, name: str | None) -> Option:
         if option.name == name:
             return option
     hint = nearest(name, [option.name for option in run.scenario.options])
-    raise InputError([Problem(_where(run), 0, 0, "--option", "no option has this name", name, hint)])
+    raise InputError(
+        [Problem(_get_run_location(run), 0, 0, "--option", "no option has this name", name, hint)]
+    )
 
 
 def check_replication(run: Run, replication: int) -> int:
     """Return the number from 0 of a replication counted from 1; an InputError where the run has none."""
     if not 1 <= replication <= run.scenario.replications:
         problem = filled("a replication from 1 to {} is required", run.scenario.replications)
-        raise InputError([Problem(_where(run), 0, 0, "--replication", problem, str(replication))])
+        raise InputError([Problem(_get_run_location(run), 0, 0, "--replication", problem, str(replication))])
     return replication - 1
 
 
-def log_of(run: Run, option: str | None, replication: int) -> Log:
+def build_event_log(run: Run, option: str | None, replication: int) -> ExportedLog:
     """Read the steps of one replication of one option, and nothing else.
 
     Parameters
@@ -193,17 +195,17 @@ def log_of(run: Run, option: str | None, replication: int) -> Log:
     InputError
         The run did not keep its steps, or has no such option or replication.
     """
-    chosen = option_of(run, option)
+    chosen = find_option(run, option)
     number = check_replication(run, replication)
     chosen_steps = (pl.col("option") == chosen.name) & (pl.col("replication") == number)
-    steps = all_steps(run).filter(chosen_steps).collect()
+    steps = scan_steps(run).filter(chosen_steps).collect()
     # Cases stand in the order of their first rows, and the rows of a case in their own.
     case = [name for name in ("branch", "case_id") if name in steps.columns]
     ordered = steps.with_row_index("row").with_columns(first=pl.col("row").min().over(case))
-    return Log(run, chosen, number, ordered.sort("first", "row").drop("row", "first"))
+    return ExportedLog(run, chosen, number, ordered.sort("first", "row").drop("row", "first"))
 
 
-def all_steps(run: Run) -> pl.LazyFrame:
+def scan_steps(run: Run) -> pl.LazyFrame:
     """All steps of a run as a lazy table, in the order in which they are kept.
 
     Raises
@@ -216,18 +218,18 @@ def all_steps(run: Run) -> pl.LazyFrame:
         hint = (
             "journeysim run SCENARIO --steps keeps them; choose another --out than for the run without them"
         )
-        raise InputError.at(_where(run), problem, "", hint)
+        raise InputError.at(_get_run_location(run), problem, "", hint)
     if run.folder is None:
         return run.steps.lazy()
     steps = add_server_column(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
     return run._add_node_ids(steps.filter(pl.col("replication") < run.scenario.replications))
 
 
-def _where(run: Run) -> str:
+def _get_run_location(run: Run) -> str:
     return run.scenario.name if run.folder is None else str(run.folder)
 
 
-def zoned(at: datetime) -> str:
+def format_utc_timestamp(at: datetime) -> str:
     """ISO 8601 to the millisecond, as UTC.
 
     A map has no time zone. Formats that demand one get the branch's clock as if it were UTC, because programs
@@ -236,6 +238,6 @@ def zoned(at: datetime) -> str:
     return f"{at.isoformat(timespec='milliseconds')}+00:00"
 
 
-def plain(at: datetime) -> str:
+def format_local_timestamp(at: datetime) -> str:
     """ISO 8601 to the millisecond, without a zone."""
     return at.isoformat(timespec="milliseconds")

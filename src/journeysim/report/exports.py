@@ -23,29 +23,39 @@ from journeysim.files import make_folder, written_aside
 from journeysim.journey import Journey
 from journeysim.language import filled, marked
 from journeysim.report.event_log import (
-    Event,
-    Log,
-    Moment,
-    Step,
-    all_steps,
+    ExportedLog,
+    ExportedStep,
+    StepEvent,
+    StepEventKind,
+    build_event_log,
     check_replication,
-    log_of,
-    option_of,
-    plain,
-    zoned,
+    find_option,
+    format_local_timestamp,
+    format_utc_timestamp,
+    scan_steps,
 )
-from journeysim.report.roster import roster_table
+from journeysim.report.roster import build_roster_table
 from journeysim.scenario import Option
 from journeysim.tables import write_csv
 
-EXPORTS = "exports"
+EXPORTS_FOLDER = "exports"
 """Where exports without a path go, in the run's folder."""
-STEPS = "steps"
-ROSTER = "roster"
-_VARIANTS = "variants"
-TRACED = ("stories", "network", "customers")
+STEPS_TABLE = "steps"
+ROSTER_TABLE = "roster"
+_VARIANTS_TABLE = "variants"
+TRACED_TABLES = ("stories", "network", "customers")
 """Tables that are built by replaying a market."""
-TABLES = (STEPS, "visits", "metrics", "months", "summary", "differences", "contrasts", ROSTER, *TRACED)
+TABLES = (
+    STEPS_TABLE,
+    "visits",
+    "metrics",
+    "months",
+    "summary",
+    "differences",
+    "contrasts",
+    ROSTER_TABLE,
+    *TRACED_TABLES,
+)
 """Tables of a run that can be written as CSV or Parquet."""
 
 
@@ -58,14 +68,14 @@ FORMATS = {
     "vidigi": ".vidigi.csv",
 }
 """Formats by name, with the ending of their files."""
-_USED_BY = {
+_FORMATS_BY_PARAMETER = {
     "table": ("csv", "parquet"),
     "option": tuple(FORMATS),
     "replication": ("xes", "ocel", "vidigi"),
     "excel": ("csv", "vidigi"),
 }
 """Formats that use a parameter of `export`."""
-_EXCEL_ROWS = 1_048_576
+_MAX_EXCEL_ROWS = 1_048_576
 """Rows of a sheet of Excel."""
 
 
@@ -92,7 +102,7 @@ def export(
     option : whose event log, journey or roster; None: the baseline's.
     replication : whose event log, stories, network or customers, from 1; None: the first, or the customers
         of all.
-    excel : whether CSV is written for a double click in Excel instead of for scripts; see `_for_excel`.
+    excel : whether CSV is written for a double click in Excel instead of for scripts; see `_get_excel_csv_options`.
 
     Returns
     -------
@@ -108,32 +118,32 @@ def export(
     StoppedEarly
         The file cannot be written.
     """
-    refuse_ignored(to, table=table, option=option, replication=replication, excel=excel or None)
+    check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
     if table is None:
-        table = _VARIANTS if isinstance(run, VariantComparison) else STEPS
-    file = _file(run, to, path, table)
+        table = _VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
+    file = _choose_export_path(run, to, path, table)
     if to in ("csv", "parquet"):
         # Written as it is read, so that a table larger than the memory can be written.
         if isinstance(run, VariantComparison):
             frame = _stack_variants(run, table, option, replication)
         else:
-            frame = _table(run, table, option, replication)
-        return _put_csv(file, frame, excel) if to == "csv" else _put(file, frame.sink_parquet)
+            frame = _select_export_table(run, table, option, replication)
+        return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
         problem = filled("the format {} holds a single variant", to)
         raise InputError.at("--format", problem, "", filled("export one variant, such as {}", first))
     if to == "mermaid":
-        text = mermaid_text(run, option_of(run, option))
-        return _put(file, lambda aside: aside.write_text(text, encoding="utf-8"))
-    log = log_of(run, option, 1 if replication is None else replication)
+        text = format_mermaid_journey(run, find_option(run, option))
+        return _write_atomically(file, lambda temporary: temporary.write_text(text, encoding="utf-8"))
+    log = build_event_log(run, option, 1 if replication is None else replication)
     if to == "vidigi":
-        return _put_csv(file, vidigi_rows(log).lazy(), excel)
+        return _export_csv(file, build_vidigi_table(log).lazy(), excel)
     write = {"xes": write_xes, "ocel": write_ocel}[to]
-    return _put(file, lambda aside: write(log, aside))
+    return _write_atomically(file, lambda temporary: write(log, temporary))
 
 
-def refuse_ignored(to: str, **values: object) -> None:
+def check_export_options(to: str, **values: object) -> None:
     """Refuse an unknown format, and parameters that the format would ignore.
 
     Parameters
@@ -147,54 +157,56 @@ def refuse_ignored(to: str, **values: object) -> None:
     """
     if to not in FORMATS:
         raise InputError.at("--format", "no format has this name", to, nearest(to, list(FORMATS)))
-    if values.get("table") in TRACED and to in _USED_BY["table"]:
+    if values.get("table") in TRACED_TABLES and to in _FORMATS_BY_PARAMETER["table"]:
         values.pop("replication", None)
-    ignored = [name for name, value in values.items() if value is not None and to not in _USED_BY[name]]
+    ignored = [
+        name for name, value in values.items() if value is not None and to not in _FORMATS_BY_PARAMETER[name]
+    ]
     if ignored:
-        raise InputError([_ignored(to, name, values[name]) for name in ignored])
+        raise InputError([_make_unused_option_problem(to, name, values[name]) for name in ignored])
 
 
-def _ignored(to: str, name: str, value: object) -> Problem:
-    hint = filled("leave it out; formats that use it: {}", ", ".join(_USED_BY[name]))
+def _make_unused_option_problem(to: str, name: str, value: object) -> Problem:
+    hint = filled("leave it out; formats that use it: {}", ", ".join(_FORMATS_BY_PARAMETER[name]))
     text = "" if value is True else str(value)
     return Problem("", 0, 0, f"--{name}", filled("the format {} does not use it", to), text, hint)
 
 
-def _put(file: Path, write: Callable[[Path], object]) -> Path:
+def _write_atomically(file: Path, write: Callable[[Path], object]) -> Path:
     make_folder(file.parent)
-    with written_aside(file) as aside:
-        write(aside)
+    with written_aside(file) as temporary:
+        write(temporary)
     return file
 
 
-def _file(run: Run | VariantComparison, to: str, path: str | Path | None, table: str) -> Path:
+def _choose_export_path(run: Run | VariantComparison, to: str, path: str | Path | None, table: str) -> Path:
     if path is not None:
         return Path(path)
     if run.folder is None:
         raise JourneySimError("path: a file is required for a run that is not kept in a folder")
     stem = table if to in ("csv", "parquet") else "journey" if to == "mermaid" else "log"
-    return run.folder / EXPORTS / f"{stem}{FORMATS[to]}"
+    return run.folder / EXPORTS_FOLDER / f"{stem}{FORMATS[to]}"
 
 
-def _put_csv(file: Path, frame: pl.LazyFrame, excel: bool) -> Path:
+def _export_csv(file: Path, frame: pl.LazyFrame, excel: bool) -> Path:
     make_folder(file.parent)
-    write_csv(file, frame, exact_ids=excel, **(_for_excel() if excel else {}))
+    write_csv(file, frame, exact_ids=excel, **(_get_excel_csv_options() if excel else {}))
     return file
 
 
-def excel_advice(path: Path) -> str:
+def describe_excel_row_limit(path: Path) -> str:
     """What to do about a CSV file with more rows than Excel opens; empty where it has no more."""
     with path.open("rb") as stream:
         rows = sum(part.count(b"\n") for part in iter(partial(stream.read, 1 << 20), b""))
-    if rows <= _EXCEL_ROWS:
+    if rows <= _MAX_EXCEL_ROWS:
         return ""
     advice = marked(
         "Excel opens only the first {:,} of these {:,} rows: export a run with fewer replications"
     )
-    return filled(advice, _EXCEL_ROWS, rows)
+    return filled(advice, _MAX_EXCEL_ROWS, rows)
 
 
-def _for_excel() -> dict[str, Any]:
+def _get_excel_csv_options() -> dict[str, Any]:
     """Settings for CSV that opens in Excel with a double click, on a computer with this one's locale.
 
     Without a byte order mark Excel takes UTF-8 for the country's old code page. Where decimals have a comma,
@@ -215,41 +227,43 @@ def _stack_variants(
     comparison: VariantComparison, name: str, option: str | None, replication: int | None
 ) -> pl.LazyFrame:
     """Return the table that compares variants, or a table of every variant with a column ``variant``."""
-    if name == _VARIANTS and option is None and replication is None:
+    if name == _VARIANTS_TABLE and option is None and replication is None:
         return comparison.table.lazy()
     tables = [
-        _table(run, name, option, replication).select(pl.lit(variant).alias("variant"), pl.all())
+        _select_export_table(run, name, option, replication).select(
+            pl.lit(variant).alias("variant"), pl.all()
+        )
         for variant, run in comparison.runs.items()
     ]
     # The categories of a column, such as the names of touchpoints, can differ between variants.
     return pl.concat([each.cast({pl.selectors.enum(): pl.String}) for each in tables], how="diagonal_relaxed")
 
 
-def _table(run: Run, name: str, option: str | None, replication: int | None) -> pl.LazyFrame:
+def _select_export_table(run: Run, name: str, option: str | None, replication: int | None) -> pl.LazyFrame:
     if name not in TABLES:
         raise InputError.at("--table", "no table has this name", name, nearest(name, list(TABLES)))
-    if name == ROSTER:
-        return roster_table(option_of(run, option)).lazy()
+    if name == ROSTER_TABLE:
+        return build_roster_table(find_option(run, option)).lazy()
     if option is not None:
         problem, hint = "only the roster is that of one option", "leave it out, or add --table roster"
         raise InputError.at("--option", problem, option, hint)
-    if name in (STEPS, "visits"):
-        steps = all_steps(run)
-        return steps if name == STEPS else run.visits.lazy()
+    if name in (STEPS_TABLE, "visits"):
+        steps = scan_steps(run)
+        return steps if name == STEPS_TABLE else run.visits.lazy()
     source = run if replication is None else run.trace(check_replication(run, replication))
     frame: pl.DataFrame = getattr(source, name)
     return frame.lazy()
 
 
-_TRANSITIONS = {
-    Moment.JOINED: "schedule",
-    Moment.STARTED: "start",
-    Moment.ENDED: "complete",
-    Moment.LEFT: "withdraw",
+_XES_TRANSITIONS = {
+    StepEventKind.JOINED: "schedule",
+    StepEventKind.STARTED: "start",
+    StepEventKind.ENDED: "complete",
+    StepEventKind.LEFT: "withdraw",
 }
 """Moments in the words of the standard's lifecycle extension."""
 
-_HEAD = (
+_XES_HEADER = (
     """\
 <?xml version="1.0" encoding="UTF-8"?>
 <log xes.version="1849.2016" xes.features="" xmlns="http://www.xes-standard.org/">
@@ -274,30 +288,33 @@ _HEAD = (
   <classifier name="Activity_and_transition" keys="concept:name lifecycle:transition"/>
 """
 )  # fmt: skip
-_NO_XML = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_INVALID_XML_CHARACTERS = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """Characters that no XML 1.0 file may hold, escaped or not."""
 _XML_TYPES = {str: "string", int: "int", float: "float", datetime: "date"}
 
 
-def write_xes(log: Log, path: Path) -> None:
+def write_xes(log: ExportedLog, path: Path) -> None:
     """Write a log as XES (IEEE 1849-2016): a trace for each case, an event for each moment of each step."""
     with path.open("w", encoding="utf-8", newline="\n") as out:
-        out.write(_HEAD + _attributes("  ", {"concept:name": log.name, "lifecycle:model": "standard"}))
-        for case, steps in groupby(log.rows(), key=lambda step: step.case):
-            out.writelines(_trace(log, case, list(steps)))
+        out.write(
+            _XES_HEADER
+            + _format_xes_attributes("  ", {"concept:name": log.name, "lifecycle:model": "standard"})
+        )
+        for case, steps in groupby(log.iter_steps(), key=lambda step: step.case):
+            out.writelines(_format_xes_trace(log, case, list(steps)))
         out.write("</log>\n")
 
 
-def _trace(log: Log, case: str, steps: list[Step]) -> Iterator[str]:
+def _format_xes_trace(log: ExportedLog, case: str, steps: list[ExportedStep]) -> Iterator[str]:
     first = steps[0]
-    of_case = {
+    case_attributes = {
         "concept:name": case, "customer": first.customer, "segment": first.segment, "need": first.need,
         "branch": first.branch, "case_outcome": log.case_outcomes.get(case), "node_id": first.node_id,
     }  # fmt: skip
-    yield "  <trace>\n" + _attributes("    ", of_case)
+    yield "  <trace>\n" + _format_xes_attributes("    ", case_attributes)
     for step in steps:
-        point, cost = log.journey(step.branch).touchpoints[step.touchpoint], log.cost(step)
-        of_step = {
+        point, cost = log.get_journey(step.branch).touchpoints[step.touchpoint], log.compute_step_cost(step)
+        step_attributes = {
             "visit": step.visit, "stage": point.stage, "lane": point.lane, "channel": point.channel,
             "queue": step.queue, "org:group": step.staff_group,
             "org:resource": f"{step.staff_group} {step.server}" if step.server else None,
@@ -306,24 +323,29 @@ def _trace(log: Log, case: str, steps: list[Step]) -> Iterator[str]:
             "outcome": step.outcome, "wait_min": step.wait_min, "score": step.score, "cost:total": cost,
             "cost:currency": log.option.journey.currency if cost is not None else None,
         }  # fmt: skip
-        of_moment: dict[Moment, dict[str, Any]] = {
-            Moment.JOINED: {"queue_length_seen": step.queue_length_seen},
-            Moment.ENDED: ending,
-            Moment.LEFT: ending,
+        event_attributes: dict[StepEventKind, dict[str, Any]] = {
+            StepEventKind.JOINED: {"queue_length_seen": step.queue_length_seen},
+            StepEventKind.ENDED: ending,
+            StepEventKind.LEFT: ending,
         }
-        for event in step.events():
-            named = {"concept:name": step.touchpoint, "lifecycle:transition": _TRANSITIONS[event.moment]}
-            values = {**named, "time:timestamp": event.at, **of_step, **of_moment.get(event.moment, {})}
-            yield f"    <event>\n{_attributes('      ', values)}    </event>\n"
+        for event in step.iter_events():
+            named = {"concept:name": step.touchpoint, "lifecycle:transition": _XES_TRANSITIONS[event.kind]}
+            values = {
+                **named,
+                "time:timestamp": event.timestamp,
+                **step_attributes,
+                **event_attributes.get(event.kind, {}),
+            }
+            yield f"    <event>\n{_format_xes_attributes('      ', values)}    </event>\n"
     yield "  </trace>\n"
 
 
-def _attributes(indent: str, values: Mapping[str, object]) -> str:
+def _format_xes_attributes(indent: str, values: Mapping[str, object]) -> str:
     """Attributes of XES, each with the type of its value; None and "" are left out."""
     texts = {
-        key: zoned(value)
+        key: format_utc_timestamp(value)
         if isinstance(value, datetime)
-        else _NO_XML.sub("\N{REPLACEMENT CHARACTER}", str(value))
+        else _INVALID_XML_CHARACTERS.sub("\N{REPLACEMENT CHARACTER}", str(value))
         for key, value in values.items()
         if value not in (None, "")
     }
@@ -333,7 +355,7 @@ def _attributes(indent: str, values: Mapping[str, object]) -> str:
     )
 
 
-_ALWAYS = "1970-01-01T00:00:00.000+00:00"
+_OCEL_EPOCH = "1970-01-01T00:00:00.000+00:00"
 """Time from which attributes of an object hold that never change: the standard's own convention."""
 
 _OBJECT_TYPES = {
@@ -344,73 +366,74 @@ _OBJECT_TYPES = {
     "staff group": {"kind": "string", "cost_per_hour": "float"},
 }
 _EVENT_ATTRIBUTES = {
-    Moment.JOINED: {"queue_length_seen": "integer"},
-    Moment.STARTED: {"wait_min": "float"},
-    Moment.ENDED: {"outcome": "string", "score": "float", "service_min": "float", "cost": "float"},
-    Moment.LEFT: {"outcome": "string", "score": "float", "wait_min": "float"},
+    StepEventKind.JOINED: {"queue_length_seen": "integer"},
+    StepEventKind.STARTED: {"wait_min": "float"},
+    StepEventKind.ENDED: {"outcome": "string", "score": "float", "service_min": "float", "cost": "float"},
+    StepEventKind.LEFT: {"outcome": "string", "score": "float", "wait_min": "float"},
 }
 
 
-def write_ocel(log: Log, path: Path) -> None:
+def write_ocel(log: ExportedLog, path: Path) -> None:
     """Write a log as JSON of OCEL 2.0: an event type for each moment of each touchpoint."""
     objects: dict[str, dict[str, Any]] = {}
     object_types, event_types = (
-        _text([{"name": name, "attributes": [{"name": key, "type": kind} for key, kind in attributes.items()]}
+        _to_json([{"name": name, "attributes": [{"name": key, "type": kind} for key, kind in attributes.items()]}
                for name, attributes in types])
-        for types in (_OBJECT_TYPES.items(), _event_types(log))
+        for types in (_OBJECT_TYPES.items(), _list_event_types(log))
     )  # fmt: skip
     with path.open("w", encoding="utf-8", newline="\n") as out:
         out.write(f'{{"objectTypes": {object_types},\n"eventTypes": {event_types},\n"events": [')
-        out.writelines(_lines(_ocel_events(log, objects)))
+        out.writelines(_format_json_lines(_build_ocel_events(log, objects)))
         out.write('],\n"objects": [')
-        out.writelines(_lines(objects.values()))
+        out.writelines(_format_json_lines(objects.values()))
         out.write("]}\n")
 
 
-_text = partial(json.dumps, ensure_ascii=False, allow_nan=False)
+_to_json = partial(json.dumps, ensure_ascii=False, allow_nan=False)
 
 
-def _lines(entries: Iterable[dict[str, Any]]) -> Iterator[str]:
+def _format_json_lines(entries: Iterable[dict[str, Any]]) -> Iterator[str]:
     """Entries of a JSON list, each on a line."""
-    return (f"{',' if number else ''}\n{_text(entry)}" for number, entry in enumerate(entries))
+    return (f"{',' if number else ''}\n{_to_json(entry)}" for number, entry in enumerate(entries))
 
 
-def event_type(touchpoint: str, moment: Moment) -> str:
+def format_event_type(touchpoint: str, moment: StepEventKind) -> str:
     """Name of the type of an event, such as ``counter: started``."""
     return f"{touchpoint}: {moment}"
 
 
-def _event_types(log: Log) -> list[tuple[str, dict[str, str]]]:
+def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
     """Event types that the log has, in the order of the map."""
     branches = log.steps["branch"].unique().to_list() if "branch" in log.steps.columns else [""]
-    names = dict.fromkeys(name for branch in branches for name in log.journey(branch).touchpoints)
-    logged = {(step.touchpoint, event.moment) for step in log.rows() for event in step.events()}
+    names = dict.fromkeys(name for branch in branches for name in log.get_journey(branch).touchpoints)
+    logged = {(step.touchpoint, event.kind) for step in log.iter_steps() for event in step.iter_events()}
     return [
-        (event_type(name, moment), _EVENT_ATTRIBUTES[moment])
-        for name, moment in product(names, Moment)
+        (format_event_type(name, moment), _EVENT_ATTRIBUTES[moment])
+        for name, moment in product(names, StepEventKind)
         if (name, moment) in logged
     ]
 
 
-def _ocel_events(log: Log, objects: dict[str, dict[str, Any]]) -> Iterator[dict[str, Any]]:
-    names = dict.fromkeys(step.visit for step in log.rows())
+def _build_ocel_events(log: ExportedLog, objects: dict[str, dict[str, Any]]) -> Iterator[dict[str, Any]]:
+    names = dict.fromkeys(step.visit for step in log.iter_steps())
     ends = visits_from_steps(log.steps).select("wait_min", "outcome").iter_rows()
     visits = dict(zip(names, ends, strict=True))
     numbers = count(1)
-    for step in log.rows():
+    for step in log.iter_steps():
         related = _add_objects(log, step, objects, *visits[step.visit])
-        for event in step.events():
-            is_served = event.moment in (Moment.STARTED, Moment.ENDED)
+        for event in step.iter_events():
+            is_served = event.kind in (StepEventKind.STARTED, StepEventKind.ENDED)
             yield {
                 "id": f"e{next(numbers)}",
-                "type": event_type(step.touchpoint, event.moment),
-                "time": zoned(event.at),
+                "type": format_event_type(step.touchpoint, event.kind),
+                "time": format_utc_timestamp(event.timestamp),
                 "attributes": [
                     {"name": name, "value": value}
-                    for name in _EVENT_ATTRIBUTES[event.moment]
-                    if (value := log.cost(step) if name == "cost" else getattr(step, name)) is not None
+                    for name in _EVENT_ATTRIBUTES[event.kind]
+                    if (value := log.compute_step_cost(step) if name == "cost" else getattr(step, name))
+                    is not None
                 ],
-                "relationships": _relationships(
+                "relationships": _build_relationships(
                     {
                         identity: qualifier
                         for identity, qualifier in related.items()
@@ -421,10 +444,10 @@ def _ocel_events(log: Log, objects: dict[str, dict[str, Any]]) -> Iterator[dict[
 
 
 def _add_objects(
-    log: Log, step: Step, objects: dict[str, dict[str, Any]], wait_min: float, outcome: str
+    log: ExportedLog, step: ExportedStep, objects: dict[str, dict[str, Any]], wait_min: float, outcome: str
 ) -> dict[str, str]:
     """Add the objects of a step that are new; return how its events relate to each, by identity."""
-    journey, prefix = log.journey(step.branch), f"{step.branch}/" if step.branch else ""
+    journey, prefix = log.get_journey(step.branch), f"{step.branch}/" if step.branch else ""
     queue, staff = journey.queues.get(step.queue), journey.staff.get(step.staff_group)
     case = {"segment": step.segment, "need": step.need, "case_outcome": log.case_outcomes.get(step.case)}
     visit = {
@@ -433,7 +456,7 @@ def _add_objects(
         "score": step.visit_score,
         "wait_min": wait_min,
     }
-    of_customer = {f"customer {step.customer}": "of"} if step.customer else {}
+    customer_relation = {f"customer {step.customer}": "of"} if step.customer else {}
     related = {}
     for kind, name, qualifier, attributes, belongs_to in (
         (
@@ -443,7 +466,7 @@ def _add_objects(
             {"segment": step.segment, "node_id": step.node_id or None},
             {},
         ),
-        ("case", step.case, "contact of", case, of_customer),
+        ("case", step.case, "contact of", case, customer_relation),
         ("visit", step.visit, "step of", visit, {f"case {step.case}": "part of"}),
         ("queue", queue and prefix + step.queue, "waited in", queue and {"discipline": queue.discipline}, {}),
         (
@@ -462,16 +485,16 @@ def _add_objects(
                     "id": identity,
                     "type": kind,
                     "attributes": [
-                        {"name": key, "time": _ALWAYS, "value": value}
+                        {"name": key, "time": _OCEL_EPOCH, "value": value}
                         for key, value in (attributes or {}).items()
                         if value is not None
                     ],
-                    "relationships": _relationships(belongs_to),
+                    "relationships": _build_relationships(belongs_to),
                 }
     return related
 
 
-def _relationships(related: Mapping[str, str]) -> list[dict[str, str]]:
+def _build_relationships(related: Mapping[str, str]) -> list[dict[str, str]]:
     return [{"objectId": identity, "qualifier": qualifier} for identity, qualifier in related.items()]
 
 
@@ -484,83 +507,87 @@ _VIDIGI_COLUMNS = (
 _VidigiRow = tuple[int, str, str, float, int | None, str, int, str, str, str, str | None]
 
 
-def vidigi_rows(log: Log) -> pl.DataFrame:
+def build_vidigi_table(log: ExportedLog) -> pl.DataFrame:
     """A log as a table for vidigi, which animates queues: one visit an entity, rows by time.
 
     ``resource_id`` is the server's number in the group.
     """
-    visits = groupby(log.rows(), key=lambda step: step.visit)
-    rows = [row for number, (_, steps) in enumerate(visits, 1) for row in _visit_rows(log, number, steps)]
+    visits = groupby(log.iter_steps(), key=lambda step: step.visit)
+    rows = [
+        row for number, (_, steps) in enumerate(visits, 1) for row in _build_vidigi_rows(log, number, steps)
+    ]
     rows.sort(key=lambda row: row[3])
     return pl.DataFrame(rows, schema=_VIDIGI_COLUMNS, orient="row", infer_schema_length=None).cast(
         {"case_outcome": pl.String}
     )
 
 
-def _visit_rows(log: Log, number: int, steps: Iterable[Step]) -> Iterator[_VidigiRow]:
+def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedStep]) -> Iterator[_VidigiRow]:
     """Rows of a visit, from arrival to departure."""
 
-    def row(kind: str, name: str, step: Step, event: Event, server: int | None = None) -> _VidigiRow:
+    def row(
+        kind: str, name: str, step: ExportedStep, event: StepEvent, server: int | None = None
+    ) -> _VidigiRow:
         return (
-            number, kind, name, event.day_min, server, step.need, log.replication + 1, plain(event.at),
+            number, kind, name, event.day_min, server, step.need, log.replication + 1, format_local_timestamp(event.timestamp),
             step.segment, step.outcome, step.case_outcome or None,
         )  # fmt: skip
 
-    events = [(step, event) for step in steps for event in step.events()]
+    events = [(step, event) for step in steps for event in step.iter_events()]
     yield row("arrival_departure", "arrival", *events[0])
     for step, event in events:
-        if event.moment is Moment.JOINED:
+        if event.kind is StepEventKind.JOINED:
             yield row("queue", f"{step.touchpoint} wait", step, event)
-        elif event.moment is Moment.STARTED and step.staff_group:
+        elif event.kind is StepEventKind.STARTED and step.staff_group:
             yield row("resource_use", step.touchpoint, step, event, step.server)
-        elif event.moment is Moment.STARTED:
+        elif event.kind is StepEventKind.STARTED:
             # What nobody serves is a place to stay, which vidigi draws as it draws a queue.
             yield row("queue", step.touchpoint, step, event)
-        elif event.moment is Moment.ENDED and step.staff_group:
+        elif event.kind is StepEventKind.ENDED and step.staff_group:
             yield row("resource_use_end", f"{step.touchpoint} ends", step, event, step.server)
-    if events[-1][1].moment in (Moment.ENDED, Moment.LEFT):
+    if events[-1][1].kind in (StepEventKind.ENDED, StepEventKind.LEFT):
         yield row("arrival_departure", "depart", *events[-1])
 
 
-_MIDDLE, _HALF = 3.0, 2.0
+_MERMAID_MID_SCORE, _MERMAID_HALF_RANGE = 3.0, 2.0
 """Middle and half of the range of Mermaid's scores, 1 to 5; ours run from -1 to 1."""
 
-_STAND_INS = str.maketrans(
+_MERMAID_REPLACEMENTS = str.maketrans(
     {"#": "＃", ":": "：", ";": "；", ",": "，", "%": "％", "{": "｛", "}": "｝", "<": "＜", ">": "＞"}
 )
 """Characters with a meaning in Mermaid's grammar, and the full-width ones that look like them."""
-_KEYWORDS = re.compile(r"(journey|title|section|acctitle|accdescr)(?!\w)", re.IGNORECASE)
+_MERMAID_KEYWORDS = re.compile(r"(journey|title|section|acctitle|accdescr)(?!\w)", re.IGNORECASE)
 
 
-def mermaid_text(run: Run, option: Option) -> str:
+def format_mermaid_journey(run: Run, option: Option) -> str:
     """A Mermaid user journey: the touchpoints by stage, with their mean scores and who serves there.
 
     A touchpoint that nobody scored is named in a comment.
     """
     result = next(result for result in run.options if result.name == option.name)
-    lines = ["journey", f"    title {_safe(f'{option.journey.name} ({option.name})')}"]
-    lines += _stages(option.journey, result)
+    lines = ["journey", f"    title {_escape_mermaid(f'{option.journey.name} ({option.name})')}"]
+    lines += _format_mermaid_stages(option.journey, result)
     return "\n".join([*lines, ""])
 
 
-def _stages(journey: Journey, result: OptionResult) -> Iterator[str]:
+def _format_mermaid_stages(journey: Journey, result: OptionResult) -> Iterator[str]:
     stages: dict[str, list[str]] = {}
     for name, point in journey.touchpoints.items():
         stages.setdefault(point.stage, []).append(name)
     for stage, names in stages.items():
-        yield f"    section {_safe(stage)}"
+        yield f"    section {_escape_mermaid(stage)}"
         for name in names:
             score = result.estimates.get(MetricKey("touchpoint", name, "score_mean"))
             if score is None or math.isnan(score.mean):
-                yield f"      %% nobody scored {_safe(name)}"
+                yield f"      %% nobody scored {_escape_mermaid(name)}"
                 continue
             groups = journey.groups_serving(journey.lines_of(journey.touchpoints[name]))
-            staff = ", ".join(_safe(group) for group in groups)
-            yield f"      {_safe(name)}: {_MIDDLE + _HALF * score.mean:.2f}{f': {staff}' if staff else ''}"
+            staff = ", ".join(_escape_mermaid(group) for group in groups)
+            yield f"      {_escape_mermaid(name)}: {_MERMAID_MID_SCORE + _MERMAID_HALF_RANGE * score.mean:.2f}{f': {staff}' if staff else ''}"
 
 
-def _safe(text: str) -> str:
+def _escape_mermaid(text: str) -> str:
     """Text on one line as Mermaid takes it for a name."""
-    plain = " ".join(text.split()).translate(_STAND_INS)
+    plain = " ".join(text.split()).translate(_MERMAID_REPLACEMENTS)
     plain = "".join(char if char.isprintable() else "\N{REPLACEMENT CHARACTER}" for char in plain)
-    return f"“{plain}”" if _KEYWORDS.match(plain) or not plain else plain
+    return f"“{plain}”" if _MERMAID_KEYWORDS.match(plain) or not plain else plain

@@ -16,23 +16,23 @@ from journeysim.market import format_flow_name
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
-    INK,
+    TEXT_COLOUR,
     WIDTH_IN,
-    dot_styles,
-    ends_of,
-    estimates_of,
-    line_styles,
-    lines_with_bands,
-    name_options,
-    name_rows,
-    number,
-    offsets,
-    option_panels,
-    options_of,
-    panels,
-    sheet,
-    tiles,
-    wrapped,
+    add_option_legend,
+    compute_dodge_offsets,
+    create_option_panels,
+    create_panels,
+    draw_heat_map,
+    draw_lines_with_bands,
+    format_axis_number,
+    get_interval_bounds,
+    label_rows,
+    list_unique_names,
+    make_dot_styles,
+    make_line_styles,
+    open_figure,
+    select_estimates,
+    wrap_label,
 )
 from journeysim.units import FloatArray
 
@@ -65,11 +65,13 @@ def told_by_month(
         if the summary has no months: the scenario has no market.
     """
     language = choose_language(summary, language)
-    people = estimates_of(summary, "all", ("told_good", "told_bad"), monthly=True, without=_NO_MARKET)
+    people = select_estimates(
+        summary, "all", ("told_good", "told_bad"), monthly=True, missing_reason=_NO_MARKET
+    )
     with speaking(language):
         labels = {"told_good": _("good"), "told_bad": _("bad")}
         parts = {label: people.filter(pl.col("metric") == metric) for metric, label in labels.items()}
-        return _months(people, parts, 2, 2.9, _(title), _("people told a month"), ax, lowest=0.0)
+        return _plot_monthly_panels(people, parts, 2, 2.9, _(title), _("people told a month"), ax, lowest=0.0)
 
 
 def customers_by_rung(
@@ -98,14 +100,16 @@ def customers_by_rung(
         if the summary has no rungs: the scenario has no market.
     """
     language = choose_language(summary, language)
-    customers = estimates_of(summary, "rung", ("customers",), monthly=True, without=_NO_MARKET)
-    rungs = options_of(customers, "name")
+    customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=_NO_MARKET)
+    tiers = list_unique_names(customers, "name")
     with speaking(language):
-        parts = {format_part_name(rung): customers.filter(pl.col("name") == rung) for rung in rungs}
-        return _months(customers, parts, 3, 1.75 * ceil(len(rungs) / 3) + 0.5, _(title), _("customers"), ax)
+        parts = {format_part_name(tier): customers.filter(pl.col("name") == tier) for tier in tiers}
+        return _plot_monthly_panels(
+            customers, parts, 3, 1.75 * ceil(len(tiers) / 3) + 0.5, _(title), _("customers"), ax
+        )
 
 
-def _months(
+def _plot_monthly_panels(
     estimates: pl.DataFrame,
     parts: Mapping[str, pl.DataFrame],
     columns: int,
@@ -116,16 +120,16 @@ def _months(
     lowest: float | None = None,
 ) -> Figure:
     """A panel for each part of some estimates, with a line and its band over the months for each option."""
-    options = options_of(estimates)
-    with sheet(title, height_in, ax) as figure:
-        grid = panels(figure, len(parts), columns, share_y=False)
+    options = list_unique_names(estimates)
+    with open_figure(title, height_in, ax) as figure:
+        grid = create_panels(figure, len(parts), columns, share_y=False)
         for axes, (name, rows) in zip(grid, parts.items(), strict=True):
             by_month = {option: rows.filter(pl.col("option") == option).sort("month") for option in options}
             curves = {
-                option: (months["month"].to_numpy(), months["mean"].to_numpy(), *ends_of(months))
+                option: (months["month"].to_numpy(), months["mean"].to_numpy(), *get_interval_bounds(months))
                 for option, months in by_month.items()
             }
-            lines_with_bands(axes, curves)
+            draw_lines_with_bands(axes, curves)
             axes.xaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, min_n_ticks=1))
             axes.set_xlabel(_("month"))
             axes.set_title(name, fontsize=10)
@@ -133,7 +137,7 @@ def _months(
                 axes.set_ylim(bottom=lowest)
         for axes in grid[::columns]:
             axes.set_ylabel(label)
-        name_options(figure, options, line_styles(len(options)), linewidth=1.8)
+        add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
     return figure
 
 
@@ -164,29 +168,33 @@ def churn_by_reason(
         if the summary has no reasons: the scenario has no market.
     """
     language = choose_language(summary, language)
-    lost = estimates_of(summary, "reason", ("lost",), without=_NO_MARKET)
-    somebody_had = lost.filter(pl.col("mean").max().over("name") > 0)
-    lost = lost if somebody_had.is_empty() else somebody_had
-    options = options_of(lost)
-    of_first = lost.filter(pl.col("option") == options[0]).sort("mean", descending=True, maintain_order=True)
-    reasons = [str(name) for name in of_first["name"]]
-    styles = dot_styles(len(options))
+    lost = select_estimates(summary, "reason", ("lost",), missing_reason=_NO_MARKET)
+    nonzero = lost.filter(pl.col("mean").max().over("name") > 0)
+    lost = lost if nonzero.is_empty() else nonzero
+    options = list_unique_names(lost)
+    first_option_rows = lost.filter(pl.col("option") == options[0]).sort(
+        "mean", descending=True, maintain_order=True
+    )
+    reasons = [str(name) for name in first_option_rows["name"]]
+    styles = make_dot_styles(len(options))
     with (
         speaking(language),
-        sheet(_(title), 0.8 + len(reasons) * max(0.32, 0.14 * len(options)), ax) as figure,
+        open_figure(_(title), 0.8 + len(reasons) * max(0.32, 0.14 * len(options)), ax) as figure,
     ):
-        (axes,) = panels(figure, 1)
-        for option, style, offset in zip(options, styles, offsets(len(options), 0.75), strict=True):
-            of_option = lost.filter(pl.col("option") == option)
-            place = np.array([reasons.index(name) for name in of_option["name"]]) + offset
-            low, high = ends_of(of_option)
+        (axes,) = create_panels(figure, 1)
+        for option, style, offset in zip(
+            options, styles, compute_dodge_offsets(len(options), 0.75), strict=True
+        ):
+            option_rows = lost.filter(pl.col("option") == option)
+            place = np.array([reasons.index(name) for name in option_rows["name"]]) + offset
+            low, high = get_interval_bounds(option_rows)
             axes.hlines(place, low, high, color=style["color"], linewidth=1.6)
-            axes.plot(of_option["mean"].to_numpy(), place, markersize=5.5, **style)
-        name_rows(axes, [wrapped(format_part_name(name), 26) for name in reasons])
+            axes.plot(option_rows["mean"].to_numpy(), place, markersize=5.5, **style)
+        label_rows(axes, [wrap_label(format_part_name(name), 26) for name in reasons])
         axes.set(xlim=(0, None), xlabel=_("customers lost over the horizon"))
         for between in range(1, len(reasons)):
             axes.axhline(between - 0.5, color="#EEEEEE", linewidth=0.8, zorder=0)
-        name_options(figure, options, styles)
+        add_option_legend(figure, options, styles)
     return figure
 
 
@@ -215,42 +223,51 @@ def bank_flows(
     ValueError
         if there are no flows: the scenario has no market, or the run was made before they were kept.
     """
-    flows = estimates_of(summary, "flow", ("went",), without="the scenario has no market, or an older run")
-    moves = estimates_of(summary, "bank", ("gained", "lost"), without="the scenario has no market")
-    options = options_of(flows)
-    banks = options_of(moves, "name")
-    matrices = [_between(flows.filter(pl.col("option") == option), banks) for option in options]
-    nets = [_net(moves.filter(pl.col("option") == option), banks) for option in options]
+    flows = select_estimates(
+        summary, "flow", ("went",), missing_reason="the scenario has no market, or an older run"
+    )
+    moves = select_estimates(summary, "bank", ("gained", "lost"), missing_reason="the scenario has no market")
+    options = list_unique_names(flows)
+    banks = list_unique_names(moves, "name")
+    matrices = [_build_flow_matrix(flows.filter(pl.col("option") == option), banks) for option in options]
+    nets = [_compute_net_gains(moves.filter(pl.col("option") == option), banks) for option in options]
     most = max(float(np.nanmax(matrix, initial=0.0)) for matrix in matrices) or 1.0
     columns = 2 if len(banks) <= 4 and len(options) > 1 else 1
     width = max(4, int(WIDTH_IN * 14 / columns / (len(banks) + 3)))
-    names = [wrapped(name, 16, lines=1) for name in banks]
-    heads = [*(wrapped(name, width) for name in banks), "net"]
-    with sheet(title, ceil(len(options) / columns) * (0.9 + 0.3 * len(banks)) + 0.4, ax) as figure:
-        grid = option_panels(figure, options, columns, share=False)
+    names = [wrap_label(name, 16, lines=1) for name in banks]
+    heads = [*(wrap_label(name, width) for name in banks), "net"]
+    with open_figure(title, ceil(len(options) / columns) * (0.9 + 0.3 * len(banks)) + 0.4, ax) as figure:
+        grid = create_option_panels(figure, options, columns, share=False)
         for matrix, net, axes in zip(matrices, nets, grid, strict=True):
             shown = np.column_stack([matrix, np.full(len(banks), np.nan)])
-            tiles(axes, shown, names, heads, most=most, text="{:,.0f}")
+            draw_heat_map(axes, shown, names, heads, vmax=most, number_format="{:,.0f}")
             for row, gain in enumerate(np.round(net)):
-                text = f"{'+' if gain > 0 else ''}{number(gain)}"
+                text = f"{'+' if gain > 0 else ''}{format_axis_number(gain)}"
                 axes.text(
-                    len(banks), row, text, ha="center", va="center", fontsize=8, weight="bold", color=INK
+                    len(banks),
+                    row,
+                    text,
+                    ha="center",
+                    va="center",
+                    fontsize=8,
+                    weight="bold",
+                    color=TEXT_COLOUR,
                 )
-            axes.axvline(len(banks) - 0.5, color=INK, linewidth=1.2)
+            axes.axvline(len(banks) - 0.5, color=TEXT_COLOUR, linewidth=1.2)
             axes.tick_params(labelsize=8)
             axes.set(xlabel="to, and net gain", ylabel="from")
     return figure
 
 
-def _between(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
+def _build_flow_matrix(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
     """People who went from each bank (row) to each (column); NaN on the diagonal."""
-    went = dict(zip(flows["name"], flows["mean"], strict=True))
+    flow_by_name = dict(zip(flows["name"], flows["mean"], strict=True))
     return np.array(
-        [[went.get(format_flow_name(source, target), np.nan) for target in banks] for source in banks]
+        [[flow_by_name.get(format_flow_name(source, target), np.nan) for target in banks] for source in banks]
     )
 
 
-def _net(moves: pl.DataFrame, banks: list[str]) -> FloatArray:
+def _compute_net_gains(moves: pl.DataFrame, banks: list[str]) -> FloatArray:
     """Gained less lost of each bank."""
     means = {(name, metric): mean for name, metric, mean in moves.select("name", "metric", "mean").rows()}
     return np.array(

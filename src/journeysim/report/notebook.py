@@ -32,18 +32,18 @@ from journeysim.answer import (
 )
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, one_after_another, speaking
-from journeysim.report.page_sections import compared_options
+from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
 from journeysim.units import A_MONDAY, WEEKDAYS, show_time
 
-_MOST_COLUMNS, _MOST_ROWS = 8, 30
-_MOST_TEXT = 240
+_MAX_COLUMNS, _MAX_ROWS = 8, 30
+_MAX_TEXT_LENGTH = 240
 
-_LEFT = "text-align:left;vertical-align:top"
-_RIGHT = "text-align:right;vertical-align:top"
+_LEFT_STYLE = "text-align:left;vertical-align:top"
+_RIGHT_STYLE = "text-align:right;vertical-align:top"
 
 
-def teach_notebook() -> None:
+def register_notebook_formatters() -> None:
     """Let a notebook show maps, scenarios, runs and figures; does nothing outside of one.
 
     A notebook shows figures by itself only once pyplot is imported, which journeysim never does.
@@ -53,12 +53,12 @@ def teach_notebook() -> None:
     shell = ipython.get_ipython() if ipython is not None else None
     if shell is not None:
         formatters = shell.display_formatter.formatters
-        formatters["image/png"].for_type(Figure, _png)
+        formatters["image/png"].for_type(Figure, _render_png)
         for kind in (Journey, Run, Scenario, VariantComparison):
             formatters["text/html"].for_type(kind, notebook_html)
 
 
-def _png(figure: Figure) -> bytes:
+def _render_png(figure: Figure) -> bytes:
     picture = BytesIO()
     # Sharp enough to read, small enough to store in the notebook.
     dpi = min(100, 1400 / figure.get_figwidth())
@@ -83,7 +83,7 @@ def notebook_html(shown: Any) -> str:
 
 
 @notebook_html.register
-def _run_html(run: Run) -> str:
+def _render_run(run: Run) -> str:
     """Return the answer with its table, then a sentence for each option and the tables with intervals."""
     option = run.scenario.baseline_option
     columns = select_headline_columns(
@@ -92,68 +92,68 @@ def _run_html(run: Run) -> str:
     tables = [build_options_table(run, run.options, columns)]
     if run.answers:
         tables.append(build_differences_table(run, run.options, columns))
-    return _block(
-        _title(run.scenario.name),
-        _paragraph(" ".join(run.scenario.description.split())),
-        *_answer(run),
-        *map(_data_table, tables),
-        _paragraph(f"{describe_sampling(run)}."),
-        *(_paragraph(f"{line}.") for line in list_map_warnings(run.scenario)),
-        *(map(_paragraph, run.stop.lines()) if run.stop is not None else ()),
-        *(_paragraph(f"note: {note}") for note in run.notes),
+    return _render_block(
+        _render_title(run.scenario.name),
+        _render_paragraph(" ".join(run.scenario.description.split())),
+        *_render_answer(run),
+        *map(_render_data_table, tables),
+        _render_paragraph(f"{describe_sampling(run)}."),
+        *(_render_paragraph(f"{line}.") for line in list_map_warnings(run.scenario)),
+        *(map(_render_paragraph, run.stop.lines()) if run.stop is not None else ()),
+        *(_render_paragraph(f"note: {note}") for note in run.notes),
     )
 
 
 @notebook_html.register
-def _comparison_html(comparison: VariantComparison) -> str:
+def _render_variant_comparison(comparison: VariantComparison) -> str:
     """The sentence on whether the best option differs, then the table of all variants."""
     table = comparison.format_table()
     rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
-    return _block(
-        _title(comparison.name),
-        _paragraph(comparison.write_answer()),
-        _table(table.caption, ("variant", "option", *table.head[1:]), rows, words=2),
-        *map(_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
+    return _render_block(
+        _render_title(comparison.name),
+        _render_paragraph(comparison.write_answer()),
+        _render_table(table.caption, ("variant", "option", *table.head[1:]), rows, text_columns=2),
+        *map(_render_paragraph, (*table.notes, *comparison.write_notes(), *comparison.write_basis())),
     )
 
 
-def _answer(run: Run) -> list[str]:
+def _render_answer(run: Run) -> list[str]:
     """Return the answer as the terminal shows it, then what else there is to say about each option."""
     with speaking(run.scenario.baseline_option.journey.spoken()):
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = one_after_another(advice.sentences), "\n".join(advice.lines)
         return [
-            _paragraph(sentences),
+            _render_paragraph(sentences),
             f"<pre>{escape(lines)}</pre>" if lines else "",
-            _table("", table.head, table.rows),
-            _paragraph(_("; ").join(table.legend)),
-            *map(_paragraph, collect_answer_notes(run)),
-            *(_paragraph(answer) for answer in run.answers.values() if answer not in sentences),
+            _render_table("", table.head, table.rows),
+            _render_paragraph(_("; ").join(table.legend)),
+            *map(_render_paragraph, collect_answer_notes(run)),
+            *(_render_paragraph(answer) for answer in run.answers.values() if answer not in sentences),
         ]
 
 
-def _data_table(table: DataTable) -> str:
+def _render_data_table(table: DataTable) -> str:
     """The most important columns of a table, and its notes."""
-    table = table.with_columns(table.importance[:_MOST_COLUMNS])
-    return _table(table.caption, table.head, table.rows) + "".join(map(_paragraph, table.notes))
+    table = table.with_columns(table.importance[:_MAX_COLUMNS])
+    return _render_table(table.caption, table.head, table.rows) + "".join(map(_render_paragraph, table.notes))
 
 
 @notebook_html.register
-def _scenario_html(scenario: Scenario) -> str:
+def _render_scenario(scenario: Scenario) -> str:
     """The question, the options with what they change, and what looks doubtful."""
-    options = compared_options(scenario, [option.name for option in scenario.options])
-    rows = [[_cut(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
-    return _block(
-        _title(scenario.name),
-        _paragraph(" ".join(scenario.description.split())),
-        _table("Options", options.head, rows, words=3),
-        _paragraph(scenario.size),
-        _warnings(scenario.warnings),
+    options = tabulate_compared_options(scenario, [option.name for option in scenario.options])
+    rows = [[_truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
+    return _render_block(
+        _render_title(scenario.name),
+        _render_paragraph(" ".join(scenario.description.split())),
+        _render_table("Options", options.head, rows, text_columns=3),
+        _render_paragraph(scenario.size),
+        _render_warnings(scenario.warnings),
     )
 
 
 @notebook_html.register
-def _journey_html(journey: Journey) -> str:
+def _render_journey(journey: Journey) -> str:
     """Opening hours, touchpoints, staff, segments and needs, and what looks doubtful."""
     touchpoints = [
         (
@@ -161,30 +161,36 @@ def _journey_html(journey: Journey) -> str:
             touchpoint.stage,
             touchpoint.queue or "",
             ", ".join(journey.groups_serving(journey.lines_of(touchpoint))),
-            _service(journey, touchpoint.service),
+            _format_service_time(journey, touchpoint.service),
         )
         for name, touchpoint in journey.touchpoints.items()
     ]
-    staff = [(name, _roster(journey, name), ", ".join(group.serves)) for name, group in journey.staff.items()]
+    staff = [
+        (name, _format_staff_count(journey, name), ", ".join(group.serves))
+        for name, group in journey.staff.items()
+    ]
     segments = [
         name if segment.share is None else f"{name} {segment.share:.3g}"
         for name, segment in journey.segments.items()
     ]
-    return _block(
-        _title(journey.name),
-        _paragraph(" ".join(journey.description.split())),
-        _paragraph(f"Open {', '.join(_hours(journey))}"),
-        _table(
-            "Touchpoints", ("touchpoint", "stage", "queue", "served by", "service, min"), touchpoints, words=4
+    return _render_block(
+        _render_title(journey.name),
+        _render_paragraph(" ".join(journey.description.split())),
+        _render_paragraph(f"Open {', '.join(_format_opening_hours(journey))}"),
+        _render_table(
+            "Touchpoints",
+            ("touchpoint", "stage", "queue", "served by", "service, min"),
+            touchpoints,
+            text_columns=4,
         ),
-        _table("Staff", ("group", "on duty", "serves"), staff, words=3),
-        _paragraph(f"Segments: {_cut(', '.join(segments), _MOST_TEXT)}"),
-        _paragraph(f"Needs: {_cut(', '.join(journey.needs), _MOST_TEXT)}"),
-        _warnings(journey.warnings),
+        _render_table("Staff", ("group", "on duty", "serves"), staff, text_columns=3),
+        _render_paragraph(f"Segments: {_truncate(', '.join(segments), _MAX_TEXT_LENGTH)}"),
+        _render_paragraph(f"Needs: {_truncate(', '.join(journey.needs), _MAX_TEXT_LENGTH)}"),
+        _render_warnings(journey.warnings),
     )
 
 
-def _hours(journey: Journey) -> Iterator[str]:
+def _format_opening_hours(journey: Journey) -> Iterator[str]:
     """Opening hours of a week; neighbouring days with the same hours share a text."""
     for hours, days in groupby(range(7), lambda day: journey.hours_on(A_MONDAY + timedelta(days=day))):
         if hours is not None:
@@ -193,14 +199,14 @@ def _hours(journey: Journey) -> Iterator[str]:
             yield f"{span} {', '.join(map(format_span, hours.spans))}".replace("-", "\N{EN DASH}")
 
 
-def _service(journey: Journey, service: Distribution) -> str:
+def _format_service_time(journey: Journey, service: Distribution) -> str:
     """Mean service in minutes; the range of means where it depends on the customer."""
     means = [service.mean_min(segment, need) for segment in journey.segments for need in journey.needs]
     least, most = f"{min(means):.3g}", f"{max(means):.3g}"
     return least if least == most else f"{least}\N{EN DASH}{most}"
 
 
-def _roster(journey: Journey, name: str) -> str:
+def _format_staff_count(journey: Journey, name: str) -> str:
     """How many of a staff group are on duty."""
     group = journey.staff[name]
     if isinstance(group.count, RosterFile):
@@ -217,42 +223,44 @@ def _roster(journey: Journey, name: str) -> str:
     return ", ".join(f"{count} from {show_time(minute)}" for minute, count in in_order)
 
 
-def _block(*parts: str) -> str:
+def _render_block(*parts: str) -> str:
     """Pieces of HTML below one another, no wider than is easy to read."""
     return f'<div style="max-width:60em">{"".join(parts)}</div>'
 
 
-def _title(text: str) -> str:
+def _render_title(text: str) -> str:
     return f"<p><strong>{escape(text)}</strong></p>"
 
 
-def _paragraph(text: str) -> str:
+def _render_paragraph(text: str) -> str:
     return f"<p>{escape(text)}</p>" if text else ""
 
 
-def _warnings(problems: Sequence[object]) -> str:
+def _render_warnings(problems: Sequence[object]) -> str:
     items = "".join(f"<li>warning: {escape(str(problem))}</li>" for problem in problems)
     return f"<ul>{items}</ul>" if items else ""
 
 
-def _table(caption: str, head: Sequence[str], rows: Sequence[Sequence[str]], *, words: int = 1) -> str:
-    """A table whose first ``words`` columns hold words and the others numbers; empty text without rows."""
+def _render_table(
+    caption: str, head: Sequence[str], rows: Sequence[Sequence[str]], *, text_columns: int = 1
+) -> str:
+    """A table whose first ``text_columns`` columns hold words and the others numbers; empty text without rows."""
     if not rows:
         return ""
-    styles = [_LEFT if column < words else _RIGHT for column in range(len(head))]
+    styles = [_LEFT_STYLE if column < text_columns else _RIGHT_STYLE for column in range(len(head))]
     headings = "".join(
         f'<th scope="col" style="{style}">{escape(" ".join(text.split()))}</th>'
         for text, style in zip(head, styles, strict=True)
     )
-    body = "".join(f"<tr>{_cells(row, styles)}</tr>" for row in rows[:_MOST_ROWS])
-    title = f'<caption style="{_LEFT};caption-side:top">{escape(caption)}</caption>' if caption else ""
-    more = _paragraph(f"and {len(rows) - _MOST_ROWS} more") if len(rows) > _MOST_ROWS else ""
+    body = "".join(f"<tr>{_render_cells(row, styles)}</tr>" for row in rows[:_MAX_ROWS])
+    title = f'<caption style="{_LEFT_STYLE};caption-side:top">{escape(caption)}</caption>' if caption else ""
+    more = _render_paragraph(f"and {len(rows) - _MAX_ROWS} more") if len(rows) > _MAX_ROWS else ""
     return f"<table>{title}<thead><tr>{headings}</tr></thead><tbody>{body}</tbody></table>{more}"
 
 
-def _cells(row: Sequence[str], styles: Sequence[str]) -> str:
+def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
     # A number stays on one line with its interval; its heading may take several.
-    cell_styles = {_LEFT: _LEFT, _RIGHT: f"{_RIGHT};white-space:nowrap"}
+    cell_styles = {_LEFT_STYLE: _LEFT_STYLE, _RIGHT_STYLE: f"{_RIGHT_STYLE};white-space:nowrap"}
     first, *others = [
         f'style="{cell_styles[style]}">{escape(" ".join(text.split()))}'
         for text, style in zip(row, styles, strict=True)
@@ -260,6 +268,6 @@ def _cells(row: Sequence[str], styles: Sequence[str]) -> str:
     return f'<th scope="row" {first}</th>' + "".join(f"<td {cell}</td>" for cell in others)
 
 
-def _cut(text: str, most: int) -> str:
-    """Text of at most ``most`` characters, with an ellipsis for what is cut off."""
-    return text if len(text) <= most else text[: most - 1].rstrip() + "…"
+def _truncate(text: str, max_length: int) -> str:
+    """Text of at most ``max_length`` characters, with an ellipsis for what is cut off."""
+    return text if len(text) <= max_length else text[: max_length - 1].rstrip() + "…"

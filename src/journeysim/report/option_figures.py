@@ -31,26 +31,26 @@ from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_currency, choose_language, explain_missing
 from journeysim.report.sheet import (
     COLOURS,
-    INK,
-    dot_styles,
-    ends_of,
-    estimates_of,
-    legend_below,
-    name_options,
-    name_rows,
-    options_of,
-    panels,
-    plain_numbers,
-    required,
-    sheet,
-    wrapped,
+    TEXT_COLOUR,
+    add_legend_below,
+    add_option_legend,
+    create_panels,
+    get_interval_bounds,
+    label_rows,
+    list_unique_names,
+    make_dot_styles,
+    open_figure,
+    require_table,
+    select_estimates,
+    set_number_formatter,
+    wrap_label,
 )
 from journeysim.search import Sensitivity
 from journeysim.units import FloatArray
 
 _NO_MARKET = "the scenario has no market"
 _NPS_SCALE = "−100…100"
-_HEADLINE = (
+_DEFAULT_METRICS = (
     "wait_mean_min",
     "good_visits_fraction",
     "satisfied_fraction",
@@ -102,47 +102,51 @@ def option_differences(
         choose_currency(differences, currency),
         [metrics] if isinstance(metrics, str) else metrics,
     )
-    differences = required(differences, "differences", needed)
-    of_all = differences.filter((pl.col("scope") == "all") & (pl.col("month") == 0))
-    if of_all.is_empty():
+    differences = require_table(differences, "differences", needed)
+    overall = differences.filter((pl.col("scope") == "all") & (pl.col("month") == 0))
+    if overall.is_empty():
         raise ValueError("differences: at least two options are required, found one alone")
-    known = of_all["metric"].unique().to_list()
+    known = overall["metric"].unique().to_list()
     missing = [metric for metric in metrics or () if metric not in known]
-    shown = [metric for metric in metrics or _HEADLINE if metric in known]
+    shown = [metric for metric in metrics or _DEFAULT_METRICS if metric in known]
     if missing or not shown:
         reasons = "".join(
-            f"; {metric}: {explain_missing(metric, of_all, 'the run lacks it')}" for metric in missing
+            f"; {metric}: {explain_missing(metric, overall, 'the run lacks it')}" for metric in missing
         )
-        raise ValueError(f"differences: metrics {', '.join(metrics or _HEADLINE)} are required, "
+        raise ValueError(f"differences: metrics {', '.join(metrics or _DEFAULT_METRICS)} are required, "
                          f"{', '.join(missing) or 'none'} not found{reasons}")  # fmt: skip
-    options = options_of(of_all)
-    of_money = of_all.filter(pl.col("metric").is_in([metric for metric in shown if is_yearly_money(metric)]))
-    most = max(largest_amount, _largest(of_money, "difference", "low", "high"))
-    names = [wrapped(name, 26) for name in options]
+    options = list_unique_names(overall)
+    money_rows = overall.filter(
+        pl.col("metric").is_in([metric for metric in shown if is_yearly_money(metric)])
+    )
+    most = max(largest_amount, _find_max_abs(money_rows, "difference", "low", "high"))
+    names = [wrap_label(name, 26) for name in options]
     rows = ceil(len(shown) / 3)
     lines = sum(name.count("\n") for name in names)
     with (
         speaking(language),
-        sheet(_(title), rows * (0.75 + 0.26 * len(options) + 0.12 * lines) + 0.4, ax) as figure,
+        open_figure(_(title), rows * (0.75 + 0.26 * len(options) + 0.12 * lines) + 0.4, ax) as figure,
     ):
-        grid = panels(figure, len(shown), 3, share_x=False)
+        grid = create_panels(figure, len(shown), 3, share_x=False)
         for metric, axes in zip(shown, grid, strict=True):
-            of_metric = of_all.filter(pl.col("metric") == metric)
-            largest = most if is_yearly_money(metric) else _largest(of_metric, "difference", "low", "high")
-            display = metric_label(metric, currency, largest)
-            for row in of_metric.drop_nulls("difference").iter_rows(named=True):
+            metric_rows = overall.filter(pl.col("metric") == metric)
+            largest = (
+                most if is_yearly_money(metric) else _find_max_abs(metric_rows, "difference", "low", "high")
+            )
+            display = build_metric_label(metric, currency, largest)
+            for row in metric_rows.drop_nulls("difference").iter_rows(named=True):
                 at = options.index(row["option"])
                 if row["low"] is not None and row["high"] is not None:
                     ends = [row["low"] * display.factor, row["high"] * display.factor]
                     axes.plot(ends, [at, at], color=COLOURS[0], linewidth=1.8, solid_capstyle="butt")
                 face = COLOURS[0] if row["real"] else "white"
-                axes.plot(row["difference"] * display.factor, at, **_dot(face))
-            axes.axvline(0, color=INK, linewidth=0.8)
-            axes.set_xlabel(wrapped(display.of_difference(), 26))
+                axes.plot(row["difference"] * display.factor, at, **_make_dot_style(face))
+            axes.axvline(0, color=TEXT_COLOUR, linewidth=0.8)
+            axes.set_xlabel(wrap_label(display.format_for_difference(), 26))
             axes.xaxis.set_major_locator(MaxNLocator(nbins=3, min_n_ticks=2))
-            name_rows(axes, names)
-        handles = [Line2D([], [], **_dot(face)) for face in (COLOURS[0], "white")]
-        legend_below(figure, handles, [_("real: p < .05 by Holm's adjustment"), _("may be chance")])
+            label_rows(axes, names)
+        handles = [Line2D([], [], **_make_dot_style(face)) for face in (COLOURS[0], "white")]
+        add_legend_below(figure, handles, [_("real: p < .05 by Holm's adjustment"), _("may be chance")])
     return figure
 
 
@@ -177,19 +181,21 @@ def retention_against_staffing(
         anything: the map has no ``cost_per_hour``.
     """
     currency = choose_currency(summary, currency)
-    summary = required(summary, "summary", ("scope", "metric", "month"))
+    summary = require_table(summary, "summary", ("scope", "metric", "month"))
     reason = explain_missing(metric, summary, "the scenario has no market, or nothing was seen")
-    kept = estimates_of(summary, "all", (metric,), without=reason)
-    costs = estimates_of(summary, "all", (cost,), without=explain_missing(cost, summary, _NO_MARKET))
-    if not _largest(costs, "mean") > 0.0:
+    retention = select_estimates(summary, "all", (metric,), missing_reason=reason)
+    costs = select_estimates(
+        summary, "all", (cost,), missing_reason=explain_missing(cost, summary, _NO_MARKET)
+    )
+    if not _find_max_abs(costs, "mean") > 0.0:
         raise ValueError(f"summary: {cost} above 0 is required, found 0; hint: staff.GROUP.cost_per_hour")
-    both = costs.join(kept, on="option", suffix="_held", maintain_order="left")
-    options = options_of(both)
-    x_axis = metric_label(cost, currency, _largest(costs, "mean"))
-    y_axis = metric_label(metric, currency)
-    styles = dot_styles(len(options))
-    with sheet(title or f"{y_axis.label.capitalize()} against staff cost", 3.4, ax) as figure:
-        (axes,) = panels(figure, 1)
+    both = costs.join(retention, on="option", suffix="_held", maintain_order="left")
+    options = list_unique_names(both)
+    x_axis = build_metric_label(cost, currency, _find_max_abs(costs, "mean"))
+    y_axis = build_metric_label(metric, currency)
+    styles = make_dot_styles(len(options))
+    with open_figure(title or f"{y_axis.label.capitalize()} against staff cost", 3.4, ax) as figure:
+        (axes,) = create_panels(figure, 1)
         for row, style in zip(both.iter_rows(named=True), styles, strict=True):
             x, y = row["mean"] * x_axis.factor, row["mean_held"] * y_axis.factor
             if row["low"] is not None and row["low_held"] is not None:
@@ -198,10 +204,10 @@ def retention_against_staffing(
                 ends = [row["low_held"] * y_axis.factor, row["high_held"] * y_axis.factor]
                 axes.plot([x, x], ends, color=style["color"], linewidth=1.2)
             axes.plot(x, y, label=row["option"], markersize=7, **style)
-        axes.set(xlabel=x_axis.of_value(), ylabel=y_axis.of_value())
+        axes.set(xlabel=x_axis.format_for_value(), ylabel=y_axis.format_for_value())
         axes.margins(0.12)
-        plain_numbers(axes.xaxis, axes.yaxis)
-        name_options(figure, options, styles, markersize=7)
+        set_number_formatter(axes.xaxis, axes.yaxis)
+        add_option_legend(figure, options, styles, markersize=7)
     return figure
 
 
@@ -246,59 +252,65 @@ def tornado(
     if metric is None or not hasattr(table, "columns"):
         raise TypeError("tornado: the result of search.sensitivity, or its table and a metric, is required")
     with speaking(language):
-        table = required(table, "table", ("parameter", "end", "value", "difference", "low", "high"))
+        table = require_table(table, "table", ("parameter", "end", "value", "difference", "low", "high"))
         unknown = [end for end in table["end"].unique().to_list() if end not in ("low", "high")]
         if unknown:
             raise ValueError(f"table: end low or high is required, found {unknown[0]!r}")
-        moves = table.with_columns(pl.col("difference", "low", "high").fill_nan(None)).drop_nulls(
+        effects = table.with_columns(pl.col("difference", "low", "high").fill_nan(None)).drop_nulls(
             "difference"
         )
-        if moves.is_empty():
+        if effects.is_empty():
             raise ValueError("table: at least one difference is required, found none")
         ranked = (
-            moves.group_by("parameter", maintain_order=True)
+            effects.group_by("parameter", maintain_order=True)
             .agg(size=pl.col("difference").abs().max())
             .sort("size", descending=True, maintain_order=True)
             .head(most)
         )
         parameters = [str(name) for name in ranked["parameter"]]
-        display = metric_label(metric, currency, _largest(moves, "difference"))
+        display = build_metric_label(metric, currency, _find_max_abs(effects, "difference"))
         heading = title or _("What changes {metric} most").format(metric=display.label)
-        with sheet(heading, 0.8 + 0.34 * len(parameters), ax) as figure:
-            (axes,) = panels(figure, 1)
-            for end, style in _ENDS.items():
-                rows = moves.filter((pl.col("end") == end) & pl.col("parameter").is_in(parameters))
+        with open_figure(heading, 0.8 + 0.34 * len(parameters), ax) as figure:
+            (axes,) = create_panels(figure, 1)
+            for end, style in _RANGE_END_STYLES.items():
+                rows = effects.filter((pl.col("end") == end) & pl.col("parameter").is_in(parameters))
                 places = np.array([parameters.index(str(name)) for name in rows["parameter"]])
                 sizes = rows["difference"].to_numpy() * display.factor
-                axes.barh(places, sizes, height=0.62, edgecolor=INK, linewidth=0.6, **style)
-                low, high = ends_of(rows.rename({"difference": "mean"}))
-                axes.hlines(places, low * display.factor, high * display.factor, color=INK, linewidth=1.2)
+                axes.barh(places, sizes, height=0.62, edgecolor=TEXT_COLOUR, linewidth=0.6, **style)
+                low, high = get_interval_bounds(rows.rename({"difference": "mean"}))
+                axes.hlines(
+                    places, low * display.factor, high * display.factor, color=TEXT_COLOUR, linewidth=1.2
+                )
                 for row, value, size, first, last in zip(
                     places, rows["value"], sizes, low, high, strict=True
                 ):
-                    _beside_bar(axes, row, size, (first * display.factor, last * display.factor), str(value))
-            axes.axvline(0, color=INK, linewidth=0.8)
-            name_rows(axes, [wrapped(name, 32) for name in parameters])
+                    _annotate_bar(
+                        axes, row, size, (first * display.factor, last * display.factor), str(value)
+                    )
+            axes.axvline(0, color=TEXT_COLOUR, linewidth=0.8)
+            label_rows(axes, [wrap_label(name, 32) for name in parameters])
             axes.margins(x=0.18)
-            axes.set_xlabel(_("change of {metric}").format(metric=display.of_difference()))
-            handles = [Patch(edgecolor=INK, linewidth=0.6, **style) for style in _ENDS.values()]
-            legend_below(figure, handles, [_("low end of the range"), _("high end of the range")])
+            axes.set_xlabel(_("change of {metric}").format(metric=display.format_for_difference()))
+            handles = [
+                Patch(edgecolor=TEXT_COLOUR, linewidth=0.6, **style) for style in _RANGE_END_STYLES.values()
+            ]
+            add_legend_below(figure, handles, [_("low end of the range"), _("high end of the range")])
         return figure
 
 
-_ENDS: dict[str, dict[str, Any]] = {
+_RANGE_END_STYLES: dict[str, dict[str, Any]] = {
     "low": {"facecolor": "#9CC7E2"},
     "high": {"facecolor": COLOURS[1], "hatch": "///"},
 }
 """Told apart without colour by shade and hatching."""
 
 
-def _beside_bar(axes: Axes, row: float, size: float, interval: tuple[float, float], value: str) -> None:
+def _annotate_bar(axes: Axes, row: float, size: float, interval: tuple[float, float], value: str) -> None:
     """Write a parameter's value where its bar and interval end."""
     right = size >= 0
     tip = max(size, *interval) if right else min(size, *interval)
     axes.annotate(
-        wrapped(value, 14, lines=1),
+        wrap_label(value, 14, lines=1),
         (tip, row),
         xytext=(4 if right else -4, 0),
         textcoords="offset points",
@@ -308,13 +320,13 @@ def _beside_bar(axes: Axes, row: float, size: float, interval: tuple[float, floa
     )
 
 
-def _largest(table: pl.DataFrame, *columns: str) -> float:
+def _find_max_abs(table: pl.DataFrame, *columns: str) -> float:
     """Largest absolute value in some columns."""
     sizes = table.select(pl.col(*columns).abs().max()).row(0)
     return max((size for size in sizes if size is not None), default=0.0)
 
 
-def _dot(face: str) -> dict[str, Any]:
+def _make_dot_style(face: str) -> dict[str, Any]:
     return {
         "marker": "o", "markersize": 6.5, "linestyle": "none", "color": COLOURS[0], "markerfacecolor": face,
         "markeredgewidth": 1.4,
@@ -329,20 +341,20 @@ class MetricLabel:
     unit: str = ""
     factor: float = 1.0
 
-    def of_value(self) -> str:
+    def format_for_value(self) -> str:
         """Label and unit of a value."""
-        return self._with_unit(self.unit)
+        return self._append_unit(self.unit)
 
-    def of_difference(self) -> str:
+    def format_for_difference(self) -> str:
         """Label and unit of a difference: shares differ by percentage points."""
         units = {"%": _("% points"), _NPS_SCALE: _("points")}
-        return self._with_unit(units.get(self.unit, self.unit))
+        return self._append_unit(units.get(self.unit, self.unit))
 
-    def _with_unit(self, unit: str) -> str:
+    def _append_unit(self, unit: str) -> str:
         return _("{metric}, {unit}").format(metric=self.label, unit=unit) if unit else self.label
 
 
-def metric_label(metric: str, currency: str = "", largest: float = 0.0) -> MetricLabel:
+def build_metric_label(metric: str, currency: str = "", largest: float = 0.0) -> MetricLabel:
     """Label and unit of a metric; an unknown one is called by its name, without underscores.
 
     Parameters
@@ -376,11 +388,11 @@ DOT_NOTE = marked("Each dot is one simulation, filled where the change is better
 _ROW_IN, _DOTS_IN, _PLOT_IN = 0.52, 0.42, 3.9
 """Height of a row and of the dots in it, and about the width that names leave them, inches."""
 _DIAMETER_IN, _POINTS_PER_INCH = 0.1, 72
-_MOST_LARGE_DOTS = 50
+_MAX_FULL_SIZE_DOTS = 50
 """Worlds beyond which dots become smaller."""
-_MOST_ROWS = 12
+_MAX_ROWS = 12
 """Options drawn for a run; its tables have all."""
-_AHEAD, _BEHIND, _BAND = COLOURS[0], COLOURS[1], "#E9ECEF"
+_BETTER_COLOUR, _WORSE_COLOUR, _BAND_COLOUR = COLOURS[0], COLOURS[1], "#E9ECEF"
 
 
 def gains_by_world(
@@ -415,7 +427,7 @@ def gains_by_world(
     currency = choose_currency(metrics, currency)
     if baseline is None and isinstance(metrics, Run):
         baseline = metrics.scenario.baseline
-    metrics = required(
+    metrics = require_table(
         metrics, "metrics", ("option", "replication", "scope", "name", "metric", "month", "value")
     )
     rows = metrics.filter((pl.col("scope") == "all") & (pl.col("month") == 0) & (pl.col("metric") == metric))
@@ -427,47 +439,54 @@ def gains_by_world(
     baseline = baseline or next(iter(values))
     if baseline not in values or len(values) < 2:
         raise ValueError(f"metrics: {baseline} and another option are required, found {', '.join(values)}")
-    usual = values.pop(baseline)
-    worlds = {option: GainDistribution(gained - usual) for option, gained in values.items()}
-    largest = max(abs(end) for option in worlds.values() for end in option.range)
-    display = metric_label(metric, currency, largest)
-    counts = [f"{option.win_count} of {option.sample_count}" for option in worlds.values()]
-    return draw_worlds(
-        worlds, counts, title=title, label=display.of_difference(), factor=display.factor, ax=ax
+    baseline_values = values.pop(baseline)
+    gains_by_option = {
+        option: GainDistribution(gained - baseline_values) for option, gained in values.items()
+    }
+    largest = max(abs(end) for option in gains_by_option.values() for end in option.range)
+    display = build_metric_label(metric, currency, largest)
+    counts = [f"{option.win_count} of {option.sample_count}" for option in gains_by_option.values()]
+    return draw_gain_dots(
+        gains_by_option,
+        counts,
+        title=title,
+        label=display.format_for_difference(),
+        factor=display.factor,
+        ax=ax,
     )
 
 
-def changes_in_worlds(adviser: Adviser) -> Figure:
+def plot_option_gains(adviser: Adviser) -> Figure:
     """Draw what a run's options gain in each world, the best on top, in the adviser's language."""
     options = sorted(
         adviser.ranked_options or adviser.others,
         key=lambda option: -adviser.get_gain_distribution(option).gains.mean(),
-    )[:_MOST_ROWS]
+    )[:_MAX_ROWS]
     label, factor = _("Customers at the end"), 1.0
     if adviser.uses_npv:
         factor, _decimals, unit = adviser.npv_scale
         label = f"{_('3-year NPV')}\n{unit}".rstrip()
-    return draw_worlds(
+    return draw_gain_dots(
         {option.name: adviser.get_gain_distribution(option) for option in options},
-        [verdict_text(adviser, option) for option in options],
+        [format_gain_verdict(adviser, option) for option in options],
         title=_(DOT_NOTE),
         label=label,
         factor=factor,
     )
 
 
-def verdict_text(adviser: Adviser, option: OptionResult) -> str:
+def format_gain_verdict(adviser: Adviser, option: OptionResult) -> str:
     """In how many worlds an option is ahead, and below it the verdict if it has one."""
-    worlds = adviser.get_gain_distribution(option)
-    count = _("{n} of {worlds}").format(n=worlds.win_count, worlds=worlds.sample_count)
+    summary = adviser.get_gain_distribution(option)
+    count = _("{n} of {worlds}").format(n=summary.win_count, worlds=summary.sample_count)
     # What nobody chooses need not pay.
     verdict = adviser.format_verdict(option) if option in adviser.ranked_options else ""
     return f"{count}\n{verdict}".rstrip()
 
 
-def draw_worlds(
-    worlds: Mapping[str, GainDistribution],
-    beside: Sequence[str],
+def draw_gain_dots(
+    gains_by_option: Mapping[str, GainDistribution],
+    row_notes: Sequence[str],
     *,
     title: str,
     label: str,
@@ -478,38 +497,45 @@ def draw_worlds(
 
     Parameters
     ----------
-    worlds : by option.
-    beside : text at the end of each row.
+    gains_by_option : by option.
+    row_notes : text at the end of each row.
     label : of the gains times ``factor``.
     """
-    ends = [end * factor for option in worlds.values() for end in (option.gains.min(), option.gains.max())]
+    ends = [
+        end * factor
+        for option in gains_by_option.values()
+        for end in (option.gains.min(), option.gains.max())
+    ]
     inches = _PLOT_IN / ((max(0.0, *ends) - min(0.0, *ends)) or 1.0)
-    with sheet(title, 0.6 + _ROW_IN * len(worlds), ax) as figure:
-        (axes,) = panels(figure, 1)
-        for row, (option, text) in enumerate(zip(worlds.values(), beside, strict=True)):
-            gains, diameter = option.gains * factor, dot_diameter(option.sample_count, _DIAMETER_IN)
-            places = row + offsets_of_dots(gains * inches, diameter, _DOTS_IN) / _ROW_IN
+    with open_figure(title, 0.6 + _ROW_IN * len(gains_by_option), ax) as figure:
+        (axes,) = create_panels(figure, 1)
+        for row, (option, text) in enumerate(zip(gains_by_option.values(), row_notes, strict=True)):
+            gains, diameter = option.gains * factor, compute_dot_diameter(option.sample_count, _DIAMETER_IN)
+            places = row + compute_swarm_offsets(gains * inches, diameter, _DOTS_IN) / _ROW_IN
             low, high = (end * factor for end in option.range)
-            axes.barh(row, high - low, left=low, height=_DOTS_IN / _ROW_IN, color=_BAND)
-            for is_side, colour, face in ((gains > 0, _AHEAD, _AHEAD), (gains <= 0, _BEHIND, "white")):
+            axes.barh(row, high - low, left=low, height=_DOTS_IN / _ROW_IN, color=_BAND_COLOUR)
+            for is_side, colour, face in (
+                (gains > 0, _BETTER_COLOUR, _BETTER_COLOUR),
+                (gains <= 0, _WORSE_COLOUR, "white"),
+            ):
                 size = (diameter * _POINTS_PER_INCH - 1) ** 2
                 axes.scatter(
                     gains[is_side], places[is_side], size, face, edgecolor=colour, linewidth=1, alpha=0.75
                 )
             axes.annotate(text, (1.02, row), xycoords=("axes fraction", "data"), va="center", fontsize=9)
-        axes.axvline(0, color=INK, linewidth=1)
-        name_rows(axes, [wrapped(name, 26) for name in worlds])
+        axes.axvline(0, color=TEXT_COLOUR, linewidth=1)
+        label_rows(axes, [wrap_label(name, 26) for name in gains_by_option])
         axes.margins(x=0.03)
         axes.set_xlabel(label)
     return figure
 
 
-def dot_diameter(worlds: int, largest: float) -> float:
+def compute_dot_diameter(count: int, largest: float) -> float:
     """Diameter of the dots of so many worlds, at most ``largest``."""
-    return largest * min(1.0, math.sqrt(_MOST_LARGE_DOTS / max(worlds, 1)))
+    return largest * min(1.0, math.sqrt(_MAX_FULL_SIZE_DOTS / max(count, 1)))
 
 
-def offsets_of_dots(places: FloatArray, diameter: float, room: float) -> FloatArray:
+def compute_swarm_offsets(places: FloatArray, diameter: float, room: float) -> FloatArray:
     """How far each dot moves off the middle of its row, so that none lies on another.
 
     Parameters

@@ -32,31 +32,37 @@ from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_whole
 from journeysim.language import Language, _, speaking, spoken_language
 from journeysim.metric_table import METRICS
-from journeysim.report.first_page import INTERVAL_SIZE, Change, Changes, first_page, places
-from journeysim.report.page_figures import drawing_of, pictures_of
-from journeysim.report.page_sections import (
-    LISTED,
-    MOST_COLUMNS,
-    MOST_LISTED,
-    assumed_in,
-    compared_options,
-    left_out,
-    on_page,
-    remarks_on,
-    shown_options,
-    template,
+from journeysim.report.first_page import (
+    INTERVAL_CHART_SIZE,
+    ChangeRow,
+    ChangesTable,
+    build_first_page,
+    make_x_scale,
 )
-from journeysim.report.sheet import font_advice
+from journeysim.report.page_figures import render_journey_image, render_report_figures
+from journeysim.report.page_sections import (
+    LISTED_OPTIONS_NOTE,
+    MAX_COLUMNS,
+    MAX_LISTED_OPTIONS,
+    build_assumptions_section,
+    collect_report_caveats,
+    describe_omitted_options,
+    fit_table_to_page,
+    load_template,
+    select_shown_options,
+    tabulate_compared_options,
+)
+from journeysim.report.sheet import describe_missing_fonts
 from journeysim.report.variant_report import render_variant_page
 from journeysim.running import get_run_header
 from journeysim.scenario import to_yaml
 
-LEAST_OPTIONS = 6
+MIN_OPTIONS_FOR_OVERVIEW = 6
 """From this many options beside the baseline on, the page counts how many raise or lower a metric."""
 
 _COUNTED_METRICS = ("wait_mean_min", "served_fraction", "good_visits_fraction", "staff_cost_per_day")
 _COUNTED_METRICS_IN_MARKET = ("wait_mean_min", "customers_end", "net_value_per_year")
-_MOST_SCENARIO_BYTES = 300_000
+_MAX_SCENARIO_BYTES = 300_000
 """Longer scenarios are left out of the page."""
 
 
@@ -72,15 +78,15 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
         with speaking(run.journey.spoken(language)):
             return render_variant_page(run)
     with speaking(run.scenario.baseline_option.journey.spoken(language)):
-        return _html(run)
+        return _render_run_report(run)
 
 
-def _html(run: Run) -> str:
+def _render_run_report(run: Run) -> str:
     scenario, baseline_option = run.scenario, run.scenario.baseline_option
     journey, in_market = baseline_option.journey, baseline_option.market is not None
     has_comparison = len(run.options) > 1
     columns = select_headline_columns(run.options, journey.currency, has_market=in_market)
-    listed = shown_options(run, MOST_LISTED)
+    listed = select_shown_options(run, MAX_LISTED_OPTIONS)
     tables = [build_options_table(run, listed, columns)]
     if has_comparison:
         tables.append(build_differences_table(run, listed, columns))
@@ -88,25 +94,25 @@ def _html(run: Run) -> str:
         tables.append(build_contrasts_table(run, columns))
     if run.observed is not None:
         tables.append(build_observed_table(run))
-    assumed = assumed_in(run)
+    assumed = build_assumptions_section(run)
     metrics_by_option = {option.name: option.metrics for option in run.options}
     columns_on_page = [column for column in columns if has_values_to_show(column, metrics_by_option)][
-        :MOST_COLUMNS
+        :MAX_COLUMNS
     ]
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
     answers = describe_main_effects(run)
     scenario_yaml = to_yaml(dict(scenario.resolved))
-    page = template("report.html.j2").render(
+    page = load_template("report.html.j2").render(
         _=_,
         language=spoken_language(),
-        first_page=first_page(run),
+        first_page=build_first_page(run),
         title=scenario.name,
         question=" ".join(question.split()),
         days=days[0] if len(days) == 1 else _("{low} to {high}").format(low=days[0], high=days[-1]),
         sampled=describe_sampling(run),
         in_market=in_market,
-        overview=_overview(run.on_equal_terms, in_market=in_market),
+        overview=_summarise_option_effects(run.on_equal_terms, in_market=in_market),
         baseline=scenario.baseline,
         standing=describe_main_results(run.baseline, has_market=in_market),
         answers=[
@@ -118,20 +124,20 @@ def _html(run: Run) -> str:
             for option in listed
             if option is not run.baseline
         ],
-        left_out=left_out(run, listed, LISTED),
-        tables=list(map(on_page, tables)),
+        left_out=describe_omitted_options(run, listed, LISTED_OPTIONS_NOTE),
+        tables=list(map(fit_table_to_page, tables)),
         funnels=build_funnels(run, listed),
         funnel_note=describe_funnel(),
-        pictures=pictures_of(run),
-        drawing=drawing_of(run),
-        compared_options=compared_options(scenario, [option.name for option in listed])
+        pictures=render_report_figures(run),
+        drawing=render_journey_image(run),
+        compared_options=tabulate_compared_options(scenario, [option.name for option in listed])
         if has_comparison
         else None,
         assumed=assumed,
-        remarks=remarks_on(run.on_equal_terms, columns_on_page, assumed.guessed_fraction),
-        details=list(map(on_page, build_detail_tables(run))),
-        facts=_facts(run),
-        scenario=scenario_yaml if len(scenario_yaml.encode()) <= _MOST_SCENARIO_BYTES else "",
+        remarks=collect_report_caveats(run.on_equal_terms, columns_on_page, assumed.assumed_fraction),
+        details=list(map(fit_table_to_page, build_detail_tables(run))),
+        facts=_collect_run_metadata(run),
+        scenario=scenario_yaml if len(scenario_yaml.encode()) <= _MAX_SCENARIO_BYTES else "",
         data_files={name: len(content) for name, content in sorted(scenario.files.items())},
         has_own_rules=run.has_own_rules,
     )
@@ -158,17 +164,17 @@ def write_report(run: Run | VariantComparison, path: str | Path, language: Langu
     return path
 
 
-def font_note(run: Run | VariantComparison) -> str:
+def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
     """Which fonts to install to make the figures of a report readable; empty if none is missing."""
     if isinstance(run, VariantComparison):
         return ""  # its page has no figures
     journey = run.scenario.baseline_option.journey
     names = [*(option.name for option in run.options), *journey.touchpoints, *journey.queues, *journey.staff]
     stages = [touchpoint.stage for touchpoint in journey.touchpoints.values()]
-    return font_advice("".join([*names, *stages, journey.name, journey.description]))
+    return describe_missing_fonts("".join([*names, *stages, journey.name, journey.description]))
 
 
-def _overview(run: Run, *, in_market: bool) -> list[str]:
+def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
     """Say of each important metric how many options lower and raise it; nothing for few options."""
     others = [option for option in run.options if option is not run.baseline]
     sentences = []
@@ -179,12 +185,12 @@ def _overview(run: Run, *, in_market: bool) -> list[str]:
             if (comparison := option.versus_baseline.get(metric)) is not None
             and not math.isnan(comparison.difference.difference)
         }
-        if len(others) >= LEAST_OPTIONS and any(
+        if len(others) >= MIN_OPTIONS_FOR_OVERVIEW and any(
             comparison.difference.difference for comparison in comparisons.values()
         ):
             subject = METRICS[metric].phrases[spoken_language()]
             sentence = _("{metric}, of {n} options: {counts}.")
-            counts = _count_text(comparisons, run.scenario.baseline)
+            counts = _format_effect_counts(comparisons, run.scenario.baseline)
             sentences.append(
                 sentence.format(
                     metric=f"{subject[0].upper()}{subject[1:]}", n=len(comparisons), counts=counts
@@ -193,7 +199,7 @@ def _overview(run: Run, *, in_market: bool) -> list[str]:
     return sentences
 
 
-def _count_text(comparisons: dict[str, Comparison], baseline: str) -> str:
+def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> str:
     """How many options lower a metric, how many raise it, and how many do neither for certain."""
     changes = {
         name: comparison.difference.difference for name, comparison in comparisons.items() if comparison.real
@@ -213,7 +219,7 @@ def _count_text(comparisons: dict[str, Comparison], baseline: str) -> str:
     return _(", ").join(parts)
 
 
-def _facts(run: Run) -> dict[str, str]:
+def _collect_run_metadata(run: Run) -> dict[str, str]:
     """What identifies a run, by name: its id, its seed, the versions it was made with."""
     header = get_run_header(run)
     facts = {
@@ -229,7 +235,7 @@ def _facts(run: Run) -> dict[str, str]:
     return facts if run.folder is None else {**facts, _("kept in"): run.folder.resolve().name}
 
 
-_FEWEST_COMPARED = 2
+_MIN_EFFECTS_FOR_TABLE = 2
 """One effect alone is told by its sentence."""
 
 
@@ -244,22 +250,24 @@ def write_month_page(bank: Path, path: Path) -> Path:
         The file cannot be written.
     """
     month = load_month_summary(bank)
-    effects = _effects_table(month.effects) if len(month.effects) >= _FEWEST_COMPARED else None
-    page = template("month.html.j2").render(_=_, language=spoken_language(), month=month, effects=effects)
+    effects = _build_effects_table(month.effects) if len(month.effects) >= _MIN_EFFECTS_FOR_TABLE else None
+    page = load_template("month.html.j2").render(
+        _=_, language=spoken_language(), month=month, effects=effects
+    )
     write_whole(path, f"{page}\n".encode(errors="replace"))
     return path
 
 
-def _effects_table(effects: Sequence[EffectSummary]) -> Changes:
+def _build_effects_table(effects: Sequence[EffectSummary]) -> ChangesTable:
     """What each change did beside what had been promised of it."""
-    width, height = INTERVAL_SIZE
-    x = places((end for effect in effects for end in (effect.low, effect.high)), width)
+    width, height = INTERVAL_CHART_SIZE
+    x = make_x_scale((end for effect in effects for end in (effect.low, effect.high)), width)
     rows = [
-        Change(
+        ChangeRow(
             name=effect.name,
             is_best=False,
             costs="" if effect.promised is None else format_signed(effect.promised),
-            brings=format_signed(effect.change),
+            effect=format_signed(effect.change),
             interval=_("{low} to {high}").format(
                 low=format_signed(effect.low), high=format_signed(effect.high)
             ),
@@ -273,4 +281,4 @@ def _effects_table(effects: Sequence[EffectSummary]) -> Changes:
     ]
     title = _("What each change did: customers served in time, of 100")
     head = (_("Change"), _("promised"), _("came true"), _("likely range"), "")
-    return Changes(title, head, tuple(rows), x(0.0), (), width, height)
+    return ChangesTable(title, head, tuple(rows), x(0.0), (), width, height)

@@ -38,7 +38,7 @@ from journeysim.market import BehaviourParameter
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
 
 
-def template(name: str) -> Template:
+def load_template(name: str) -> Template:
     """A page of this package, to be filled in."""
     environment = Environment(
         loader=PackageLoader("journeysim.report", "."),
@@ -50,123 +50,123 @@ def template(name: str) -> Template:
     return environment.get_template(name)
 
 
-MOST_LISTED = 100
+MAX_LISTED_OPTIONS = 100
 """Options in the lists and tables of a page; nobody reads more."""
 
 
-def shown_options(run: Run, most: int) -> list[OptionResult]:
-    """The baseline and the options whose waits differ most from it, ``most`` in all, in the run's order."""
-    if len(run.options) <= most:
+def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
+    """The baseline and the options whose waits differ most from it, ``limit`` in all, in the run's order."""
+    if len(run.options) <= limit:
         return list(run.options)
     others = [option for option in run.options if option is not run.baseline]
-    chosen = {option.name for option in sorted(others, key=_wait_change_min, reverse=True)[: most - 1]}
+    chosen = {option.name for option in sorted(others, key=_get_wait_change_min, reverse=True)[: limit - 1]}
     return [option for option in run.options if option is run.baseline or option.name in chosen]
 
 
-def _wait_change_min(option: OptionResult) -> float:
+def _get_wait_change_min(option: OptionResult) -> float:
     """How much an option changes the mean wait, either way; 0 if that is unknown."""
     comparison = option.versus_baseline.get("wait_mean_min")
     change_min = 0.0 if comparison is None else abs(comparison.difference.difference)
     return 0.0 if math.isnan(change_min) else change_min
 
 
-LISTED = marked(
+LISTED_OPTIONS_NOTE = marked(
     "This lists {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
     "in the run's folder have all options."
 )
-SHOWN = marked(
+SHOWN_OPTIONS_NOTE = marked(
     "This shows {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
     "have all options."
 )
 
 
-def left_out(run: Run, shown: Sequence[OptionResult], sentence: str) -> str:
-    """Say which options are `LISTED` or `SHOWN`, and where to find the others; empty if none is left out."""
+def describe_omitted_options(run: Run, shown: Sequence[OptionResult], sentence: str) -> str:
+    """Say which options are `LISTED_OPTIONS_NOTE` or `SHOWN_OPTIONS_NOTE`, and where to find the others; empty if none is left out."""
     if len(shown) == len(run.options):
         return ""
     return _(sentence).format(baseline=run.scenario.baseline, n=len(shown) - 1, others=len(run.options) - 1)
 
 
-def in_a_row(sentences: Iterable[str]) -> str:
+def join_page_sentences(sentences: Iterable[str]) -> str:
     """Sentences as one text; Chinese puts no spaces between them."""
     return ("" if spoken_language() == "zh" else " ").join(filter(None, sentences))
 
 
-MOST_COLUMNS = 6
+MAX_COLUMNS = 6
 """Columns of numbers that fit beside a name on a printed page."""
 
 _HYPHEN_BEFORE_NUMBER = re.compile(r"(?<![\w.-])-(?=\d)")
 
 
-def on_page(table: DataTable) -> DataTable:
+def fit_table_to_page(table: DataTable) -> DataTable:
     """A table with as many columns as fit on a printed page, and true minus signs."""
     if table.importance:
-        table = table.with_columns(table.importance[:MOST_COLUMNS])
+        table = table.with_columns(table.importance[:MAX_COLUMNS])
     return replace(
         table,
-        head=tuple(map(typeset, table.head)),
-        rows=tuple((row[0], *map(typeset, row[1:])) for row in table.rows),
-        notes=tuple(map(typeset, table.notes)),
+        head=tuple(map(typeset_minus_signs, table.head)),
+        rows=tuple((row[0], *map(typeset_minus_signs, row[1:])) for row in table.rows),
+        notes=tuple(map(typeset_minus_signs, table.notes)),
     )
 
 
-def typeset(text: str) -> str:
+def typeset_minus_signs(text: str) -> str:
     """Text with true minus signs and without trailing blanks."""
     return _HYPHEN_BEFORE_NUMBER.sub("−", text.rstrip())
 
 
 @dataclass(frozen=True)
-class Assumed:
+class AssumptionsSection:
     """Assumptions about how people behave."""
 
     # behaviour, description: of the preset
     behaviour: str
     description: str
-    kinds: DataTable  # number of constants by kind of source
-    own: DataTable | None  # constants that the scenario sets itself; None if it sets none
-    every: DataTable  # all constants
-    drawn: DataTable | None  # what the replications of a market draw; None where they draw nothing
-    guessed_fraction: float  # share of the constants that nobody has measured, 0..1
+    source_counts: DataTable  # number of constants by kind of source
+    overridden: DataTable | None  # constants that the scenario sets itself; None if it sets none
+    all_parameters: DataTable  # all constants
+    sampled: DataTable | None  # what the replications of a market draw; None where they draw nothing
+    assumed_fraction: float  # share of the constants that nobody has measured, 0..1
 
 
-def assumed_in(run: Run) -> Assumed:
+def build_assumptions_section(run: Run) -> AssumptionsSection:
     """List what a run assumes about how people behave; without a market, only how they judge a visit."""
     assumptions = collect_assumptions(run.scenario)
     in_market = run.scenario.baseline_option.market is not None
     # A run of an earlier version lacks the constants that its preset has gained since.
     behaviour = run.scenario.resolved["behaviour"]
     used = [
-        constant
-        for constant in assumptions.parameters
-        if in_market or constant.path.partition(".")[0] in ExperienceRules.model_fields
-        if get_nested(behaviour, constant.path.split(".")) is not None
+        parameter
+        for parameter in assumptions.parameters
+        if in_market or parameter.path.partition(".")[0] in ExperienceRules.model_fields
+        if get_nested(behaviour, parameter.path.split(".")) is not None
     ]
-    counts = Counter(classify_source(constant.source) for constant in used)
+    counts = Counter(classify_source(parameter.source) for parameter in used)
     kinds = tuple((_(kind.value), str(counts[kind])) for kind in SourceKind if counts[kind])
 
-    def table(caption: str, constants: Sequence[BehaviourParameter]) -> DataTable:
+    def table(caption: str, parameters: Sequence[BehaviourParameter]) -> DataTable:
         rows = tuple(
-            (constant.path, constant.text, _(constant.meaning), format_source(constant.source))
-            for constant in constants
+            (parameter.path, parameter.text, _(parameter.meaning), format_source(parameter.source))
+            for parameter in parameters
         )
         head = (_("constant"), _("value"), _("meaning"), _("where the value comes from"))
         return DataTable(caption, head, rows, words=True)
 
     set_by_scenario = [
-        constant for constant in used if classify_source(constant.source) is SourceKind.SCENARIO
+        parameter for parameter in used if classify_source(parameter.source) is SourceKind.SCENARIO
     ]
-    return Assumed(
+    return AssumptionsSection(
         _(assumptions.name),
         _(assumptions.description),
         DataTable(_("Constants of behaviour by kind of source"), (_("source"), _("constants")), kinds),
         table(_("Constants that this scenario has set"), set_by_scenario) if set_by_scenario else None,
         table(_("Every constant of behaviour that this run uses"), used),
-        _drawn_in(run.scenario) if run.worlds.height else None,
+        _tabulate_sampled_parameters(run.scenario) if run.worlds.height else None,
         (counts[SourceKind.ASSUMPTION] + counts[SourceKind.NONE]) / len(used),
     )
 
 
-def _drawn_in(scenario: Scenario) -> DataTable:
+def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
     """What the replications drew, and what the scenario has entered."""
     rows = tuple(
         (
@@ -186,7 +186,7 @@ def _drawn_in(scenario: Scenario) -> DataTable:
     return DataTable(caption, head, rows, words=True)
 
 
-def compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
+def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
     """Options by name, with what they mean and what they change."""
     chosen = [option for option in scenario.options if option.name in names]
     option_documents = scenario.resolved.get("options", {})
@@ -200,15 +200,16 @@ def compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
         _("option"): labels,
         _("what it means"): [" ".join(option.description.split()) for option in chosen],
         _("what it changes"): [
-            "\n".join(_changes(option, option_documents.get(option.name) or {})) for option in chosen
+            "\n".join(_describe_option_changes(option, option_documents.get(option.name) or {}))
+            for option in chosen
         ],
     }
-    filled = {heading: cells for heading, cells in columns.items() if any(cells)}
-    rows = tuple(zip(*filled.values(), strict=True))
-    return DataTable(_("Options, what they mean and what they change"), tuple(filled), rows, words=True)
+    non_empty = {heading: cells for heading, cells in columns.items() if any(cells)}
+    rows = tuple(zip(*non_empty.values(), strict=True))
+    return DataTable(_("Options, what they mean and what they change"), tuple(non_empty), rows, words=True)
 
 
-def _changes(option: Option, document: Mapping[str, Any]) -> list[str]:
+def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> list[str]:
     """What an option changes, one change a line; ``document`` is the option as its scenario has it."""
     period, months = document.get("period"), document.get("half_life_months")
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
@@ -216,9 +217,11 @@ def _changes(option: Option, document: Mapping[str, Any]) -> list[str]:
     lines = [
         *(f"{path}: {whole(value)}" for path, value in (document.get("set") or {}).items()),
         *(_("{path}: removed").format(path=path) for path in document.get("remove") or ()),
-        _("only {days}").format(days=_days(period)) if period else "",
+        _("only {days}").format(days=_format_period(period)) if period else "",
         _("half of the training is forgotten after {n} months").format(n=f"{months:g}") if months else "",
-        f"{newcomers} {_days(document.get('new_customers_come') or {})}" if option.new_customers else "",
+        f"{newcomers} {_format_period(document.get('new_customers_come') or {})}"
+        if option.new_customers
+        else "",
         _("costs {amount} a year").format(amount=amount(option.cost_per_year))
         if option.cost_per_year
         else "",
@@ -227,55 +230,57 @@ def _changes(option: Option, document: Mapping[str, Any]) -> list[str]:
     return [line.rstrip() for line in lines if line] or [_("nothing")]
 
 
-def _days(period: Mapping[str, Any]) -> str:
-    return " ".join(_(_PERIOD[word]).format(day=day) for word, day in period.items())
+def _format_period(period: Mapping[str, Any]) -> str:
+    return " ".join(_(_PERIOD_LABELS[word]).format(day=day) for word, day in period.items())
 
 
-_PERIOD = {"from": marked("from {day}"), "until": marked("until {day}")}
+_PERIOD_LABELS = {"from": marked("from {day}"), "until": marked("until {day}")}
 
 
-_FEW_REPLICATIONS = 10
+_FEW_REPLICATIONS_THRESHOLD = 10
 """With fewer, the page calls them few: their intervals are not reliable."""
 
-_MOST_WARNINGS = 12
+_MAX_WARNINGS = 12
 
 
-def remarks_on(run: Run, columns: Sequence[MetricColumn], guessed_fraction: float) -> dict[str, list[str]]:
+def collect_report_caveats(
+    run: Run, columns: Sequence[MetricColumn], assumed_fraction: float
+) -> dict[str, list[str]]:
     """Everything that is uncertain about a run, by subject; the most important comes first.
 
     Parameters
     ----------
     run : finished.
     columns : of the table of differences.
-    guessed_fraction : share of the constants of behaviour that nobody has measured, 0..1.
+    assumed_fraction : share of the constants of behaviour that nobody has measured, 0..1.
     """
     remarks = {
-        _("The model"): [*_on_model(run, guessed_fraction)],
-        _("Chance"): [*_on_chance(run)],
-        _("Several options at once"): [*_on_comparisons(run, columns)],
-        _("The horizon"): [*_on_horizon(run)],
-        _("Compared with records"): [*_on_log(run)],
-        _("What looks doubtful in the input"): [*_on_input(run.scenario.warnings)],
-        _("About this run"): [_sentence(translated(note)) for note in run.notes],
+        _("The model"): [*_describe_model_limits(run, assumed_fraction)],
+        _("Chance"): [*_describe_sampling_error(run)],
+        _("Several options at once"): [*_describe_multiple_comparisons(run, columns)],
+        _("The horizon"): [*_describe_horizon_limits(run)],
+        _("Compared with records"): [*_describe_log_agreement(run)],
+        _("What looks doubtful in the input"): [*_describe_input_warnings(run.scenario.warnings)],
+        _("About this run"): [_to_sentence(translated(note)) for note in run.notes],
     }
     return {subject: sentences for subject, sentences in remarks.items() if sentences}
 
 
-def _on_model(run: Run, guessed_fraction: float) -> Iterator[str]:
+def _describe_model_limits(run: Run, assumed_fraction: float) -> Iterator[str]:
     option = run.scenario.baseline_option
     if option.market is not None:
         yield _(
             "No public data show whether a customer who waited long later left the bank. So what happens "
             "in the branch, above all how long people wait, is more certain than who stays."
         )
-        yield _sentence(describe_behaviour(run.scenario))
+        yield _to_sentence(describe_behaviour(run.scenario))
     else:
         yield _(
             "The run has no market: nobody leaves the bank or tells others about it, and however today "
             "goes, just as many customers come tomorrow."
         )
     yield _("Of the constants of behaviour that it uses, {share} are assumptions.").format(
-        share=f"{guessed_fraction:.0%}"
+        share=f"{assumed_fraction:.0%}"
     )
     if option.journey.arrivals.recorded is not None:
         yield _("Who comes, and when, is read from a log, so the run says nothing about other days.")
@@ -287,7 +292,7 @@ def _on_model(run: Run, guessed_fraction: float) -> Iterator[str]:
     )
 
 
-def _on_chance(run: Run) -> Iterator[str]:
+def _describe_sampling_error(run: Run) -> Iterator[str]:
     count = run.options[0].replications
     if run.recorded_days:
         yield _(
@@ -296,10 +301,10 @@ def _on_chance(run: Run) -> Iterator[str]:
             "the result. More days make them narrower, but more replications do not. They do not say "
             "whether the model is right."
         ).format(n=run.recorded_days)
-        yield from map(_sentence, run.stop.lines() if run.stop is not None else ())
+        yield from map(_to_sentence, run.stop.lines() if run.stop is not None else ())
         return
     if count < 2:
-        yield _sentence(warn_few_replications(count))
+        yield _to_sentence(warn_few_replications(count))
         return
     yield _(
         "Every number is a mean over {n} replications. If the whole study were repeated many times with "
@@ -313,8 +318,8 @@ def _on_chance(run: Run) -> Iterator[str]:
             "replications halve an interval."
         ).format(option=run.scenario.baseline, share=f"{wait.half_width / wait.mean:.1%}")
     if warning := warn_few_replications(count):
-        yield _sentence(warning)
-    elif count < _FEW_REPLICATIONS:
+        yield _to_sentence(warning)
+    elif count < _FEW_REPLICATIONS_THRESHOLD:
         yield _(
             "{n} replications are few: with another seed, the intervals could look quite different. Before "
             "you spend money on this answer, ask for 30 or more."
@@ -324,10 +329,10 @@ def _on_chance(run: Run) -> Iterator[str]:
             asked=run.asked, n=count
         )
     for line in run.stop.lines() if run.stop is not None else ():
-        yield _sentence(line)
+        yield _to_sentence(line)
 
 
-def _on_comparisons(run: Run, columns: Sequence[MetricColumn]) -> Iterator[str]:
+def _describe_multiple_comparisons(run: Run, columns: Sequence[MetricColumn]) -> Iterator[str]:
     others = [option for option in run.options if option is not run.baseline]
     if not others or (run.options[0].replications < 2 and not run.recorded_days):
         return
@@ -338,11 +343,11 @@ def _on_comparisons(run: Run, columns: Sequence[MetricColumn]) -> Iterator[str]:
         if (comparison := option.versus_baseline.get(column.metric)) is not None
         and not math.isnan(comparison.difference.low)
     ]
-    real = sum(comparison.real for comparison in comparisons)
+    significant = sum(comparison.real for comparison in comparisons)
     yield _(
         "Of {n} differences from {baseline} in the table, {real} are real. The others are chance or nothing "
         "at all, as far as this run can tell; their intervals say how large they could be."
-    ).format(n=len(comparisons), baseline=run.scenario.baseline, real=real)
+    ).format(n=len(comparisons), baseline=run.scenario.baseline, real=significant)
     if len(others) > 1:
         yield _(
             "A difference counts as real after Holm's adjustment over {n} options, each metric by itself. "
@@ -350,21 +355,21 @@ def _on_comparisons(run: Run, columns: Sequence[MetricColumn]) -> Iterator[str]:
         ).format(n=len(others))
 
 
-def _on_horizon(run: Run) -> Iterator[str]:
+def _describe_horizon_limits(run: Run) -> Iterator[str]:
     market = run.scenario.baseline_option.market
     if market is None:
         return
     if len(run.options) > 1:
         unknown = _("This run cannot tell how much of the final effect shows after {n} months")
         text = describe_horizon(list_permanent_options(run), market.months) or unknown.format(n=market.months)
-        yield _sentence(text)
+        yield _to_sentence(text)
         yield _(
             "Almost all of the effect on satisfaction shows within a year, but the effect on who stays has "
             "only begun by then. The worth over three years assumes that losses and gains go on as in the "
             "last year."
         )
     if text := describe_annualisation(market.months):
-        yield _sentence(text)
+        yield _to_sentence(text)
     temporary = [option.name for option in run.scenario.options if option.passes]
     if temporary:
         yield _("These changes last only for some days, so they have no final effect: {options}.").format(
@@ -372,7 +377,7 @@ def _on_horizon(run: Run) -> Iterator[str]:
         )
 
 
-def _on_log(run: Run) -> Iterator[str]:
+def _describe_log_agreement(run: Run) -> Iterator[str]:
     if run.observed is None:
         return
     for metric, label, factor in (
@@ -397,24 +402,24 @@ def _on_log(run: Run) -> Iterator[str]:
         )
 
 
-def _on_input(warnings: Sequence[Problem]) -> Iterator[str]:
+def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
     """Warnings about the input; options that share a map repeat them, the page does not."""
     by_problem: dict[tuple[str, str], list[Problem]] = {}
     for warning in warnings:
         by_problem.setdefault((warning.path, warning.problem), []).append(warning)
-    for (path, problem), repeated in list(by_problem.items())[:_MOST_WARNINGS]:
+    for (path, problem), repeated in list(by_problem.items())[:_MAX_WARNINGS]:
         # Without file and line: the reader of a report does not have the file.
         text = Problem("", 0, 0, path, problem, repeated[0].found, repeated[0].hint).in_language(
             spoken_language()
         )
         if len(repeated) > 1:
             text += _(" ({n} times, in different options)").format(n=len(repeated))
-        yield _sentence(text)
-    if (more := len(by_problem) - _MOST_WARNINGS) > 0:
+        yield _to_sentence(text)
+    if (more := len(by_problem) - _MAX_WARNINGS) > 0:
         yield _("And {n} more, which `journeysim check` lists.").format(n=more)
 
 
-def _sentence(text: str) -> str:
+def _to_sentence(text: str) -> str:
     """Text as a sentence of the page, with a full stop unless it already ends in a mark."""
     ends = text.endswith((".", "?", "!", "。", "？", "！"))
-    return typeset(text if ends else text + _("."))
+    return typeset_minus_signs(text if ends else text + _("."))

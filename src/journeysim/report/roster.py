@@ -34,17 +34,17 @@ from journeysim.journey import (
     parse_day_terms,
 )
 from journeysim.language import Language, _, speaking, spoken_language
-from journeysim.report.page_sections import template
-from journeysim.report.sheet import columns_of
+from journeysim.report.page_sections import load_template
+from journeysim.report.sheet import measure_display_width
 from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY, show_end, show_time
 
-_DAYS = 28
+_ROSTER_DAYS = 28
 """Of which the usual ones are told."""
 
 
 @dataclass(frozen=True)
-class Somebody:
+class RosteredPerson:
     """A row of the roster: what somebody does by date."""
 
     name: str  # as people read it; without one they are one of their group
@@ -54,16 +54,16 @@ class Somebody:
 
 
 @dataclass(frozen=True)
-class Week:
+class RosterWeek:
     """Who works when on the open days of a week."""
 
     journey: Journey
     first: date
     dates: tuple[date, ...]
-    people: tuple[Somebody, ...]
+    people: tuple[RosteredPerson, ...]
 
 
-def week_of(journey: Journey, day: date) -> Week:
+def build_roster_week(journey: Journey, day: date) -> RosterWeek:
     """Who works when on the seven days from a date on.
 
     Raises
@@ -85,14 +85,18 @@ def week_of(journey: Journey, day: date) -> Week:
                 # Who comes beside people with names, as by `count: +1`, is called +1.
                 has_name = isinstance(work.person, str) and not work.person.startswith("+")
                 by_name.setdefault(("" if has_name else group, work.person), {})[day_] = work
-    own = {name: group for group in groups for name in journey.staff[group].people or {}}
+    home_groups = {name: group for group in groups for name in journey.staff[group].people or {}}
     people = [
-        Somebody(_("one of the {group}").format(group=group), group, work, person)
+        RosteredPerson(_("one of the {group}").format(group=group), group, work, person)
         if group
-        else Somebody(str(person), own.get(str(person)) or next(iter(work.values())).group, work, person)
+        else RosteredPerson(
+            str(person), home_groups.get(str(person)) or next(iter(work.values())).group, work, person
+        )
         for (group, person), work in by_name.items()
     ]
-    return Week(journey, day, dates, tuple(sorted(people, key=lambda somebody: groups.index(somebody.group))))
+    return RosterWeek(
+        journey, day, dates, tuple(sorted(people, key=lambda employee: groups.index(employee.group)))
+    )
 
 
 @dataclass(frozen=True)
@@ -105,7 +109,7 @@ class WallRoster:
     rows: tuple[tuple[str, tuple[tuple[str, ...], ...]], ...]
 
 
-def wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
+def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
     """The roster of the recommended option, or of the only one; None where it is the baseline's.
 
     Parameters
@@ -117,14 +121,14 @@ def wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
     chosen = [option for option in others if option.name == recommended] or others[: len(others) == 1]
     if not chosen or chosen[0].branches > 1:
         return None
-    week = _week(chosen[0])
-    if week == _week(scenario.baseline_option):
+    week = _find_typical_duties(chosen[0])
+    if week == _find_typical_duties(scenario.baseline_option):
         return None
     title = _("Who works when: {option}").format(option=chosen[0].name)
     if chosen[0].journey.people:
-        return _by_name(title, week_of(chosen[0].journey, chosen[0].days[0].date))
+        return _build_named_roster(title, build_roster_week(chosen[0].journey, chosen[0].days[0].date))
     rows = [
-        (name, tuple(tuple(_line(duty) for duty in duties[name]) for duties in week.values()))
+        (name, tuple(tuple(_format_duty(duty) for duty in duties[name]) for duties in week.values()))
         for name in next(iter(week.values()), {})
     ]
     days = tuple(
@@ -136,19 +140,22 @@ def wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
     return WallRoster(title, days, tuple(row for row in rows if any(row[1])))
 
 
-def _by_name(title: str, week: Week) -> WallRoster:
+def _build_named_roster(title: str, week: RosterWeek) -> WallRoster:
     """The first week of an option, a row for each person."""
-    days = tuple(map(_day, week.dates))
+    days = tuple(map(_format_day, week.dates))
     rows = []
-    for somebody in week.people:
-        duties = [_duty_of(somebody.work.get(day)) for day in week.dates]
+    for employee in week.people:
+        duties = [_to_duty(employee.work.get(day)) for day in week.dates]
         rows.append(
-            (somebody.name, tuple(() if duty is None else (_line(duty, is_one=True),) for duty in duties))
+            (
+                employee.name,
+                tuple(() if duty is None else (_format_duty(duty, is_one=True),) for duty in duties),
+            )
         )
     return WallRoster(title, days, tuple(rows))
 
 
-def _duty_of(work: DailyWork | None) -> Duty | None:
+def _to_duty(work: DailyWork | None) -> Duty | None:
     """What one person does, as a duty with the breaks between their hours."""
     if work is None:
         return None
@@ -156,11 +163,11 @@ def _duty_of(work: DailyWork | None) -> Duty | None:
     return Duty(work.spans[0][0], work.spans[-1][1], 1, breaks)
 
 
-def _week(option: Option) -> dict[str, dict[str, Duties]]:
-    return find_typical_duties(option.journey, [day.date for day in option.days if day.number < _DAYS])
+def _find_typical_duties(option: Option) -> dict[str, dict[str, Duties]]:
+    return find_typical_duties(option.journey, [day.date for day in option.days if day.number < _ROSTER_DAYS])
 
 
-def _line(duty: Duty, *, is_one: bool = False) -> str:
+def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
     """A duty in words: ``2 × 09:00-17:00, break 12:00 and 12:30``."""
     line = f"{show_time(duty.start)}\N{EN DASH}{show_end(duty.end)}"
     if not is_one:
@@ -171,7 +178,7 @@ def _line(duty: Duty, *, is_one: bool = False) -> str:
     return _("{hours}, break {times}").format(hours=line, times=times)
 
 
-def roster_table(option: Option) -> pl.DataFrame:
+def build_roster_table(option: Option) -> pl.DataFrame:
     """How many of each group of people are on duty from each time on, as ``count`` of a map reads it.
 
     Returns
@@ -181,7 +188,7 @@ def roster_table(option: Option) -> pl.DataFrame:
     journey = option.journey
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
     rows = []
-    for day in dict.fromkeys(day.date for day in option.days if day.number < _DAYS):
+    for day in dict.fromkeys(day.date for day in option.days if day.number < _ROSTER_DAYS):
         hours = journey.hours_on(day)
         rosters = {name: journey.roster_on(name, day) for name in people}
         minutes = {minute for roster in rosters.values() for minute, _ in roster}
@@ -196,34 +203,34 @@ def roster_table(option: Option) -> pl.DataFrame:
     return pl.DataFrame(rows, schema={"date": pl.Date, "from": pl.String, **dict.fromkeys(people, pl.Int64)})
 
 
-_ROOM_MM, _ROW_MM, _LINE_MM = 148, 14.8, 5.0
+_TABLE_HEIGHT_MM, _ROW_MM, _LINE_MM = 148, 14.8, 5.0
 """Height for all people, and what somebody takes in large type, with another group below the hours."""
 _DAYS_MM, _DAY_MM = 240, 40
 """Width for all days, and what hours with a lunch take in large type."""
-_HOURS_PT, _PT_MM, _SIGNS_EM = 24.0, 0.353, {":": 0.3, "\N{EN DASH}": 0.5}
+_HOURS_PT, _PT_MM, _NARROW_CHARACTER_EM = 24.0, 0.353, {":": 0.3, "\N{EN DASH}": 0.5}
 """Large type for hours, a point, and the widths of signs that are narrower than a digit."""
 _NAME_COLUMNS = 38
 """Letters of the branch's name in large type."""
 _COLUMN_MM, _NAMES_MM = 4.1, (39.0, 66.0)
 """Width of a letter of a name in large type, and of the names."""
-_NOTE_COLUMNS, _NOTE_MM, _MOST_NOTE_LINES = 125, 5.2, 6
+_NOTE_COLUMNS, _NOTE_MM, _MAX_NOTE_LINES = 125, 5.2, 6
 """Letters in a line below the table, its height, and how many there can be."""
-_MOST_SHEET_LETTERS = 31
+_MAX_SHEET_NAME_LENGTH = 31
 
 
 @dataclass(frozen=True)
-class Cell:
+class RosterCell:
     """What somebody does on a day."""
 
     kind: str  # ``late``, ``short``, ``off``, ``leave``, or empty
     hours: str = ""  # from when to when
-    under: str = ""  # the lunch, or why they are not there
-    place: str = ""  # the staff group, where it is not their own
+    note: str = ""  # the lunch, or why they are not there
+    other_group: str = ""  # the staff group, where it is not their own
     has_key: bool = False  # whether they open or close the safe
     is_new: bool = False  # whether it was otherwise before
 
 
-def write_week(
+def write_weekly_roster(
     journey: Journey,
     day: date,
     path: str | Path,
@@ -254,65 +261,72 @@ def write_week(
     """
     path = Path(path)
     with speaking(journey.spoken(language)):
-        week = week_of(journey, day)
+        week = build_roster_week(journey, day)
         if path.suffix == ".xlsx":
-            content = _workbook(week)
+            content = _build_workbook(week)
         else:
-            content = week_html(week, None if before is None else week_of(before, day), notes).encode()
+            content = render_weekly_roster(
+                week, None if before is None else build_roster_week(before, day), notes
+            ).encode()
     write_whole(path, content)
     return path
 
 
-def week_html(week: Week, before: Week | None = None, notes: Sequence[str] = ()) -> str:
+def render_weekly_roster(
+    week: RosterWeek, before: RosterWeek | None = None, notes: Sequence[str] = ()
+) -> str:
     """The page for the wall, in large type that shrinks where many work, or on many days."""
-    holidays = _public_holidays(week)
+    holidays = _find_public_holidays(week)
     dates = sorted({*week.dates, *holidays})
-    rows = [[_cell(week, somebody, day) for day in dates] for somebody in week.people]
+    rows = [[_build_cell(week, employee, day) for day in dates] for employee in week.people]
     if before is not None:
-        known = {(somebody.group, somebody.person): somebody for somebody in before.people}
+        known = {(employee.group, employee.person): employee for employee in before.people}
         rows = [
             [
-                _against(cell, _cell(before, known[somebody.group, somebody.person], day))
+                _mark_changes(cell, _build_cell(before, known[employee.group, employee.person], day))
                 for cell, day in zip(row, dates, strict=True)
             ]
-            if (somebody.group, somebody.person) in known
+            if (employee.group, employee.person) in known
             else row
-            for somebody, row in zip(week.people, rows, strict=True)
+            for employee, row in zip(week.people, rows, strict=True)
         ]
-    below = _that_fit([*_questions(week, holidays), *_not_kept(week), *notes])
-    room = _ROOM_MM - _NOTE_MM * _lines(" ".join(below))
-    height = sum(_ROW_MM + _LINE_MM * any(cell.place for cell in row) for row in rows)
-    widest = max(columns_of(somebody.name) for somebody in week.people) if rows else 0
+    below = _limit_notes([*_describe_open_holidays(week, holidays), *_describe_rule_violations(week), *notes])
+    room = _TABLE_HEIGHT_MM - _NOTE_MM * _count_note_lines(" ".join(below))
+    height = sum(_ROW_MM + _LINE_MM * any(cell.other_group for cell in row) for row in rows)
+    widest = max(measure_display_width(employee.name) for employee in week.people) if rows else 0
     scale = min(1.5, room / max(height, 1))
     least, most = _NAMES_MM
     names_mm = min(max(widest * _COLUMN_MM * scale + 4, least), most)
     scale = min(scale, (_DAYS_MM + least - names_mm) / len(dates) / _DAY_MM)
     widest_em = max(
-        (sum(_SIGNS_EM.get(sign, 0.6) for sign in cell.hours) for row in rows for cell in row), default=0
+        (sum(_NARROW_CHARACTER_EM.get(sign, 0.6) for sign in cell.hours) for row in rows for cell in row),
+        default=0,
     )
     day_mm = (_DAYS_MM + least - names_mm) / len(dates) - 3
     first = week.first
     hours = [week.journey.hours_on(day) for day in dates]
-    return template("wall.html.j2").render(
+    return load_template("wall.html.j2").render(
         _=_,
         language=spoken_language(),
         name=week.journey.name,
         when=_("Week of {day} {month} {year}").format(
             day=first.day, month=f"{first:%B}" if spoken_language() == "en" else first.month, year=first.year
         ),
-        days=[(_day(day), holidays.get(day, "")) for day in dates],
+        days=[(_format_day(day), holidays.get(day, "")) for day in dates],
         people=[
             (
-                somebody.name,
-                min(1.0, (names_mm - 4) / (columns_of(somebody.name) * _COLUMN_MM * scale)),
-                number > 0 and somebody.group != week.people[number - 1].group,
+                employee.name,
+                min(1.0, (names_mm - 4) / (measure_display_width(employee.name) * _COLUMN_MM * scale)),
+                number > 0 and employee.group != week.people[number - 1].group,
                 cells,
             )
-            for number, (somebody, cells) in enumerate(zip(week.people, rows, strict=True))
+            for number, (employee, cells) in enumerate(zip(week.people, rows, strict=True))
         ],
-        hours=[_times(day.spans) if day else _("closed") for day in hours],
+        hours=[_format_spans(day.spans) if day else _("closed") for day in hours],
         notes=below,
-        name_pt=round(min(_HOURS_PT, max(_HOURS_PT * _NAME_COLUMNS / columns_of(week.journey.name), 14)), 1),
+        name_pt=round(
+            min(_HOURS_PT, max(_HOURS_PT * _NAME_COLUMNS / measure_display_width(week.journey.name), 14)), 1
+        ),
         scale=round(scale, 3),
         hours_pt=round(min(_HOURS_PT * scale, day_mm / _PT_MM / max(widest_em, 1)), 1),
         names_mm=round(names_mm, 1),
@@ -320,27 +334,27 @@ def week_html(week: Week, before: Week | None = None, notes: Sequence[str] = ())
     )
 
 
-def _day(day: date) -> str:
+def _format_day(day: date) -> str:
     """Such as ``Mon 4``."""
     weekdays = _("Mon"), _("Tue"), _("Wed"), _("Thu"), _("Fri"), _("Sat"), _("Sun")
     return f"{weekdays[day.weekday()]} {day.day}"
 
 
-def _public_holidays(week: Week) -> dict[date, str]:
+def _find_public_holidays(week: RosterWeek) -> dict[date, str]:
     """Names of the public holidays of a week, without those on which the branch is never open."""
     country = week.journey.country
-    days = _usual_days(week) if country else ()
+    days = _list_normally_open_days(week) if country else ()
     return {day: name for day in days if (name := get_holiday_name(country, day))}
 
 
-def _usual_days(week: Week) -> list[date]:
+def _list_normally_open_days(week: RosterWeek) -> list[date]:
     """Dates on which the branch is open, or was a week earlier, or will be a week later."""
     by = timedelta(days=7)
     dates = [week.first + timedelta(days=number) for number in range(by.days)]
     return [day for day in dates if any(map(week.journey.hours_on, (day - by, day, day + by)))]
 
 
-def _questions(week: Week, holidays: Mapping[date, str]) -> Iterator[str]:
+def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> Iterator[str]:
     """Whether the branch is open on a holiday of which its hours say nothing."""
     journey = week.journey
     for day, name in holidays.items():
@@ -348,24 +362,26 @@ def _questions(week: Week, holidays: Mapping[date, str]) -> Iterator[str]:
         if day in week.dates and all(
             map(is_weekday_term, parse_day_terms(line, journey.days) if line else ())
         ):
-            yield _("{day} is a public holiday, {name}: is the branch open?").format(day=_day(day), name=name)
+            yield _("{day} is a public holiday, {name}: is the branch open?").format(
+                day=_format_day(day), name=name
+            )
 
 
-def _not_kept(week: Week) -> Iterator[str]:
+def _describe_rule_violations(week: RosterWeek) -> Iterator[str]:
     """Rules of work that the roster breaks."""
     return describe_violations(
-        week.journey, find_roster_violations(week.journey, week.dates, week.first), _day
+        week.journey, find_roster_violations(week.journey, week.dates, week.first), _format_day
     )
 
 
-def _lines(text: str) -> int:
-    return -(-columns_of(text) // _NOTE_COLUMNS)
+def _count_note_lines(text: str) -> int:
+    return -(-measure_display_width(text) // _NOTE_COLUMNS)
 
 
-def _that_fit(notes: Sequence[str]) -> list[str]:
+def _limit_notes(notes: Sequence[str]) -> list[str]:
     """As many sentences as there is room for, and how many more there are."""
     fits = len(notes)
-    while _lines(" ".join(notes[:fits])) > _MOST_NOTE_LINES - (fits < len(notes)):
+    while _count_note_lines(" ".join(notes[:fits])) > _MAX_NOTE_LINES - (fits < len(notes)):
         fits -= 1
     more = len(notes) - fits
     return [
@@ -374,44 +390,44 @@ def _that_fit(notes: Sequence[str]) -> list[str]:
     ]
 
 
-def _against(now: Cell, before: Cell) -> Cell:
+def _mark_changes(now: RosterCell, before: RosterCell) -> RosterCell:
     """A cell that shows whether it is new; another time for lunch is nothing new."""
     if now.kind == "leave" != before.kind:
-        return replace(now, under=_("ill"))
-    return replace(now, is_new=(now.hours, now.place) != (before.hours, before.place))
+        return replace(now, note=_("ill"))
+    return replace(now, is_new=(now.hours, now.other_group) != (before.hours, before.other_group))
 
 
-def _cell(week: Week, somebody: Somebody, day: date) -> Cell:
-    work, hours = somebody.work.get(day), week.journey.hours_on(day)
+def _build_cell(week: RosterWeek, employee: RosteredPerson, day: date) -> RosterCell:
+    work, hours = employee.work.get(day), week.journey.hours_on(day)
     if work is None or hours is None:
-        return Cell(*_why_away(week, somebody, day))
+        return RosterCell(*_describe_absence(week, employee, day))
     start, end = work.spans[0][0], work.spans[-1][1]
     closing = Counter(of_day.close_min for other in week.dates if (of_day := week.journey.hours_on(other)))
     worked = sum(until - begin for begin, until in work.spans)
     is_short = worked < 300 <= hours.close_min - hours.open_min
     pauses = [until for _, until in work.spans[:-1]]
-    return Cell(
+    return RosterCell(
         "late" if end > closing.most_common(1)[0][0] else "short" if is_short else "",
-        _times([(start, end)]).replace(":00", ""),
-        _("lunch {time}").format(time=", ".join(map(_clock, pauses))) if pauses else "",
-        "" if work.group == somebody.group else work.group,
-        somebody.name in _with_the_keys(week, day),
+        _format_spans([(start, end)]).replace(":00", ""),
+        _("lunch {time}").format(time=", ".join(map(_format_clock_time, pauses))) if pauses else "",
+        "" if work.group == employee.group else work.group,
+        employee.name in _find_key_holders(week, day),
     )
 
 
-def _why_away(week: Week, somebody: Somebody, day: date) -> tuple[str, str, str]:
-    group = week.journey.staff[somebody.group]
-    is_away = group.is_away(somebody.name, week.journey.calendar, day)
+def _describe_absence(week: RosterWeek, employee: RosteredPerson, day: date) -> tuple[str, str, str]:
+    group = week.journey.staff[employee.group]
+    is_away = group.is_away(employee.name, week.journey.calendar, day)
     return ("leave", "", _("leave")) if is_away else ("off", "", _("off"))
 
 
-def _with_the_keys(week: Week, day: date) -> set[str]:
+def _find_key_holders(week: RosterWeek, day: date) -> set[str]:
     """Who opens and who closes the safe: two of those who may and are there then."""
     hours, people = week.journey.hours_on(day), week.journey.people
     there = [
-        (somebody.name, somebody.work[day].spans)
-        for somebody in week.people
-        if day in somebody.work and somebody.name in people and people[somebody.name].keys
+        (employee.name, employee.work[day].spans)
+        for employee in week.people
+        if day in employee.work and employee.name in people and people[employee.name].keys
     ]
     if hours is None:
         return set()
@@ -420,18 +436,18 @@ def _with_the_keys(week: Week, day: date) -> set[str]:
     return {*first[:2], *last[-2:]}
 
 
-def _clock(minute: int) -> str:
+def _format_clock_time(minute: int) -> str:
     return f"{minute // 60 % 24 if minute != MINUTES_PER_DAY else 24}:{minute % 60:02}"
 
 
-def _times(spans: Sequence[Span], dash: str = "\N{EN DASH}") -> str:
-    return ", ".join(f"{_clock(start)}{dash}{_clock(end)}" for start, end in spans)
+def _format_spans(spans: Sequence[Span], dash: str = "\N{EN DASH}") -> str:
+    return ", ".join(f"{_format_clock_time(start)}{dash}{_format_clock_time(end)}" for start, end in spans)
 
 
-def _workbook(week: Week) -> bytes:
+def _build_workbook(week: RosterWeek) -> bytes:
     """A sheet for each staff group, with dates across and hours in the cells."""
     # A holiday has its column, too: the file then says something of every weekday.
-    days = _usual_days(week)
+    days = _list_normally_open_days(week)
     content = io.BytesIO()
     as_text = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     with Workbook(content, as_text) as book:
@@ -439,7 +455,7 @@ def _workbook(week: Week) -> bytes:
         look = {"font_size": 14, "border": 1, "text_wrap": True, "align": "center", "valign": "vcenter"}
         head = book.add_format({**look, "bold": True, "bg_color": "#DDDDDD", "num_format": "ddd d"})
         cell = book.add_format(look)
-        for group, name in _sheet_names(week):
+        for group, name in _make_sheet_names(week):
             sheet = book.add_worksheet(name)
             sheet.set_landscape()
             sheet.set_paper(9)
@@ -449,26 +465,30 @@ def _workbook(week: Week) -> bytes:
             for column, day in enumerate(days, 1):
                 sheet.write_datetime(0, column, datetime.combine(day, time()), head)
             here = [
-                somebody
-                for somebody in week.people
-                if somebody.group == group or any(work.group == group for work in somebody.work.values())
+                employee
+                for employee in week.people
+                if employee.group == group or any(work.group == group for work in employee.work.values())
             ]
-            for row, somebody in enumerate(here, 1):
-                sheet.write_string(row, 0, somebody.name, head)
+            for row, employee in enumerate(here, 1):
+                sheet.write_string(row, 0, employee.name, head)
                 for column, day in enumerate(days, 1):
-                    work = somebody.work.get(day)
+                    work = employee.work.get(day)
                     is_here = work is not None and work.group == group
-                    text = _times(work.spans, "-") if work and is_here else _why_away(week, somebody, day)[2]
+                    text = (
+                        _format_spans(work.spans, "-")
+                        if work and is_here
+                        else _describe_absence(week, employee, day)[2]
+                    )
                     sheet.write_string(row, column, text, cell)
     return content.getvalue()
 
 
-def _sheet_names(week: Week) -> Iterator[tuple[str, str]]:
+def _make_sheet_names(week: RosterWeek) -> Iterator[tuple[str, str]]:
     """Staff groups, and what Excel lets their sheets be called."""
     taken: set[str] = set()
-    for group in dict.fromkeys(somebody.group for somebody in week.people):
-        name = re.sub(r"[][:*?/\\]", " ", group)[:_MOST_SHEET_LETTERS].strip("' ") or "1"
+    for group in dict.fromkeys(employee.group for employee in week.people):
+        name = re.sub(r"[][:*?/\\]", " ", group)[:_MAX_SHEET_NAME_LENGTH].strip("' ") or "1"
         while name.lower() in taken:
-            name = f"{name[: _MOST_SHEET_LETTERS - 2]} {len(taken)}"
+            name = f"{name[: _MAX_SHEET_NAME_LENGTH - 2]} {len(taken)}"
         taken.add(name.lower())
         yield group, name

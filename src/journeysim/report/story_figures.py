@@ -18,22 +18,22 @@ from journeysim.answer import Run
 from journeysim.errors import nearest
 from journeysim.language import Language, _, speaking
 from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
-from journeysim.report.caller_axes import AxesLike, current_target
+from journeysim.report.caller_axes import AxesLike, get_target_axes
 from journeysim.report.curve_figures import draw_curves, format_percent, select_curves
 from journeysim.report.run_inputs import choose_language
-from journeysim.report.sheet import INK, legend_below, list_cells, sheet
+from journeysim.report.sheet import TEXT_COLOUR, add_legend_below, list_cells, open_figure
 from journeysim.report.town_layout import order_by_ties, place_on_disc
 from journeysim.scenario import Option
 from journeysim.units import FloatArray
 
 _SIGNS = {"bad": -1, "good": 1}
-_NOT_YET = "#D5D8DC"
+_UNEXPOSED_COLOUR = "#D5D8DC"
 _COLOURS = {-1: ("#B2101E", "#F2A950"), 1: ("#00508A", "#74BCE8")}
 """Colours of people who hear a story this month and who heard it earlier, by its sign."""
-_MOST_MAPS, _COLUMNS = 6, 3
-_MOST_LINES = 300
+_MAX_MAPS, _COLUMNS = 6, 3
+_MAX_LINES = 300
 """Tellings drawn in one map; more would hide the people."""
-_NEARLY_ALL = 0.98
+_FINAL_REACH_SHARE = 0.98
 """Share of a story's final reach after which no further month is drawn by default."""
 
 
@@ -87,17 +87,19 @@ def story_spread(
         if isinstance(market.network, Network)
         else pl.Series(range(market.people))
     )
-    heard = _find_first_exposures(run.stories if replication == 0 else traces.stories, chosen, story, ids)
-    ties = _number_people(traces.network, ids, "source", "target")
+    exposures = _find_first_exposures(run.stories if replication == 0 else traces.stories, chosen, story, ids)
+    ties = _replace_ids_with_indices(traces.network, ids, "source", "target")
     pairs = pl.DataFrame({"low": ties["source"], "high": ties["target"]}).with_columns(tied=True)
     ends = {"low": pl.min_horizontal("sender", "recipient"), "high": pl.max_horizontal("sender", "recipient")}
-    heard = heard.with_columns(**ends).join(pairs, on=["low", "high"], how="left", maintain_order="left")
+    exposures = exposures.with_columns(**ends).join(
+        pairs, on=["low", "high"], how="left", maintain_order="left"
+    )
     points = _place_people(market, ties, ids, positions)
-    shown = _choose_months(heard, market.months, months)
+    shown = _choose_months(exposures, market.months, months)
     rows, columns = ceil(len(shown) / _COLUMNS), min(len(shown), _COLUMNS)
     with (
         speaking(choose_language(run, language)),
-        sheet(title or _write_title(story, chosen.name), 2.45 * rows + 2.6, ax) as figure,
+        open_figure(title or _format_title(story, chosen.name), 2.45 * rows + 2.6, ax) as figure,
     ):
         has_effect = chosen.name != run.scenario.baseline
 
@@ -107,18 +109,18 @@ def story_spread(
                 parts[1], 1 + has_effect, 1 + has_effect
             )
 
-        if (target := current_target()) is None:
+        if (target := get_target_axes()) is None:
             grid = [figure.add_subplot(cell) for cell in divide(figure.add_gridspec(1, 1)[0])]
         else:
-            grid = target.claim_panels(len(shown) + 1 + has_effect, divide)
+            grid = target.allocate_panels(len(shown) + 1 + has_effect, divide)
         for axes, month in zip(grid, shown, strict=False):
-            _draw_town(axes, heard, month, points, market)
-        _draw_reach(grid[len(shown)], heard, market)
+            _draw_town(axes, exposures, month, points, market)
+        _draw_reach(grid[len(shown)], exposures, market)
         if has_effect:
             _draw_effect(grid[-1], run, chosen.name)
         for axes in grid:
             axes.tick_params(labelsize=9)
-        _add_legend(figure, heard["sign"][0])
+        _add_legend(figure, exposures["sign"][0])
     return figure
 
 
@@ -157,10 +159,10 @@ def _find_first_exposures(
     if rows.is_empty():
         raise ValueError(f"story: nobody hears {story} in option {option.name}, hint: see run.stories")
     first = rows.sort("month", "depth", maintain_order=True).filter(pl.col("recipient").is_first_distinct())
-    return _number_people(first, ids, "sender", "recipient")
+    return _replace_ids_with_indices(first, ids, "sender", "recipient")
 
 
-def _number_people(table: pl.DataFrame, ids: pl.Series, *columns: str) -> pl.DataFrame:
+def _replace_ids_with_indices(table: pl.DataFrame, ids: pl.Series, *columns: str) -> pl.DataFrame:
     return table.with_columns(pl.col(*columns).replace_strict(ids, pl.int_range(ids.len(), eager=True)))
 
 
@@ -179,17 +181,20 @@ def _place_people(
     return place_on_disc(order_by_ties(market.people, ties["source"].to_numpy(), ties["target"].to_numpy()))
 
 
-def _choose_months(heard: pl.DataFrame, horizon: int, months: Sequence[int] | None) -> list[int]:
+def _choose_months(exposures: pl.DataFrame, horizon: int, months: Sequence[int] | None) -> list[int]:
     if months is None:
-        first, last = heard["month"][0], heard["month"][ceil(_NEARLY_ALL * heard.height) - 1]
-        step = max(round((last - first) / (_MOST_MAPS - 1)), 1)
-        return list(range(first, min(last + step, horizon + 1), step))[:_MOST_MAPS]
+        first, last = (
+            exposures["month"][0],
+            exposures["month"][ceil(_FINAL_REACH_SHARE * exposures.height) - 1],
+        )
+        step = max(round((last - first) / (_MAX_MAPS - 1)), 1)
+        return list(range(first, min(last + step, horizon + 1), step))[:_MAX_MAPS]
     if not len(months) or any(month not in range(1, horizon + 1) for month in months):
         raise ValueError(f"months: numbers from 1 to {horizon} are required, found {list(months)}")
     return [int(month) for month in months]
 
 
-def _write_title(story: str | int, option: str) -> str:
+def _format_title(story: str | int, option: str) -> str:
     if story == "bad":
         return _("Who has heard a bad story about our bank ({option})").format(option=option)
     if story == "good":
@@ -197,10 +202,10 @@ def _write_title(story: str | int, option: str) -> str:
     return _("How the story “{story}” spreads ({option})").format(story=story, option=option)
 
 
-def _draw_town(axes: Axes, heard: pl.DataFrame, month: int, points: FloatArray, market: Market) -> None:
+def _draw_town(axes: Axes, exposures: pl.DataFrame, month: int, points: FloatArray, market: Market) -> None:
     """Draw everybody, coloured by when they first heard the story, and this month's tellings."""
-    now, earlier = heard.filter(month=month), heard.filter(pl.col("month") < month)
-    colour_now, colour_earlier = _COLOURS[heard["sign"][0]]
+    now, earlier = exposures.filter(month=month), exposures.filter(pl.col("month") < month)
+    colour_now, colour_earlier = _COLOURS[exposures["sign"][0]]
     area = float(np.clip(9000 / np.isfinite(points[:, 0]).sum(), 0.3, 30))
 
     def draw_people(where: FloatArray, size: float, colour: str, zorder: int = 1) -> None:
@@ -208,13 +213,13 @@ def _draw_town(axes: Axes, heard: pl.DataFrame, month: int, points: FloatArray, 
             where[:, 0], where[:, 1], size, color=colour, linewidths=0, zorder=zorder, rasterized=True
         )
 
-    draw_people(points, area, _NOT_YET)
+    draw_people(points, area, _UNEXPOSED_COLOUR)
     draw_people(points[earlier["recipient"].to_numpy()], 1.4 * area, colour_earlier)
-    told = now.drop_nulls("sender")
-    opacity = float(np.clip(40 / max(told.height, 1), 0.12, 0.6))
-    told = told.gather_every(max(ceil(told.height / _MOST_LINES), 1))
-    for tied, colour in ((False, INK), (True, colour_now)):
-        ends = told.filter(pl.col("tied").is_not_null() == tied).select("sender", "recipient").to_numpy()
+    messages = now.drop_nulls("sender")
+    opacity = float(np.clip(40 / max(messages.height, 1), 0.12, 0.6))
+    messages = messages.gather_every(max(ceil(messages.height / _MAX_LINES), 1))
+    for tied, colour in ((False, TEXT_COLOUR), (True, colour_now)):
+        ends = messages.filter(pl.col("tied").is_not_null() == tied).select("sender", "recipient").to_numpy()
         lines = LineCollection(
             list(points[ends]), color=colour, linewidth=0.4, alpha=opacity, rasterized=True
         )
@@ -236,10 +241,10 @@ def _draw_town(axes: Axes, heard: pl.DataFrame, month: int, points: FloatArray, 
     axes.set(xticks=[], yticks=[], frame_on=False)
 
 
-def _draw_reach(axes: Axes, heard: pl.DataFrame, market: Market) -> None:
-    reach = np.bincount(heard["month"].to_numpy(), minlength=market.months + 1).cumsum() / market.people
+def _draw_reach(axes: Axes, exposures: pl.DataFrame, market: Market) -> None:
+    reach = np.bincount(exposures["month"].to_numpy(), minlength=market.months + 1).cumsum() / market.people
     draw_curves(axes, {"": (np.arange(reach.size, dtype=np.float64), reach, reach, reach)})
-    axes.lines[0].set_color(_COLOURS[heard["sign"][0]][0])
+    axes.lines[0].set_color(_COLOURS[exposures["sign"][0]][0])
     axes.yaxis.set_major_formatter(format_percent)
     axes.set_ylim(bottom=0)
     axes.set_title(_("Share of the town that has heard\n(one simulation)"))
@@ -247,16 +252,20 @@ def _draw_reach(axes: Axes, heard: pl.DataFrame, market: Market) -> None:
 
 def _draw_effect(axes: Axes, run: Run, option: str) -> None:
     draw_curves(axes, select_curves(run.differences.filter(option=option), "customers"))
-    axes.axhline(0, color=INK, linewidth=0.8)
+    axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
     axes.set_title(_("Our customers, against the baseline\n(mean of all simulations)"))
 
 
 def _add_legend(figure: Figure, sign: int) -> None:
     now, earlier = _COLOURS[sign]
-    people = {_("has not heard"): _NOT_YET, _("hears it this month"): now, _("heard earlier"): earlier}
-    tellings = {_("told along a tie"): now, _("told to a stranger"): "#888888"}
+    people = {
+        _("has not heard"): _UNEXPOSED_COLOUR,
+        _("hears it this month"): now,
+        _("heard earlier"): earlier,
+    }
+    link_colours = {_("told along a tie"): now, _("told to a stranger"): "#888888"}
     handles = [
         *(Line2D([], [], marker="o", linestyle="none", color=colour) for colour in people.values()),
-        *(Line2D([], [], linewidth=1, color=colour) for colour in tellings.values()),
+        *(Line2D([], [], linewidth=1, color=colour) for colour in link_colours.values()),
     ]
-    legend_below(figure, handles, [*people, *tellings])
+    add_legend_below(figure, handles, [*people, *link_colours])

@@ -11,7 +11,7 @@ import numpy as np
 from journeysim.units import FloatArray, IntArray
 
 _SMOOTHING_STEPS = 40
-_SMALLEST_GROUP = 8
+_LEAF_GROUP_SIZE = 8
 _GOLDEN_ANGLE = np.pi * (3 - 5**0.5)
 
 
@@ -25,7 +25,7 @@ def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
     one, other = np.concatenate([source, target]), np.concatenate([target, source])
     start = np.cos(np.arange(people) ** 2 * _GOLDEN_ANGLE)  # irregular, but the same every time
     has_ties = np.bincount(one, minlength=people) > 0  # the others are kept together
-    while (size := np.bincount(group)).max() > _SMALLEST_GROUP:
+    while (size := np.bincount(group)).max() > _LEAF_GROUP_SIZE:
         within = group[one] == group[other]
         one, other = one[within], other[within]
         ties, value = np.bincount(one, minlength=people), start

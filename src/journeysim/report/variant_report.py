@@ -12,14 +12,14 @@ from xlsxwriter import Workbook
 from journeysim.answer import VariantComparison, recommend_option
 from journeysim.language import _, one_after_another, spoken_language
 from journeysim.metric_table import METRICS
-from journeysim.report.page_sections import on_page, template, typeset
+from journeysim.report.page_sections import fit_table_to_page, load_template, typeset_minus_signs
 
-_LONGEST_VALUE = 120
+_MAX_VALUE_LENGTH = 120
 
 
 def render_variant_page(comparison: VariantComparison) -> str:
     """Return the HTML page: the sentence, the table, each variant's own answer, and their basis."""
-    table = on_page(comparison.format_table())
+    table = fit_table_to_page(comparison.format_table())
     rows, variants = iter(table.rows), []
     for name, run in comparison.runs.items():
         _heading, *options = islice(rows, len(run.options) + 1)
@@ -27,11 +27,11 @@ def render_variant_page(comparison: VariantComparison) -> str:
             {
                 "name": name,
                 "rows": options,
-                "description": _describe(comparison.changes.get(name, {})),
-                "answer": typeset(one_after_another(recommend_option(run, "page").sentences)),
+                "description": _describe_variant(comparison.changes.get(name, {})),
+                "answer": typeset_minus_signs(one_after_another(recommend_option(run, "page").sentences)),
             }
         )
-    page = template("variants.html.j2").render(
+    page = load_template("variants.html.j2").render(
         _=_,
         language=spoken_language(),
         title=comparison.name,
@@ -45,11 +45,11 @@ def render_variant_page(comparison: VariantComparison) -> str:
     return f"{page}\n"
 
 
-def _describe(changes: Mapping[str, Any]) -> str:
+def _describe_variant(changes: Mapping[str, Any]) -> str:
     """Return a variant's description followed by what it sets and removes."""
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
-        f"{path}: {text.replace(chr(34), '')[:_LONGEST_VALUE]}{'…' * (len(text) > _LONGEST_VALUE)}"
+        f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"
         for path, text in values.items()
     ]
     parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]

@@ -20,31 +20,31 @@ from journeysim.answer import Run
 from journeysim.journey import Journey
 from journeysim.language import Language, _, marked, speaking
 from journeysim.report.caller_axes import AxesLike
-from journeysim.report.drawing.planned import in_turn, plan_of
+from journeysim.report.drawing.planned import compute_planned_flows, group_into_chains
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
     COLOURS,
-    INK,
     MARKERS,
+    TEXT_COLOUR,
     WIDTH_IN,
-    columns_of,
-    ends_of,
-    estimates_of,
-    legend_below,
-    line_styles,
-    name_options,
-    offsets,
-    one_branch,
-    option_panels,
-    options_of,
-    panels,
-    plain_numbers,
-    required,
-    sheet,
-    wrapped,
+    add_legend_below,
+    add_option_legend,
+    check_single_branch,
+    compute_dodge_offsets,
+    create_option_panels,
+    create_panels,
+    get_interval_bounds,
+    list_unique_names,
+    make_line_styles,
+    measure_display_width,
+    open_figure,
+    require_table,
+    select_estimates,
+    set_number_formatter,
+    wrap_label,
 )
 
-_GROUPS = 10
+_WAIT_BINS = 10
 """Groups of the visits that waited, by how long."""
 
 
@@ -80,42 +80,46 @@ def emotion_curve(
         if not isinstance(summary, Run):
             raise TypeError("journey: required beside a summary; hint: pass the run, or its map")
         journey = summary.scenario.baseline_option.journey
-    scores = estimates_of(summary, "touchpoint", ("score_mean",), without="nobody came to any touchpoint")
-    options = options_of(scores)
-    points = options_of(scores, "name")
+    scores = select_estimates(
+        summary, "touchpoint", ("score_mean",), missing_reason="nobody came to any touchpoint"
+    )
+    options = list_unique_names(scores)
+    points = list_unique_names(scores, "name")
     styles = [
         {**style, "marker": MARKERS[number % len(MARKERS)], "markersize": 5}
-        for number, style in enumerate(line_styles(len(options)))
+        for number, style in enumerate(make_line_styles(len(options)))
     ]
     upright = len(points) > 7
-    _plan, routes = plan_of(journey)
-    with speaking(language), sheet(_(title), 3.9 if upright else 3.2, ax) as figure:
-        (axes,) = panels(figure, 1)
-        for option, style, offset in zip(options, styles, offsets(len(options), 0.4), strict=True):
-            of_option = scores.filter(pl.col("option") == option)
-            names = of_option["name"].to_list()
+    _plan, routes = compute_planned_flows(journey)
+    with speaking(language), open_figure(_(title), 3.9 if upright else 3.2, ax) as figure:
+        (axes,) = create_panels(figure, 1)
+        for option, style, offset in zip(
+            options, styles, compute_dodge_offsets(len(options), 0.4), strict=True
+        ):
+            option_rows = scores.filter(pl.col("option") == option)
+            names = option_rows["name"].to_list()
             place = np.array([points.index(name) for name in names]) + offset
             # The line has a gap where customers do not go straight on.
-            gaps = np.cumsum([len(chain) for chain in in_turn(names, routes)])[:-1]
+            gaps = np.cumsum([len(chain) for chain in group_into_chains(names, routes)])[:-1]
             axes.plot(
                 np.insert(place, gaps, np.nan),
-                np.insert(of_option["mean"].to_numpy(), gaps, np.nan),
+                np.insert(option_rows["mean"].to_numpy(), gaps, np.nan),
                 label=option,
                 linewidth=1.4,
                 **style,
             )
-            low, high = ends_of(of_option)
+            low, high = get_interval_bounds(option_rows)
             axes.vlines(place, low, high, color=style["color"], linewidth=1.4)
-        axes.axhline(0, color=INK, linewidth=0.8)
+        axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
         width = 22 if upright else max(10, int(80 / len(points)))
-        names = [wrapped(name, width) for name in points]
+        names = [wrap_label(name, width) for name in points]
         rotated: dict[str, Any] = (
             {"rotation": 45, "ha": "right", "rotation_mode": "anchor"} if upright else {}
         )
         axes.set_xticks(range(len(points)), names, **rotated)
         axes.set_ylabel(_("mean score, −1…1"))
-        plain_numbers(axes.yaxis)
-        name_options(figure, options, styles)
+        set_number_formatter(axes.yaxis)
+        add_option_legend(figure, options, styles)
     return figure
 
 
@@ -140,13 +144,13 @@ def wait_against_score(
     ValueError
         if no visit has a score.
     """
-    visits = required(visits, "visits", ("option", "wait_min", "score"))
+    visits = require_table(visits, "visits", ("option", "wait_min", "score"))
     scored = visits.select("option", "wait_min", pl.col("score").fill_nan(None)).drop_nulls()
     if scored.is_empty():
         raise ValueError("visits: at least one with a score is required, found none")
-    options = options_of(scored)
+    options = list_unique_names(scored)
     waits = scored.filter(pl.col("wait_min") > 0)["wait_min"].to_numpy()
-    cuts = np.unique(np.quantile(waits, np.arange(1, _GROUPS) / _GROUPS)) if waits.size else np.zeros(0)
+    cuts = np.unique(np.quantile(waits, np.arange(1, _WAIT_BINS) / _WAIT_BINS)) if waits.size else np.zeros(0)
     group = np.where(scored["wait_min"] > 0, 1 + np.searchsorted(cuts, scored["wait_min"], side="left"), 0)
     groups = (
         scored.with_columns(group=pl.Series(group))
@@ -161,18 +165,18 @@ def wait_against_score(
     )
     columns = 1 if len(options) == 1 else 2 if len(options) in (2, 4) else 3
     rows = ceil(len(options) / columns)
-    with sheet(title, (2.6 if rows == 1 else 1.8 * rows) + 0.3, ax) as figure:
-        grid = option_panels(figure, options, columns)
+    with open_figure(title, (2.6 if rows == 1 else 1.8 * rows) + 0.3, ax) as figure:
+        grid = create_option_panels(figure, options, columns)
         for option, axes in zip(options, grid, strict=True):
-            of_option = groups.filter(pl.col("option") == option)
-            at = of_option["wait"].to_numpy()
+            option_rows = groups.filter(pl.col("option") == option)
+            at = option_rows["wait"].to_numpy()
             axes.fill_between(
-                at, of_option["low"], of_option["high"], color=COLOURS[0], alpha=0.2, linewidth=0
+                at, option_rows["low"], option_rows["high"], color=COLOURS[0], alpha=0.2, linewidth=0
             )
-            axes.plot(at, of_option["mean"], color=COLOURS[0], marker="o", markersize=4, linewidth=1.6)
-            axes.axhline(0, color=INK, linewidth=0.8)
+            axes.plot(at, option_rows["mean"], color=COLOURS[0], marker="o", markersize=4, linewidth=1.6)
+            axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
         grid[0].set_xlim(left=0)
-        plain_numbers(grid[0].xaxis, grid[0].yaxis)
+        set_number_formatter(grid[0].xaxis, grid[0].yaxis)
         for axes in grid[::columns]:
             axes.set_ylabel("score, −1…1")
         for axes in grid[-columns:]:
@@ -181,26 +185,26 @@ def wait_against_score(
             Line2D([], [], color=COLOURS[0], marker="o", markersize=4, linewidth=1.6),
             Patch(color=COLOURS[0], alpha=0.2, linewidth=0),
         ]
-        legend_below(figure, handles, ["mean", "8 visits in 10"])
+        add_legend_below(figure, handles, ["mean", "8 visits in 10"])
     return figure
 
 
-MOST_STEPS = 6
+MAX_STEPS = 6
 """Steps of a visit that are shown; visits with more leave the picture at its edge."""
-SMALLEST_SHARE = 0.01
+MIN_SHARE = 0.01
 """Touchpoints to which a smaller share of all visits comes at a step are put together."""
-OTHERS = "others"
+OTHERS_LABEL = "others"
 
 _HEIGHT_IN, _LINE_IN = 4.4, 0.15
 """Least height of the picture, and height of a line of its labels."""
-_BOX, _STUB = 0.7, 0.08
+_BOX_WIDTH, _STUB_WIDTH = 0.7, 0.08
 """Widths of a touchpoint's box and of the stub of those who leave, where a step takes 1."""
-_FEWEST_STEPS = 3
+_MIN_STEPS = 3
 """A shorter visit leaves room at the right, so that boxes do not become too wide."""
 _GAP = 0.3
 """Room between boxes, in lines of text."""
-_ROUNDS = 30
-_LOOKS: dict[str, tuple[str, dict[str, Any]]] = {
+_LAYOUT_ITERATIONS = 30
+_OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "served": ("served", {"facecolor": "#C9D3DA"}),
     "failed": ("service failed", {"facecolor": COLOURS[5], "hatch": "///"}),
     "balked": ("saw the line and went", {"facecolor": COLOURS[4], "hatch": "..."}),
@@ -211,13 +215,13 @@ _LOOKS: dict[str, tuple[str, dict[str, Any]]] = {
     "": ("takes further steps", {"facecolor": "#FFFFFF"}),
 }
 """Label and look of those who leave, by outcome; the last is for visits with more steps than are shown."""
-_GOES_ON = ""
-_FILL = "#EEF2F5"
-_EDGE: dict[str, Any] = {"edgecolor": "#555555", "linewidth": 0.4}
+_CONTINUES = ""
+_BOX_COLOUR = "#EEF2F5"
+_EDGE_STYLE: dict[str, Any] = {"edgecolor": "#555555", "linewidth": 0.4}
 
 
 @dataclass(frozen=True)
-class _Flow:
+class _StepFlow:
     """Visits that do the same at a step, as a share of all; those without a target leave."""
 
     step: int
@@ -228,7 +232,7 @@ class _Flow:
 
 
 @dataclass(frozen=True)
-class _Box:
+class _FlowNode:
     """A touchpoint at a step of the visit, with the share of all visits that come to it.
 
     It stands in the middle of a slot that is high enough for its label too; heights are in shares of visits.
@@ -247,7 +251,7 @@ class _Box:
         return self.top + (self.slot - self.share) / 2
 
 
-_Boxes = Mapping[tuple[int, str], _Box]
+_FlowNodes = Mapping[tuple[int, str], _FlowNode]
 """By step and touchpoint."""
 
 
@@ -275,128 +279,132 @@ def outcome_flows(
     ValueError
         if there is no step of the option, or if the steps are those of several branches.
     """
-    steps = required(steps, "steps", ("option", "step", "touchpoint", "outcome"))
-    one_branch(steps)
-    known = options_of(steps)
+    steps = require_table(steps, "steps", ("option", "step", "touchpoint", "outcome"))
+    check_single_branch(steps)
+    known = list_unique_names(steps)
     chosen = option if option is not None else (known or ["?"])[0]
     if chosen not in known:
         raise ValueError(
             f"option: one with steps is required, found {chosen!r}; there are {', '.join(known)}"
         )
-    flows = _flows(steps.filter(pl.col("option") == chosen))
-    columns = _columns(flows)
-    boxes, tallest, height_in = _placed(columns)
+    flows = _count_flows(steps.filter(pl.col("option") == chosen))
+    columns = _arrange_columns(flows)
+    boxes, tallest, height_in = _place_nodes(columns)
     heading = title or "Ways through a visit" + (f": {chosen}" if len(known) > 1 else "")
-    with sheet(heading, height_in + 0.4, ax) as figure:
-        (axes,) = panels(figure, 1)
+    with open_figure(heading, height_in + 0.4, ax) as figure:
+        (axes,) = create_panels(figure, 1)
         outcomes = _draw_flows(axes, flows, boxes)
         for box in boxes.values():
-            _draw_box(axes, box)
-        axes.set(xlim=(-0.02, _width(len(columns)) + 0.03), ylim=(tallest, 0), yticks=[])
+            _draw_node(axes, box)
+        axes.set(xlim=(-0.02, _compute_total_width(len(columns)) + 0.03), ylim=(tallest, 0), yticks=[])
         numbers = range(1, len(columns) + 1)
-        axes.set_xticks([step - 1 + _BOX / 2 for step in numbers], [f"step {step}" for step in numbers])
+        axes.set_xticks([step - 1 + _BOX_WIDTH / 2 for step in numbers], [f"step {step}" for step in numbers])
         axes.grid(visible=False)
         axes.tick_params(length=0)
         for spine in axes.spines.values():
             spine.set_visible(False)
-        looks = [look for name, look in _LOOKS.items() if name in outcomes]
-        legend_below(figure, [Patch(**_EDGE, **style) for _, style in looks], [label for label, _ in looks])
+        looks = [look for name, look in _OUTCOME_STYLES.items() if name in outcomes]
+        add_legend_below(
+            figure, [Patch(**_EDGE_STYLE, **style) for _, style in looks], [label for label, _ in looks]
+        )
     return figure
 
 
-def _flows(steps: pl.DataFrame) -> list[_Flow]:
+def _count_flows(steps: pl.DataFrame) -> list[_StepFlow]:
     """Flows from each step, those of small touchpoints together."""
     visits, at = steps.filter(pl.col("step") == 1).height, pl.col("step")
-    is_small = (at <= MOST_STEPS) & (pl.len().over("step", "touchpoint") < SMALLEST_SHARE * visits)
-    name = pl.when(is_small).then(pl.lit(OTHERS)).otherwise(pl.col("touchpoint").cast(pl.String))
+    is_small = (at <= MAX_STEPS) & (pl.len().over("step", "touchpoint") < MIN_SHARE * visits)
+    name = pl.when(is_small).then(pl.lit(OTHERS_LABEL)).otherwise(pl.col("touchpoint").cast(pl.String))
     onward = pl.when(at.shift(-1) == at + 1).then(pl.col("touchpoint").shift(-1))
     counted = (
         steps.with_columns(touchpoint=name)
         .with_columns(to=onward)
-        .filter(at <= MOST_STEPS)
+        .filter(at <= MAX_STEPS)
         .group_by("step", "touchpoint", "outcome", "to")
         .len()
         .sort("step", "touchpoint", "outcome", "to", nulls_last=True)
     )
     return [
-        _Flow(step, source, outcome, target, count / visits)
+        _StepFlow(step, source, outcome, target, count / visits)
         for step, source, outcome, target, count in counted.rows()
     ]
 
 
-def _columns(flows: Sequence[_Flow]) -> list[list[_Box]]:
+def _arrange_columns(flows: Sequence[_StepFlow]) -> list[list[_FlowNode]]:
     """Boxes of each step: of the first by size, of later ones by where their visits come from."""
     shares = defaultdict[tuple[int, str], float](float)
     for flow in flows:
         shares[flow.step, flow.source] += flow.share
-    boxes = [_Box(step, name, share) for (step, name), share in shares.items()]
-    columns: list[list[_Box]] = []
+    boxes = [_FlowNode(step, name, share) for (step, name), share in shares.items()]
+    columns: list[list[_FlowNode]] = []
     for step in range(1, max(box.step for box in boxes) + 1):
         boxes_of_step = sorted((box for box in boxes if box.step == step), key=lambda box: -box.share)
         if columns:
             place = {box.name: number for number, box in enumerate(columns[-1])}
             arriving = [flow for flow in flows if flow.step == step - 1]
-            boxes_of_step.sort(key=lambda box: _middle(arriving, box.name, place))
+            boxes_of_step.sort(key=lambda box: _compute_barycentre(arriving, box.name, place))
         columns.append(boxes_of_step)
     return columns
 
 
-def _middle(arriving: Sequence[_Flow], name: str, place: Mapping[str, int]) -> float:
+def _compute_barycentre(arriving: Sequence[_StepFlow], name: str, place: Mapping[str, int]) -> float:
     """Mean place of the boxes from which visits come to a box."""
     into = [flow for flow in arriving if flow.target == name]
     return sum(place[flow.source] * flow.share for flow in into) / sum(flow.share for flow in into)
 
 
-def _placed(columns: Sequence[Sequence[_Box]]) -> tuple[_Boxes, float, float]:
+def _place_nodes(columns: Sequence[Sequence[_FlowNode]]) -> tuple[_FlowNodes, float, float]:
     """Labels and places of all boxes, height of the tallest column in shares of visits, and that in inches.
 
     Every slot holds its label, however small its box. The height of a line, in shares of visits, depends on
     that of the tallest column, which depends on that of a line.
     """
-    room = int((WIDTH_IN - 0.2) / _width(len(columns)) * _BOX * 14)
-    labelled = [[replace(box, label=_label(box, room)) for box in boxes] for boxes in columns]
-    needed = max(sum(_lines(box) + _GAP for box in boxes) for boxes in labelled) * _LINE_IN
+    room = int((WIDTH_IN - 0.2) / _compute_total_width(len(columns)) * _BOX_WIDTH * 14)
+    labelled = [[replace(box, label=_format_node_label(box, room)) for box in boxes] for boxes in columns]
+    needed = max(sum(_count_label_lines(box) + _GAP for box in boxes) for boxes in labelled) * _LINE_IN
     height_in = max(_HEIGHT_IN, 1.6 * needed)
     line = 0.0
-    for _round in range(_ROUNDS):
-        tallest = max(sum(_slot(box, line) + _GAP * line for box in boxes) for boxes in labelled)
+    for _round in range(_LAYOUT_ITERATIONS):
+        tallest = max(
+            sum(_compute_slot_height(box, line) + _GAP * line for box in boxes) for boxes in labelled
+        )
         line = tallest * _LINE_IN / height_in
-    placed: dict[tuple[int, str], _Box] = {}
+    placed: dict[tuple[int, str], _FlowNode] = {}
     for boxes in labelled:
         top = 0.0
         for box in boxes:
-            placed[box.step, box.name] = replace(box, top=top, slot=_slot(box, line))
-            top += _slot(box, line) + _GAP * line
+            placed[box.step, box.name] = replace(box, top=top, slot=_compute_slot_height(box, line))
+            top += _compute_slot_height(box, line) + _GAP * line
     return placed, tallest, height_in
 
 
-def _width(steps: int) -> float:
+def _compute_total_width(steps: int) -> float:
     """Width of all, where a step takes 1."""
-    return max(steps, _FEWEST_STEPS) - 1 + _BOX + _STUB
+    return max(steps, _MIN_STEPS) - 1 + _BOX_WIDTH + _STUB_WIDTH
 
 
-def _label(box: _Box, room: int) -> str:
+def _format_node_label(box: _FlowNode, room: int) -> str:
     """Name and share, in as few lines of ``room`` columns as they need, at most three."""
-    share = f"{box.share:.0%}" if box.share >= SMALLEST_SHARE else "<1%"
+    share = f"{box.share:.0%}" if box.share >= MIN_SHARE else "<1%"
     in_one = f"{box.name} {share}"
-    return in_one if columns_of(in_one) <= room else f"{wrapped(box.name, room)}\n{share}"
+    return in_one if measure_display_width(in_one) <= room else f"{wrap_label(box.name, room)}\n{share}"
 
 
-def _lines(box: _Box) -> int:
+def _count_label_lines(box: _FlowNode) -> int:
     return box.label.count("\n") + 1
 
 
-def _slot(box: _Box, line: float) -> float:
-    return max(box.share, _lines(box) * line)
+def _compute_slot_height(box: _FlowNode, line: float) -> float:
+    return max(box.share, _count_label_lines(box) * line)
 
 
-def _draw_flows(axes: Axes, flows: Sequence[_Flow], boxes: _Boxes) -> set[str]:
-    """Draw where people go on and where they leave; return the keys of `_LOOKS` that were used."""
+def _draw_flows(axes: Axes, flows: Sequence[_StepFlow], boxes: _FlowNodes) -> set[str]:
+    """Draw where people go on and where they leave; return the keys of `_OUTCOME_STYLES` that were used."""
     leaves_at = {key: box.start for key, box in boxes.items()}
     comes_at = dict(leaves_at)
     looks: set[str] = set()
 
-    def order(flow: _Flow) -> tuple[int, float, bool, float, str]:
+    def order(flow: _StepFlow) -> tuple[int, float, bool, float, str]:
         next_box = boxes.get((flow.step + 1, flow.target or ""))
         next_top = next_box.top if next_box else 0.0
         top = boxes[flow.step, flow.source].top
@@ -405,20 +413,24 @@ def _draw_flows(axes: Axes, flows: Sequence[_Flow], boxes: _Boxes) -> set[str]:
     for flow in sorted(flows, key=order):
         step = flow.step
         source, target = (step, flow.source), (step + 1, flow.target or "")
-        left, start = step - 1 + _BOX, leaves_at[source]
+        left, start = step - 1 + _BOX_WIDTH, leaves_at[source]
         leaves_at[source] += flow.share
-        look = flow.outcome if flow.target is None or target in boxes else _GOES_ON
+        look = flow.outcome if flow.target is None or target in boxes else _CONTINUES
         if target in boxes:
-            axes.add_patch(_ribbon(left, step, start, comes_at[target], flow.share, _LOOKS[look][1]))
+            axes.add_patch(
+                _make_ribbon(left, step, start, comes_at[target], flow.share, _OUTCOME_STYLES[look][1])
+            )
             comes_at[target] += flow.share
         else:
-            stub = Rectangle((left, start), _STUB, flow.share, **_EDGE, **_LOOKS[look][1])
+            stub = Rectangle(
+                (left, start), _STUB_WIDTH, flow.share, **_EDGE_STYLE, **_OUTCOME_STYLES[look][1]
+            )
             axes.add_patch(stub)
         looks.add(look)
     return looks
 
 
-def _ribbon(
+def _make_ribbon(
     left: float, right: float, start: float, end: float, share: float, style: dict[str, Any]
 ) -> PathPatch:
     """A way from the right edge of a box to the left edge of one of the next step."""
@@ -431,10 +443,12 @@ def _ribbon(
     )
 
 
-def _draw_box(axes: Axes, box: _Box) -> None:
+def _draw_node(axes: Axes, box: _FlowNode) -> None:
     where = (box.step - 1, box.start)
-    axes.add_patch(Rectangle(where, _BOX, box.share, facecolor=_FILL, edgecolor="#555555", linewidth=0.6))
+    axes.add_patch(
+        Rectangle(where, _BOX_WIDTH, box.share, facecolor=_BOX_COLOUR, edgecolor="#555555", linewidth=0.6)
+    )
     # A label is higher than a small box, whose edges would cross it out.
-    plate = {"facecolor": "white" if box.slot > box.share else _FILL, "edgecolor": "none", "pad": 0.6}
-    middle = (box.step - 1 + _BOX / 2, box.start + box.share / 2)
-    axes.text(*middle, box.label, ha="center", va="center", fontsize=8, color=INK, bbox=plate)
+    plate = {"facecolor": "white" if box.slot > box.share else _BOX_COLOUR, "edgecolor": "none", "pad": 0.6}
+    middle = (box.step - 1 + _BOX_WIDTH / 2, box.start + box.share / 2)
+    axes.text(*middle, box.label, ha="center", va="center", fontsize=8, color=TEXT_COLOUR, bbox=plate)

@@ -39,15 +39,15 @@ from journeysim.answer import (
 from journeysim.files import write_whole
 from journeysim.language import Language, _, marked, speaking, spoken_language
 from journeysim.metric_table import METRICS
-from journeysim.report.option_figures import changes_in_worlds
-from journeysim.report.roster import wall_roster
-from journeysim.report.sheet import columns_of, quiet_style
+from journeysim.report.option_figures import plot_option_gains
+from journeysim.report.roster import build_wall_roster
+from journeysim.report.sheet import measure_display_width, quiet_style
 from journeysim.report.variant_report import fill_variant_workbook
 from journeysim.scenario import to_yaml
 
-_NUMBERS = ("#,##0", "#,##0.0", "#,##0.00")
+_NUMBER_FORMATS = ("#,##0", "#,##0.0", "#,##0.00")
 """By the number of decimals."""
-_FORMATS: dict[str, dict[str, Any]] = {
+_CELL_STYLES: dict[str, dict[str, Any]] = {
     "title": {"bold": True, "font_size": 16},
     "heading": {"bold": True, "text_wrap": True, "valign": "bottom", "bottom": 1},
     "number heading": {"bold": True, "text_wrap": True, "valign": "bottom", "align": "right", "bottom": 1},
@@ -58,12 +58,15 @@ _FORMATS: dict[str, dict[str, Any]] = {
     "share": {"num_format": "0.0%"},
     "whole": {"num_format": "#,##0"},
     "decimal": {"num_format": "#,##0.00"},
-    **{f"value {decimals}": {"num_format": text} for decimals, text in enumerate(_NUMBERS)},
-    **{f"change {decimals}": {"num_format": f"+{text};-{text};0"} for decimals, text in enumerate(_NUMBERS)},
+    **{f"value {decimals}": {"num_format": text} for decimals, text in enumerate(_NUMBER_FORMATS)},
+    **{
+        f"change {decimals}": {"num_format": f"+{text};-{text};0"}
+        for decimals, text in enumerate(_NUMBER_FORMATS)
+    },
 }
 _TEXT_COLUMNS = 8
 """Columns across which the first sheet's sentences run."""
-_NUMBER_WIDTH, _LEAST_NAME_WIDTH, _MOST_NAME_WIDTH = 13, 16, 60
+_NUMBER_WIDTH, _MIN_NAME_WIDTH, _MAX_NAME_WIDTH = 13, 16, 60
 """Widths of columns, letters."""
 _LINE_HEIGHT = 15
 """Points."""
@@ -100,17 +103,17 @@ def write_workbook(run: Run | VariantComparison, path: str | Path, language: Lan
 
 def _fill_workbook(book: Workbook, run: Run) -> None:
     sheets = _SheetWriter(book, run)
-    sheets.answer()
-    sheets.options()
-    sheets.parts(marked("Places"), "touchpoint", TOUCHPOINT_COLUMNS)
-    sheets.parts(marked("Customers"), "segment", SEGMENT_COLUMNS)
-    sheets.parts(marked("Staff"), "staff", STAFF_COLUMNS)
-    sheets.months()
-    sheets.inputs()
-    sheets.roster()
+    sheets.write_answer()
+    sheets.write_options()
+    sheets.write_breakdown(marked("Places"), "touchpoint", TOUCHPOINT_COLUMNS)
+    sheets.write_breakdown(marked("Customers"), "segment", SEGMENT_COLUMNS)
+    sheets.write_breakdown(marked("Staff"), "staff", STAFF_COLUMNS)
+    sheets.write_months()
+    sheets.write_inputs()
+    sheets.write_roster()
 
 
-_MONTHLY = {
+_MONTHLY_HEADINGS = {
     "visits": marked("Visits"),
     "customers": marked("Customers"),
     "share": marked("Share"),
@@ -124,18 +127,18 @@ class _SheetWriter:
 
     def __init__(self, book: Workbook, run: Run) -> None:
         self.book, self.run = book, run
-        self.formats = {name: book.add_format(properties) for name, properties in _FORMATS.items()}
+        self.formats = {name: book.add_format(properties) for name, properties in _CELL_STYLES.items()}
 
-    def answer(self) -> None:
+    def write_answer(self) -> None:
         """The answer that `journeysim run` prints with its table, and a picture of what speaks for it."""
         run, sheet = self.run, self.book.add_worksheet(_("Answer"))
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sheet.hide_gridlines(2)
         sheet.set_landscape()
         sheet.fit_to_pages(1, 1)
-        sheet.set_column(0, 0, _width(table.options))
+        sheet.set_column(0, 0, _compute_column_width(table.options))
         sheet.set_column(1, _TEXT_COLUMNS, _NUMBER_WIDTH)
-        self._put(sheet, 0, 0, run.scenario.name, "title")
+        self._write_cell(sheet, 0, 0, run.scenario.name, "title")
         row = 2
         for label, sentences in (
             (_("Answer"), (*advice.sentences, *advice.lines)),
@@ -145,45 +148,49 @@ class _SheetWriter:
             (_("Rests on"), describe_basis(run, advice.option, "page")),
         ):
             for number, sentence in enumerate(sentences):
-                self._put(sheet, row, 0, "" if number else label, "label")
+                self._write_cell(sheet, row, 0, "" if number else label, "label")
                 sheet.merge_range(row, 1, row, _TEXT_COLUMNS, sentence, self.formats["text"])
                 # Excel does not make merged cells as high as their text.
-                lines = math.ceil(columns_of(sentence) / (_TEXT_COLUMNS * _NUMBER_WIDTH * 0.9))
+                lines = math.ceil(measure_display_width(sentence) / (_TEXT_COLUMNS * _NUMBER_WIDTH * 0.9))
                 sheet.set_row(row, _LINE_HEIGHT * lines)
                 row += 1
         row += 1
-        self._headline(sheet, table, row, advice.option)
+        self._write_headline_table(sheet, table, row, advice.option)
         first, last = row + 1, row + len(table.options)
         adviser = Adviser(run)
         if adviser.has_market and adviser.others:
-            self._worlds(sheet, adviser, last + 2, advice.sentences[0])
+            self._insert_gains_image(sheet, adviser, last + 2, advice.sentences[0])
             return
-        decides = adviser.get_deciding_metric(advice)
+        decision_metric = adviser.get_deciding_metric(advice)
         for number, column in enumerate(table.columns, start=1):
-            if column.metric == decides:
-                self._chart(sheet, column, number, first, last)
+            if column.metric == decision_metric:
+                self._insert_bar_chart(sheet, column, number, first, last)
 
-    def _headline(self, sheet: Worksheet, table: HeadlineTable, row: int, best: str | None) -> None:
+    def _write_headline_table(
+        self, sheet: Worksheet, table: HeadlineTable, row: int, best: str | None
+    ) -> None:
         """The table beside the recommendation, with its headings in ``row``."""
         sheet.set_row(row, 3 * _LINE_HEIGHT)
         for place, name in enumerate(table.options, start=row + 1):
-            self._put(sheet, place, 0, name, "best" if name == best else "plain")
+            self._write_cell(sheet, place, 0, name, "best" if name == best else "plain")
         for number, column in enumerate(table.columns, start=1):
-            self._put(sheet, row, number, column.heading, "number heading")
+            self._write_cell(sheet, row, number, column.heading, "number heading")
             for place, (name, value) in enumerate(zip(table.options, column.numbers, strict=True), row + 1):
                 is_value = column.metric or name == self.run.scenario.baseline
-                self._put(
+                self._write_cell(
                     sheet, place, number, value, f"{'value' if is_value else 'change'} {column.decimals}"
                 )
 
-    def _worlds(self, sheet: Worksheet, adviser: Adviser, row: int, answer: str) -> None:
+    def _insert_gains_image(self, sheet: Worksheet, adviser: Adviser, row: int, answer: str) -> None:
         """What the changes gain in each world of a market; ``answer`` says it to those who cannot see it."""
         picture = io.BytesIO()
         with quiet_style():
-            changes_in_worlds(adviser).savefig(picture, format="png", dpi=150, metadata={"Software": None})
+            plot_option_gains(adviser).savefig(picture, format="png", dpi=150, metadata={"Software": None})
         sheet.insert_image(row, 0, "worlds.png", {"image_data": picture, "description": answer})
 
-    def _chart(self, sheet: Worksheet, shown: HeadlineColumn, column: int, first: int, last: int) -> None:
+    def _insert_bar_chart(
+        self, sheet: Worksheet, shown: HeadlineColumn, column: int, first: int, last: int
+    ) -> None:
         """A bar chart of a column of the table, from row ``first`` to row ``last``."""
         chart = self.book.add_chart({"type": "bar"})
         assert chart is not None
@@ -204,49 +211,49 @@ class _SheetWriter:
         chart.set_size({"width": 900, "height": 90 + 34 * min(last - first + 1, 30)})
         sheet.insert_chart(last + 2, 0, chart)
 
-    def roster(self) -> None:
+    def write_roster(self) -> None:
         """Who works when in the option that changes it, as a page to print."""
-        roster = wall_roster(self.run, recommend_option(self.run).option)
+        roster = build_wall_roster(self.run, recommend_option(self.run).option)
         if roster is None:
             return
         sheet = self.book.add_worksheet(_("Roster"))
         sheet.set_landscape()
         sheet.fit_to_pages(1, 1)
-        sheet.set_column(0, 0, _width([name for name, _ in roster.rows]))
+        sheet.set_column(0, 0, _compute_column_width([name for name, _ in roster.rows]))
         lines = [line for _, cells in roster.rows for cell in cells for line in cell]
-        sheet.set_column(1, len(roster.days), _width(lines))
-        self._put(sheet, 0, 0, roster.title, "title")
+        sheet.set_column(1, len(roster.days), _compute_column_width(lines))
+        self._write_cell(sheet, 0, 0, roster.title, "title")
         for column, days in enumerate(roster.days, start=1):
-            self._put(sheet, 2, column, days, "heading")
+            self._write_cell(sheet, 2, column, days, "heading")
         for row, (name, cells) in enumerate(roster.rows, start=3):
-            self._put(sheet, row, 0, name, "label")
+            self._write_cell(sheet, row, 0, name, "label")
             for column, cell in enumerate(cells, start=1):
-                self._put(sheet, row, column, "\n".join(cell), "text")
+                self._write_cell(sheet, row, column, "\n".join(cell), "text")
             sheet.set_row(row, _LINE_HEIGHT * max(map(len, cells)))
 
-    def options(self) -> None:
+    def write_options(self) -> None:
         """Every metric of every option, with its difference from the baseline."""
         rows: list[list[Any]] = []
         formats = []
         for option in self.run.on_equal_terms.options:
             for metric, estimate in option.metrics.items():
                 name = metric if spoken_language() == "en" else METRICS[metric].phrases[spoken_language()]
-                difference = self._difference_cells(option.versus_baseline.get(metric))
+                difference = self._build_difference_cells(option.versus_baseline.get(metric))
                 rows.append([option.name, name, estimate.mean, estimate.low, estimate.high, *difference])
-                formats.append(_format_of(metric))
+                formats.append(_choose_number_style(metric))
         difference_heading = _("Difference from {baseline}").format(baseline=self.run.scenario.baseline)
         ends = [_("Low"), _("High")]
         headings = [_("Option"), _("Metric"), _("Mean"), *ends, difference_heading, *ends, _("Beyond chance")]
-        self._table(_("Options"), headings, rows, formats)
+        self._write_table(_("Options"), headings, rows, formats)
 
-    def _difference_cells(self, comparison: Comparison | None) -> Iterable[str | float | None]:
+    def _build_difference_cells(self, comparison: Comparison | None) -> Iterable[str | float | None]:
         """Difference from the baseline, both ends of its interval, and whether it is beyond chance."""
         if comparison is None:
             return (None, None, None, None)
-        difference, is_real = comparison.difference, _("yes") if comparison.real else _("no")
-        return (difference.difference, difference.low, difference.high, f"  {is_real}")
+        difference, significance = comparison.difference, _("yes") if comparison.real else _("no")
+        return (difference.difference, difference.low, difference.high, f"  {significance}")
 
-    def parts(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
+    def write_breakdown(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
         """Means of each touchpoint, segment or staff group, a row for each under each option."""
         metrics_by_names = {
             (option.name, part): metrics
@@ -261,17 +268,17 @@ class _SheetWriter:
         ]
         gap = "" if spoken_language() == "zh" else " "
         headings = [gap.join(column.heading_in().replace("%", "").split()).capitalize() for column in shown]
-        formats = ["plain", "plain", *(_format_of(column.metric) for column in shown)]
+        formats = ["plain", "plain", *(_choose_number_style(column.metric) for column in shown)]
         title = _(title)
-        self._table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
+        self._write_table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
 
-    def months(self) -> None:
+    def write_months(self) -> None:
         """The months of a market, a row each; no sheet without a market."""
         keys = [key for key in self.run.baseline.estimates if key.scope == "all" and key.month > 0]
         metrics = [
             metric
             for metric in dict.fromkeys(key.metric for key in keys)
-            if spoken_language() == "en" or metric in METRICS or metric in _MONTHLY
+            if spoken_language() == "en" or metric in METRICS or metric in _MONTHLY_HEADINGS
         ]
         if not metrics:
             return
@@ -289,18 +296,18 @@ class _SheetWriter:
             else _(metric.replace("_", " ").capitalize())
             for metric in metrics
         ]
-        formats = ["plain", "plain", *map(_format_of, metrics)]
-        self._table(_("Months"), [_("Option"), _("Month"), *headings], rows, formats, by_column=True)
+        formats = ["plain", "plain", *map(_choose_number_style, metrics)]
+        self._write_table(_("Months"), [_("Option"), _("Month"), *headings], rows, formats, by_column=True)
 
-    def inputs(self) -> None:
+    def write_inputs(self) -> None:
         """The scenario with its map and every default, a row for each line."""
         sheet = self.book.add_worksheet(_("Inputs"))
         sheet.set_column(0, 0, 110)
         sheet.fit_to_pages(1, 0)
         for row, line in enumerate(to_yaml(dict(self.run.scenario.resolved)).splitlines()):
-            self._put(sheet, row, 0, line, "text")
+            self._write_cell(sheet, row, 0, line, "text")
 
-    def _table(
+    def _write_table(
         self,
         title: str,
         headings: Sequence[str],
@@ -316,31 +323,33 @@ class _SheetWriter:
         sheet.repeat_rows(0)
         sheet.freeze_panes(1, 2)
         for column in (0, 1):
-            sheet.set_column(column, column, _width([str(row[column]) for row in rows]))
+            sheet.set_column(column, column, _compute_column_width([str(row[column]) for row in rows]))
         sheet.set_column(2, len(headings) - 1, _NUMBER_WIDTH)
         for column, heading in enumerate(headings):
-            self._put(sheet, 0, column, heading, "heading" if column < 2 else "number heading")
+            self._write_cell(sheet, 0, column, heading, "heading" if column < 2 else "number heading")
         sheet.set_row(0, 3 * _LINE_HEIGHT)
         for index, cells in enumerate(rows):
             for column, value in enumerate(cells):
-                self._put(sheet, index + 1, column, value, formats[column if by_column else index])
+                self._write_cell(sheet, index + 1, column, value, formats[column if by_column else index])
         sheet.autofilter(0, 0, max(1, len(rows)), len(headings) - 1)
 
-    def _put(self, sheet: Worksheet, row: int, column: int, value: str | float | None, style: str) -> None:
-        """Write a cell in a style of `_FORMATS`; None and NaN leave it empty."""
+    def _write_cell(
+        self, sheet: Worksheet, row: int, column: int, value: str | float | None, style: str
+    ) -> None:
+        """Write a cell in a style of `_CELL_STYLES`; None and NaN leave it empty."""
         if isinstance(value, str):
             sheet.write_string(row, column, value, self.formats[style])
         elif value is not None and math.isfinite(value):
             sheet.write_number(row, column, value, self.formats[style])
 
 
-def _width(names: Sequence[str]) -> int:
+def _compute_column_width(names: Sequence[str]) -> int:
     """Width of a column for these names."""
-    return min(max([_LEAST_NAME_WIDTH, *(columns_of(name) + 2 for name in names)]), _MOST_NAME_WIDTH)
+    return min(max([_MIN_NAME_WIDTH, *(measure_display_width(name) + 2 for name in names)]), _MAX_NAME_WIDTH)
 
 
-def _format_of(metric: str) -> str:
-    """Style of `_FORMATS` for the numbers of a metric."""
+def _choose_number_style(metric: str) -> str:
+    """Style of `_CELL_STYLES` for the numbers of a metric."""
     if metric in METRICS:
         return {"share": "share", "count": "whole", "money": "whole"}.get(METRICS[metric].unit, "decimal")
     # Some metrics exist for months only.

@@ -9,14 +9,28 @@ from itertools import pairwise
 import numpy as np
 from hypothesis import strategies as st
 
-from journeysim.report.drawing.content import Card, Content, Group, Simulated
-from journeysim.report.drawing.planned import LostVisit, Planned, Route, Way
-from journeysim.report.drawing.shapes import Box, Drawing, Icon, Panel, Polyline, Stroke, Surface, TextBlock
+from journeysim.report.drawing.content import (
+    CardStaffGroup,
+    DrawingContent,
+    SimulatedTouchpoint,
+    TouchpointCard,
+)
+from journeysim.report.drawing.planned import DrawnRoute, LostVisit, PlannedTouchpoint, RouteKind
+from journeysim.report.drawing.shapes import (
+    Box,
+    Drawing,
+    Icon,
+    Panel,
+    PanelKind,
+    Polyline,
+    StrokeKind,
+    TextBlock,
+)
 from journeysim.statistics import Estimate
 
-WAYS = (Stroke.ROUTE, Stroke.LATER, Stroke.AT_TIMES)
-SOLID = (Surface.STAGE, Surface.TOUCHPOINT, Surface.BACK_TOUCHPOINT, Surface.QUEUE)
-BARS = (Surface.PLANNED, Surface.SIMULATED, Surface.TAIL)
+WAYS = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
+SOLID = (PanelKind.STAGE, PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT, PanelKind.QUEUE)
+BARS = (PanelKind.PLANNED, PanelKind.SIMULATED, PanelKind.TAIL)
 HAIR = 1e-4
 """Overlaps up to this are no overlaps, inches."""
 
@@ -37,16 +51,16 @@ SCORES = st.one_of(st.floats(-1, 1), st.just(math.nan))
 
 
 @st.composite
-def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Card:
+def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> TouchpointCard:
     score, half = draw(SCORES), draw(st.sampled_from([0.0, 0.003, 0.2, math.nan]))
-    simulated = Simulated(
+    simulated = SimulatedTouchpoint(
         draw(NUMBERS),
         draw(NUMBERS),
         draw(NUMBERS),
         draw(NUMBERS),
         Estimate(score, score - half, score + half, 3),
     )
-    return Card(
+    return TouchpointCard(
         name=f"t{number}",
         title=draw(NAMES),
         channel=draw(st.sampled_from(["", "desk", "the branch's own video-consultation room"])),
@@ -54,10 +68,12 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Card:
         is_front=draw(st.sampled_from([True, True, False])),
         has_star=draw(st.booleans()),
         queue=draw(st.one_of(st.just(""), NAMES)),
-        waiting=draw(st.sampled_from(["", "seated, informed"])),
-        groups=tuple(draw(st.lists(st.builds(Group, NAMES, st.just("3–4"), st.booleans()), max_size=3))),
+        queue_description=draw(st.sampled_from(["", "seated, informed"])),
+        groups=tuple(
+            draw(st.lists(st.builds(CardStaffGroup, NAMES, st.just("3–4"), st.booleans()), max_size=3))
+        ),
         fail_share=draw(st.sampled_from([0.0, 0.08])),
-        planned=Planned(
+        planned=PlannedTouchpoint(
             service_min=draw(NUMBERS),
             acceptable_min=draw(NUMBERS),
             per_hundred=draw(st.sampled_from([0.0, 0.3, 52.0, 180.0])),
@@ -69,7 +85,7 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Card:
 
 
 @st.composite
-def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> Content:
+def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
     """What a drawing of so many touchpoints may say: long names, any ways between them."""
     count = draw(counts)
     stages = draw(st.integers(1, min(count, 6)))
@@ -78,27 +94,29 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> Content:
     # As in every map: a stage has a touchpoint, and those of a stage stand together.
     used = sorted({card.stage for card in touchpoints})
     touchpoints = sorted(
-        (Card(**{**vars(card), "stage": used.index(card.stage)}) for card in touchpoints),
+        (TouchpointCard(**{**vars(card), "stage": used.index(card.stage)}) for card in touchpoints),
         key=lambda card: card.stage,
     )
     end = st.integers(0, count - 1)
     # To one touchpoint, such as a counter, half of all ways may lead.
     target = draw(st.sampled_from([end, st.one_of(end, st.just(draw(end)))]))
-    way = st.tuples(end, target, st.sampled_from(list(Way)), st.sampled_from([math.nan, 0.001, 0.4, 1.0]))
+    way = st.tuples(
+        end, target, st.sampled_from(list(RouteKind)), st.sampled_from([math.nan, 0.001, 0.4, 1.0])
+    )
     pairs = draw(st.lists(way, min_size=count // 2, max_size=3 * count, unique_by=lambda way: way[:3]))
     visited = draw(st.lists(st.sampled_from(touchpoints), max_size=4, unique_by=lambda card: card.name))
-    return Content(
+    return DrawingContent(
         title=draw(NAMES),
         description=draw(NAMES) * 3,
         caption="Today: 30 replications of 20 days, seed 7, 314 visits a day",
         stages=tuple(draw(NAMES) for _ in used),
         cards=tuple(touchpoints),
         routes=tuple(
-            Route(touchpoints[a].name, touchpoints[b].name, kind, share, 100 * share)
+            DrawnRoute(touchpoints[a].name, touchpoints[b].name, kind, share, 100 * share)
             for a, b, kind, share in pairs
         ),
         worst=touchpoints[0].name,
-        lost=lost_at_the_end_of([card.name for card in visited], draw) if was_run and visited else None,
+        lost_visit=lost_at_the_end_of([card.name for card in visited], draw) if was_run and visited else None,
         golden=tuple(card.name for card in touchpoints[:2]),
         notes=("Worst point: " + draw(NAMES),),
     )
@@ -117,7 +135,7 @@ def clashes(picture: Drawing) -> list[str]:
     ways = [shape for shape in picture.shapes if isinstance(shape, Polyline) and shape.stroke in WAYS]
     texts = edges([word.box for word in words])
     solid = edges(panels(picture, SOLID))
-    touchpoints = edges(panels(picture, (Surface.TOUCHPOINT, Surface.BACK_TOUCHPOINT)))
+    touchpoints = edges(panels(picture, (PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT)))
     bars = edges(panels(picture, BARS))
     signs = edges([shape.box for shape in picture.shapes if isinstance(shape, Icon)])
     ends = edges([Box(x, y, 0, 0) for way in ways for x, y in way.points])
@@ -141,12 +159,12 @@ def clashes(picture: Drawing) -> list[str]:
     crossed = overlapping(texts, parts)
     for number, word in enumerate(words):
         over = set(of_way[crossed[number]])
-        if len(over) > (1 if word.backed else 0):
+        if len(over) > (1 if word.has_background else 0):
             faults.append(f"ways over a text: {word.lines}")
     return faults
 
 
-def panels(picture: Drawing, surfaces: tuple[Surface, ...]) -> list[Box]:
+def panels(picture: Drawing, surfaces: tuple[PanelKind, ...]) -> list[Box]:
     """Areas of some kinds."""
     return [shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface in surfaces]
 

@@ -15,7 +15,7 @@ from journeysim.cli.printed_answer import printed_answer
 from journeysim.files import to_yaml
 from journeysim.language import speaking
 from journeysim.market.parameters.word_of_mouth_schema import Programme
-from journeysim.report.first_page import first_page
+from journeysim.report.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
 
 CALL = {"win_back": 0.4, "cost_each": 50}
@@ -83,7 +83,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
     assert "break_even" not in today
     assert needed["easiest"] <= needed["break_even"] <= needed["hardest"] < needed["assumed"] == 0.4
     share = f"{100 * needed['break_even']:.2g}%"
-    page = first_page(run)
+    page = build_first_page(run)
     for text in (printed_answer(run), " ".join(page.lead), option["answer"]):
         assert f"pays off if more than {share} of leavers are won back" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())

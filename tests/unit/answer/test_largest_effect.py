@@ -16,7 +16,7 @@ from journeysim.answer import (
     recommend_option,
 )
 from journeysim.errors import InputWarning
-from journeysim.report.first_page import first_page
+from journeysim.report.first_page import build_first_page
 from journeysim.report.notebook import notebook_html
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -107,7 +107,7 @@ def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
     run = made_run(TODAY + COFFEE, {"Coffee": {WORTH: gains}}, months=12, replications=count)
     assert text in answer(run)
     assert heading in build_headline_table(run).head[-1]
-    assert heading in first_page(run).changes.head
+    assert heading in build_first_page(run).changes.head
     # Programs keep getting percentiles.
     assert run.document["options"][1]["in_worlds"]["low"] == pytest.approx(1e4 * (1 + 0.1 * (count - 1)))
 
@@ -184,7 +184,7 @@ def test_one_off_and_acquisition_costs_are_in_the_answer_and_on_the_first_page(c
     acquisition = f"{change * 4 / 12:,.0f} EUR"
     assert f"It costs 10,000 EUR once. The model adds {acquisition} for acquiring" in answer(campaign)
     assert cells(campaign, "one-off")["Campaign"] == "+10,000"
-    row = first_page(campaign).changes.rows[0]
+    row = build_first_page(campaign).changes.rows[0]
     assert row.other_costs == ("+10,000 EUR once", f"+{acquisition} for acquisition")
 
 

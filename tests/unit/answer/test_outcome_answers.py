@@ -12,7 +12,7 @@ from journeysim.answer import build_headline_table, recommend_option
 from journeysim.cli.printed_answer import printed_answer
 from journeysim.cli.search_texts import select_text
 from journeysim.errors import InputError
-from journeysim.report.first_page import first_page
+from journeysim.report.first_page import build_first_page
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, golden, select, sensitivity, usual_lead, usual_metric
@@ -106,8 +106,8 @@ def test_the_net_result_is_the_value_less_all_costs():
     overtime = run["Few drop out"]["staff_cost_per_day"] - run["Today"]["staff_cost_per_day"]
     assert net == pytest.approx(value - overtime - (26_000 + 39_000 / 3) / open_days)
     assert cost == pytest.approx(26_000 / open_days, abs=15)
-    assert first_page(run).changes.rows[0].brings == f"{net:+,.0f}"
-    assert first_page(run).outcomes.rows[1] == build_headline_table(run).rows[2][:5]
+    assert build_first_page(run).changes.rows[0].effect == f"{net:+,.0f}"
+    assert build_first_page(run).outcomes.rows[1] == build_headline_table(run).rows[2][:5]
 
 
 @pytest.mark.slow
@@ -131,7 +131,7 @@ def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_
     assert advice.sentences[0].startswith("Not ranked: Most drop out. The share of cases that end at talk")
     assert advice.lines[0] == "outcomes:"
     assert "\n".join(advice.lines) in printed_answer(run)
-    assert first_page(run).lines == advice.lines
+    assert build_first_page(run).lines == advice.lines
     assert run.document["recommendation"]["lines"] == list(advice.lines)
 
 

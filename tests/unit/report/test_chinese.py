@@ -62,7 +62,7 @@ def test_no_english_word_is_left_on_the_page_and_in_its_figures(finished, monkey
         drawn.extend(text.get_text() for text in figure.findobj(Text))
         return "data:,"
 
-    monkeypatch.setattr(page_figures, "_source", read)
+    monkeypatch.setattr(page_figures, "_encode_figure", read)
     monkeypatch.setattr(Figure, "draw_without_rendering", lambda _figure: None)
     page = html5lib.parse(report_html(finished), namespaceHTMLElements=False)
     for element in page.iter("pre"):

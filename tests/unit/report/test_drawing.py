@@ -12,24 +12,24 @@ from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.language import speaking
 from journeysim.report import draw_journey
-from journeysim.report.drawing import drawing_content
-from journeysim.report.drawing.content import count_text, minutes_text, score_text, share_text
-from journeysim.report.drawing.layout import lay_out
-from journeysim.report.drawing.planned import Way, in_turn, plan_of
-from journeysim.report.drawing.rows import Channel, plan_ways
+from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.content import format_duration, format_mean_count, format_score, format_share
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
+from journeysim.report.drawing.rows import TrackChannel, plan_routing
 from journeysim.report.drawing.shapes import (
     Font,
     Icon,
+    IconKind,
     Panel,
+    PanelKind,
     Polyline,
     Ribbon,
-    Sign,
-    Stroke,
-    Surface,
+    StrokeKind,
     TextBlock,
-    measured,
+    measure_text,
 )
-from journeysim.report.sheet import font_advice, sheet, wrap
+from journeysim.report.sheet import describe_missing_fonts, open_figure, wrap_lines
 
 NAN = math.nan
 
@@ -67,12 +67,12 @@ def branch():
 
 
 def test_the_plan_follows_the_routes():
-    points, routes = plan_of(branch())
-    ways = {(route.source, route.target): (route.way, route.share, route.per_hundred) for route in routes}
+    points, routes = compute_planned_flows(branch())
+    ways = {(route.source, route.target): (route.kind, route.share, route.per_hundred) for route in routes}
     # Three quarters are regular, half of these go to the machine; of those a fifth fail.
     counter = 100 - 37.5 + 0.2 * 37.5
-    assert ways.pop(("counter", "hello"))[0] is Way.AT_TIMES
-    assert {way for way, _, _ in ways.values()} == {Way.USUAL}
+    assert ways.pop(("counter", "hello"))[0] is RouteKind.OCCASIONAL
+    assert {way for way, _, _ in ways.values()} == {RouteKind.DIRECT}
     assert ways["hello", "machine"][1:] == pytest.approx((0.375, 37.5))
     assert ways["hello", "counter"][1:] == pytest.approx((0.625, 62.5))
     assert ways["machine", "counter"][1:] == pytest.approx((0.2, 7.5))
@@ -93,8 +93,8 @@ def test_a_contact_on_a_later_day_is_a_visit_of_its_own():
         {"to": "leave"},
     ]
     data["touchpoints"]["call"] = {"stage": "T", "service": {"constant": "1 min"}}
-    points, (later,) = plan_of(journey_of(data))
-    assert (later.way, later.share) == (Way.LATER, pytest.approx(0.5))
+    points, (later,) = compute_planned_flows(journey_of(data))
+    assert (later.kind, later.share) == (RouteKind.LATER, pytest.approx(0.5))
     assert points["counter"].per_hundred == pytest.approx(100 / 1.5)
     assert points["call"].per_hundred == pytest.approx(50 / 1.5)
     assert points["counter"].leave_share == pytest.approx(0.5)
@@ -102,20 +102,20 @@ def test_a_contact_on_a_later_day_is_a_visit_of_its_own():
 
 def test_a_window_that_opens_for_a_long_line_says_so():
     data = one_queue(staff__advisers={"count": 1, "serves": [{"line": {"from_length": 6}}]})
-    (card,) = drawing_content(journey_of(data), None).cards
+    (card,) = build_drawing_content(journey_of(data), None).cards
     assert [group.name for group in card.groups] == ["tellers", "advisers, from 6 waiting"]
 
 
 def test_touchpoints_of_a_stage_stand_together_in_the_maps_order():
-    content = drawing_content(branch(), None)
+    content = build_drawing_content(branch(), None)
     assert [card.name for card in content.cards] == ["hello", "machine", "counter", "check"]
     assert content.stages == ("In", "Do", "Out")
     assert [card.stage for card in content.cards] == [0, 1, 1, 2]
 
 
 def test_ways_run_straight_over_and_between():
-    content = drawing_content(branch(), None)
-    ways = plan_ways(content.cards, content.routes)
+    content = build_drawing_content(branch(), None)
+    ways = plan_routing(content.cards, content.routes)
     assert {(route.source, route.target) for route in ways.straight} == {
         ("hello", "machine"),
         ("machine", "counter"),
@@ -124,14 +124,14 @@ def test_ways_run_straight_over_and_between():
         (route.source, route.target): bus.channel for bus, routes in ways.buses.items() for route in routes
     }
     assert channels == {
-        ("hello", "counter"): Channel.OVER,
-        ("counter", "hello"): Channel.OVER,
-        ("counter", "check"): Channel.BETWEEN,
+        ("hello", "counter"): TrackChannel.OVER,
+        ("counter", "hello"): TrackChannel.OVER,
+        ("counter", "check"): TrackChannel.BETWEEN,
     }
-    picture = lay_out(content)
+    picture = lay_out_drawing(content)
     strokes = [shape.stroke for shape in picture.shapes if isinstance(shape, Polyline)]
-    assert Stroke.AT_TIMES in strokes
-    assert Stroke.VISIBILITY in strokes
+    assert StrokeKind.OCCASIONAL in strokes
+    assert StrokeKind.VISIBILITY in strokes
 
 
 def test_branches_from_one_side_cross_no_other_on_their_way_in():
@@ -144,12 +144,12 @@ def test_branches_from_one_side_cross_no_other_on_their_way_in():
         "d": service,
         "e": service,
     }
-    content = drawing_content(journey_of(data), None)
-    shapes = lay_out(content).shapes
+    content = build_drawing_content(journey_of(data), None)
+    shapes = lay_out_drawing(content).shapes
     long = [
         shape
         for shape in shapes
-        if isinstance(shape, Polyline) and shape.stroke is Stroke.ROUTE and len(shape.points) == 4
+        if isinstance(shape, Polyline) and shape.stroke is StrokeKind.ROUTE and len(shape.points) == 4
     ]
     into_d = sorted(long, key=lambda shape: shape.points[0][0])[:2]
     (first, second) = (shape.points for shape in into_d)
@@ -159,21 +159,23 @@ def test_branches_from_one_side_cross_no_other_on_their_way_in():
 
 
 def test_lanes_lie_on_their_side_of_the_line_of_visibility():
-    shapes = lay_out(drawing_content(branch(), None)).shapes
-    (line,) = [shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is Stroke.VISIBILITY]
-    front = [panel for panel in shapes if isinstance(panel, Panel) and panel.surface is Surface.TOUCHPOINT]
+    shapes = lay_out_drawing(build_drawing_content(branch(), None)).shapes
+    (line,) = [
+        shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is StrokeKind.VISIBILITY
+    ]
+    front = [panel for panel in shapes if isinstance(panel, Panel) and panel.surface is PanelKind.TOUCHPOINT]
     back = [
-        panel for panel in shapes if isinstance(panel, Panel) and panel.surface is Surface.BACK_TOUCHPOINT
+        panel for panel in shapes if isinstance(panel, Panel) and panel.surface is PanelKind.BACK_TOUCHPOINT
     ]
     assert [len(front), len(back)] == [3, 1]
     assert max(panel.box.bottom for panel in front) < line.points[0][1] < min(panel.box.y for panel in back)
-    assert [panel.stands_out for panel in front] == [False, False, True]
+    assert [panel.is_highlighted for panel in front] == [False, False, True]
 
 
 def test_after_a_run_the_curve_goes_through_the_scores_and_the_worst_is_flagged():
     journey = branch()
     done = run(journey, replications=3, jobs=1, steps=False)
-    content = drawing_content(journey, done, golden=["counter"])
+    content = build_drawing_content(journey, done, golden=["counter"])
     results = done.options[0].by("touchpoint")
     scores = {name: estimates["score_mean"].mean for name, estimates in results.items()}
     known = {name: score for name, score in scores.items() if not math.isnan(score)}
@@ -184,12 +186,14 @@ def test_after_a_run_the_curve_goes_through_the_scores_and_the_worst_is_flagged(
     estimates = results["counter"]
     assert counter.simulated.per_hundred == pytest.approx(100 * estimates["visits_per_day"].mean / visits)
     assert counter.simulated.wait_p90_min == estimates["wait_p90_min"].mean
-    shapes = lay_out(content).shapes
-    faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is Sign.FACE]
+    shapes = lay_out_drawing(content).shapes
+    faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is IconKind.FACE]
     assert [face.mood for face in faces] == [known[card.name] for card in content.cards if card.name in known]
     heights = [face.box.y for face in faces]
     assert heights.index(min(heights)) == max(range(len(faces)), key=lambda at: faces[at].mood)
-    (curve,) = [shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is Stroke.EMOTION]
+    (curve,) = [
+        shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is StrokeKind.EMOTION
+    ]
     (band,) = [shape for shape in shapes if isinstance(shape, Ribbon)]
     for face in faces:
         middle = face.box.y + face.box.height / 2
@@ -197,16 +201,16 @@ def test_after_a_run_the_curve_goes_through_the_scores_and_the_worst_is_flagged(
     assert all(high[1] <= low[1] for high, low in zip(band.upper, band.lower, strict=True))
     signs = [shape.sign for shape in shapes if isinstance(shape, Icon)]
     # On the touchpoint and above the curve; the golden point is in the legend, too.
-    assert (signs.count(Sign.GOLDEN), signs.count(Sign.WORST)) == (3, 2)
+    assert (signs.count(IconKind.GOLDEN), signs.count(IconKind.WORST)) == (3, 2)
 
 
 def test_the_curve_is_parted_where_customers_do_not_go_straight_on():
-    _, routes = plan_of(branch())
-    assert in_turn(["hello", "machine", "counter", "check"], routes) == [
+    _, routes = compute_planned_flows(branch())
+    assert group_into_chains(["hello", "machine", "counter", "check"], routes) == [
         ["hello", "machine", "counter", "check"]
     ]
     # The way back after giving up is no part of the journey.
-    assert in_turn(["machine", "check", "counter", "hello"], routes) == [
+    assert group_into_chains(["machine", "check", "counter", "hello"], routes) == [
         ["machine"],
         ["check"],
         ["counter"],
@@ -216,8 +220,8 @@ def test_the_curve_is_parted_where_customers_do_not_go_straight_on():
 
 def test_one_replication_has_no_interval_and_says_nothing_that_needs_one():
     journey = branch()
-    content = drawing_content(journey, run(journey, replications=1, jobs=1, steps=False))
-    shapes = lay_out(content).shapes
+    content = build_drawing_content(journey, run(journey, replications=1, jobs=1, steps=False))
+    shapes = lay_out_drawing(content).shapes
     words = [line for shape in shapes if isinstance(shape, TextBlock) for line in shape.lines]
     assert not [line for line in words if "±" in line or "nan" in line]
     assert "that may be no" in content.notes[0]
@@ -233,13 +237,13 @@ def test_a_run_of_another_map_and_an_unknown_option_are_refused():
 
 
 def test_golden_points_show_without_a_run():
-    shapes = lay_out(drawing_content(branch(), None, golden=["machine"])).shapes
-    assert [shape.sign for shape in shapes if isinstance(shape, Icon)].count(Sign.GOLDEN) == 2
+    shapes = lay_out_drawing(build_drawing_content(branch(), None, golden=["machine"])).shapes
+    assert [shape.sign for shape in shapes if isinstance(shape, Icon)].count(IconKind.GOLDEN) == 2
 
 
 def broken(text, width, most=20):
     """Lines of a text whose letters are all a tenth wide."""
-    return wrap(text, width, most, lambda line: 0.1 * len(line))
+    return wrap_lines(text, width, most, lambda line: 0.1 * len(line))
 
 
 @pytest.mark.parametrize(
@@ -263,7 +267,7 @@ def test_lines_break_where_a_reader_expects(text, lines):
 def test_the_only_option_of_a_map_is_named_in_the_drawings_language():
     done = run(branch(), replications=1, jobs=1, steps=False, progress=None)
     with speaking("zh"):
-        assert drawing_content(branch(), done).caption.startswith("现在：")
+        assert build_drawing_content(branch(), done).caption.startswith("现在：")
 
 
 def test_what_does_not_fit_ends_in_an_ellipsis():
@@ -274,12 +278,12 @@ def test_what_does_not_fit_ends_in_an_ellipsis():
 @pytest.mark.parametrize(
     ("written", "text"),
     [
-        (minutes_text(NAN), "–"), (minutes_text(0), "0 min"), (minutes_text(0.5), "30 s"),
-        (minutes_text(0.9999), "1.0 min"), (minutes_text(9.96), "10 min"), (minutes_text(150), "2.5 h"),
-        (minutes_text(4320), "3.0 days"), (count_text(0.01), "<0.1"), (count_text(9.94), "9.9"),
-        (count_text(52.4), "52"), (share_text(0.004), "<1%"), (share_text(0.625), "62%"),
-        (share_text(NAN), ""), (score_text(-0.125), "−0.12"), (score_text(0.3), "+0.30"),
-        (score_text(-0.001), "0.00"),
+        (format_duration(NAN), "–"), (format_duration(0), "0 min"), (format_duration(0.5), "30 s"),
+        (format_duration(0.9999), "1.0 min"), (format_duration(9.96), "10 min"), (format_duration(150), "2.5 h"),
+        (format_duration(4320), "3.0 days"), (format_mean_count(0.01), "<0.1"), (format_mean_count(9.94), "9.9"),
+        (format_mean_count(52.4), "52"), (format_share(0.004), "<1%"), (format_share(0.625), "62%"),
+        (format_share(NAN), ""), (format_score(-0.125), "−0.12"), (format_score(0.3), "+0.30"),
+        (format_score(-0.001), "0.00"),
     ],
 )  # fmt: skip
 def test_numbers_are_short(written, text):
@@ -289,12 +293,12 @@ def test_numbers_are_short(written, text):
 def test_a_dollar_is_no_formula_and_a_letter_without_a_font_is_told(monkeypatch):
     monkeypatch.setattr("journeysim.report.sheet._FONTS", ("DejaVu Sans",))
     monkeypatch.setattr("journeysim.report.sheet._FONT_FILES", ("no such font",))
-    assert font_advice("$a_b$ Ünï — Приём") == ""
-    assert "fonts-noto-cjk" in font_advice("counter 柜台")
-    assert "ก" in font_advice("ก")
+    assert describe_missing_fonts("$a_b$ Ünï — Приём") == ""
+    assert "fonts-noto-cjk" in describe_missing_fonts("counter 柜台")
+    assert "ก" in describe_missing_fonts("ก")
     monkeypatch.setattr("journeysim.report.sheet._FONTS", ("DejaVu Sans", "Noto Sans Thai"))
-    monkeypatch.setattr("journeysim.report.sheet._installed", lambda names: ["DejaVu Sans"])
-    advice = font_advice("สาขา Bangkok")
+    monkeypatch.setattr("journeysim.report.sheet._filter_installed_fonts", lambda names: ["DejaVu Sans"])
+    advice = describe_missing_fonts("สาขา Bangkok")
     assert "install Noto Sans Thai" in advice
     assert "cjk" not in advice
     monkeypatch.undo()
@@ -306,28 +310,30 @@ def test_a_dollar_is_no_formula_and_a_letter_without_a_font_is_told(monkeypatch)
 
 
 def test_a_letter_without_a_font_is_not_told_again_by_every_figure(recwarn):
-    with sheet("ก", 1):
+    with open_figure("ก", 1):
         pass
     assert not recwarn.list
 
 
 def test_measured_widths_grow_with_the_text_and_its_font():
     assert (
-        measured("counter", Font(9)) < measured("counter", Font(9, bold=True)) < measured("counter", Font(12))
+        measure_text("counter", Font(9))
+        < measure_text("counter", Font(9, bold=True))
+        < measure_text("counter", Font(12))
     )
-    assert measured("", Font(9)) == 0
+    assert measure_text("", Font(9)) == 0
 
 
 def test_the_band_is_as_wide_as_the_interval():
     journey = branch()
-    content = drawing_content(journey, run(journey, replications=3, jobs=1, steps=False))
+    content = build_drawing_content(journey, run(journey, replications=3, jobs=1, steps=False))
     cards = tuple(
         replace(card, simulated=replace(simulated, score=replace(simulated.score, low=NAN, high=NAN)))
         for card in content.cards
         if (simulated := card.simulated) is not None
     )
     bands = [
-        next(shape for shape in lay_out(drawing).shapes if isinstance(shape, Ribbon))
+        next(shape for shape in lay_out_drawing(drawing).shapes if isinstance(shape, Ribbon))
         for drawing in (content, replace(content, cards=cards))
     ]
     widths = [max(low[1] - high[1] for high, low in zip(b.upper, b.lower, strict=True)) for b in bands]

@@ -27,7 +27,7 @@ from tests.support.pages.figure_tables import (
 
 from journeysim import Run, report, run
 from journeysim.report import sheet
-from journeysim.report.sheet import columns_of, wrapped
+from journeysim.report.sheet import measure_display_width, wrap_label
 
 Names = Sequence[str]
 Draw = Callable[[Names, float | None, Run], Figure]
@@ -123,17 +123,17 @@ def test_faults_are_found() -> None:
 
 
 def test_looks_differ_up_to_49_options() -> None:
-    for looks in (sheet.line_styles(49), sheet.dot_styles(49)):
+    for looks in (sheet.make_line_styles(49), sheet.make_dot_styles(49)):
         assert len({tuple(map(str, look.values())) for look in looks}) == 49
 
 
 @pytest.mark.parametrize("name", LONG)
 @pytest.mark.parametrize("width", [1, 2, 7, 30])
 def test_wrapped_lines_fit(name: str, width: int) -> None:
-    lines = wrapped(name, width, lines=3).split("\n")
+    lines = wrap_label(name, width, lines=3).split("\n")
     assert len(lines) <= 3
-    assert max(columns_of(line) for line in lines) <= max(width, 2)
-    unbroken = wrapped(name, width, lines=1000)
+    assert max(measure_display_width(line) for line in lines) <= max(width, 2)
+    unbroken = wrap_label(name, width, lines=1000)
     assert unbroken.replace("\n", "").replace(" ", "") == name.replace(" ", "")
 
 
@@ -157,7 +157,7 @@ def test_chinese_names_have_glyphs(chinese_font, monkeypatch: pytest.MonkeyPatch
     if not known:
         latin = [font for font in font_manager.fontManager.ttflist if font.name.startswith("DejaVu")]
         monkeypatch.setattr(font_manager.fontManager, "ttflist", latin)
-        sheet._find_new_fonts.cache_clear()
+        sheet._register_new_fonts.cache_clear()
     with warnings.catch_warnings():
         warnings.simplefilter("error")
         figure = report.wait_by_time(steps_of("午间增开一个窗口", 0), "counter", title="柜台等候时间")

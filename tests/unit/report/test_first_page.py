@@ -15,7 +15,7 @@ from tests.support.synthetic_runs import made_run
 from journeysim.answer import build_headline_table, describe_main_effects
 from journeysim.language import speaking, translations
 from journeysim.report import page as page_module, report_html, write_report, write_workbook
-from journeysim.report.first_page import first_page
+from journeysim.report.first_page import build_first_page
 
 OPTIONS = """\
   Today: {}
@@ -37,8 +37,8 @@ def first_of(run, language="en") -> Element:
     """Headline and first page of a run's report."""
     with pytest.MonkeyPatch.context() as patch:
         # The figures of the next pages take longer than all else.
-        patch.setattr(page_module, "pictures_of", lambda _run: ())
-        patch.setattr(page_module, "drawing_of", lambda _run: None)
+        patch.setattr(page_module, "render_report_figures", lambda _run: ())
+        patch.setattr(page_module, "render_journey_image", lambda _run: None)
         page = html5lib.parse(report_html(run, language), namespaceHTMLElements=False)
     (section,) = (section for section in page.iter("section") if section.get("class") == "first")
     section.insert(0, page.find("body/header"))
@@ -83,7 +83,7 @@ def test_it_draws_the_day_and_weighs_the_changes(chinese):
 def test_page_table_and_sentence_say_the_same_of_a_market(language):
     run = made_run(OPTIONS, PAYS, months=12, replications=16)
     with speaking(language):
-        page, table = first_page(run), build_headline_table(run)
+        page, table = build_first_page(run), build_headline_table(run)
     assert page.headline.endswith("VIP window opened to all")
     assert not any("VIP window opened to all" in sentence for sentence in page.lead)
     assert "16" in page.lead[0]
@@ -91,16 +91,16 @@ def test_page_table_and_sentence_say_the_same_of_a_market(language):
     _ = translations(language).gettext
     for row, ahead in ((best, 16), (other, 8)):
         assert row.verdict_text.startswith(_("{n} of {worlds}").format(n=ahead, worlds=16))
-        assert sum(dot.is_ahead for dot in row.dots) == ahead
+        assert sum(dot.is_better for dot in row.dots) == ahead
     worth = dict(zip(table.options, table.columns[-1].texts, strict=True))
     for row in (best, other):
-        numbers = re.findall(r"[\d.]+", f"{row.brings} {row.interval}")
+        numbers = re.findall(r"[\d.]+", f"{row.effect} {row.interval}")
         assert re.findall(r"[\d.]+", worth[row.name]) == numbers
     assert set(re.findall(r"[\d.]+", best.interval)) <= set(re.findall(r"[\d.]+\d", page.lead[0]))
 
 
 def test_a_branch_without_a_market_has_no_worlds():
-    changes = first_page(made_run(OPTIONS, {"Fifth teller": {"wait_p90_min": (-1, 0.1)}})).changes
+    changes = build_first_page(made_run(OPTIONS, {"Fifth teller": {"wait_p90_min": (-1, 0.1)}})).changes
     assert not changes.notes
     assert not any(row.dots for row in changes.rows)
 
@@ -161,8 +161,8 @@ def test_what_spares_contacts_is_weighed_by_them():
     assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
     assert "Contacts a case" in texts(page, "div/table/thead/tr/th")
     assert page.find("figure") is None
-    rows = first_page(run).changes.rows
-    assert [(row.name, row.brings, row.verdict, row.verdict_text) for row in rows] == [
+    rows = build_first_page(run).changes.rows
+    assert [(row.name, row.effect, row.verdict, row.verdict_text) for row in rows] == [
         ("VIP window opened to all", "−2.0", "good", "fewer"),
         ("Fifth teller", "−1.0", "good", "fewer"),
     ]

@@ -12,10 +12,10 @@ from tests.support.pages import report_runs
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import OwnRules, find_deciding_steps
 from journeysim.journey import Journey, load_journey
-from journeysim.report.drawing import drawing_content
-from journeysim.report.drawing.layout import lay_out
-from journeysim.report.drawing.planned import plan_of, unserved_by_touchpoint
-from journeysim.report.drawing.shapes import Icon, Polyline, Sign, Stroke, TextBlock
+from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.planned import compute_planned_flows, count_unserved_by_touchpoint
+from journeysim.report.drawing.shapes import Icon, IconKind, Polyline, StrokeKind, TextBlock
 
 UNSERVED = ("balked", "reneged", "rejected", "closed")
 IMPATIENT = {"segments.all.patience": {"exponential": {"mean": "4 min"}}}
@@ -29,7 +29,7 @@ def last_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def unserved(found: Run, journey: Journey) -> dict[str, list[float]]:
-    counts = unserved_by_touchpoint(found, "Today", journey, plan_of(journey)[1])
+    counts = count_unserved_by_touchpoint(found, "Today", journey, compute_planned_flows(journey)[1])
     return {name: by_replication.tolist() for name, by_replication in counts.items()}
 
 
@@ -52,9 +52,9 @@ def test_nobody_is_followed_of_whom_no_score_tells_how_they_felt():
     journey = journey_of(changed(one_queue(), unseen))
     found = run(journey, replications=1, jobs=1)
     assert found.steps.filter(pl.col("outcome") == "rejected").height > 0
-    content = drawing_content(journey, found)
-    assert content.lost is None
-    assert lay_out(content).shapes
+    content = build_drawing_content(journey, found)
+    assert content.lost_visit is None
+    assert lay_out_drawing(content).shapes
 
 
 def test_who_gives_up_and_joins_another_line_is_not_lost_at_the_first():
@@ -94,18 +94,18 @@ def test_who_gives_up_and_joins_another_line_is_not_lost_at_the_first():
 def test_a_real_visit_of_the_run_is_followed_to_its_end(outcome, changes, ending):
     journey = journey_of(changed(one_queue(arrivals__per_hour=45), changes))
     found = run(journey, replications=3, jobs=1)
-    visit = drawing_content(journey, found).lost
+    visit = build_drawing_content(journey, found).lost_visit
     assert visit is not None
     assert (visit.touchpoint, visit.outcome) == ("counter", outcome)
     lost = last_steps(found.steps)
     first = lost.filter(pl.col("replication") == lost["replication"].min())
-    assert visit.alike == first.height
+    assert visit.similar_visits == first.height
     waits = sorted((first["ended_min"] - first["joined_min"]).to_list())
     assert visit.wait_min == waits[(len(waits) - 1) // 2]
     (its_score,) = visit.scores.values()
     same = first.filter(pl.col("date") == visit.day, pl.col("joined_min") == visit.arrival_min)
     assert its_score in same["score"].to_list()
-    shapes = lay_out(drawing_content(journey, found)).shapes
+    shapes = lay_out_drawing(build_drawing_content(journey, found)).shapes
     words = " ".join(line for shape in shapes if isinstance(shape, TextBlock) for line in shape.lines)
     assert words.count(ending) == 2
 
@@ -113,9 +113,9 @@ def test_a_real_visit_of_the_run_is_followed_to_its_end(outcome, changes, ending
 def test_runs_that_kept_no_steps_follow_the_same_customer():
     journey = journey_of(BUSY)
     kept, lean = (run(journey, replications=2, jobs=1, steps=steps) for steps in (True, False))
-    visit = drawing_content(journey, lean).lost
+    visit = build_drawing_content(journey, lean).lost_visit
     assert visit is not None
-    assert visit == drawing_content(journey, kept).lost
+    assert visit == build_drawing_content(journey, kept).lost_visit
     of_visit = kept.steps.filter(
         pl.col("replication") == 0, pl.col("date") == visit.day, pl.col("joined_min") == visit.arrival_min
     )
@@ -134,37 +134,37 @@ def test_own_rules_cannot_be_followed_without_their_steps():
     kept, lean = (
         run(journey, replications=1, jobs=1, steps=steps, rules=NobodyWaits()) for steps in (True, False)
     )
-    visit = drawing_content(journey, kept).lost
+    visit = build_drawing_content(journey, kept).lost_visit
     assert visit is not None
     assert visit.wait_min == pytest.approx(1 / 60, rel=1e-4)
-    without = drawing_content(journey, lean)
-    assert without.lost is None
+    without = build_drawing_content(journey, lean)
+    assert without.lost_visit is None
     assert "leave unserved" in without.notes[0]
 
 
 def test_in_a_market_somebody_is_followed_too(tmp_path):
     found = report_runs.market_run(tmp_path)
     journey = found.scenario.baseline_option.journey
-    visit = drawing_content(journey, found).lost
+    visit = build_drawing_content(journey, found).lost_visit
     assert visit is not None
     assert visit.days == 20
 
 
 def test_the_second_curve_runs_from_face_to_face_below_the_mean():
     journey = journey_of(BUSY)
-    content = drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
-    assert content.lost is not None
-    assert content.worst == content.lost.touchpoint == "counter"
-    shapes = lay_out(content).shapes
-    faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is Sign.LOST_FACE]
-    assert [face.mood for face in faces] == list(content.lost.scores.values())
+    content = build_drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
+    assert content.lost_visit is not None
+    assert content.worst == content.lost_visit.touchpoint == "counter"
+    shapes = lay_out_drawing(content).shapes
+    faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is IconKind.LOST_FACE]
+    assert [face.mood for face in faces] == list(content.lost_visit.scores.values())
     middles = [(face.box.middle, face.box.y + face.box.height / 2) for face in faces]
     curve, leader = (
         next(shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is stroke)
-        for stroke in (Stroke.LOST, Stroke.LEADER)
+        for stroke in (StrokeKind.LOST, StrokeKind.LEADER)
     )
     assert np.array(curve.points) == pytest.approx(np.array(middles))
-    means = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is Sign.FACE]
+    means = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is IconKind.FACE]
     at_end = min(means, key=lambda face: abs(face.box.x - faces[-1].box.x))
     assert at_end.mood > faces[-1].mood
     assert at_end.box.bottom < faces[-1].box.y
@@ -175,7 +175,7 @@ def test_the_second_curve_runs_from_face_to_face_below_the_mean():
 def test_the_worst_point_is_where_most_leave_not_where_the_score_is_lowest():
     journey = load_journey(ROOT / "journeys" / "city-branch.yaml")
     found = run(journey, replications=4, jobs=1, steps=False)
-    content = drawing_content(journey, found)
+    content = build_drawing_content(journey, found)
     counts = {name: sum(values) / 4 for name, values in unserved(found, journey).items()}
     assert content.worst == max(counts, key=counts.__getitem__) == "counter"
     scores = {card.name: card.simulated.score.mean for card in content.cards if card.simulated}
@@ -187,9 +187,9 @@ def test_where_nobody_leaves_unserved_nobody_is_followed_and_the_lowest_score_is
     patient = {f"queues.{name}": {"patience": "none"} for name in BUSY["queues"]}
     journey = journey_of(changed(BUSY, patient))
     found = run(journey, replications=2, jobs=1, steps=False)
-    content = drawing_content(journey, found)
+    content = build_drawing_content(journey, found)
     assert not any(map(any, unserved(found, journey).values()))
-    assert content.lost is None
+    assert content.lost_visit is None
     scores = {card.name: card.simulated.score.mean for card in content.cards if card.simulated}
     assert content.worst == min(scores, key=scores.__getitem__)
     assert "mean score" in content.notes[0]
@@ -198,14 +198,14 @@ def test_where_nobody_leaves_unserved_nobody_is_followed_and_the_lowest_score_is
 def test_only_the_three_most_visited_moments_of_truth_have_a_star():
     every = {f"touchpoints.{name}.moment_of_truth": True for name in BUSY["touchpoints"]}
     journey = journey_of(changed(BUSY, every))
-    planned = drawing_content(journey, None)
+    planned = build_drawing_content(journey, None)
     expected = sorted(planned.cards, key=lambda card: -card.planned.per_hundred)
     assert {card.name for card in planned.cards if card.has_star} == {card.name for card in expected[:3]}
-    after = drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
+    after = build_drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
     visits = [card.simulated.per_hundred for card in after.cards if card.simulated and card.has_star]
     others = [card.simulated.per_hundred for card in after.cards if card.simulated and not card.has_star]
     assert len(visits) == 3
     assert min(visits) > max(others)
-    stars = [shape for shape in lay_out(after).shapes if isinstance(shape, Icon)]
+    stars = [shape for shape in lay_out_drawing(after).shapes if isinstance(shape, Icon)]
     # And one in the legend.
-    assert [star.sign for star in stars].count(Sign.MOMENT_OF_TRUTH) == 4
+    assert [star.sign for star in stars].count(IconKind.MOMENT_OF_TRUTH) == 4

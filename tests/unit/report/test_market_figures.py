@@ -30,7 +30,7 @@ from journeysim.report import (
     told_by_month,
     tornado,
 )
-from journeysim.report.option_figures import offsets_of_dots
+from journeysim.report.option_figures import compute_swarm_offsets
 
 
 def mean_of(scope: str, name: str, metric: str, option: str = "Today") -> float:
@@ -150,10 +150,10 @@ def test_each_world_has_a_dot_on_its_side() -> None:
 
 @pytest.mark.parametrize("places", [np.zeros(5), np.arange(40) % 7 / 2, np.linspace(0, 3, 9)])
 def test_dots_lie_beside_one_another_where_there_is_room(places) -> None:
-    offsets = offsets_of_dots(places, 1.0, 50.0)
+    offsets = compute_swarm_offsets(places, 1.0, 50.0)
     apart = np.maximum(abs(places[:, None] - places), abs(offsets[:, None] - offsets))
     assert apart[~np.eye(places.size, dtype=bool)].min() >= 1.0
-    squeezed = offsets_of_dots(places, 1.0, 3.0)
+    squeezed = compute_swarm_offsets(places, 1.0, 3.0)
     assert abs(squeezed).max() <= 1.5
 
 

@@ -11,7 +11,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer import run
 from journeysim.journey import find_typical_duties, load_journey
 from journeysim.report import export, write_workbook
-from journeysim.report.roster import roster_table, wall_roster
+from journeysim.report.roster import build_roster_table, build_wall_roster
 from journeysim.scenario import what_if
 
 MAP = """\
@@ -42,7 +42,7 @@ def finished(tmp_path_factory):
 
 
 def test_who_works_when_as_people_read_it(finished):
-    roster = wall_roster(finished[0], None)
+    roster = build_wall_roster(finished[0], None)
     assert roster.days == ("Mon to Fri", "Sat", "25th or before: in addition")
     assert roster.rows == (
         (
@@ -75,7 +75,7 @@ def test_a_night_shift_stands_once_in_the_file_of_a_place_that_never_closes(tmp_
     shifts = f"{{day: {{people: 2, on: every day, hours: '06:00-22:00'}}, night: {night}}}"
     text = SMALL_MAP.replace("{open: 09:00, close: 10:00}", "{open: 00:00, close: 24:00}")
     (tmp_path / "map.yaml").write_text(text.replace("count: 3", f"shifts: {shifts}"))
-    table = roster_table(what_if(tmp_path / "map.yaml", {}, days=2).baseline_option)
+    table = build_roster_table(what_if(tmp_path / "map.yaml", {}, days=2).baseline_option)
     assert table["from"].to_list() == ["00:00", "06:00", "22:00"] * 2
     assert table["tellers"].to_list() == [1, 2, 1] * 2
 
@@ -103,7 +103,7 @@ def test_people_with_names_have_rows_of_their_own(tmp_path):
     )
     options = {"Today": {}, "Ben comes late": {"staff.tellers.shifts.day.hours": "10:00-17:00"}}
     finished = run(what_if(tmp_path / "map.yaml", options, replications=2, days=5), jobs=1, progress=None)
-    roster = wall_roster(finished, None)
+    roster = build_wall_roster(finished, None)
     assert roster.days[0] == "Mon 4"
     by_name = dict(roster.rows)
     assert sorted(by_name[name][0] for name in ("Anna", "Ben")) == [

@@ -13,10 +13,10 @@ from tests.support.pages.drawings import clashes
 
 from journeysim.answer.finished_run import run
 from journeysim.report import report_html
-from journeysim.report.drawing import drawing_content, save_drawing
-from journeysim.report.drawing.layout import lay_out
-from journeysim.report.drawing.rows import rows_of
-from journeysim.report.drawing.shapes import Panel, Polyline, Stroke, Surface, TextBlock
+from journeysim.report.drawing import build_drawing_content, save_drawing
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.rows import split_into_rows
+from journeysim.report.drawing.shapes import Panel, PanelKind, Polyline, StrokeKind, TextBlock
 
 SCREEN_INCHES = 1280 / 96
 
@@ -47,32 +47,35 @@ def texts(picture) -> list[str]:
 
 @pytest.mark.parametrize(("count", "of_stage"), [(25, 25), (60, 2), (60, 20), (125, 9)])
 def test_rows_fit_a_screen_and_have_all_touchpoints_in_turn(count, of_stage):
-    content = drawing_content(long_journey(count, of_stage), None)
-    picture = lay_out(content)
+    content = build_drawing_content(long_journey(count, of_stage), None)
+    picture = lay_out_drawing(content)
     assert clashes(picture) == []
     assert picture.width < 1.02 * SCREEN_INCHES
     boxes = [
         shape.box
         for shape in picture.shapes
-        if isinstance(shape, Panel) and shape.surface in {Surface.TOUCHPOINT, Surface.BACK_TOUCHPOINT}
+        if isinstance(shape, Panel) and shape.surface in {PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT}
     ]
     assert len(boxes) == count
-    rows = rows_of(content)
+    rows = split_into_rows(content)
     assert [card.number for row in rows for card in row.cards] == list(range(1, count + 1))
     # No row but the last is nearly empty.
     assert all(len(row.cards) > 2 for row in rows[:-1])
 
 
 def test_a_stage_stays_in_a_row_where_it_fits():
-    rows = rows_of(drawing_content(long_journey(60, 5), None))
+    rows = split_into_rows(build_drawing_content(long_journey(60, 5), None))
     assert [{card.stage for card in row.cards} for row in rows] == [{stage} for stage in range(12)]
 
 
 def test_each_way_is_drawn_in_its_row_or_told_at_both_its_ends():
-    content = drawing_content(long_journey(60, 6), None)
-    rows = rows_of(content)
+    content = build_drawing_content(long_journey(60, 6), None)
+    rows = split_into_rows(content)
     drawn = [
-        route for row in rows for routes in (row.ways.straight, *row.ways.buses.values()) for route in routes
+        route
+        for row in rows
+        for routes in (row.routing.straight, *row.routing.buses.values())
+        for route in routes
     ]
     assert [row.before for row in rows[1:]] == [row.after for row in rows[:-1]]
     onward = [row.after.route for row in rows[:-1]]
@@ -80,21 +83,21 @@ def test_each_way_is_drawn_in_its_row_or_told_at_both_its_ends():
     assert sorted(map(str, drawn + onward + linked[::2] + linked[1::2])) == sorted(
         map(str, [*content.routes, *(way for way in content.routes if way in linked)])
     )
-    words = texts(lay_out(content))
+    words = texts(lay_out_drawing(content))
     assert "60 step 60, 30%" in words
     assert "from 3" in words
     assert "from 10, 20, 30, 40, 50" in words
 
 
 def test_an_arrow_leads_from_row_to_row():
-    picture = lay_out(drawing_content(long_journey(30, 6), None))
+    picture = lay_out_drawing(build_drawing_content(long_journey(30, 6), None))
     bands = [
-        shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface is Surface.BAND
+        shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface is PanelKind.BAND
     ]
     ways = [
         shape.points
         for shape in picture.shapes
-        if isinstance(shape, Polyline) and shape.stroke is Stroke.ROUTE
+        if isinstance(shape, Polyline) and shape.stroke is StrokeKind.ROUTE
     ]
     for before, after in pairwise(bands):
         assert any(
@@ -105,9 +108,11 @@ def test_an_arrow_leads_from_row_to_row():
 
 def test_rows_share_their_scales():
     """As long a service has as long a bar in the first row as in the last."""
-    picture = lay_out(drawing_content(long_journey(60, 6), None))
+    picture = lay_out_drawing(build_drawing_content(long_journey(60, 6), None))
     bars = [
-        shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface is Surface.PLANNED
+        shape.box
+        for shape in picture.shapes
+        if isinstance(shape, Panel) and shape.surface is PanelKind.PLANNED
     ]
     lanes = [list(boxes) for _, boxes in groupby(bars[1:], key=lambda box: box.y)]
     services = [lane for lane in lanes if len(lane) == 6][::2]
@@ -115,7 +120,7 @@ def test_rows_share_their_scales():
 
 
 def test_rows_are_printed_whole_on_sheets_that_can_be_read(tmp_path):
-    save_drawing(drawing_content(long_journey(60, 6), None), tmp_path / "map.pdf")
+    save_drawing(build_drawing_content(long_journey(60, 6), None), tmp_path / "map.pdf")
     pages = pypdf.PdfReader(tmp_path / "map.pdf").pages
     stages = [re.findall(r"stage \d+", page.extract_text()) for page in pages]
     assert [stage for page in stages for stage in page] == [f"stage {number}" for number in range(1, 11)]

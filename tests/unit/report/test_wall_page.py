@@ -10,7 +10,7 @@ from python_calamine import load_workbook
 
 from journeysim.errors import InputError
 from journeysim.journey import get_step_value, load_journey
-from journeysim.report import write_week
+from journeysim.report import write_weekly_roster
 
 MONDAY = date(2027, 2, 1)
 MAP = """\
@@ -56,7 +56,7 @@ def rows_of(page):
 
 
 def test_the_page_says_who_works_when(path):
-    rows = rows_of(write_week(load_journey(path), MONDAY, path.with_name("wall.html")))
+    rows = rows_of(write_weekly_roster(load_journey(path), MONDAY, path.with_name("wall.html")))
     assert rows[0] == ["", "Mon 1", "Tue 2", "Wed 3", "Thu 4", "Fri 5", "Sat 6"]
     by_name = {row[0]: row[1:] for row in rows[1:]}
     # They take turns: who eats late on one day eats early on the next.
@@ -72,18 +72,18 @@ def test_the_page_says_who_works_when(path):
 
 def test_who_has_no_name_is_one_of_their_group(path):
     journey = load_journey(path).patched({"staff.tellers.count": "+1", "staff.advisers.count": "+1"})
-    names = [row[0] for row in rows_of(write_week(journey, MONDAY, path.with_name("wall.html")))]
+    names = [row[0] for row in rows_of(write_weekly_roster(journey, MONDAY, path.with_name("wall.html")))]
     assert names[1:-1] == ["Anna", "Ben", "David", "one of the tellers", *["one of the advisers"] * 3]
 
 
 def test_the_page_names_rules_that_are_not_kept(path):
     journey = load_journey(path)
-    page = write_week(journey, MONDAY, path.with_name("wall.html"), notes=["It could be better."])
+    page = write_weekly_roster(journey, MONDAY, path.with_name("wall.html"), notes=["It could be better."])
     notes = re.search(r'class="notes">(.*?)</p>', page.read_text(encoding="utf-8"))[1]
     assert notes.startswith("Fewer hours than agreed: David 34.")
     assert notes.endswith("It could be better.")
     kept = journey.patched({"staff.tellers.people": {"Anna": 37, "Ben": 30, "David": 4}})
-    assert 'class="notes"' not in write_week(kept, MONDAY, page).read_text(encoding="utf-8")
+    assert 'class="notes"' not in write_weekly_roster(kept, MONDAY, page).read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_a_public_holiday_is_named_and_the_page_asks_whether_the_branch_is_open(
     """Good Friday 2027 is the 26th of March."""
     changes = {"country": "DE"} | ({} if asks else {"hours.holiday": hours})
     journey = load_journey(path).patched(changes)
-    page = write_week(journey, date(2027, 3, 22), path.with_name("wall.html"))
+    page = write_weekly_roster(journey, date(2027, 3, 22), path.with_name("wall.html"))
     rows = rows_of(page)
     assert rows[0][5] == "Fri 26 Good Friday"
     assert rows[-1][5] == column
@@ -110,14 +110,14 @@ def test_the_page_shows_what_is_new_since_somebody_is_ill(path):
             "staff.advisers.shifts.help.hours": "10:00-14:30",
         }
     )
-    page = write_week(now, MONDAY, path.with_name("wall.html"), before=before)
+    page = write_weekly_roster(now, MONDAY, path.with_name("wall.html"), before=before)
     assert {row[0]: row for row in rows_of(page)}["Ben"][2] == "ill"
     assert len(re.findall(r'<td class="\w* new">', page.read_text())) == 1
 
 
 def test_a_map_reads_the_workbook_back_with_its_breaks_and_what_somebody_changed(path):
     journey = load_journey(path)
-    book = write_week(journey, MONDAY, path.with_name("week.xlsx"))
+    book = write_weekly_roster(journey, MONDAY, path.with_name("week.xlsx"))
     assert load_workbook(str(book)).sheet_names == ["tellers", "advisers"]
     files = {
         f"staff.{group}.count": {"file": "week.xlsx", "sheet": group} for group in ("tellers", "advisers")
@@ -135,7 +135,7 @@ def test_a_map_reads_the_workbook_back_with_its_breaks_and_what_somebody_changed
 def test_a_week_without_an_open_day_is_refused(path):
     journey = load_journey(path).patched({'hours."2027-02-01..2027-02-07"': "closed"})
     with pytest.raises(InputError, match="the branch is closed all week, found 2027-02-01"):
-        write_week(journey, MONDAY, path.with_name("wall.html"))
+        write_weekly_roster(journey, MONDAY, path.with_name("wall.html"))
 
 
 @pytest.mark.slow
@@ -148,7 +148,7 @@ def test_it_is_one_sheet_of_paper_however_many_work(path, chromium, people, lang
     journey = load_journey(path).patched(
         {**changes, "staff.advisers.shifts": {"a": {"people": 1, "on": "mon"}}}, ["staff.tellers.absent"]
     )
-    page = write_week(journey, MONDAY, path.with_name("wall.html"), language)
+    page = write_weekly_roster(journey, MONDAY, path.with_name("wall.html"), language)
     printed = path.with_name("wall.pdf")
     chromium(page, "--no-pdf-header-footer", f"--print-to-pdf={printed}")
     assert len(re.findall(rb"/Type\s*/Page[^s]", printed.read_bytes())) == 1

@@ -6,7 +6,14 @@ matplotlib. So tests can hold that nothing overlaps. Graphviz is a program to in
 lanes.
 """
 
-from journeysim.report.drawing.content import KeptGolden, drawing_content, read_golden
-from journeysim.report.drawing.paint import draw_journey, drawn_sheets, save_drawing
+from journeysim.report.drawing.content import SavedGoldenPoint, build_drawing_content, read_golden_point
+from journeysim.report.drawing.paint import draw_journey, render_sheets, save_drawing
 
-__all__ = ["KeptGolden", "draw_journey", "drawing_content", "drawn_sheets", "read_golden", "save_drawing"]
+__all__ = [
+    "SavedGoldenPoint",
+    "build_drawing_content",
+    "draw_journey",
+    "read_golden_point",
+    "render_sheets",
+    "save_drawing",
+]

@@ -21,24 +21,24 @@ from journeysim.errors import InputError, Problem, refuse
 from journeysim.journey import Journey
 from journeysim.language import _, filled, marked, one_text, plural, system_reason
 from journeysim.report.drawing.planned import (
+    DrawnRoute,
     LostVisit,
-    Planned,
-    Route,
-    lost_visit,
-    plan_of,
-    unserved_by_touchpoint,
+    PlannedTouchpoint,
+    compute_planned_flows,
+    count_unserved_by_touchpoint,
+    find_median_lost_visit,
 )
 from journeysim.scenario import DEFAULT_OPTION_NAME
 from journeysim.statistics import Estimate, paired_difference
 from journeysim.units import FloatArray, show_time
 
 NAN = math.nan
-MOST_STARS = 3
+MAX_STARS = 3
 """Moments of truth that have a star: those with most visits. Many maps call nearly every touchpoint one."""
 
 
 @dataclass(frozen=True)
-class Group:
+class CardStaffGroup:
     """A staff group as the drawing shows it; ``count`` is how many are on duty, ``3`` or ``3–4``.
 
     ``name`` says, too, if it only serves while the line is long.
@@ -50,7 +50,7 @@ class Group:
 
 
 @dataclass(frozen=True)
-class Simulated:
+class SimulatedTouchpoint:
     """Results of a run at a touchpoint; NaN where nothing was observed."""
 
     service_min: float
@@ -61,14 +61,14 @@ class Simulated:
 
 
 _NO_ESTIMATE = Estimate(NAN, NAN, NAN, 0)
-NOTHING_SIMULATED = Simulated(NAN, NAN, NAN, NAN, _NO_ESTIMATE)
+NO_SIMULATED_RESULTS = SimulatedTouchpoint(NAN, NAN, NAN, NAN, _NO_ESTIMATE)
 
 
 @dataclass(frozen=True)
-class Card:
+class TouchpointCard:
     """A touchpoint in its column.
 
-    ``name`` is the map's; ``title``, ``channel`` and ``queue`` are as shown; ``waiting`` says what that is
+    ``name`` is the map's; ``title``, ``channel`` and ``queue`` are as shown; ``queue_description`` says what that is
     like in the queue. ``stage`` counts from 0; ``has_star`` marks a moment of truth among the most visited;
     ``simulated`` is None without a run. Touchpoints have a ``number`` if they stand in several rows, so that
     ways can lead from one to the other.
@@ -81,20 +81,20 @@ class Card:
     is_front: bool
     has_star: bool
     queue: str
-    waiting: str
-    groups: tuple[Group, ...]
+    queue_description: str
+    groups: tuple[CardStaffGroup, ...]
     fail_share: float
-    planned: Planned
-    simulated: Simulated | None = None
+    planned: PlannedTouchpoint
+    simulated: SimulatedTouchpoint | None = None
     number: int = 0
 
 
 @dataclass(frozen=True)
-class Content:
+class DrawingContent:
     """Everything that a drawing shows.
 
     Stages and cards go from left to right, the cards of a stage together. ``worst`` is the touchpoint of
-    `worst_point`, ``lost`` the visit that is followed beside the mean, ``golden`` are the touchpoints that
+    `find_worst_touchpoint`, ``lost_visit`` the visit that is followed beside the mean, ``golden`` are the touchpoints that
     the golden point improves; notes stand below the drawing.
     """
 
@@ -102,36 +102,36 @@ class Content:
     description: str
     caption: str
     stages: tuple[str, ...]
-    cards: tuple[Card, ...]
-    routes: tuple[Route, ...]
+    cards: tuple[TouchpointCard, ...]
+    routes: tuple[DrawnRoute, ...]
     worst: str | None = None
-    lost: LostVisit | None = None
+    lost_visit: LostVisit | None = None
     golden: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
 
     @property
-    def was_run(self) -> bool:
+    def has_results(self) -> bool:
         """Whether simulated values stand beside planned ones."""
         return any(card.simulated is not None for card in self.cards)
 
     @property
-    def texts(self) -> str:
+    def all_text(self) -> str:
         """All words of the map and the notes, for which a font is needed."""
         parts = [self.title, self.description, self.caption, *self.stages, *self.notes]
         for card in self.cards:
-            parts += [card.title, card.channel, card.queue, card.waiting]
+            parts += [card.title, card.channel, card.queue, card.queue_description]
             parts += [group.name for group in card.groups]
         return " ".join(parts)
 
 
-def drawing_content(
+def build_drawing_content(
     journey: Journey,
     run: Run | None,
     *,
     option: str | None = None,
     golden: Iterable[str] = (),
     notes: Iterable[str] = (),
-) -> Content:
+) -> DrawingContent:
     """Gather what `draw_journey` draws; its parameters and errors are the same."""
     improved = tuple(golden)
     problems = [
@@ -143,21 +143,21 @@ def drawing_content(
     if run is not None:
         name = run.scenario.baseline if option is None else option
         result = next((result for result in run.options if result.name == name), None)
-        problems += _misfits(run, name, result, journey)
+        problems += _find_run_mismatches(run, name, result, journey)
     refuse(problems)
     caption = _("As planned")
     if option not in (None, DEFAULT_OPTION_NAME):
         caption = _("{option}, as planned").format(option=option)
-    planned, routes = plan_of(journey)
+    planned, routes = compute_planned_flows(journey)
     worst = lost = None
     sentences: list[str] = []
     if run is not None and result is not None:
-        caption = _caption(run, result)
-        unserved = unserved_by_touchpoint(run, result.name, journey, routes)
-        if (found := worst_point(run, result.name, journey, unserved)) is not None:
+        caption = _format_caption(run, result)
+        unserved = count_unserved_by_touchpoint(run, result.name, journey, routes)
+        if (found := find_worst_touchpoint(run, result.name, journey, unserved)) is not None:
             worst, *sentences = found
-        if (lost := _followed(run, result.name, unserved)) is not None:
-            sentences.append(_story(lost))
+        if (lost := _choose_lost_visit(run, result.name, unserved)) is not None:
+            sentences.append(_describe_lost_visit(lost))
         if any(rule.after is not None for point in journey.touchpoints.values() for rule in point.next):
             sentences.append(
                 _(
@@ -166,36 +166,38 @@ def drawing_content(
                     "contacts."
                 )
             )
-    stages = list(dict.fromkeys(shown(point.stage) for point in journey.touchpoints.values()))
-    simulated = {} if result is None else _simulated(journey, result)
-    stars = _most_visited_moments(journey, planned, simulated)
+    stages = list(dict.fromkeys(format_display_name(point.stage) for point in journey.touchpoints.values()))
+    simulated = {} if result is None else _collect_touchpoint_results(journey, result)
+    stars = _select_starred_touchpoints(journey, planned, simulated)
     cards = [
-        _card(
+        _build_card(
             journey,
             name,
-            stages.index(shown(point.stage)),
+            stages.index(format_display_name(point.stage)),
             planned[name],
             simulated.get(name),
             has_star=name in stars,
         )
         for name, point in journey.touchpoints.items()
     ]
-    return Content(
-        title=shown(journey.name),
-        description=shown(journey.description),
+    return DrawingContent(
+        title=format_display_name(journey.name),
+        description=format_display_name(journey.description),
         caption=caption,
         stages=tuple(stages),
         # The sort is stable: within a stage the map's order holds.
         cards=tuple(sorted(cards, key=lambda card: card.stage)),
         routes=routes,
         worst=worst,
-        lost=lost,
+        lost_visit=lost,
         golden=improved,
         notes=(*sentences, *notes),
     )
 
 
-def _misfits(run: Run, name: str, result: OptionResult | None, journey: Journey) -> Iterator[Problem]:
+def _find_run_mismatches(
+    run: Run, name: str, result: OptionResult | None, journey: Journey
+) -> Iterator[Problem]:
     """Why an option of a run cannot be drawn on a map."""
     if result is None:
         names = ", ".join(option.name for option in run.options)
@@ -206,13 +208,15 @@ def _misfits(run: Run, name: str, result: OptionResult | None, journey: Journey)
     simulated = result.by("touchpoint")
     missing = [point for point in journey.touchpoints if point not in simulated]
     others = [point for point in simulated if point not in journey.touchpoints]
-    faults = [filled("{} not in the run", ", ".join(missing))] if missing else []
-    faults += [filled("{} not in the map", ", ".join(others))] if others else []
-    if faults:
-        yield Problem("", 0, 0, "", "a run of this map is required", one_text(faults), "run the map again")
+    mismatches = [filled("{} not in the run", ", ".join(missing))] if missing else []
+    mismatches += [filled("{} not in the map", ", ".join(others))] if others else []
+    if mismatches:
+        yield Problem(
+            "", 0, 0, "", "a run of this map is required", one_text(mismatches), "run the map again"
+        )
 
 
-def _caption(run: Run, result: OptionResult) -> str:
+def _format_caption(run: Run, result: OptionResult) -> str:
     chosen = next(option for option in run.scenario.options if option.name == result.name)
     if chosen.market is None:
         length = plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))
@@ -229,48 +233,48 @@ def _caption(run: Run, result: OptionResult) -> str:
     )
 
 
-def shown(name: str) -> str:
+def format_display_name(name: str) -> str:
     """A name as people read it, with spaces for underscores."""
     return " ".join(name.replace("_", " ").split()) or name
 
 
-def _most_visited_moments(
-    journey: Journey, planned: Mapping[str, Planned], simulated: Mapping[str, Simulated]
+def _select_starred_touchpoints(
+    journey: Journey, planned: Mapping[str, PlannedTouchpoint], simulated: Mapping[str, SimulatedTouchpoint]
 ) -> list[str]:
     """Moments of truth that have a star, by the visits simulated, or expected without a run."""
     visits = simulated or planned
     moments = [name for name, point in journey.touchpoints.items() if point.moment_of_truth]
-    return sorted(moments, key=lambda name: -visits[name].per_hundred)[:MOST_STARS]
+    return sorted(moments, key=lambda name: -visits[name].per_hundred)[:MAX_STARS]
 
 
-def _card(
+def _build_card(
     journey: Journey,
     name: str,
     stage: int,
-    planned: Planned,
-    simulated: Simulated | None,
+    planned: PlannedTouchpoint,
+    simulated: SimulatedTouchpoint | None,
     *,
     has_star: bool,
-) -> Card:
+) -> TouchpointCard:
     point = journey.touchpoints[name]
     lines = journey.lines_of(point)
     groups = [
-        Group(
-            _name(journey, key, lines),
-            _on_duty(journey, key),
+        CardStaffGroup(
+            _format_group_name(journey, key, lines),
+            _format_staff_count(journey, key),
             journey.staff[key].kind == "machine",
         )
         for key in journey.groups_serving(lines)
     ]
-    return Card(
+    return TouchpointCard(
         name=name,
-        title=shown(name),
-        channel=shown(point.channel),
+        title=format_display_name(name),
+        channel=format_display_name(point.channel),
         stage=stage,
         is_front=point.lane == "front",
         has_star=has_star,
-        queue=shown(point.queue) if point.queue else "",
-        waiting=_waiting(journey, lines),
+        queue=format_display_name(point.queue) if point.queue else "",
+        queue_description=_describe_queue(journey, lines),
         groups=tuple(groups),
         fail_share=point.fails,
         planned=planned,
@@ -278,14 +282,18 @@ def _card(
     )
 
 
-def _name(journey: Journey, key: str, lines: Sequence[str]) -> str:
+def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
     """Name of a group that serves some lines, with how many must wait there if they must."""
     group = journey.staff[key]
     least = min(group.from_length(line) for line in lines if line in group.serves)
-    return _("{group}, from {n} waiting").format(group=shown(key), n=least) if least else shown(key)
+    return (
+        _("{group}, from {n} waiting").format(group=format_display_name(key), n=least)
+        if least
+        else format_display_name(key)
+    )
 
 
-_CONDITIONS = {
+_CONDITION_LABELS = {
     "occupied": marked("occupied"),
     "seated": marked("seated"),
     "informed": marked("informed"),
@@ -298,7 +306,7 @@ _CONDITIONS = {
 """How customers wait in a queue, in words."""
 
 
-def _waiting(journey: Journey, lines: Sequence[str]) -> str:
+def _describe_queue(journey: Journey, lines: Sequence[str]) -> str:
     """What waiting in some lines of one queue is like, in a few words."""
     if not lines:
         return ""
@@ -306,39 +314,39 @@ def _waiting(journey: Journey, lines: Sequence[str]) -> str:
     notes = [
         _("{n} lines").format(n=len(lines)) if len(lines) > 1 else "",
         _("by priority") if queue.discipline == "priority" else "",
-        *(_(_CONDITIONS[condition]) for condition in queue.conditions),
+        *(_(_CONDITION_LABELS[condition]) for condition in queue.conditions),
         "" if queue.capacity is None else _("room for {n}").format(n=queue.capacity),
     ]
     return _(", ").join(filter(None, notes))
 
 
-def _on_duty(journey: Journey, group: str) -> str:
+def _format_staff_count(journey: Journey, group: str) -> str:
     """How many are on duty, from least to most; times with nobody are left out."""
     on_duty = journey.counts_on_duty(group) or (0,)
     return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]}–{on_duty[-1]}"
 
 
-def _simulated(journey: Journey, result: OptionResult) -> dict[str, Simulated]:
+def _collect_touchpoint_results(journey: Journey, result: OptionResult) -> dict[str, SimulatedTouchpoint]:
     """Results by touchpoint."""
     visits = result.metrics["visits_per_day"].mean
     metrics = ("service_mean_min", "wait_mean_min", "wait_p90_min", "visits_per_day", "score_mean")
-    touchpoints: dict[str, Simulated] = {}
+    touchpoints: dict[str, SimulatedTouchpoint] = {}
     for name, estimates in result.by("touchpoint").items():
         if name in journey.touchpoints:
             service, wait, p90, steps, score = (estimates.get(key, _NO_ESTIMATE) for key in metrics)
             per_hundred = 100 * steps.mean / visits if visits else NAN
-            touchpoints[name] = Simulated(service.mean, wait.mean, p90.mean, per_hundred, score)
+            touchpoints[name] = SimulatedTouchpoint(service.mean, wait.mean, p90.mean, per_hundred, score)
     return touchpoints
 
 
-def worst_point(
+def find_worst_touchpoint(
     run: Run, option: str, journey: Journey, unserved: Mapping[str, FloatArray]
 ) -> tuple[str, str] | None:
     """Find the touchpoint where most customers leave unserved, or with the lowest mean score if none do.
 
     Parameters
     ----------
-    unserved : as `unserved_by_touchpoint` counts them.
+    unserved : as `count_unserved_by_touchpoint` counts them.
 
     Returns
     -------
@@ -350,33 +358,33 @@ def worst_point(
     The sentence calls it worse than the next one only where the 95% interval of their difference, paired by
     replication, lies above 0. The interval does not allow for both having been picked from several.
     """
-    anybody_leaves = len(unserved) > 1 and any(counts.any() for counts in unserved.values())
-    faults = unserved
-    if not anybody_leaves:
+    has_unserved = len(unserved) > 1 and any(counts.any() for counts in unserved.values())
+    severity = unserved
+    if not has_unserved:
         scores = run.samples.filter(
             (pl.col("scope") == "touchpoint") & (pl.col("metric") == "score_mean") & (pl.col("month") == 0)
         )
-        faults = {key.name: -values for key, values in group_values_by_metric(scores, option).items()}
+        severity = {key.name: -values for key, values in group_values_by_metric(scores, option).items()}
     means = {
-        name: float(np.nanmean(faults[name]))
+        name: float(np.nanmean(severity[name]))
         for name in journey.touchpoints
-        if name in faults and not np.isnan(faults[name]).all()
+        if name in severity and not np.isnan(severity[name]).all()
     }
     if len(means) < 2:
         return None
     worst, second = sorted(means, key=lambda name: -means[name])[:2]
-    gap = paired_difference(faults[worst], faults[second])
+    gap = paired_difference(severity[worst], severity[second])
     is_clear = gap.low > 0
-    if anybody_leaves and means[second] == 0:
+    if has_unserved and means[second] == 0:
         template = _(
             "Worst point: {worst}, where {n} of 100 customers leave unserved; nobody does anywhere else."
         )
-    elif anybody_leaves and is_clear:
+    elif has_unserved and is_clear:
         template = _(
             "Worst point: {worst}, where {n} of 100 customers leave unserved, {gap} more than at {second}, "
             "the next."
         )
-    elif anybody_leaves:
+    elif has_unserved:
         template = _(
             "Worst point: {worst}, where {n} of 100 customers leave unserved; that may be no "
             "more than at {second}, the next."
@@ -391,23 +399,23 @@ def worst_point(
             "lower than at {second}, the next."
         )
     sentence = template.format(
-        worst=shown(worst),
-        second=shown(second),
-        n=count_text(means[worst]),
-        score=score_text(-means[worst]),
-        gap=count_text(gap.difference) if anybody_leaves else f"{gap.difference:.2f}",
+        worst=format_display_name(worst),
+        second=format_display_name(second),
+        n=format_mean_count(means[worst]),
+        score=format_score(-means[worst]),
+        gap=format_mean_count(gap.difference) if has_unserved else f"{gap.difference:.2f}",
     )
     return worst, sentence
 
 
-def _followed(run: Run, option: str, unserved: Mapping[str, FloatArray]) -> LostVisit | None:
+def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]) -> LostVisit | None:
     """Whom the drawing follows: somebody lost where most are, in the first replication that has one."""
     most = max(unserved, key=lambda name: float(unserved[name].mean()))
     replications = np.flatnonzero(unserved[most])
-    return lost_visit(run, option, most, int(replications[0])) if replications.size else None
+    return find_median_lost_visit(run, option, most, int(replications[0])) if replications.size else None
 
 
-_ENDINGS = {
+_OUTCOME_LABELS = {
     "balked": marked("did not join the line"),
     "reneged": marked("gave up after {time}"),
     "rejected": marked("found no room"),
@@ -415,12 +423,12 @@ _ENDINGS = {
 }
 
 
-def ending_text(visit: LostVisit) -> str:
+def describe_visit_outcome(visit: LostVisit) -> str:
     """How a visit ended, as in ``gave up after 12 min``."""
-    return _(_ENDINGS[visit.outcome]).format(time=minutes_text(visit.wait_min))
+    return _(_OUTCOME_LABELS[visit.outcome]).format(time=format_duration(visit.wait_min))
 
 
-def _story(visit: LostVisit) -> str:
+def _describe_lost_visit(visit: LostVisit) -> str:
     """Whom the drawing follows, and how that visit was chosen."""
     template = _(
         "In red: a customer who came on {day} at {time} and {ending}. Of the {n} who left {touchpoint} "
@@ -429,22 +437,22 @@ def _story(visit: LostVisit) -> str:
     return template.format(
         day=f"{visit.day:%Y-%m-%d}",
         time=show_time(int(visit.arrival_min)),
-        ending=ending_text(visit),
-        n=visit.alike,
-        touchpoint=shown(visit.touchpoint),
+        ending=describe_visit_outcome(visit),
+        n=visit.similar_visits,
+        touchpoint=format_display_name(visit.touchpoint),
         days=visit.days,
     )
 
 
 @dataclass(frozen=True)
-class KeptGolden:
+class SavedGoldenPoint:
     """The touchpoints that a golden point improves, and a sentence to stand below the drawing."""
 
     touchpoints: tuple[str, ...]
     sentence: str
 
 
-def read_golden(file: Path) -> KeptGolden:
+def read_golden_point(file: Path) -> SavedGoldenPoint:
     """Read the golden point from the answer that ``journeysim golden --json`` printed.
 
     Raises
@@ -471,16 +479,16 @@ def read_golden(file: Path) -> KeptGolden:
     names = [] if point is None else point.get("touchpoints") if isinstance(point, dict) else None
     if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
         raise refused("a golden point with its touchpoints is required")
-    return KeptGolden(tuple(names), document["answer"])
+    return SavedGoldenPoint(tuple(names), document["answer"])
 
 
-NOTHING = "–"
+MISSING_VALUE_TEXT = "–"
 
 
-def minutes_text(minutes: float) -> str:
+def format_duration(minutes: float) -> str:
     """A duration in the unit that suits it: ``25 s``, ``4.0 min``, ``3.2 h``, ``2.1 days``; NaN: a dash."""
     if math.isnan(minutes):
-        return NOTHING
+        return MISSING_VALUE_TEXT
     if 0 < minutes < 0.995:
         return _("{n} s").format(n=f"{minutes * 60:.0f}")
     if minutes < 99.5:
@@ -490,25 +498,25 @@ def minutes_text(minutes: float) -> str:
     return _("{n} days").format(n=f"{minutes / 60 / 24:.1f}")
 
 
-def count_text(number: float) -> str:
+def format_mean_count(number: float) -> str:
     """A mean count: whole from ten on, else with one digit; NaN: a dash."""
     if math.isnan(number):
-        return NOTHING
+        return MISSING_VALUE_TEXT
     if 0 < number < 0.05:
         return "<0.1"
     return f"{number:.0f}" if number >= 9.95 else f"{number:.1f}"
 
 
-def share_text(share: float) -> str:
+def format_share(share: float) -> str:
     """A share in percent; NaN: nothing."""
     if math.isnan(share):
         return ""
     return "<1%" if 0 < share < 0.005 else f"{share:.0%}"
 
 
-def score_text(score: float) -> str:
+def format_score(score: float) -> str:
     """A score with its sign; NaN: a dash."""
     if math.isnan(score):
-        return NOTHING
+        return MISSING_VALUE_TEXT
     text = f"{abs(score):.2f}"
     return text if text == "0.00" else f"{'+' if score > 0 else '−'}{text}"

@@ -1,6 +1,6 @@
 """Puts a drawing together: title, stages, lanes from top to bottom, legend. Pure data, no painting.
 
-Below `lay_out` and its parts stand the lanes of numbers: the emotion curve, and bars of planned and simulated
+Below `lay_out_drawing` and its parts stand the lanes of numbers: the emotion curve, and bars of planned and simulated
 values.
 """
 
@@ -16,180 +16,188 @@ from scipy.interpolate import PchipInterpolator
 
 from journeysim.language import _
 from journeysim.report.drawing.content import (
-    NOTHING_SIMULATED,
-    Content,
-    Simulated,
-    count_text,
-    ending_text,
-    minutes_text,
-    score_text,
+    NO_SIMULATED_RESULTS,
+    DrawingContent,
+    SimulatedTouchpoint,
+    describe_visit_outcome,
+    format_duration,
+    format_mean_count,
+    format_score,
 )
 from journeysim.report.drawing.lanes import (
-    LANE,
-    SMALL,
+    LANE_FONT,
+    SMALL_FONT,
     Lane,
-    elsewhere_lane,
-    queue_lane,
-    staff_lane,
-    touchpoint_lane,
+    build_queue_lane,
+    build_row_links_lane,
+    build_staff_lane,
+    build_touchpoint_lane,
 )
-from journeysim.report.drawing.planned import LostVisit, Planned, Way, in_turn
-from journeysim.report.drawing.rows import GAP, GUTTER, MARGIN, Row, rows_of
+from journeysim.report.drawing.planned import LostVisit, PlannedTouchpoint, RouteKind, group_into_chains
+from journeysim.report.drawing.rows import GAP, GUTTER, MARGIN, CardRow, split_into_rows
 from journeysim.report.drawing.shapes import (
     Align,
     Box,
     Drawing,
     Font,
     Icon,
-    Ink,
+    IconKind,
     Panel,
+    PanelKind,
     Polyline,
     Ribbon,
     Shape,
-    Sign,
-    Stroke,
-    Surface,
+    StrokeKind,
     TextBlock,
-    line_height,
-    measured,
-    place,
-    stack,
-    stack_height,
-    text_lines,
-    width_of,
+    TextRole,
+    compute_line_height,
+    measure_stack_height,
+    measure_text,
+    measure_widest_line,
+    place_text,
+    stack_texts,
+    wrap_to_width,
 )
 from journeysim.statistics import Estimate
 
-_TEXT, _BOLD = Font(8), Font(8, bold=True)
-_STAGE = Font(10.5, bold=True)
-_NOTE = Font(8.5)
+_TEXT_FONT, _BOLD_FONT = Font(8), Font(8, bold=True)
+_STAGE_FONT = Font(10.5, bold=True)
+_NOTE_FONT = Font(8.5)
 _LANE_PAD, _NAME_GAP = 0.09, 0.02
-_BETWEEN_ROWS = 0.35
-_FOOT = 0.22
-_SHEET = 9.35
+_ROW_GAP = 0.35
+_BOTTOM_MARGIN = 0.22
+_MAX_SHEET_HEIGHT = 9.35
 """Tallest sheet for more than one row, inches: on A4, turned, its smallest letters are 6 points high."""
 
 
-def lay_out(content: Content) -> Drawing:
+def lay_out_drawing(content: DrawingContent) -> Drawing:
     """Lay a drawing out, its shapes in the order of painting.
 
     Texts overlap no other text, and touchpoints and other boxes no other.
     """
-    rows = rows_of(content)
+    rows = split_into_rows(content)
     width = max(row.width for row in rows)
-    head, y = _head(content, width)
+    head, y = _lay_out_header(content, width)
     if len(rows) == 1:
-        bands, body, y = _row(content, rows[0], y)
-        key, y = _key(content, width, y + 0.16)
-        return Drawing(width, y + _FOOT, (*bands, *head, *body, *key))
+        bands, body, y = _lay_out_row(content, rows[0], y)
+        legend, y = _lay_out_legend(content, width, y + 0.16)
+        return Drawing(width, y + _BOTTOM_MARGIN, (*bands, *head, *body, *legend))
     # Below many rows the key would be found last.
-    key, y = _key(content, width, y)
-    shapes = [*head, *key]
+    legend, y = _lay_out_legend(content, width, y)
+    shapes = [*head, *legend]
     breaks = [0.0]
     for row in rows:
-        between = y + _BETWEEN_ROWS / 2
-        bands, body, y = _row(content, row, y + _BETWEEN_ROWS)
+        between = y + _ROW_GAP / 2
+        bands, body, y = _lay_out_row(content, row, y + _ROW_GAP)
         shapes += [*bands, *body]
-        if y + _FOOT - breaks[-1] > _SHEET:
+        if y + _BOTTOM_MARGIN - breaks[-1] > _MAX_SHEET_HEIGHT:
             breaks.append(between)
-    return Drawing(width, y + _FOOT, tuple(shapes), tuple(breaks[1:]))
+    return Drawing(width, y + _BOTTOM_MARGIN, tuple(shapes), tuple(breaks[1:]))
 
 
-def _row(content: Content, row: Row, y: float) -> tuple[list[Shape], list[Shape], float]:
+def _lay_out_row(content: DrawingContent, row: CardRow, y: float) -> tuple[list[Shape], list[Shape], float]:
     """The bands behind a row of touchpoints, what stands on them, and where they end."""
-    stages = [*_stages(content, row, y)]
+    stages = [*_lay_out_stages(content, row, y)]
     shapes: list[Shape] = [*stages]
     top = y = stages[0].box.bottom
-    for number, lane in enumerate(lane for lane in _lanes(content, row) if lane.height > 0):
+    for number, lane in enumerate(lane for lane in _build_lanes(content, row) if lane.height > 0):
         if number > 0:
-            shapes.append(Polyline(((MARGIN, y), (row.width - MARGIN, y)), Stroke.LANE, 0.6))
+            shapes.append(Polyline(((MARGIN, y), (row.width - MARGIN, y)), StrokeKind.LANE, 0.6))
         width = GUTTER - GAP / 2 - 0.05
         names = [
-            (text_lines(lane.title, LANE, width, 3), LANE, Ink.STRONG),
-            (text_lines(lane.note, SMALL, width - lane.inset, 8), SMALL, Ink.FAINT),
+            (wrap_to_width(lane.title, LANE_FONT, width, 3), LANE_FONT, TextRole.STRONG),
+            (wrap_to_width(lane.note, SMALL_FONT, width - lane.inset, 8), SMALL_FONT, TextRole.FAINT),
         ]
-        shapes += stack(names, MARGIN, y + _LANE_PAD, gap=_NAME_GAP)
-        shapes += lane.shapes_at(y + _LANE_PAD)
-        y += max(lane.height, stack_height(names) + _NAME_GAP) + 2 * _LANE_PAD
+        shapes += stack_texts(names, MARGIN, y + _LANE_PAD, gap=_NAME_GAP)
+        shapes += lane.build_shapes(y + _LANE_PAD)
+        y += max(lane.height, measure_stack_height(names) + _NAME_GAP) + 2 * _LANE_PAD
     bands: list[Shape] = [
-        Panel(Box(box.x, top, box.width, y - top), Surface.BAND, number) for number, box in row.stages.items()
+        Panel(Box(box.x, top, box.width, y - top), PanelKind.BAND, number)
+        for number, box in row.stages.items()
     ]
     return bands, shapes, y
 
 
-def _lanes(content: Content, row: Row) -> Iterator[Lane]:
+def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
     """The lanes of a row, from top to bottom."""
-    yield touchpoint_lane(content, row)
-    yield elsewhere_lane(row)
-    yield queue_lane(row)
-    yield staff_lane(row)
-    if content.was_run:
-        yield _emotion_lane(content, row)
-    yield from _measure_lanes(content, row)
+    yield build_touchpoint_lane(content, row)
+    yield build_row_links_lane(row)
+    yield build_queue_lane(row)
+    yield build_staff_lane(row)
+    if content.has_results:
+        yield _build_emotion_lane(content, row)
+    yield from _build_metric_lanes(content, row)
 
 
-def _head(content: Content, page_width: float) -> tuple[list[TextBlock], float]:
+def _lay_out_header(content: DrawingContent, page_width: float) -> tuple[list[TextBlock], float]:
     """Place title, description and caption; return where they end."""
     width = page_width - 2 * MARGIN
     parts = [
-        (text_lines(text, font, width, 3), font, ink)
+        (wrap_to_width(text, font, width, 3), font, ink)
         for text, font, ink in (
-            (content.title, Font(17, bold=True), Ink.STRONG),
-            (content.description, Font(9), Ink.PLAIN),
-            (content.caption, Font(9, bold=True), Ink.PLAIN),
+            (content.title, Font(17, bold=True), TextRole.STRONG),
+            (content.description, Font(9), TextRole.PLAIN),
+            (content.caption, Font(9, bold=True), TextRole.PLAIN),
         )
     ]
-    texts = stack(parts, MARGIN, MARGIN, gap=0.05)
+    texts = stack_texts(parts, MARGIN, MARGIN, gap=0.05)
     return texts, (texts[-1].box.bottom + 0.05 if texts else MARGIN) + 0.1
 
 
-def _stages(content: Content, row: Row, y: float) -> Iterator[Panel | TextBlock]:
+def _lay_out_stages(content: DrawingContent, row: CardRow, y: float) -> Iterator[Panel | TextBlock]:
     """The names of a row's stages, in arrows over their columns."""
     wrapped = {
-        number: text_lines(content.stages[number], _STAGE, box.width - 0.5, 3)
+        number: wrap_to_width(content.stages[number], _STAGE_FONT, box.width - 0.5, 3)
         for number, box in row.stages.items()
     }
-    height = max(len(lines) * line_height(_STAGE) for lines in wrapped.values()) + 0.16
+    height = max(len(lines) * compute_line_height(_STAGE_FONT) for lines in wrapped.values()) + 0.16
     for number, box in row.stages.items():
-        yield Panel(Box(box.x, y, box.width, height), Surface.STAGE, number)
-        top = y + (height - len(wrapped[number]) * line_height(_STAGE)) / 2
-        yield place(wrapped[number], _STAGE, box.middle, top, align=Align.CENTRE, ink=Ink.ON_DARK)
+        yield Panel(Box(box.x, y, box.width, height), PanelKind.STAGE, number)
+        top = y + (height - len(wrapped[number]) * compute_line_height(_STAGE_FONT)) / 2
+        yield place_text(
+            wrapped[number], _STAGE_FONT, box.middle, top, align=Align.CENTRE, ink=TextRole.ON_DARK
+        )
 
 
-_SIGN = 0.17
-_SWATCH = 0.38
-_BETWEEN = 0.3
+_LEGEND_ICON_SIZE = 0.17
+_LEGEND_SWATCH_WIDTH = 0.38
+_LEGEND_GAP = 0.3
 
 
-def _key(content: Content, width: float, y: float) -> tuple[list[Shape], float]:
+def _lay_out_legend(content: DrawingContent, width: float, y: float) -> tuple[list[Shape], float]:
     """Explain the drawing, by its signs and in sentences; return where that ends."""
     shapes: list[Shape] = []
-    row, left, right = line_height(_TEXT) + 0.08, MARGIN, width - MARGIN
-    for key, text in _legend_entries(content):
-        room = (_SIGN if isinstance(key, Sign) else _SWATCH) + 0.07
-        lines = text_lines(text, _TEXT, width - 2 * MARGIN - room, 1)
-        needed = room + width_of(lines, _TEXT)
+    row, left, right = compute_line_height(_TEXT_FONT) + 0.08, MARGIN, width - MARGIN
+    for key, text in _list_legend_entries(content):
+        room = (_LEGEND_ICON_SIZE if isinstance(key, IconKind) else _LEGEND_SWATCH_WIDTH) + 0.07
+        lines = wrap_to_width(text, _TEXT_FONT, width - 2 * MARGIN - room, 1)
+        needed = room + measure_widest_line(lines, _TEXT_FONT)
         if left > MARGIN and left + needed > right:
             left, y = MARGIN, y + row
-        middle = y + line_height(_TEXT) / 2
-        if isinstance(key, Stroke):
-            ends = ((left, middle), (left + _SWATCH, middle))
+        middle = y + compute_line_height(_TEXT_FONT) / 2
+        if isinstance(key, StrokeKind):
+            ends = ((left, middle), (left + _LEGEND_SWATCH_WIDTH, middle))
             shapes.append(Polyline(ends, key, 1.6, has_arrow=True))
-        elif isinstance(key, Surface):
-            shapes.append(Panel(Box(left, middle - _BAR / 2, _SWATCH, _BAR), key))
+        elif isinstance(key, PanelKind):
+            shapes.append(Panel(Box(left, middle - _BAR_HEIGHT / 2, _LEGEND_SWATCH_WIDTH, _BAR_HEIGHT), key))
         else:
-            shapes.append(Icon(Box(left, middle - _SIGN / 2, _SIGN, _SIGN), key))
-        shapes.append(place(lines, _TEXT, left + room, y))
-        left += needed + _BETWEEN
+            shapes.append(
+                Icon(Box(left, middle - _LEGEND_ICON_SIZE / 2, _LEGEND_ICON_SIZE, _LEGEND_ICON_SIZE), key)
+            )
+        shapes.append(place_text(lines, _TEXT_FONT, left + room, y))
+        left += needed + _LEGEND_GAP
     y += row + 0.04
-    notes = [(text_lines(note, _NOTE, width - 2 * MARGIN, 4), _NOTE, Ink.PLAIN) for note in content.notes]
-    texts = stack(notes, MARGIN, y, gap=0.04)
+    notes = [
+        (wrap_to_width(note, _NOTE_FONT, width - 2 * MARGIN, 4), _NOTE_FONT, TextRole.PLAIN)
+        for note in content.notes
+    ]
+    texts = stack_texts(notes, MARGIN, y, gap=0.04)
     return [*shapes, *texts], texts[-1].box.bottom + 0.04 if texts else y
 
 
-def _legend_entries(content: Content) -> Iterator[tuple[Sign | Stroke | Surface, str]]:
+def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | StrokeKind | PanelKind, str]]:
     """The signs that the drawing has, and what they mean."""
-    cards, ways = content.cards, {route.way for route in content.routes}
+    cards, route_kinds = content.cards, {route.kind for route in content.routes}
     kinds = {group.is_machine for card in cards for group in card.groups}
     has_star = any(card.has_star for card in cards)
     onward = _(
@@ -197,33 +205,37 @@ def _legend_entries(content: Content) -> Iterator[tuple[Sign | Stroke | Surface,
         "take it (no number: all)"
     )
     moment = _("most visited moments of truth: they weigh more in what is remembered")
-    entries: tuple[tuple[object, Sign | Stroke | Surface, str], ...] = (
-        (has_star, Sign.MOMENT_OF_TRUTH, moment),
-        (content.golden, Sign.GOLDEN, _("golden point: improving it is worth most for its cost")),
-        (False in kinds, Sign.PERSON, _("staff")),
-        (True in kinds, Sign.MACHINE, _("machines")),
-        (Way.USUAL in ways, Stroke.ROUTE, onward),
-        (Way.LATER in ways, Stroke.LATER, _("on a later day")),
-        (Way.AT_TIMES in ways, Stroke.AT_TIMES, _("only when a wait is too long, or there is no room")),
-        (True, Surface.PLANNED, _("as the map expects")),
-        (content.was_run, Surface.SIMULATED, _("as simulated")),
+    entries: tuple[tuple[object, IconKind | StrokeKind | PanelKind, str], ...] = (
+        (has_star, IconKind.MOMENT_OF_TRUTH, moment),
+        (content.golden, IconKind.GOLDEN, _("golden point: improving it is worth most for its cost")),
+        (False in kinds, IconKind.PERSON, _("staff")),
+        (True in kinds, IconKind.MACHINE, _("machines")),
+        (RouteKind.DIRECT in route_kinds, StrokeKind.ROUTE, onward),
+        (RouteKind.LATER in route_kinds, StrokeKind.LATER, _("on a later day")),
+        (
+            RouteKind.OCCASIONAL in route_kinds,
+            StrokeKind.OCCASIONAL,
+            _("only when a wait is too long, or there is no room"),
+        ),
+        (True, PanelKind.PLANNED, _("as the map expects")),
+        (content.has_results, PanelKind.SIMULATED, _("as simulated")),
     )
     return ((key, text) for is_there, key, text in entries if is_there)
 
 
-_FLAG = Font(8.5, bold=True)
-_FACE = 0.25
-_PLOT = 1.8
-_TICKS = 0.3
+_FLAG_FONT = Font(8.5, bold=True)
+_FACE_SIZE = 0.25
+_PLOT_HEIGHT = 1.8
+_TICK_LABEL_WIDTH = 0.3
 """Width of the numbers at the grid, inches."""
-_ASIDE = 0.28
+_LOST_FACE_OFFSET = 0.28
 """By how much the faces of the visit followed stand right of the mean ones, inches."""
-_SMOOTH = 24
+_CURVE_POINTS = 24
 """Points of the curve between two touchpoints."""
-_STEPS = (0.1, 0.25, 0.5)
+_GRID_STEPS = (0.1, 0.25, 0.5)
 
 
-def _emotion_lane(content: Content, row: Row) -> Lane:
+def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
     """Lane of the emotion curve and of the visit followed, with flags above and the scores below.
 
     All rows have the same scale.
@@ -233,187 +245,210 @@ def _emotion_lane(content: Content, row: Row) -> Lane:
         for card in content.cards
         if card.simulated is not None and not math.isnan(card.simulated.score.mean)
     }
-    visit = content.lost
+    visit = content.lost_visit
     lost, lost_at = ({}, None) if visit is None else (visit.scores, visit.touchpoint)
     boxes = {card.name: box for card, box in zip(row.cards, row.boxes, strict=True)}
-    lost_numbers = {} if visit is None else _lost_numbers(visit, boxes)
-    signs = ((Sign.GOLDEN, content.golden), (Sign.WORST, (content.worst,)))
+    lost_numbers = {} if visit is None else _format_lost_visit_scores(visit, boxes)
+    signs = ((IconKind.GOLDEN, content.golden), (IconKind.WORST, (content.worst,)))
     flags = {name: [sign for sign, flagged in signs if name in flagged] for name in boxes}
-    flag_height = max(map(len, flags.values())) * (line_height(_FLAG) + 0.05)
-    numbers_height = line_height(_BOLD) + line_height(SMALL)
-    lost_height = max((len(lines) * line_height(SMALL) for lines in lost_numbers.values()), default=0.0)
-    height = flag_height + _PLOT + 0.1 + numbers_height + lost_height
+    flag_height = max(map(len, flags.values())) * (compute_line_height(_FLAG_FONT) + 0.05)
+    numbers_height = compute_line_height(_BOLD_FONT) + compute_line_height(SMALL_FONT)
+    lost_height = max(
+        (len(lines) * compute_line_height(SMALL_FONT) for lines in lost_numbers.values()), default=0.0
+    )
+    height = flag_height + _PLOT_HEIGHT + 0.1 + numbers_height + lost_height
 
-    def shapes_at(y: float) -> Iterator[Shape]:
+    def build_shapes(y: float) -> Iterator[Shape]:
         top = y + flag_height
-        numbers_y = top + _PLOT + 0.08
+        numbers_y = top + _PLOT_HEIGHT + 0.08
         ends = [end for score in scores.values() for end in (score.mean, score.low, score.high)]
-        scale = _Scale([*ends, *lost.values()], top + _FACE / 2 + 0.06, _PLOT - _FACE - 0.12)
-        means = {name: (boxes[name].middle, scale.y(scores[name].mean)) for name in scores if name in boxes}
-        path = {name: (boxes[name].middle + _ASIDE, scale.y(lost[name])) for name in lost if name in boxes}
-        yield from _grid(scale, row)
-        for chain in in_turn(scores, content.routes):
-            yield from _curve({means[name][0]: scores[name] for name in chain if name in means}, scale)
+        scale = _ScoreScale(
+            [*ends, *lost.values()], top + _FACE_SIZE / 2 + 0.06, _PLOT_HEIGHT - _FACE_SIZE - 0.12
+        )
+        means = {
+            name: (boxes[name].middle, scale.to_y(scores[name].mean)) for name in scores if name in boxes
+        }
+        path = {
+            name: (boxes[name].middle + _LOST_FACE_OFFSET, scale.to_y(lost[name]))
+            for name in lost
+            if name in boxes
+        }
+        yield from _build_grid(scale, row)
+        for chain in group_into_chains(scores, content.routes):
+            yield from _build_curve({means[name][0]: scores[name] for name in chain if name in means}, scale)
         for is_here, names in itertools.groupby(lost, path.__contains__):
             points = tuple(path[name] for name in names if is_here)
             if len(points) > 1:
-                yield Polyline(points, Stroke.LOST, 1.6)
+                yield Polyline(points, StrokeKind.LOST, 1.6)
         for name, point in means.items():
-            yield from _flags(flags[name], point[0], top, path[name] if name == lost_at else point)
-            yield _face(point, Sign.FACE, scores[name].mean)
+            yield from _build_flags(flags[name], point[0], top, path[name] if name == lost_at else point)
+            yield _build_face(point, IconKind.FACE, scores[name].mean)
             half = scores[name].half_width
             within = ("± <0.01" if 0 < half < 0.005 else f"±{half:.2f}",)
             numbers = [
-                ((score_text(scores[name].mean),), _BOLD, Ink.STRONG),
-                (() if math.isnan(half) else within, SMALL, Ink.FAINT),
+                ((format_score(scores[name].mean),), _BOLD_FONT, TextRole.STRONG),
+                (() if math.isnan(half) else within, SMALL_FONT, TextRole.FAINT),
             ]
-            yield from stack(numbers, point[0], numbers_y, align=Align.CENTRE)
+            yield from stack_texts(numbers, point[0], numbers_y, align=Align.CENTRE)
         for name, point in path.items():
             x, below = boxes[name].middle, numbers_y + numbers_height
-            yield _face(point, Sign.LOST_FACE, lost[name])
-            yield place(lost_numbers[name], SMALL, x, below, align=Align.CENTRE, ink=Ink.WORST)
+            yield _build_face(point, IconKind.LOST_FACE, lost[name])
+            yield place_text(lost_numbers[name], SMALL_FONT, x, below, align=Align.CENTRE, ink=TextRole.WORST)
 
     note = _("mean score of what is felt, −1 to 1, with its 95% interval")
     if lost_numbers:
         note = _("{mean}; red: one customer who left unserved").format(mean=note)
-    return Lane(_("Emotion"), note, height if scores.keys() & boxes else 0.0, shapes_at, inset=_TICKS)
+    return Lane(
+        _("Emotion"), note, height if scores.keys() & boxes else 0.0, build_shapes, inset=_TICK_LABEL_WIDTH
+    )
 
 
-def _lost_numbers(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
+def _format_lost_visit_scores(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
     """Scores of the visit followed, as lines by touchpoint; the last one also says how it ended."""
     numbers: dict[str, tuple[str, ...]] = {
-        name: (score_text(score),) for name, score in visit.scores.items() if name in boxes
+        name: (format_score(score),) for name, score in visit.scores.items() if name in boxes
     }
     if visit.touchpoint not in boxes:
         return numbers
-    ending = text_lines(ending_text(visit), SMALL, boxes[visit.touchpoint].width, 3)
+    ending = wrap_to_width(describe_visit_outcome(visit), SMALL_FONT, boxes[visit.touchpoint].width, 3)
     return {**numbers, visit.touchpoint: (*numbers[visit.touchpoint], *ending)}
 
 
-def _face(point: tuple[float, float], sign: Sign, mood: float) -> Icon:
+def _build_face(point: tuple[float, float], sign: IconKind, mood: float) -> Icon:
     x, y = point
-    return Icon(Box(x - _FACE / 2, y - _FACE / 2, _FACE, _FACE), sign, mood)
+    return Icon(Box(x - _FACE_SIZE / 2, y - _FACE_SIZE / 2, _FACE_SIZE, _FACE_SIZE), sign, mood)
 
 
-class _Scale:
+class _ScoreScale:
     """Turns scores into heights on the page: from 0 to all scores that are known, ending at whole steps."""
 
     def __init__(self, scores: Sequence[float], top: float, height: float) -> None:
         known = [score for score in scores if not math.isnan(score)]
         low, high = min([0.0, *known]), max([0.0, *known])
-        self.step = step = next((step for step in _STEPS if (high - low) / step <= 5), _STEPS[-1])
+        self.step = step = next((step for step in _GRID_STEPS if (high - low) / step <= 5), _GRID_STEPS[-1])
         low, high = math.floor(low / step + 1e-9) * step, math.ceil(high / step - 1e-9) * step
         self.low, self.high = max(low, -1.0), min(max(high, low + step), 1.0)
         self._top, self._height = top, height
 
-    def y(self, score: float) -> float:
+    def to_y(self, score: float) -> float:
         """Height of a score; one beyond the scale is put at its end."""
         within = min(max(score, self.low), self.high)
         return self._top + (self.high - within) / (self.high - self.low) * self._height
 
-    def ticks(self) -> list[float]:
+    def list_ticks(self) -> list[float]:
         """Scores at the lines of the grid."""
         count = round((self.high - self.low) / self.step)
         return [self.low + self.step * number for number in range(count + 1)]
 
 
-def _grid(scale: _Scale, row: Row) -> Iterator[Shape]:
+def _build_grid(scale: _ScoreScale, row: CardRow) -> Iterator[Shape]:
     left, right = MARGIN + GUTTER, row.width - MARGIN
-    for tick in scale.ticks():
-        y, is_zero = scale.y(tick), abs(tick) < 1e-9
-        yield Polyline(((left, y), (right, y)), Stroke.ZERO if is_zero else Stroke.GRID, 0.7)
-        text = "0" if is_zero else score_text(tick).rstrip("0").rstrip(".")
-        top = y - line_height(SMALL) / 2
-        yield place((text,), SMALL, left - 0.06, top, align=Align.RIGHT, ink=Ink.FAINT)
+    for tick in scale.list_ticks():
+        y, is_zero = scale.to_y(tick), abs(tick) < 1e-9
+        yield Polyline(((left, y), (right, y)), StrokeKind.ZERO if is_zero else StrokeKind.GRID, 0.7)
+        text = "0" if is_zero else format_score(tick).rstrip("0").rstrip(".")
+        top = y - compute_line_height(SMALL_FONT) / 2
+        yield place_text((text,), SMALL_FONT, left - 0.06, top, align=Align.RIGHT, ink=TextRole.FAINT)
 
 
-def _curve(scores: dict[float, Estimate], scale: _Scale) -> list[Shape]:
+def _build_curve(scores: dict[float, Estimate], scale: _ScoreScale) -> list[Shape]:
     """The curve through the scores, which it does not overshoot, and its band."""
     if len(scores) < 2:
         return []
     at = np.array(list(scores))
     x = np.concatenate(
-        [np.linspace(a, b, _SMOOTH, endpoint=False) for a, b in itertools.pairwise(at)] + [at[-1:]]
+        [np.linspace(a, b, _CURVE_POINTS, endpoint=False) for a, b in itertools.pairwise(at)] + [at[-1:]]
     )
     mean = PchipInterpolator(at, np.array([score.mean for score in scores.values()]))(x)
     half = np.interp(x, at, np.nan_to_num([score.half_width for score in scores.values()]))
     curve, high, low = (
-        tuple((float(a), scale.y(float(b))) for a, b in zip(x, heights, strict=True))
+        tuple((float(a), scale.to_y(float(b))) for a, b in zip(x, heights, strict=True))
         for heights in (mean, mean + half, mean - half)
     )
-    return [Ribbon(high, low), Polyline(curve, Stroke.EMOTION, 2.2)]
+    return [Ribbon(high, low), Polyline(curve, StrokeKind.EMOTION, 2.2)]
 
 
-def _flags(signs: Sequence[Sign], x: float, bottom: float, face: tuple[float, float]) -> Iterator[Shape]:
+def _build_flags(
+    signs: Sequence[IconKind], x: float, bottom: float, face: tuple[float, float]
+) -> Iterator[Shape]:
     """Flags one above the other, the lowest on a line that leads to the face."""
     if signs:
-        yield Polyline(((face[0], bottom), face), Stroke.LEADER, 0.9)
-    height, icon, gap = line_height(_FLAG), 0.17, 0.05
+        yield Polyline(((face[0], bottom), face), StrokeKind.LEADER, 0.9)
+    height, icon, gap = compute_line_height(_FLAG_FONT), 0.17, 0.05
     for row, sign in enumerate(signs):
-        text, ink = (_("worst point"), Ink.WORST) if sign is Sign.WORST else (_("golden point"), Ink.GOLDEN)
-        left = x - (measured(text, _FLAG) + icon + gap) / 2
+        text, ink = (
+            (_("worst point"), TextRole.WORST)
+            if sign is IconKind.WORST
+            else (_("golden point"), TextRole.GOLDEN)
+        )
+        left = x - (measure_text(text, _FLAG_FONT) + icon + gap) / 2
         top = bottom - (height + 0.05) * (row + 1)
         yield Icon(Box(left, top + (height - icon) / 2, icon, icon), sign)
-        yield place((text,), _FLAG, left + icon + gap, top, ink=ink)
+        yield place_text((text,), _FLAG_FONT, left + icon + gap, top, ink=ink)
 
 
-_BAR = 0.105
+_BAR_HEIGHT = 0.105
 _BAR_STEP = 0.19
-_AIR = 0.06
-_BROADEST = "88.8 days"
+_BAR_LABEL_GAP = 0.06
+_WIDEST_LABEL = "88.8 days"
 
 
-Bars = tuple[float, float, float]
+BarValues = tuple[float, float, float]
 """A planned and a simulated value, and the latter's 90th percentile; NaN where there is none."""
 
 
-def _measure_lanes(content: Content, row: Row) -> Iterator[Lane]:
+def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
     """Lanes of waits, service times and customers, simulated values below planned ones.
 
     All rows have the same scale.
     """
-    lane = partial(_bars_lane, content, row)
+    lane = partial(_build_bar_lane, content, row)
     accepted = any(not math.isnan(card.planned.acceptable_min) for card in content.cards)
-    if content.was_run or accepted:
-        note = _("mean") if content.was_run else _("mean acceptable in a visit")
-        if content.was_run and accepted:
+    if content.has_results or accepted:
+        note = _("mean") if content.has_results else _("mean acceptable in a visit")
+        if content.has_results and accepted:
             note = _("hollow: acceptable in a visit; solid: mean")
         yield lane(
             _("Wait"),
             note,
-            minutes_text,
+            format_duration,
             lambda plan, run: (plan.acceptable_min, run.wait_mean_min, run.wait_p90_min),
         )
     yield lane(
         _("Service"),
         _("mean time"),
-        minutes_text,
+        format_duration,
         lambda plan, run: (plan.service_min, run.service_min, math.nan),
     )
     yield lane(
         _("Customers"),
         _("of 100 visits"),
-        count_text,
+        format_mean_count,
         lambda plan, run: (plan.per_hundred, run.per_hundred, math.nan),
     )
 
 
-def _bars_lane(
-    content: Content,
-    row: Row,
+def _build_bar_lane(
+    content: DrawingContent,
+    row: CardRow,
     title: str,
     note: str,
-    text_of: Callable[[float], str],
-    bars_of: Callable[[Planned, Simulated], Bars],
+    format_value: Callable[[float], str],
+    get_bar_values: Callable[[PlannedTouchpoint, SimulatedTouchpoint], BarValues],
 ) -> Lane:
-    bars = {card.name: bars_of(card.planned, card.simulated or NOTHING_SIMULATED) for card in content.cards}
+    bars = {
+        card.name: get_bar_values(card.planned, card.simulated or NO_SIMULATED_RESULTS)
+        for card in content.cards
+    }
     table = np.array(list(bars.values()))
     largest = float(np.nan_to_num(table).max())
     has_plan, _has_mean, has_tail = (~np.isnan(table).all(axis=0)).tolist()
-    height = (content.was_run + has_plan) * _BAR_STEP + (line_height(SMALL) if has_tail else 0.0)
-    room = measured(_BROADEST, _BOLD) + _AIR
+    height = (content.has_results + has_plan) * _BAR_STEP + (
+        compute_line_height(SMALL_FONT) if has_tail else 0.0
+    )
+    room = measure_text(_WIDEST_LABEL, _BOLD_FONT) + _BAR_LABEL_GAP
 
-    def shapes_at(y: float) -> Iterator[Shape]:
+    def build_shapes(y: float) -> Iterator[Shape]:
         below = y + _BAR_STEP * has_plan
         for card, box in zip(row.cards, row.boxes, strict=True):
             plan, mean, tail = bars[card.name]
@@ -421,31 +456,35 @@ def _bars_lane(
             if math.isnan(plan) and math.isnan(mean):
                 continue
             if has_plan:
-                planned = {Surface.PLANNED: plan * scale}
-                yield from _bar(box, y, planned, text_of(plan), _TEXT, Ink.FAINT)
-            if content.was_run:
-                simulated = {Surface.TAIL: tail * scale, Surface.SIMULATED: mean * scale}
-                yield from _bar(box, below, simulated, text_of(mean), _BOLD, Ink.STRONG)
+                planned = {PanelKind.PLANNED: plan * scale}
+                yield from _build_bar(box, y, planned, format_value(plan), _TEXT_FONT, TextRole.FAINT)
+            if content.has_results:
+                simulated = {PanelKind.TAIL: tail * scale, PanelKind.SIMULATED: mean * scale}
+                yield from _build_bar(box, below, simulated, format_value(mean), _BOLD_FONT, TextRole.STRONG)
                 if not math.isnan(tail):
                     text = _("90% within {time}") if tail > 0 else _("90% do not wait")
-                    lines = text_lines(text.format(time=text_of(tail)), SMALL, box.width, 1)
-                    yield place(lines, SMALL, box.x, below + _BAR_STEP - 0.02, ink=Ink.FAINT)
+                    lines = wrap_to_width(text.format(time=format_value(tail)), SMALL_FONT, box.width, 1)
+                    yield place_text(lines, SMALL_FONT, box.x, below + _BAR_STEP - 0.02, ink=TextRole.FAINT)
 
-    return Lane(title, note, height, shapes_at)
+    return Lane(title, note, height, build_shapes)
 
 
-def _bar(
+def _build_bar(
     box: Box,
     y: float,
-    lengths: Mapping[Surface, float],
+    lengths: Mapping[PanelKind, float],
     number: str,
     font: Font,
-    ink: Ink,
+    ink: TextRole,
 ) -> Iterator[Shape]:
     """A bar, or one before the other, with a number to the right; none where its length is NaN."""
     for surface, length in lengths.items():
         if not math.isnan(length):
-            yield Panel(Box(box.x, y + (_BAR_STEP - _BAR) / 2, max(length, 0.02), _BAR), surface)
+            yield Panel(
+                Box(box.x, y + (_BAR_STEP - _BAR_HEIGHT) / 2, max(length, 0.02), _BAR_HEIGHT), surface
+            )
     # NaN is larger than nothing.
     end = box.x + max(0.02, *lengths.values())
-    yield place((number,), font, end + _AIR, y + (_BAR_STEP - line_height(font)) / 2, ink=ink)
+    yield place_text(
+        (number,), font, end + _BAR_LABEL_GAP, y + (_BAR_STEP - compute_line_height(font)) / 2, ink=ink
+    )

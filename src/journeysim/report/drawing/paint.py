@@ -20,69 +20,69 @@ from matplotlib.text import Text
 from journeysim.answer import Run
 from journeysim.journey import Journey
 from journeysim.language import Language, speaking
-from journeysim.report.caller_axes import read_target
-from journeysim.report.drawing.content import Content, drawing_content
-from journeysim.report.drawing.layout import lay_out
+from journeysim.report.caller_axes import parse_target_axes
+from journeysim.report.drawing.content import DrawingContent, build_drawing_content
+from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
     Box,
     Drawing,
     Icon,
-    Ink,
+    IconKind,
     Panel,
+    PanelKind,
     Polyline,
     Ribbon,
     Shape,
-    Sign,
-    Stroke,
-    Surface,
+    StrokeKind,
     TextBlock,
-    line_height,
+    TextRole,
+    compute_line_height,
 )
-from journeysim.report.sheet import font_advice, picture_kind, quiet_style, write_picture
+from journeysim.report.sheet import describe_missing_fonts, get_image_format, quiet_style, save_figure
 
-_PAPER = "#FFFFFF"
+_BACKGROUND = "#FFFFFF"
 # Dark enough for white letters, told apart without colour by their places and names.
-_STAGES = ("#24486B", "#2F6F73", "#5B4A7D", "#8A4B32", "#4A6132", "#7A3B5E", "#3C5A8C")
-_INKS = {
-    Ink.STRONG: "#16202B",
-    Ink.PLAIN: "#36424F",
-    Ink.FAINT: "#5C6874",
-    Ink.ON_DARK: "#FFFFFF",
-    Ink.WORST: "#B42318",
-    Ink.GOLDEN: "#7A5600",
+_STAGE_COLOURS = ("#24486B", "#2F6F73", "#5B4A7D", "#8A4B32", "#4A6132", "#7A3B5E", "#3C5A8C")
+_TEXT_COLOURS = {
+    TextRole.STRONG: "#16202B",
+    TextRole.PLAIN: "#36424F",
+    TextRole.FAINT: "#5C6874",
+    TextRole.ON_DARK: "#FFFFFF",
+    TextRole.WORST: "#B42318",
+    TextRole.GOLDEN: "#7A5600",
 }
-_ROUTE, _VISIBILITY, _EMOTION, _LOST = "#62707E", "#16202B", "#0B3C66", "#B42318"
-_WORST, _GOLDEN = "#D55E00", "#E6A700"
-_STROKES: dict[Stroke, tuple[str, object]] = {
-    Stroke.ROUTE: (_ROUTE, "-"),
-    Stroke.LATER: (_ROUTE, (0, (4, 2))),
-    Stroke.AT_TIMES: ("#8C98A4", (0, (1, 1.6))),
-    Stroke.VISIBILITY: (_VISIBILITY, (0, (6, 3))),
-    Stroke.LANE: ("#C9D0D7", "-"),
-    Stroke.GRID: ("#D7DDE3", "-"),
-    Stroke.ZERO: ("#7C8894", "-"),
-    Stroke.EMOTION: (_EMOTION, "-"),
-    Stroke.LOST: (_LOST, (0, (4, 2))),
-    Stroke.LEADER: ("#36424F", (0, (2, 2))),
+_ROUTE_COLOUR, _VISIBILITY_COLOUR, _EMOTION_COLOUR, _LOST_COLOUR = "#62707E", "#16202B", "#0B3C66", "#B42318"
+_WORST_COLOUR, _GOLDEN_COLOUR = "#D55E00", "#E6A700"
+_STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
+    StrokeKind.ROUTE: (_ROUTE_COLOUR, "-"),
+    StrokeKind.LATER: (_ROUTE_COLOUR, (0, (4, 2))),
+    StrokeKind.OCCASIONAL: ("#8C98A4", (0, (1, 1.6))),
+    StrokeKind.VISIBILITY: (_VISIBILITY_COLOUR, (0, (6, 3))),
+    StrokeKind.LANE: ("#C9D0D7", "-"),
+    StrokeKind.GRID: ("#D7DDE3", "-"),
+    StrokeKind.ZERO: ("#7C8894", "-"),
+    StrokeKind.EMOTION: (_EMOTION_COLOUR, "-"),
+    StrokeKind.LOST: (_LOST_COLOUR, (0, (4, 2))),
+    StrokeKind.LEADER: ("#36424F", (0, (2, 2))),
 }
-_WAYS = (Stroke.ROUTE, Stroke.LATER, Stroke.AT_TIMES)
-_CORNER = 0.06
+_ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
+_CORNER_RADIUS = 0.06
 _ASCENT = 0.96
 """From the top of a line to its baseline, times the size of the font."""
 
 
-def painted(picture: Drawing) -> Figure:
+def paint_drawing(picture: Drawing) -> Figure:
     """Paint a drawing on a figure of the same size."""
     with quiet_style():
-        figure = Figure(figsize=(picture.width, picture.height), facecolor=_PAPER)
+        figure = Figure(figsize=(picture.width, picture.height), facecolor=_BACKGROUND)
         axes = figure.add_axes((0.0, 0.0, 1.0, 1.0))
         axes.set_xlim(0, picture.width)
         axes.set_ylim(picture.top + picture.height, picture.top)
         axes.set_axis_off()
         order = float(len(picture.shapes))
         for number, shape in enumerate(picture.shapes):
-            for artist in _artists(shape):
+            for artist in _paint_shape(shape):
                 # Matplotlib would paint all patches before all texts.
                 artist.set_zorder(2 + number / order)
                 axes.add_artist(artist)
@@ -90,64 +90,72 @@ def painted(picture: Drawing) -> Figure:
     return figure
 
 
-def _artists(shape: Shape) -> Sequence[Artist]:
+def _paint_shape(shape: Shape) -> Sequence[Artist]:
     if isinstance(shape, TextBlock):
-        return _words(shape)
+        return _paint_text(shape)
     if isinstance(shape, Panel):
-        return _panel(shape)
+        return _paint_panel(shape)
     if isinstance(shape, Polyline):
-        return _path(shape)
+        return _paint_polyline(shape)
     if isinstance(shape, Ribbon):
         corners = [*shape.upper, *reversed(shape.lower)]
-        return [_polygon(corners, "#A9C4DC")]
-    return _SIGNS[shape.sign](shape)
+        return [_make_polygon(corners, "#A9C4DC")]
+    return _ICON_PAINTERS[shape.sign](shape)
 
 
-def _words(words: TextBlock) -> list[Artist]:
+def _paint_text(block: TextBlock) -> list[Artist]:
     artists: list[Artist] = []
-    box = words.box
-    if words.backed:
-        air = 0.02
-        paper = Box(box.x - air, box.y + air, box.width + 2 * air, box.height - 2 * air)
-        artists.append(_rectangle(paper, face="#F7F9FB"))
-    x = {"left": box.x, "center": box.middle, "right": box.right}[words.align]
-    for number, line in enumerate(words.lines):
-        baseline = box.y + number * line_height(words.font) + words.font.size * _ASCENT / POINTS_PER_INCH
+    box = block.box
+    if block.has_background:
+        padding = 0.02
+        paper = Box(box.x - padding, box.y + padding, box.width + 2 * padding, box.height - 2 * padding)
+        artists.append(_make_rectangle(paper, face="#F7F9FB"))
+    x = {"left": box.x, "center": box.middle, "right": box.right}[block.align]
+    for number, line in enumerate(block.lines):
+        baseline = (
+            box.y + number * compute_line_height(block.font) + block.font.size * _ASCENT / POINTS_PER_INCH
+        )
         artists.append(
             Text(
                 x, baseline, line,
-                color=_INKS[words.ink], size=words.font.size,
-                weight="bold" if words.font.bold else "normal",
-                horizontalalignment=words.align.value, verticalalignment="baseline", parse_math=False,
+                color=_TEXT_COLOURS[block.ink], size=block.font.size,
+                weight="bold" if block.font.bold else "normal",
+                horizontalalignment=block.align.value, verticalalignment="baseline", parse_math=False,
             )
         )  # fmt: skip
     return artists
 
 
-def _panel(panel: Panel) -> list[Artist]:
-    box, tone = panel.box, _STAGES[panel.stage % len(_STAGES)]
-    if panel.surface is Surface.STAGE:
+def _paint_panel(panel: Panel) -> list[Artist]:
+    box, tone = panel.box, _STAGE_COLOURS[panel.stage % len(_STAGE_COLOURS)]
+    if panel.surface is PanelKind.STAGE:
         tip = min(0.16, box.width / 4)
         corners = [
             (box.x, box.y), (box.right - tip, box.y), (box.right, box.y + box.height / 2),
             (box.right - tip, box.bottom), (box.x, box.bottom),
         ]  # fmt: skip
-        return [_polygon(corners, tone)]
-    if panel.surface is Surface.TOUCHPOINT:
-        return [_rounded(box, face=_PAPER, edge=tone, width=2.2 if panel.stands_out else 1.0)]
-    if panel.surface is Surface.BACK_TOUCHPOINT:
-        width = 2.0 if panel.stands_out else 1.0
-        return [_rounded(box, face="#ECEFF2", edge="#5C6874", width=width, line=(0, (4, 2)))]
-    if panel.surface is Surface.QUEUE:
-        return [_rounded(box, face=_PAPER, edge="#C9D0D7", width=0.8)]
-    if panel.surface is Surface.PLANNED:
-        return [_rectangle(box, face=_PAPER, edge="#5C6874", width=0.9)]
-    faces = {Surface.BAND: _tint(tone), Surface.SIMULATED: _EMOTION, Surface.TAIL: "#9DB6CC"}
-    return [_rectangle(box, face=faces[panel.surface])]
+        return [_make_polygon(corners, tone)]
+    if panel.surface is PanelKind.TOUCHPOINT:
+        return [
+            _make_rounded_box(box, face=_BACKGROUND, edge=tone, width=2.2 if panel.is_highlighted else 1.0)
+        ]
+    if panel.surface is PanelKind.BACK_TOUCHPOINT:
+        width = 2.0 if panel.is_highlighted else 1.0
+        return [_make_rounded_box(box, face="#ECEFF2", edge="#5C6874", width=width, line=(0, (4, 2)))]
+    if panel.surface is PanelKind.QUEUE:
+        return [_make_rounded_box(box, face=_BACKGROUND, edge="#C9D0D7", width=0.8)]
+    if panel.surface is PanelKind.PLANNED:
+        return [_make_rectangle(box, face=_BACKGROUND, edge="#5C6874", width=0.9)]
+    faces = {
+        PanelKind.BAND: _lighten_colour(tone),
+        PanelKind.SIMULATED: _EMOTION_COLOUR,
+        PanelKind.TAIL: "#9DB6CC",
+    }
+    return [_make_rectangle(box, face=faces[panel.surface])]
 
 
-def _path(path: Polyline) -> list[Artist]:
-    colour, dash = _STROKES[path.stroke]
+def _paint_polyline(path: Polyline) -> list[Artist]:
+    colour, dash = _STROKE_STYLES[path.stroke]
     points = list(path.points)
     artists: list[Artist] = []
     head = 0.06 + path.width * 0.018
@@ -158,9 +166,9 @@ def _path(path: Polyline) -> list[Artist]:
         wing = head * 0.55
         left = (x1 - dx * head - dy * wing, y1 - dy * head + dx * wing)
         right = (x1 - dx * head + dy * wing, y1 - dy * head - dx * wing)
-        artists.append(_polygon([(x1, y1), left, right], colour))
+        artists.append(_make_polygon([(x1, y1), left, right], colour))
         points[-1] = (x1 - dx * head * 0.8, y1 - dy * head * 0.8)
-    outline = _rounded_path(points) if path.stroke in _WAYS else Outline(points)
+    outline = _round_corners(points) if path.stroke in _ROUTE_STROKES else Outline(points)
     line = patches.PathPatch(
         outline, facecolor="none", edgecolor=colour, linewidth=path.width, linestyle=dash,
         capstyle="butt", joinstyle="round",
@@ -168,33 +176,35 @@ def _path(path: Polyline) -> list[Artist]:
     return [line, *artists]
 
 
-def _rounded_path(points: Sequence[tuple[float, float]]) -> Outline:
+def _round_corners(points: Sequence[tuple[float, float]]) -> Outline:
     """A line with rounded corners, as far as its parts are long enough."""
     vertices, codes = [points[0]], [Outline.MOVETO]
     for before, corner, after in zip(points, points[1:], points[2:], strict=False):
-        into, out_of = _toward(corner, before), _toward(corner, after)
+        into, out_of = _find_corner_tangent(corner, before), _find_corner_tangent(corner, after)
         vertices += [into, corner, out_of]
         codes += [Outline.LINETO, Outline.CURVE3, Outline.CURVE3]
     return Outline([*vertices, points[-1]], [*codes, Outline.LINETO])
 
 
-def _toward(corner: tuple[float, float], other: tuple[float, float]) -> tuple[float, float]:
+def _find_corner_tangent(corner: tuple[float, float], other: tuple[float, float]) -> tuple[float, float]:
     length = math.dist(corner, other)
-    part = min(_CORNER, length / 2) / length if length else 0.0
+    part = min(_CORNER_RADIUS, length / 2) / length if length else 0.0
     return corner[0] + (other[0] - corner[0]) * part, corner[1] + (other[1] - corner[1]) * part
 
 
-def _polygon(corners: Sequence[tuple[float, float]], face: str) -> patches.Polygon:
+def _make_polygon(corners: Sequence[tuple[float, float]], face: str) -> patches.Polygon:
     return patches.Polygon(corners, closed=True, facecolor=face, edgecolor="none")
 
 
-def _rectangle(box: Box, *, face: str, edge: str = "none", width: float = 0.0) -> patches.Rectangle:
+def _make_rectangle(box: Box, *, face: str, edge: str = "none", width: float = 0.0) -> patches.Rectangle:
     return patches.Rectangle(
         (box.x, box.y), box.width, box.height, facecolor=face, edgecolor=edge, linewidth=width
     )
 
 
-def _rounded(box: Box, *, face: str, edge: str, width: float, line: object = "-") -> patches.FancyBboxPatch:
+def _make_rounded_box(
+    box: Box, *, face: str, edge: str, width: float, line: object = "-"
+) -> patches.FancyBboxPatch:
     return patches.FancyBboxPatch(
         (box.x, box.y), box.width, box.height,
         boxstyle=patches.BoxStyle.Round(pad=0, rounding_size=min(0.08, box.height / 2)),
@@ -202,16 +212,16 @@ def _rounded(box: Box, *, face: str, edge: str, width: float, line: object = "-"
     )  # fmt: skip
 
 
-def _tint(colour: str) -> str:
+def _lighten_colour(colour: str) -> str:
     """A colour thinned with white, to a twentieth."""
     parts = [int(colour[digit : digit + 2], 16) for digit in (1, 3, 5)]
     return "#" + "".join(f"{round(255 - (255 - part) * 0.05):02X}" for part in parts)
 
 
-def _face(icon: Icon) -> list[Artist]:
+def _paint_face(icon: Icon) -> list[Artist]:
     """A face whose mouth shows the mood, from turned down to a broad smile."""
     box, mood = icon.box, max(-1.0, min(1.0, icon.mood * 1.6))
-    colour = _LOST if icon.sign is Sign.LOST_FACE else _EMOTION
+    colour = _LOST_COLOUR if icon.sign is IconKind.LOST_FACE else _EMOTION_COLOUR
     x, y, radius = box.middle, box.y + box.height / 2, box.width / 2
     bend, lip = radius * 0.55 * mood, y + radius * 0.36
     corner = lip - bend * 0.3
@@ -224,13 +234,13 @@ def _face(icon: Icon) -> list[Artist]:
         for side in (-radius * 0.36, radius * 0.36)
     ]
     return [
-        patches.Circle((x, y), radius, facecolor=_PAPER, edgecolor=colour, linewidth=1.5),
+        patches.Circle((x, y), radius, facecolor=_BACKGROUND, edgecolor=colour, linewidth=1.5),
         *eyes,
         patches.PathPatch(mouth, facecolor="none", edgecolor=colour, linewidth=1.4, capstyle="round"),
     ]
 
 
-def _star(icon: Icon, face: str, edge: str) -> patches.Polygon:
+def _make_star(icon: Icon, face: str, edge: str) -> patches.Polygon:
     box = icon.box
     x, y, radius = box.middle, box.y + box.height / 2, box.width / 2
     corners = [
@@ -243,42 +253,48 @@ def _star(icon: Icon, face: str, edge: str) -> patches.Polygon:
     return patches.Polygon(corners, closed=True, facecolor=face, edgecolor=edge, linewidth=0.8)
 
 
-def _disc(icon: Icon, face: str, edge: str) -> patches.Circle:
+def _make_disc(icon: Icon, face: str, edge: str) -> patches.Circle:
     box = icon.box
     return patches.Circle(
         (box.middle, box.y + box.height / 2), box.width / 2, facecolor=face, edgecolor=edge, linewidth=1.0
     )
 
 
-def _within(icon: Icon, part: float) -> Icon:
+def _shrink_icon(icon: Icon, part: float) -> Icon:
     """The same sign, smaller and in the middle."""
     box, rest = icon.box, (1 - part) / 2
     inner = Box(box.x + box.width * rest, box.y + box.height * rest, box.width * part, box.height * part)
     return Icon(inner, icon.sign)
 
 
-def _moment(icon: Icon) -> list[Artist]:
+def _paint_moment_of_truth(icon: Icon) -> list[Artist]:
     """A white star on black."""
-    return [_disc(icon, "#16202B", _PAPER), _star(_within(icon, 0.62), _PAPER, "none")]
-
-
-def _golden(icon: Icon) -> list[Artist]:
-    """A golden star on white, in a golden ring."""
-    return [_disc(icon, _PAPER, "#7A5600"), _star(_within(icon, 0.8), _GOLDEN, "#7A5600")]
-
-
-def _worst(icon: Icon) -> list[Artist]:
-    """An arrow head that points down, on white, in a ring."""
-    box = _within(icon, 0.5).box
-    corners = [(box.x, box.y + box.height * 0.12), (box.right, box.y + box.height * 0.12)]
-    corners.append((box.middle, box.bottom))
     return [
-        _disc(icon, _PAPER, "#7A2B00"),
-        _polygon(corners, _WORST),
+        _make_disc(icon, "#16202B", _BACKGROUND),
+        _make_star(_shrink_icon(icon, 0.62), _BACKGROUND, "none"),
     ]
 
 
-def _person(icon: Icon) -> list[Artist]:
+def _paint_golden_point(icon: Icon) -> list[Artist]:
+    """A golden star on white, in a golden ring."""
+    return [
+        _make_disc(icon, _BACKGROUND, "#7A5600"),
+        _make_star(_shrink_icon(icon, 0.8), _GOLDEN_COLOUR, "#7A5600"),
+    ]
+
+
+def _paint_worst_point(icon: Icon) -> list[Artist]:
+    """An arrow head that points down, on white, in a ring."""
+    box = _shrink_icon(icon, 0.5).box
+    corners = [(box.x, box.y + box.height * 0.12), (box.right, box.y + box.height * 0.12)]
+    corners.append((box.middle, box.bottom))
+    return [
+        _make_disc(icon, _BACKGROUND, "#7A2B00"),
+        _make_polygon(corners, _WORST_COLOUR),
+    ]
+
+
+def _paint_person(icon: Icon) -> list[Artist]:
     box, colour = icon.box, "#36424F"
     body = patches.Wedge(
         (box.middle, box.bottom), box.width * 0.44, 180, 360, facecolor=colour, edgecolor="none"
@@ -287,26 +303,26 @@ def _person(icon: Icon) -> list[Artist]:
     return [body, patches.Circle(head, box.width * 0.24, facecolor=colour, edgecolor="none")]
 
 
-def _machine(icon: Icon) -> list[Artist]:
+def _paint_machine(icon: Icon) -> list[Artist]:
     box, colour = icon.box, "#36424F"
     case = Box(box.x + box.width * 0.14, box.y + 0.01, box.width * 0.72, box.height - 0.02)
     screen = Box(
         case.x + case.width * 0.18, case.y + case.height * 0.14, case.width * 0.64, case.height * 0.4
     )
     return [
-        _rectangle(case, face=colour),
-        _rectangle(screen, face=_PAPER),
+        _make_rectangle(case, face=colour),
+        _make_rectangle(screen, face=_BACKGROUND),
     ]
 
 
-_SIGNS: dict[Sign, Callable[[Icon], Sequence[Artist]]] = {
-    Sign.FACE: _face,
-    Sign.LOST_FACE: _face,
-    Sign.MOMENT_OF_TRUTH: _moment,
-    Sign.PERSON: _person,
-    Sign.MACHINE: _machine,
-    Sign.WORST: _worst,
-    Sign.GOLDEN: _golden,
+_ICON_PAINTERS: dict[IconKind, Callable[[Icon], Sequence[Artist]]] = {
+    IconKind.FACE: _paint_face,
+    IconKind.LOST_FACE: _paint_face,
+    IconKind.MOMENT_OF_TRUTH: _paint_moment_of_truth,
+    IconKind.PERSON: _paint_person,
+    IconKind.MACHINE: _paint_machine,
+    IconKind.WORST: _paint_worst_point,
+    IconKind.GOLDEN: _paint_golden_point,
 }
 
 
@@ -347,15 +363,15 @@ def draw_journey(
             (each for each in scenario.options if each.name == option), scenario.baseline_option
         ).journey
     with speaking(journey.spoken(language)):
-        content = drawing_content(journey, run, option=option, golden=golden, notes=notes)
-        if advice := font_advice(content.texts):
+        content = build_drawing_content(journey, run, option=option, golden=golden, notes=notes)
+        if advice := describe_missing_fonts(content.all_text):
             warnings.warn(advice, stacklevel=2)
-        return drawn(content) if ax is None else _show_as_image(drawn(content), ax)
+        return render_drawing(content) if ax is None else _show_as_image(render_drawing(content), ax)
 
 
 def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
     """Show a drawing on the caller's axes, and return their figure."""
-    target, image = read_target(ax), io.BytesIO()
+    target, image = parse_target_axes(ax), io.BytesIO()
     with quiet_style(), rc_context({"text.hinting": "none"}):
         drawing.savefig(image, format="png", dpi=150)
     image.seek(0)
@@ -364,22 +380,22 @@ def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
     return target.figure
 
 
-def drawn(content: Content) -> Figure:
+def render_drawing(content: DrawingContent) -> Figure:
     """Lay out and paint a drawing."""
-    return painted(lay_out(content))
+    return paint_drawing(lay_out_drawing(content))
 
 
-def drawn_sheets(content: Content) -> list[Figure]:
+def render_sheets(content: DrawingContent) -> list[Figure]:
     """Lay out and paint a drawing, each row of touchpoints as a sheet to be printed."""
-    return [painted(sheet) for sheet in lay_out(content).sheets()]
+    return [paint_drawing(sheet) for sheet in lay_out_drawing(content).split_into_sheets()]
 
 
-def save_drawing(content: Content, path: Path) -> None:
-    """Write a drawing so that the same drawing gives the same bytes; errors are those of `write_picture`.
+def save_drawing(content: DrawingContent, path: Path) -> None:
+    """Write a drawing so that the same drawing gives the same bytes; errors are those of `save_figure`.
 
     A PDF has a page for each row of touchpoints.
     """
-    first, *others = drawn_sheets(content) if picture_kind(path) == "pdf" else [drawn(content)]
+    first, *others = render_sheets(content) if get_image_format(path) == "pdf" else [render_drawing(content)]
     # Without hinting, letters are as wide as measured, not rounded to whole pixels.
     with rc_context({"text.hinting": "none"}):
-        write_picture(first, path, *others)
+        save_figure(first, path, *others)

@@ -32,18 +32,18 @@ NAN = math.nan
 _NEGLIGIBLE = 1e-12
 
 
-class Way(StrEnum):
+class RouteKind(StrEnum):
     """How customers go from one touchpoint to another."""
 
-    USUAL = "usual"
+    DIRECT = "usual"
     LATER = "later"
     """The visit ends; the case goes on at the target on another day."""
-    AT_TIMES = "at times"
+    OCCASIONAL = "at times"
     """After giving up, balking, finding no room, or a long wait: the map does not say how often."""
 
 
 @dataclass(frozen=True)
-class Route:
+class DrawnRoute:
     """A way between two touchpoints, or from one back to itself.
 
     ``share`` is of the steps at the source (0..1); ``per_hundred`` is how often the way is taken in a hundred
@@ -52,13 +52,13 @@ class Route:
 
     source: str
     target: str
-    way: Way
+    kind: RouteKind
     share: float
     per_hundred: float
 
 
 @dataclass(frozen=True)
-class Planned:
+class PlannedTouchpoint:
     """Service, acceptable wait and customers of a touchpoint, as the map has them.
 
     Minutes are means over those who come here; the acceptable wait is NaN without a queue, or where the map
@@ -73,7 +73,7 @@ class Planned:
     leave_share: float
 
 
-def plan_of(journey: Journey) -> tuple[dict[str, Planned], tuple[Route, ...]]:
+def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint], tuple[DrawnRoute, ...]]:
     """Return the touchpoints by name and the ways between them, as the map plans them.
 
     Notes
@@ -91,37 +91,44 @@ def plan_of(journey: Journey) -> tuple[dict[str, Planned], tuple[Route, ...]]:
     of_all = np.tile(steps, 2)[:, np.newaxis]
     weights = np.where(of_all > _NEGLIGIBLE, states / np.maximum(of_all, _NEGLIGIBLE), average)
 
-    def shares(contacts: bool) -> FloatArray:
+    def compute_shares(contacts: bool) -> FloatArray:
         """Share of the steps at each touchpoint that lead to each other one, also to later ``contacts``."""
         by_state = np.zeros((len(states), len(states)))
         for at, kind in enumerate(kinds):
             by_state += weights[:, [at]] * build_routing_matrix(journey, *kind, contacts=contacts)
         return np.asarray(by_state.reshape(2, len(names), 2, len(names)).sum(axis=(0, 2)))
 
-    onward, in_case = shares(False), shares(True)
+    onward, in_case = compute_shares(False), compute_shares(True)
     contacts = 1 + float(steps @ (in_case - onward).sum(axis=1))
     points = {
-        name: _planned(journey, name, totals[row], kinds, mix, contacts, max(0.0, 1 - in_case[row].sum()))
+        name: _build_planned_touchpoint(
+            journey, name, totals[row], kinds, mix, contacts, max(0.0, 1 - in_case[row].sum())
+        )
         for row, name in enumerate(names)
     }
     routes = [
-        Route(names[row], names[column], way, float(share), float(100 * share * steps[row] / contacts))
+        DrawnRoute(
+            names[row], names[column], route_kind, float(share), float(100 * share * steps[row] / contacts)
+        )
         for row, column in np.ndindex(onward.shape)
-        for way, share in ((Way.USUAL, onward[row, column]), (Way.LATER, (in_case - onward)[row, column]))
+        for route_kind, share in (
+            (RouteKind.DIRECT, onward[row, column]),
+            (RouteKind.LATER, (in_case - onward)[row, column]),
+        )
         if share > _NEGLIGIBLE
     ]
-    known = {(way.source, way.target) for way in routes}
+    known = {(route_kind.source, route_kind.target) for route_kind in routes}
     for source, point in journey.touchpoints.items():
-        for target in _occasional_targets(point):
+        for target in _list_occasional_targets(point):
             if target != LEAVE and (source, target) not in known:
                 known.add((source, target))
-                routes.append(Route(source, target, Way.AT_TIMES, NAN, NAN))
+                routes.append(DrawnRoute(source, target, RouteKind.OCCASIONAL, NAN, NAN))
     return points, tuple(routes)
 
 
-def in_turn(points: Iterable[str], routes: Iterable[Route]) -> list[list[str]]:
+def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> list[list[str]]:
     """Touchpoints in their order, in chains along which customers go straight on to the next one."""
-    taken = {(route.source, route.target) for route in routes if route.way is not Way.AT_TIMES}
+    taken = {(route.source, route.target) for route in routes if route.kind is not RouteKind.OCCASIONAL}
     chains: list[list[str]] = []
     for point in points:
         if chains and (chains[-1][-1], point) in taken:
@@ -131,8 +138,8 @@ def in_turn(points: Iterable[str], routes: Iterable[Route]) -> list[list[str]]:
     return chains
 
 
-def _occasional_targets(point: Touchpoint) -> list[str]:
-    """Targets of `Way.AT_TIMES`."""
+def _list_occasional_targets(point: Touchpoint) -> list[str]:
+    """Targets of `RouteKind.OCCASIONAL`."""
     after_waits = [
         target
         for rule in point.next
@@ -140,19 +147,19 @@ def _occasional_targets(point: Touchpoint) -> list[str]:
         for target, share in rule.targets
         if share > 0
     ]
-    gave_up = [target for target, share in to_target_shares(point.if_reneged) if share > 0]
-    return [point.if_balked, *gave_up, point.if_rejected, *after_waits]
+    after_reneging = [target for target, share in to_target_shares(point.if_reneged) if share > 0]
+    return [point.if_balked, *after_reneging, point.if_rejected, *after_waits]
 
 
-def _planned(
+def _build_planned_touchpoint(
     journey: Journey,
     name: str,
     steps: FloatArray,
     kinds: Sequence[tuple[str, str]],
     mix: FloatArray,
     contacts: float,
-    leaving: float,
-) -> Planned:
+    leave_share: float,
+) -> PlannedTouchpoint:
     point, total = journey.touchpoints[name], float(steps.sum())
     weights = steps if total > _NEGLIGIBLE else mix
     accepted = [
@@ -164,28 +171,28 @@ def _planned(
     starting = [
         share for (_, need), share in zip(kinds, mix, strict=True) if journey.needs[need].start == name
     ]
-    return Planned(
-        service_min=_mean([point.service.mean_min(*kind) for kind in kinds], weights),
-        acceptable_min=_mean(accepted, weights),
+    return PlannedTouchpoint(
+        service_min=_compute_weighted_mean([point.service.mean_min(*kind) for kind in kinds], weights),
+        acceptable_min=_compute_weighted_mean(accepted, weights),
         per_hundred=100 * total / contacts,
         start_share=float(sum(starting)),
-        leave_share=leaving,
+        leave_share=leave_share,
     )
 
 
-def _mean(values: Sequence[float], weights: FloatArray) -> float:
+def _compute_weighted_mean(values: Sequence[float], weights: FloatArray) -> float:
     """Weighted mean of the known values; NaN where there are none."""
     numbers = np.array(values)
     known = ~np.isnan(numbers) & (weights > _NEGLIGIBLE)
     return float(np.average(numbers[known], weights=weights[known])) if known.any() else NAN
 
 
-_UNSERVED = ("balked", "reneged", "rejected", "closed")
+_UNSERVED_OUTCOMES = ("balked", "reneged", "rejected", "closed")
 """Outcomes of a visit that ends without anybody having served the customer."""
 
 
-def unserved_by_touchpoint(
-    run: Run, option: str, journey: Journey, routes: tuple[Route, ...]
+def count_unserved_by_touchpoint(
+    run: Run, option: str, journey: Journey, routes: tuple[DrawnRoute, ...]
 ) -> dict[str, FloatArray]:
     """Of 100 visits, how many end unserved at each touchpoint; see `Run.samples`.
 
@@ -194,21 +201,23 @@ def unserved_by_touchpoint(
     counted = run.samples.filter(
         pl.col("scope").is_in(["all", "touchpoint"]),
         pl.col("month") == 0,
-        pl.col("metric").is_in(["visits_per_day", *(f"{outcome}_fraction" for outcome in _UNSERVED)]),
+        pl.col("metric").is_in(
+            ["visits_per_day", *(f"{outcome}_fraction" for outcome in _UNSERVED_OUTCOMES)]
+        ),
     )
     values = {key: np.nan_to_num(value) for key, value in group_values_by_metric(counted, option).items()}
     if run.recorded_days:
         # Products are those of all days but one, not of what a single day adds.
         values = {key: to_leave_one_out(value) for key, value in values.items()}
     visits = np.maximum(values[MetricKey("all", "", "visits_per_day")], 1e-9)
-    stays_unserved = _stay_unserved(journey, routes)
+    stays_unserved = _compute_unserved_exit_shares(journey, routes)
     unserved = {}
     for name, point in journey.touchpoints.items():
         goals = (point.if_balked, point.if_reneged, point.if_rejected, LEAVE)
         fraction = sum(
             values.get(MetricKey("touchpoint", name, f"{outcome}_fraction"), 0.0)
             * sum(share * stays_unserved[target] for target, share in to_target_shares(goal))
-            for outcome, goal in zip(_UNSERVED, goals, strict=True)
+            for outcome, goal in zip(_UNSERVED_OUTCOMES, goals, strict=True)
         )
         steps = values.get(MetricKey("touchpoint", name, "visits_per_day"), 0.0)
         of_100 = 100 * steps * fraction / visits
@@ -216,7 +225,7 @@ def unserved_by_touchpoint(
     return unserved
 
 
-def _stay_unserved(journey: Journey, routes: tuple[Route, ...]) -> Mapping[str, float]:
+def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ...]) -> Mapping[str, float]:
     """Of those who come to a touchpoint unserved, the share that leaves without standing in another line.
 
     Assumption: they go on as the map expects of the average customer there.
@@ -224,11 +233,11 @@ def _stay_unserved(journey: Journey, routes: tuple[Route, ...]) -> Mapping[str, 
     places = {name: place for place, name in enumerate(journey.touchpoints)}
     has_no_line = np.array([point.queue is None for point in journey.touchpoints.values()])
     onward = np.zeros((len(places), len(places)))
-    for way in routes:
-        if way.way is Way.USUAL and has_no_line[places[way.source]]:
-            onward[places[way.source], places[way.target]] = way.share
-    leaving = np.where(has_no_line, 1 - onward.sum(axis=1), 0.0)
-    shares = np.linalg.solve(np.eye(len(places)) - onward, leaving)
+    for route in routes:
+        if route.kind is RouteKind.DIRECT and has_no_line[places[route.source]]:
+            onward[places[route.source], places[route.target]] = route.share
+    exit_shares = np.where(has_no_line, 1 - onward.sum(axis=1), 0.0)
+    shares = np.linalg.solve(np.eye(len(places)) - onward, exit_shares)
     return {LEAVE: 1.0, **dict(zip(places, shares.tolist(), strict=True))}
 
 
@@ -246,11 +255,11 @@ class LostVisit:
     day: date
     arrival_min: float
     # alike, days: how many ended there on as many simulated days
-    alike: int
+    similar_visits: int
     days: int
 
 
-def lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> LostVisit | None:
+def find_median_lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> LostVisit | None:
     """Find the visit to follow: of all that ended unserved at a touchpoint, the one with the middle wait.
 
     Returns
@@ -271,7 +280,7 @@ def lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> Lost
             (steps["outcome"] == "served").to_numpy(),
         )
     ]
-    lost = ends.filter(pl.col("touchpoint") == touchpoint, pl.col("outcome").is_in(_UNSERVED))
+    lost = ends.filter(pl.col("touchpoint") == touchpoint, pl.col("outcome").is_in(_UNSERVED_OUTCOMES))
     if not lost.height:
         return None
     by_wait = lost.sort(pl.col("ended_min") - pl.col("joined_min"), maintain_order=True)
@@ -287,6 +296,6 @@ def lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> Lost
         wait_min=end["ended_min"] - end["joined_min"],
         day=end["date"],
         arrival_min=visit["joined_min"][0],
-        alike=lost.height,
+        similar_visits=lost.height,
         days=steps["day"].n_unique(),
     )

@@ -16,20 +16,20 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import groupby, pairwise
 
-from journeysim.report.drawing.content import Card, Content
-from journeysim.report.drawing.planned import Route, Way
-from journeysim.report.drawing.shapes import Box, Font, measured
+from journeysim.report.drawing.content import DrawingContent, TouchpointCard
+from journeysim.report.drawing.planned import DrawnRoute, RouteKind
+from journeysim.report.drawing.shapes import Box, Font, measure_text
 
 PORT_GAP = 0.22
 """Least distance between two ports of a touchpoint, inches: half a number and some air."""
-CORNER = 0.24
+CORNER_MARGIN = 0.24
 """Room without ports at each corner, where the badge of a moment of truth sits, inches."""
-_WIDE_GAP = 0.4
+_WIDE_PORT_GAP = 0.4
 """Ports this far apart leave room for their numbers side by side."""
-_TRACK_AIR = 0.12
+_TRACK_PADDING = 0.12
 
 
-class Channel(StrEnum):
+class TrackChannel(StrEnum):
     """Where tracks run."""
 
     OVER = "over"
@@ -40,30 +40,30 @@ class Channel(StrEnum):
     """Below the back lane, between back touchpoints."""
 
 
-_CHANNELS = {(True, True): Channel.OVER, (False, False): Channel.UNDER}
+_CHANNELS = {(True, True): TrackChannel.OVER, (False, False): TrackChannel.UNDER}
 """By whether a way begins and ends in the front lane; all others run between the lanes."""
 
 
 @dataclass(frozen=True)
-class Bus:
+class RouteBus:
     """All ways of one kind out of a column's touchpoint in one channel."""
 
     source: int
-    channel: Channel
-    way: Way
+    channel: TrackChannel
+    kind: RouteKind
 
 
 @dataclass(frozen=True)
-class Port:
+class RoutePort:
     """Where a bus leaves its column's touchpoint (no route), or one of its routes arrives."""
 
     column: int
-    bus: Bus
-    route: Route | None
+    bus: RouteBus
+    route: DrawnRoute | None
 
 
 @dataclass(frozen=True)
-class Ways:
+class RowRouting:
     """How all routes run, before anything has a place.
 
     ``columns`` are the touchpoints' numbers, ``straight`` the routes that run straight; the ports of each
@@ -71,18 +71,18 @@ class Ways:
     """
 
     columns: Mapping[str, int]
-    straight: tuple[Route, ...]
-    buses: Mapping[Bus, Sequence[Route]]
-    ports: Mapping[tuple[int, Channel], Sequence[Port]]
+    straight: tuple[DrawnRoute, ...]
+    buses: Mapping[RouteBus, Sequence[DrawnRoute]]
+    ports: Mapping[tuple[int, TrackChannel], Sequence[RoutePort]]
 
-    def width_needed(self, column: int) -> float:
+    def compute_min_width(self, column: int) -> float:
         """Least width at which the ports of a column's touchpoint fit, inches."""
-        most = max(len(self.ports.get((column, channel), ())) for channel in Channel)
-        return 2 * CORNER + max(0, most - 1) * PORT_GAP
+        most = max(len(self.ports.get((column, channel), ())) for channel in TrackChannel)
+        return 2 * CORNER_MARGIN + max(0, most - 1) * PORT_GAP
 
 
 @dataclass(frozen=True)
-class Tracks:
+class TrackLayout:
     """Where the tracks run.
 
     ``port_x`` is each port's place across. ``label_row`` is the row, 0 or 1, of the number at a port where a
@@ -90,63 +90,65 @@ class Tracks:
     the lane that it serves.
     """
 
-    port_x: Mapping[Port, float]
-    label_row: Mapping[Port, int]
-    level: Mapping[Bus, int]
-    count: Mapping[Channel, int]
-    label_rows: Mapping[Channel, int]
+    port_x: Mapping[RoutePort, float]
+    label_row: Mapping[RoutePort, int]
+    level: Mapping[RouteBus, int]
+    count: Mapping[TrackChannel, int]
+    label_rows: Mapping[TrackChannel, int]
 
 
-def plan_ways(cards: Sequence[Card], routes: Sequence[Route]) -> Ways:
+def plan_routing(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> RowRouting:
     """Decide how each route runs and in which order the ports of a touchpoint stand."""
     columns = {card.name: number for number, card in enumerate(cards)}
     lanes = ([n for n, card in enumerate(cards) if card.is_front is is_front] for is_front in (True, False))
     next_in_lane = {column: after for lane in lanes for column, after in pairwise(lane)}
-    straight: dict[int, Route] = {}
-    buses = defaultdict[Bus, list[Route]](list)
+    straight: dict[int, DrawnRoute] = {}
+    buses = defaultdict[RouteBus, list[DrawnRoute]](list)
     for route in routes:
         source, target = columns[route.source], columns[route.target]
         if next_in_lane.get(source) == target and source not in straight:
             straight[source] = route
         else:
-            channel = _CHANNELS.get((cards[source].is_front, cards[target].is_front), Channel.BETWEEN)
-            buses[Bus(source, channel, route.way)].append(route)
-    sides = defaultdict[tuple[int, Channel], list[Port]](list)
+            channel = _CHANNELS.get((cards[source].is_front, cards[target].is_front), TrackChannel.BETWEEN)
+            buses[RouteBus(source, channel, route.kind)].append(route)
+    sides = defaultdict[tuple[int, TrackChannel], list[RoutePort]](list)
     for bus, its_routes in buses.items():
-        sides[bus.source, bus.channel].append(Port(bus.source, bus, None))
+        sides[bus.source, bus.channel].append(RoutePort(bus.source, bus, None))
         for route in its_routes:
             target = columns[route.target]
-            sides[target, bus.channel].append(Port(target, bus, route))
-    ordered = {side: sorted(ports, key=_place_at_side) for side, ports in sides.items()}
-    return Ways(columns, tuple(straight.values()), buses, ordered)
+            sides[target, bus.channel].append(RoutePort(target, bus, route))
+    ordered = {side: sorted(ports, key=_get_port_sort_key) for side, ports in sides.items()}
+    return RowRouting(columns, tuple(straight.values()), buses, ordered)
 
 
-def lay_tracks(ways: Ways, boxes: Sequence[Box]) -> Tracks:
+def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
     """Give each port its place across and each bus its track, shorter ones nearer to where they arrive."""
-    port_x: dict[Port, float] = {}
-    label_row: dict[Port, int] = {}
-    label_rows = dict.fromkeys(Channel, 0)
-    for (column, channel), ports in ways.ports.items():
+    port_x: dict[RoutePort, float] = {}
+    label_row: dict[RoutePort, int] = {}
+    label_rows = dict.fromkeys(TrackChannel, 0)
+    for (column, channel), ports in routing.ports.items():
         box, gaps = boxes[column], len(ports) - 1
-        gap = min(_WIDE_GAP, (box.width - 2 * CORNER) / max(gaps, 1))
+        gap = min(_WIDE_PORT_GAP, (box.width - 2 * CORNER_MARGIN) / max(gaps, 1))
         left = box.middle - gap * gaps / 2
         port_x |= {port: left + gap * place for place, port in enumerate(ports)}
-        rows = 1 if gap >= _WIDE_GAP else 2
+        rows = 1 if gap >= _WIDE_PORT_GAP else 2
         rows_here = {port: place % rows for place, port in enumerate(ports) if port.route is not None}
         label_row |= rows_here
         label_rows[channel] = max([label_rows[channel], *(row + 1 for row in rows_here.values())])
-    ends = {bus: [x for port, x in port_x.items() if port.bus == bus] for bus in ways.buses}
-    spans = {bus: (min(places) - _TRACK_AIR, max(places) + _TRACK_AIR) for bus, places in ends.items()}
+    ends = {bus: [x for port, x in port_x.items() if port.bus == bus] for bus in routing.buses}
+    spans = {
+        bus: (min(places) - _TRACK_PADDING, max(places) + _TRACK_PADDING) for bus, places in ends.items()
+    }
     level = dict.fromkeys(spans, 0)
-    taken = defaultdict[tuple[Channel, int], list[tuple[float, float]]](list)
+    taken = defaultdict[tuple[TrackChannel, int], list[tuple[float, float]]](list)
     for bus, (left, right) in sorted(spans.items(), key=lambda span: span[1][1] - span[1][0]):
         while any(left < end and begin < right for begin, end in taken[bus.channel, level[bus]]):
             level[bus] += 1
         taken[bus.channel, level[bus]].append((left, right))
-    return Tracks(port_x, label_row, level, Counter(channel for channel, _ in taken), label_rows)
+    return TrackLayout(port_x, label_row, level, Counter(channel for channel, _ in taken), label_rows)
 
 
-def _place_at_side(port: Port) -> tuple[int, int]:
+def _get_port_sort_key(port: RoutePort) -> tuple[int, int]:
     """Sort key along a side: ways from the left, the way out, ways from the right.
 
     Of the ways from one side, the one from nearest by is outermost. Its track is the nearest too, so its
@@ -158,7 +160,7 @@ def _place_at_side(port: Port) -> tuple[int, int]:
     return (0 if source < port.column else 2, -source)
 
 
-NAME = Font(9.5, bold=True)
+NAME_FONT = Font(9.5, bold=True)
 GUTTER = 1.5
 """Width of the names of the lanes at the left, inches."""
 MARGIN = 0.2
@@ -166,94 +168,94 @@ GAP = 0.36
 """Between two touchpoints, where the number of a straight way stands, inches."""
 STAGE_GAP = 0.1
 PAD = 0.1
-_NARROW, _BROAD = 1.24, 1.4
-_LEAST_WIDTH = 9.0
+_MIN_CARD_WIDTH, _MAX_CARD_WIDTH = 1.24, 1.4
+_MIN_DRAWING_WIDTH = 9.0
 """A drawing of few touchpoints is stretched to this width, inches."""
-_MOST_STRETCHED = 2.3
+_MAX_STRETCHED_CARD_WIDTH = 2.3
 
 
-_ONE_ROW = 22.0
+_MAX_SINGLE_ROW_WIDTH = 22.0
 """Widest drawing of one row, inches: on an A3 sheet its smallest letters are 5 points high."""
-_ONE_OF_MANY = 13.5
+_MAX_MULTI_ROW_WIDTH = 13.5
 """Widest of several rows, inches: on a sheet of A4, turned, its smallest letters are 6 points high."""
-_TORN_STAGE = 0.2
+_SPLIT_STAGE_PENALTY = 0.2
 """What it costs to break a stage into two rows; a row that is half empty costs a quarter."""
 
 
 @dataclass(frozen=True)
-class Link:
+class RowLink:
     """A way between touchpoints of two rows."""
 
-    route: Route
-    source: Card
-    target: Card
+    route: DrawnRoute
+    source: TouchpointCard
+    target: TouchpointCard
 
 
 @dataclass(frozen=True)
-class Row:
+class CardRow:
     """Touchpoints that stand beside one another.
 
-    ``boxes`` are their columns and ``stages`` those of their stages, by number, without height. ``ways`` run
+    ``boxes`` are their columns and ``stages`` those of their stages, by number, without height. ``routing`` run
     between them. ``before`` and ``after`` join the rows as a reader goes through them.
     ``links`` are all other ways from and to other rows.
     """
 
-    cards: tuple[Card, ...]
+    cards: tuple[TouchpointCard, ...]
     boxes: tuple[Box, ...]
     stages: Mapping[int, Box]
     width: float
-    ways: Ways
-    links: tuple[Link, ...] = ()
-    before: Link | None = None
-    after: Link | None = None
+    routing: RowRouting
+    links: tuple[RowLink, ...] = ()
+    before: RowLink | None = None
+    after: RowLink | None = None
 
 
-def rows_of(content: Content) -> tuple[Row, ...]:
+def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
     """Put all touchpoints into one row, or number them and put them into several that are easy to read."""
-    common = _common_width(content.cards)
-    whole = _row(content.cards, content.routes, common)
-    if whole.width <= _ONE_ROW:
+    card_width = _compute_card_width(content.cards)
+    whole = _build_row(content.cards, content.routes, card_width)
+    if whole.width <= _MAX_SINGLE_ROW_WIDTH:
         return (whole,)
     cards = tuple(replace(card, number=number) for number, card in enumerate(content.cards, start=1))
     # The best rows up to each touchpoint, as in a paragraph with even lines.
-    best: list[tuple[float, tuple[Row, ...]]] = [(0.0, ())]
+    best: list[tuple[float, tuple[CardRow, ...]]] = [(0.0, ())]
     for end in range(1, len(cards) + 1):
-        tried: list[tuple[float, tuple[Row, ...]]] = []
+        candidates: list[tuple[float, tuple[CardRow, ...]]] = []
         for begin in reversed(range(end)):
-            row = _row(cards[begin:end], content.routes, common)
-            if tried and row.width > _ONE_OF_MANY:
+            row = _build_row(cards[begin:end], content.routes, card_width)
+            if candidates and row.width > _MAX_MULTI_ROW_WIDTH:
                 break
-            is_torn = end < len(cards) and cards[end].stage == cards[end - 1].stage
-            cost = max(0.0, 1 - row.width / _ONE_OF_MANY) ** 2 + _TORN_STAGE * is_torn
-            tried.append((best[begin][0] + cost, (*best[begin][1], row)))
-        best.append(min(tried, key=lambda rows: rows[0]))
-    return tuple(_linked(row, cards, content.routes) for row in best[-1][1])
+            splits_stage = end < len(cards) and cards[end].stage == cards[end - 1].stage
+            cost = max(0.0, 1 - row.width / _MAX_MULTI_ROW_WIDTH) ** 2 + _SPLIT_STAGE_PENALTY * splits_stage
+            candidates.append((best[begin][0] + cost, (*best[begin][1], row)))
+        best.append(min(candidates, key=lambda rows: rows[0]))
+    return tuple(_add_row_links(row, cards, content.routes) for row in best[-1][1])
 
 
-def _row(cards: Sequence[Card], routes: Sequence[Route], common: float) -> Row:
+def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], card_width: float) -> CardRow:
     """A row of touchpoints, each in a column that is wide enough for its ports."""
     names = {card.name for card in cards}
-    ways = plan_ways(cards, [route for route in routes if {route.source, route.target} <= names])
+    routing = plan_routing(cards, [route for route in routes if {route.source, route.target} <= names])
     x = MARGIN + GUTTER
     boxes: list[Box] = []
     stages: dict[int, Box] = {}
     for stage, of_stage in groupby(enumerate(cards), key=lambda numbered: numbered[1].stage):
         begin = x
         for column, _ in of_stage:
-            width = max(common, ways.width_needed(column))
+            width = max(card_width, routing.compute_min_width(column))
             boxes.append(Box(x + GAP / 2, 0.0, width, 0.0))
             x += width + GAP
         stages[stage] = Box(begin, 0.0, x - begin, 0.0)
         x += STAGE_GAP
-    return Row(tuple(cards), tuple(boxes), stages, x - STAGE_GAP + MARGIN, ways)
+    return CardRow(tuple(cards), tuple(boxes), stages, x - STAGE_GAP + MARGIN, routing)
 
 
-def _linked(row: Row, cards: Sequence[Card], routes: Sequence[Route]) -> Row:
+def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> CardRow:
     """The row with its ways from and to all others."""
     by_name = {card.name: card for card in cards}
     here = {card.name for card in row.cards}
     links = [
-        Link(route, by_name[route.source], by_name[route.target])
+        RowLink(route, by_name[route.source], by_name[route.target])
         for route in routes
         if (route.source in here) != (route.target in here)
     ]
@@ -270,10 +272,14 @@ def _linked(row: Row, cards: Sequence[Card], routes: Sequence[Route]) -> Row:
     )
 
 
-def _common_width(cards: Sequence[Card]) -> float:
+def _compute_card_width(cards: Sequence[TouchpointCard]) -> float:
     """Width of a touchpoint with few ways: enough for the longest word of all names."""
     longest = [
-        max((measured(word, NAME) for word in card.title.split()), default=0.0) + 2 * PAD for card in cards
+        max((measure_text(word, NAME_FONT) for word in card.title.split()), default=0.0) + 2 * PAD
+        for card in cards
     ]
-    inner = _LEAST_WIDTH - GUTTER - 2 * MARGIN - len(cards) * (GAP + STAGE_GAP)
-    return max(min(_BROAD, max(_NARROW, *longest)), min(_MOST_STRETCHED, inner / len(cards)))
+    inner = _MIN_DRAWING_WIDTH - GUTTER - 2 * MARGIN - len(cards) * (GAP + STAGE_GAP)
+    return max(
+        min(_MAX_CARD_WIDTH, max(_MIN_CARD_WIDTH, *longest)),
+        min(_MAX_STRETCHED_CARD_WIDTH, inner / len(cards)),
+    )

@@ -15,7 +15,7 @@ from itertools import pairwise
 from matplotlib.font_manager import FontProperties
 from matplotlib.textpath import text_to_path
 
-from journeysim.report.sheet import font_families, wrap
+from journeysim.report.sheet import list_font_families, wrap_lines
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Box:
         return self.x + self.width / 2
 
 
-class Ink(StrEnum):
+class TextRole(StrEnum):
     """Roles of texts, which decide their colour."""
 
     STRONG = "strong"
@@ -72,17 +72,17 @@ class Font:
 
 @dataclass(frozen=True)
 class TextBlock:
-    """Lines of text that fill ``box``, as measured; one that is ``backed`` has paper behind it."""
+    """Lines of text that fill ``box``, as measured; one that is ``has_background`` has paper behind it."""
 
     lines: tuple[str, ...]
     box: Box
     font: Font
-    ink: Ink
+    ink: TextRole
     align: Align
-    backed: bool = False
+    has_background: bool = False
 
 
-class Surface(StrEnum):
+class PanelKind(StrEnum):
     """Kinds of areas."""
 
     BAND = "band"
@@ -101,17 +101,17 @@ class Panel:
     """An area in the tone of its stage; one that stands out has a heavy border."""
 
     box: Box
-    surface: Surface
+    surface: PanelKind
     stage: int = 0
-    stands_out: bool = False
+    is_highlighted: bool = False
 
 
-class Stroke(StrEnum):
+class StrokeKind(StrEnum):
     """Kinds of lines."""
 
     ROUTE = "route"
     LATER = "later"
-    AT_TIMES = "at times"
+    OCCASIONAL = "at times"
     VISIBILITY = "visibility"
     LANE = "lane"
     GRID = "grid"
@@ -126,7 +126,7 @@ class Polyline:
     """A line through at least two points (x, y); its width is in points."""
 
     points: tuple[tuple[float, float], ...]
-    stroke: Stroke
+    stroke: StrokeKind
     width: float
     has_arrow: bool = False
 
@@ -139,7 +139,7 @@ class Ribbon:
     lower: tuple[tuple[float, float], ...]
 
 
-class Sign(StrEnum):
+class IconKind(StrEnum):
     """Kinds of small signs."""
 
     FACE = "face"
@@ -156,14 +156,14 @@ class Icon:
     """A small sign that fills a square; faces have a mood, -1..1."""
 
     box: Box
-    sign: Sign
+    sign: IconKind
     mood: float = 0.0
 
 
 Shape = TextBlock | Panel | Polyline | Ribbon | Icon
 
 
-def top_of(shape: Shape) -> float:
+def get_shape_top(shape: Shape) -> float:
     """Where a shape begins; only curves may reach above that."""
     if isinstance(shape, Polyline):
         return shape.points[0][1]
@@ -183,14 +183,14 @@ class Drawing:
     breaks: tuple[float, ...] = ()
     top: float = 0.0
 
-    def sheets(self) -> tuple[Drawing, ...]:
+    def split_into_sheets(self) -> tuple[Drawing, ...]:
         """The drawing in parts that can be printed, one for each row."""
         ends = (self.top, *self.breaks, self.top + self.height)
         return tuple(
             Drawing(
                 self.width,
                 bottom - top,
-                tuple(shape for shape in self.shapes if top <= top_of(shape) < bottom),
+                tuple(shape for shape in self.shapes if top <= get_shape_top(shape) < bottom),
                 top=top,
             )
             for top, bottom in pairwise(ends)
@@ -202,73 +202,77 @@ LINE_HEIGHT = 1.32
 """Times the size of the font: what DejaVu and Noto need from ascenders to descenders, with a little air."""
 
 
-StyledLines = tuple[tuple[str, ...], Font, Ink]
+StyledLines = tuple[tuple[str, ...], Font, TextRole]
 
-_MEASURED_AT = 100.0
-_SLACK = 1.05
+_REFERENCE_FONT_SIZE = 100.0
+_WIDTH_SAFETY_FACTOR = 1.05
 """Screens with large pixels draw letters up to this much wider, to keep them sharp."""
 
 
-def measured(text: str, font: Font) -> float:
+def measure_text(text: str, font: Font) -> float:
     """Width of a line in the fonts of the common style, inches."""
-    return _width_at_100(text, font.bold) * font.size / _MEASURED_AT / POINTS_PER_INCH if text else 0.0
+    return (
+        _measure_at_reference_size(text, font.bold) * font.size / _REFERENCE_FONT_SIZE / POINTS_PER_INCH
+        if text
+        else 0.0
+    )
 
 
 @lru_cache(maxsize=20_000)
-def _width_at_100(text: str, bold: bool) -> float:
+def _measure_at_reference_size(text: str, bold: bool) -> float:
     with warnings.catch_warnings():
-        # `font_advice` says once what has no glyph, and what to install.
+        # `describe_missing_fonts` says once what has no glyph, and what to install.
         warnings.filterwarnings("ignore", "Glyph")
         weight = "bold" if bold else "normal"
-        properties = FontProperties(family=font_families(), weight=weight, size=_MEASURED_AT)
+        properties = FontProperties(family=list_font_families(), weight=weight, size=_REFERENCE_FONT_SIZE)
         width, _, _ = text_to_path.get_text_width_height_descent(text, properties, ismath=False)
-    return float(width) * _SLACK
+    return float(width) * _WIDTH_SAFETY_FACTOR
 
 
-def text_lines(text: str, font: Font, width: float, most: int = 20) -> tuple[str, ...]:
-    """Break a text into lines of at most ``width`` inches; past ``most`` lines it ends in an ellipsis."""
-    return wrap(text, width, most, lambda line: measured(line, font))
+def wrap_to_width(text: str, font: Font, width: float, max_lines: int = 20) -> tuple[str, ...]:
+    """Break a text into lines of at most ``width`` inches; past ``max_lines`` lines it ends in an ellipsis."""
+    return wrap_lines(text, width, max_lines, lambda line: measure_text(line, font))
 
 
-def width_of(lines: Sequence[str], font: Font) -> float:
+def measure_widest_line(lines: Sequence[str], font: Font) -> float:
     """Width of the widest line, inches."""
-    return max((measured(line, font) for line in lines), default=0.0)
+    return max((measure_text(line, font) for line in lines), default=0.0)
 
 
-def place(
+def place_text(
     lines: Sequence[str],
     font: Font,
     x: float,
     y: float,
     *,
     align: Align = Align.LEFT,
-    ink: Ink = Ink.PLAIN,
-    backed: bool = False,
+    ink: TextRole = TextRole.PLAIN,
+    has_background: bool = False,
 ) -> TextBlock:
     """Place lines below ``y``, beginning, centred on or ending at ``x``."""
-    width = width_of(lines, font)
+    width = measure_widest_line(lines, font)
     left = x - width * {Align.LEFT: 0.0, Align.CENTRE: 0.5, Align.RIGHT: 1.0}[align]
-    box = Box(left, y, width, len(lines) * line_height(font))
-    return TextBlock(tuple(lines), box, font, ink, align, backed)
+    box = Box(left, y, width, len(lines) * compute_line_height(font))
+    return TextBlock(tuple(lines), box, font, ink, align, has_background)
 
 
-def stack(
+def stack_texts(
     parts: Iterable[StyledLines], x: float, y: float, *, gap: float = 0.0, align: Align = Align.LEFT
 ) -> list[TextBlock]:
     """Place texts below one another, with a ``gap`` between them; nothing for those without lines."""
     texts: list[TextBlock] = []
     for lines, font, ink in parts:
         if lines:
-            texts.append(place(lines, font, x, y, align=align, ink=ink))
+            texts.append(place_text(lines, font, x, y, align=align, ink=ink))
             y = texts[-1].box.bottom + gap
     return texts
 
 
-def stack_height(parts: Iterable[StyledLines]) -> float:
+def measure_stack_height(parts: Iterable[StyledLines]) -> float:
     """Height of texts below one another, inches."""
-    return sum(len(lines) * line_height(font) for lines, font, _ in parts)
+    return sum(len(lines) * compute_line_height(font) for lines, font, _ in parts)
 
 
-def line_height(font: Font) -> float:
+def compute_line_height(font: Font) -> float:
     """Height of a line of text, inches."""
     return font.size * LINE_HEIGHT / POINTS_PER_INCH
