@@ -16,8 +16,8 @@ from typing import Any
 
 import journeysim
 from journeysim.branch import list_open_days
-from journeysim.demo.lesson_page import PageDocument, drawn_map
-from journeysim.demo.playback import pack, shown_day
+from journeysim.demo.lesson_page import PageDocument, build_map_data
+from journeysim.demo.playback import pack_days, simulate_playback_day
 from journeysim.journey import load_journey
 from journeysim.market.parameters.presets import default_behaviour
 
@@ -94,7 +94,7 @@ def _page() -> tuple[str, int]:
     fewer = {**FULL, "staff.tellers.count": 7}
     scenario = journeysim.what_if(load_journey(CITY), {"Full": FULL, "Fewer": fewer})
     days = [
-        shown_day(
+        simulate_playback_day(
             option.journey, default_behaviour(), list_open_days(option.journey, date(2027, 1, 4), 1)[0], 1
         )
         for option in scenario.options
@@ -115,10 +115,10 @@ def _page() -> tuple[str, int]:
         "say": (),
         "then": "",
         "pack": 0,
-        "map": drawn_map(scenario.options[0].journey, scenario.options[0].days[0].date, {}),
+        "map": build_map_data(scenario.options[0].journey, scenario.options[0].days[0].date, {}),
         "show": {"from_min": OPENS, "until_min": CLOSES, "seconds": SECONDS, "pile": "gave_up"},
         "each_day": (),
         "usual_day": (),
     }
-    document = PageDocument([lesson], [b64encode(pack(days)).decode()])
-    return document.html(), days[0].left.size
+    document = PageDocument([lesson], [b64encode(pack_days(days)).decode()])
+    return document.render_html(), days[0].departure_ticks.size

@@ -66,7 +66,7 @@ Words = Iterator[tuple[str, str]]
 
 def interface() -> Interface:
     """What the program offers now."""
-    from journeysim.demo.lesson import lesson_schema
+    from journeysim.demo.lesson import build_lesson_schema
     from journeysim.journey import build_journey_schema, to_json_schema
     from journeysim.market import Behaviour
     from journeysim.scenario.scenario import build_scenario_schema
@@ -74,7 +74,7 @@ def interface() -> Interface:
     schemas = {
         "map": build_journey_schema(),
         "scenario": build_scenario_schema(),
-        "lesson": lesson_schema(),
+        "lesson": build_lesson_schema(),
         "behaviour": to_json_schema(Behaviour, "behaviour"),
     }
     found: Interface = {}

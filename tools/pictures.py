@@ -22,7 +22,7 @@ from playwright.sync_api import FloatRect, Page, sync_playwright
 
 from journeysim.answer.finished_run import run
 from journeysim.cli.printed_answer import printed_answer
-from journeysim.demo import FIRST_LESSON, LessonPage, lessons_in, with_translations
+from journeysim.demo import FIRST_LESSON, LessonPage, add_translations, load_lessons
 from journeysim.journey import load_journey
 from journeysim.language import speaking
 from journeysim.report import wait_by_time, write_report
@@ -131,14 +131,14 @@ def draw_city_branch() -> None:
 
 def draw_lessons() -> None:
     """The trainer's page as its guide shows it, for an English and a Chinese room; simulates all years."""
-    lessons = [*with_translations(lessons_in(ROOT / FIRST_LESSON))]
+    lessons = [*add_translations(load_lessons(ROOT / FIRST_LESSON))]
     page_file = ROOT / "build" / "demo.html"
     page_file.parent.mkdir(exist_ok=True)
     page = LessonPage(lessons)
-    document = page.document()
-    for lunch in page.lunches.values():
+    document = page.build_document()
+    for lunch in page.lunch_games.values():
         lunch.simulate_years(lunch.plans)
-    page_file.write_text(document.html(), encoding="utf-8")
+    page_file.write_text(document.render_html(), encoding="utf-8")
     (PICTURES / "lessons").mkdir(exist_ok=True)
     with sync_playwright() as driver:
         browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])

@@ -12,7 +12,7 @@ from tests.support.commands import journeysim
 from journeysim import InputError, load_scenario, read_log
 from journeysim.cli.app import translated_paragraphs
 from journeysim.cli.help_texts import HELP
-from journeysim.demo.lesson_page import FIRST_LESSON, lessons_in
+from journeysim.demo.lesson_page import FIRST_LESSON, load_lessons
 from journeysim.examples import KINDS, shipped_file, shipped_names
 from journeysim.journey import load_journey
 from journeysim.language import LANGUAGES, Language, speaking
@@ -42,8 +42,8 @@ def test_each_loader_prefers_its_own_kind_where_names_are_equal(tmp_path: Path, 
     monkeypatch.chdir(tmp_path)
     assert len(load_scenario("six-calls").options) == 2
     assert load_journey("six-calls").name == load_journey("journeys/six-calls.yaml").name
-    assert lessons_in(Path("six-calls"))[0].name == "six-calls"
-    assert lessons_in(FIRST_LESSON)[0].name == "who-eats-at-noon"
+    assert load_lessons(Path("six-calls"))[0].name == "six-calls"
+    assert load_lessons(FIRST_LESSON)[0].name == "who-eats-at-noon"
 
 
 def test_shipped_records_are_found_by_name_unless_the_folder_has_such_a_file(
@@ -75,7 +75,7 @@ def test_a_copied_example_has_all_its_files(name: str, tmp_path: Path) -> None:
     assert words[0] == ("demo" if "/" in name else "run")
     copy = tmp_path / words[1]
     assert copy.is_relative_to(tmp_path / "my copy")
-    lessons_in(copy) if words[0] == "demo" else load_scenario(copy)
+    load_lessons(copy) if words[0] == "demo" else load_scenario(copy)
     schema = re.search(r"\$schema=(\S+)", copy.read_text(encoding="utf-8"))
     assert schema is None or (copy.parent / schema[1]).is_file()
 

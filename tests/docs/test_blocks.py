@@ -21,7 +21,7 @@ from tests.support.docs.quoted_outputs import check_output
 from tests.support.docs.sandbox import SMALLER_FILES, Sandbox
 
 from journeysim import examples
-from journeysim.demo import lesson_from
+from journeysim.demo import parse_lesson
 from journeysim.errors import InputError
 from journeysim.journey import Journey, parse_document, parse_journey
 from journeysim.scenario.scenario import ScenarioFile
@@ -200,7 +200,7 @@ def check_yaml(block: Block) -> None:
     found = parse_document(block.text, block.place).data
     folder = Path(target).parent if target else examples.SHIPPED / "scenarios"
     if "lesson" in found:
-        lesson_from(parse_document(block.text, block.place, folder))
+        parse_lesson(parse_document(block.text, block.place, folder))
     elif found.get("journey") == ALL_BRANCHES:
         ScenarioFile.model_validate(found)
     elif "scenario" in found:

@@ -16,7 +16,7 @@ from journeysim.cli.guard import show
 from journeysim.language import Language, _, filled, speaking, spoken_language, system_language, translated
 
 if TYPE_CHECKING:
-    from journeysim.demo import Begin, Lesson, LessonPage
+    from journeysim.demo import Lesson, LessonPage, ProgressFactory
     from journeysim.running import Progress
 
 
@@ -43,7 +43,7 @@ def demo(
 ) -> None:
     """Show two branches on the same customers to a room: guess, watch, understand."""
     from journeysim.cli.terminal import note_unused_variants, progress_bar
-    from journeysim.demo import FIRST_LESSON, lessons_in
+    from journeysim.demo import FIRST_LESSON, load_lessons
     from journeysim.files import refuse_unwritable_file
 
     if file is not None:
@@ -57,7 +57,7 @@ def demo(
             bars.close()
             return bars.enter_context(progress_bar(title, unit=unit)).replications
 
-        lessons = lessons_in(what or FIRST_LESSON, lang, begin)
+        lessons = load_lessons(what or FIRST_LESSON, lang, begin)
         with speaking(lessons[0].file.language):
             if what is not None:
                 note_unused_variants(what)
@@ -71,22 +71,22 @@ def _write_page(
     lessons: Sequence[Lesson],
     file: Path,
     bars: contextlib.ExitStack,
-    begin: Begin,
+    begin: ProgressFactory,
     *,
     is_for_anybody: bool,
 ) -> None:
     """Write the page as one file; whoever opens it reads their own language, unless one was asked for."""
     from dataclasses import replace
 
-    from journeysim.demo import LessonPage, with_translations
+    from journeysim.demo import LessonPage, add_translations
     from journeysim.files import write_whole
 
     with bars:
-        page = LessonPage([*with_translations(lessons)], begin)
-        document = replace(page.document(), is_for_anybody=is_for_anybody)
-        for lunch in page.lunches.values():
+        page = LessonPage([*add_translations(lessons)], begin)
+        document = replace(page.build_document(), is_for_anybody=is_for_anybody)
+        for lunch in page.lunch_games.values():
             lunch.simulate_years(lunch.plans, begin(_("Who eats at noon?"), "simulated years"))
-        html = document.html()
+        html = document.render_html()
     _show_notes(page)
     write_whole(file, html.encode())
     show(translated(filled("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6)))
@@ -97,26 +97,28 @@ def _show_notes(page: LessonPage) -> None:
         show(note.in_language(spoken_language()))
 
 
-def _open_page(lessons: Sequence[Lesson], bars: contextlib.ExitStack, begin: Begin) -> None:
+def _open_page(lessons: Sequence[Lesson], bars: contextlib.ExitStack, begin: ProgressFactory) -> None:
     """Serve the page and open it in the browser, the game first: the room can play while the rest is made."""
-    from journeysim.demo import USUAL_PORT, LessonPage, PageServer, untold, with_translations
+    from journeysim.demo import DEFAULT_PORT, LessonPage, PageServer, add_translations, no_progress
 
     with bars:
-        page = LessonPage([*with_translations(lessons)], begin)
+        page = LessonPage([*add_translations(lessons)], begin)
         is_game = lessons[0].file.page == "lunch" and len(lessons) > 1
-        document = page.document(of_first=is_game)
-        html = document.html()
+        document = page.build_document(first_only=is_game)
+        html = document.render_html()
     _show_notes(page)
     try:
-        server = PageServer(html, USUAL_PORT, page.lunches)
+        server = PageServer(html, DEFAULT_PORT, page.lunch_games)
     except OSError:
-        server = PageServer(html, lunches=page.lunches)
+        server = PageServer(html, lunch_games=page.lunch_games)
     opened = filled("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
     show(translated(opened))
     # Some browsers do not return until they are closed, and the server must answer meanwhile.
     threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()
     with contextlib.suppress(KeyboardInterrupt), server:
         if document.is_begun:
-            page.begin = untold
-            threading.Thread(target=lambda: server.complete(page.document().html()), daemon=True).start()
+            page.start_progress = no_progress
+            threading.Thread(
+                target=lambda: server.set_complete_page(page.build_document().render_html()), daemon=True
+            ).start()
         server.serve_forever()

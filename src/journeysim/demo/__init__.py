@@ -6,31 +6,56 @@ is fine leaves no mark, and only those who are missing or lost have strong colou
 line.
 """
 
-from journeysim.demo.lesson import lesson_schema
+from typing import TYPE_CHECKING
+
+from journeysim.demo.lesson import build_lesson_schema
 from journeysim.demo.lesson_loader import (
     Lesson,
-    in_language,
+    find_next_lesson,
+    find_translated_file,
     is_lesson,
-    lesson_after,
-    lesson_from,
     load_lesson,
+    parse_lesson,
 )
 from journeysim.demo.lesson_numbers import (
-    Begin,
-    doubts,
-    lesson_numbers,
-    untold,
-    verdict,
-    with_numbers,
+    ProgressFactory,
+    describe_lesson_verdict,
+    fill_placeholders,
+    find_lesson_warnings,
+    no_progress,
+    simulate_lesson,
 )
-from journeysim.demo.lesson_page import FIRST_LESSON, LessonPage, lessons_in, with_translations
-from journeysim.demo.playback import ShownDay, pack, shown_day
-from journeysim.demo.server import USUAL_PORT, PageServer
-from journeysim.demo.year_projection import ratio_text
+from journeysim.demo.lesson_page import FIRST_LESSON, LessonPage, add_translations, load_lessons
+from journeysim.demo.playback import PlaybackDay, pack_days, simulate_playback_day
+from journeysim.demo.server import DEFAULT_PORT, PageServer
+from journeysim.demo.year_projection import format_ratio
+from journeysim.former_names import forward_former_names
 
 __all__ = [
-    "FIRST_LESSON", "USUAL_PORT", "Begin", "Lesson", "LessonPage", "PageServer", "ShownDay", "doubts",
-    "in_language", "is_lesson", "lesson_after", "lesson_from", "lesson_numbers", "lesson_schema",
-    "lessons_in", "load_lesson", "pack", "ratio_text", "shown_day", "untold", "verdict", "with_numbers",
-    "with_translations",
+    "DEFAULT_PORT",
+    "FIRST_LESSON",
+    "Lesson",
+    "LessonPage",
+    "PageServer",
+    "PlaybackDay",
+    "ProgressFactory",
+    "add_translations",
+    "build_lesson_schema",
+    "describe_lesson_verdict",
+    "fill_placeholders",
+    "find_lesson_warnings",
+    "find_next_lesson",
+    "find_translated_file",
+    "format_ratio",
+    "is_lesson",
+    "load_lesson",
+    "load_lessons",
+    "no_progress",
+    "pack_days",
+    "parse_lesson",
+    "simulate_lesson",
+    "simulate_playback_day",
 ]  # fmt: skip
+
+if not TYPE_CHECKING:
+    __getattr__ = forward_former_names(__name__)

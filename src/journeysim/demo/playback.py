@@ -52,22 +52,22 @@ _TEMPERS = (VisitReaction.GRUMBLES, VisitReaction.COMPLAINS, VisitReaction.GOES_
 
 
 @dataclass(frozen=True)
-class Evening:
+class VisitAftermath:
     """What visitors do after their visit; all of shape (visits,)."""
 
     temper: IntArray  # a `VisitReaction`, by which each complains or does not
     is_answered: BoolArray  # whether the visitor complained to the bank and had an answer the same day
-    told_bad: IntArray  # how many people each tells of a bad visit
+    bad_story_recipients: IntArray  # how many people each tells of a bad visit
 
-    def counts(self, chosen: BoolArray) -> tuple[int, ...]:
+    def count_reactions(self, chosen: BoolArray) -> tuple[int, ...]:
         """People told of a bad visit, and visitors by `COMPLAINTS`, of the chosen visits."""
         complaints = np.bincount(self.temper[chosen], minlength=len(VisitReaction))
-        return int(self.told_bad[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
+        return int(self.bad_story_recipients[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
 
 
-def evening_after(
-    arrivals: ArrivalArrays, scores: VisitScores, behaviour: Behaviour, luck: RandomStreams
-) -> Evening:
+def simulate_aftermath(
+    arrivals: ArrivalArrays, scores: VisitScores, behaviour: Behaviour, streams: RandomStreams
+) -> VisitAftermath:
     """Let everybody who came on a day go home and talk."""
     size = arrivals.tick.size
     visits = Visits(
@@ -80,15 +80,15 @@ def evening_after(
         time=arrivals.tick,
         luck_address=arrivals.draw_id,
     )
-    temper = update_satisfaction(_strangers(size), visits, behaviour, np.ones(1), luck)
-    stories = sample_stories(visits, behaviour.telling, luck)
+    temper = update_satisfaction(_make_newcomer_state(size), visits, behaviour, np.ones(1), streams)
+    stories = sample_stories(visits, behaviour.telling, streams)
     told_bad = np.zeros(size, dtype=np.int64)
     told_bad[stories.visit] = np.where(stories.sign < 0, stories.audience_size, 0)
     is_answered = (temper == VisitReaction.COMPLAINS) & (behaviour.complaints.recovery == "fast")
-    return Evening(temper, is_answered, told_bad)
+    return VisitAftermath(temper, is_answered, told_bad)
 
 
-def _strangers(people: int) -> State:
+def _make_newcomer_state(people: int) -> State:
     """People who come for the first time."""
     numbers, scores = np.zeros((6, people), dtype=np.int64), np.zeros((2, people))
     return State(
@@ -109,7 +109,7 @@ def _strangers(people: int) -> State:
 
 REPLICATION = 0
 """Whose luck is shown: that of the first replication, so that a run of the same seed has the same day."""
-LEFT_THE_LINE = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
+UNSERVED_OUTCOMES = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
 
 
 class Pile(IntEnum):
@@ -122,24 +122,24 @@ class Pile(IntEnum):
 
 PILES = tuple(pile.name.lower() for pile in Pile)
 WAIT, BUSY, TOLD_BAD = "wait_mean_min", "busy", "told_bad"
-DAY_COUNTS = (*PILES, WAIT, BUSY, TOLD_BAD, *COMPLAINTS)
+DAY_METRICS = (*PILES, WAIT, BUSY, TOLD_BAD, *COMPLAINTS)
 """Counts of a day: people in each pile, the mean wait, how busy the busiest staff are, 0..1, people who are
 told of a bad visit, and visitors who complain, by who hears it."""
 
 
 @dataclass(frozen=True)
-class ShownDay:
+class PlaybackDay:
     """A simulated day with the scores of its visits."""
 
     simulated: SimulatedDays  # the day alone, as an engine gave it
     # what its visits felt like; a complaint that is answered at once leaves nobody unhappy
     scores: VisitScores
-    evening: Evening  # what its visitors do afterwards
+    aftermath: VisitAftermath  # what its visitors do afterwards
     attentive: FloatArray  # chance of an attentive encounter, 0..1, by staff group
     breaks: tuple[tuple[Span, ...], ...]  # of the people of each staff group, minutes after midnight
 
     @cached_property
-    def left(self) -> IntArray:
+    def departure_ticks(self) -> IntArray:
         """Ticks after midnight at which each visitor left, shape (visits,)."""
         steps = self.simulated.steps
         return np.asarray(steps.ended[np.append(steps.step, 1)[1:] == 1])
@@ -149,44 +149,50 @@ class ShownDay:
         """`Pile` of each visit, shape (visits,): by how it ended, then by its score."""
         steps = self.simulated.steps
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
-        gave_up = np.isin(steps.outcome[deciding], LEFT_THE_LINE)
+        abandoned = np.isin(steps.outcome[deciding], UNSERVED_OUTCOMES)
         served = np.where(self.scores.score >= SATISFIED_THRESHOLD, Pile.FINE, Pile.UNHAPPY)
-        return np.where(gave_up, Pile.GAVE_UP, served)
+        return np.where(abandoned, Pile.GAVE_UP, served)
 
-    def is_counted(self, name: str) -> BoolArray:
+    def select_visits(self, name: str) -> BoolArray:
         """Shape (visits,), who is in a pile of `PILES`, or tells others of a bad visit (`TOLD_BAD`)."""
-        return self.evening.told_bad > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
+        return self.aftermath.bad_story_recipients > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
 
-    def counts(self, until_min: float | None = None) -> Mapping[str, float]:
-        """Return `DAY_COUNTS` by name.
+    def compute_metrics(self, until_min: float | None = None) -> Mapping[str, float]:
+        """Return `DAY_METRICS` by name.
 
         Parameters
         ----------
         until_min : count who has left by then, minutes after midnight; None: everybody. How busy staff are is
             always that of the whole day.
         """
-        gone = self.left <= (self.left.max(initial=0) if until_min is None else to_ticks(until_min))
-        piles = np.bincount(self.pile[gone], minlength=len(Pile)).tolist()
-        afterwards = self.evening.counts(gone)
+        departed = self.departure_ticks <= (
+            self.departure_ticks.max(initial=0) if until_min is None else to_ticks(until_min)
+        )
+        piles = np.bincount(self.pile[departed], minlength=len(Pile)).tolist()
+        afterwards = self.aftermath.count_reactions(departed)
         return dict(
-            zip(DAY_COUNTS, (*piles, self._wait_mean_min(gone), self._busy, *afterwards), strict=True)
+            zip(
+                DAY_METRICS,
+                (*piles, self._compute_mean_wait_min(departed), self._max_utilisation, *afterwards),
+                strict=True,
+            )
         )
 
-    def _wait_mean_min(self, gone: BoolArray) -> float:
+    def _compute_mean_wait_min(self, departed: BoolArray) -> float:
         """Mean wait over all queues of those visits that joined one."""
         steps = self.simulated.steps
-        joined = steps.joined_queue & gone[steps.visit]
+        joined = steps.joined_queue & departed[steps.visit]
         visits = np.unique(steps.visit[joined]).size
         return float(steps.compute_waits()[joined].sum()) / max(visits, 1) / TICKS_PER_MINUTE
 
     @cached_property
-    def _busy(self) -> float:
+    def _max_utilisation(self) -> float:
         staff = self.simulated.compute_totals(0).staff
         on_duty = staff[:, GroupSum.ROSTERED_TICKS]
         return float(np.max(staff[:, GroupSum.BUSY_TICKS] / np.maximum(on_duty, 1), initial=0.0))
 
 
-def shown_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -> ShownDay:
+def simulate_playback_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -> PlaybackDay:
     """Simulate one day of a map.
 
     Parameters
@@ -195,51 +201,51 @@ def shown_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -
     day : an open day of the map.
     seed : seed of all luck; equal seeds bring the same customers, whatever else differs.
     """
-    luck = RandomStreams(seed, REPLICATION)
-    *_, batch = simulate_batches(journey, (*list_warm_up_days(journey, day), day), luck)
-    judged = compile_experience(journey, batch.plan, behaviour)
-    scores = score_visits(batch.plan, judged, batch.arrivals, batch.acceptable_wait, batch.steps, luck)
-    evening = evening_after(batch.arrivals, scores, behaviour, luck)
-    score = np.where(evening.is_answered, np.maximum(scores.score, SATISFIED_THRESHOLD), scores.score)
+    streams = RandomStreams(seed, REPLICATION)
+    *_, batch = simulate_batches(journey, (*list_warm_up_days(journey, day), day), streams)
+    experience = compile_experience(journey, batch.plan, behaviour)
+    scores = score_visits(batch.plan, experience, batch.arrivals, batch.acceptable_wait, batch.steps, streams)
+    aftermath = simulate_aftermath(batch.arrivals, scores, behaviour, streams)
+    score = np.where(aftermath.is_answered, np.maximum(scores.score, SATISFIED_THRESHOLD), scores.score)
     hours = journey.hours_on(day.date)
     breaks = tuple(
         tuple(chain.from_iterable(spans for _, spans in group.breaks_on(journey.calendar, day.date, hours)))
         for group in journey.staff.values()
         if hours
     )
-    return ShownDay(batch, replace(scores, score=score), evening, judged.attentive[1:], breaks)
+    return PlaybackDay(batch, replace(scores, score=score), aftermath, experience.attentive[1:], breaks)
 
 
-WHOSE = ("bank", "customer", "nobody")
-CASE_COUNTS = ("contacts", "weeks", *WHOSE)
+FAULT_PARTIES = ("bank", "customer", "nobody")
+CASE_METRICS = ("contacts", "weeks", *FAULT_PARTIES)
 """Counts of a case: contacts, weeks from the first to the last, and contacts by whose fault."""
 DAYS_PER_WEEK = 7
 
 
 @dataclass(frozen=True)
-class Contact:
+class PlaybackContact:
     """One contact of a case."""
 
     day: date  # its date
     touchpoints: tuple[str, ...]  # in order; those behind the scenes only where there are no others
-    fault: str  # whose it was that it was needed, one of `WHOSE`
+    fault: str  # whose it was that it was needed, one of `FAULT_PARTIES`
 
 
 @dataclass(frozen=True)
-class ShownCase:
+class PlaybackCase:
     """A case that is settled."""
 
-    contacts: tuple[Contact, ...]  # in order
+    contacts: tuple[PlaybackContact, ...]  # in order
 
-    def counts(self) -> Mapping[str, float]:
-        """Return `CASE_COUNTS` by name."""
+    def compute_metrics(self) -> Mapping[str, float]:
+        """Return `CASE_METRICS` by name."""
         weeks = (self.contacts[-1].day - self.contacts[0].day).days / DAYS_PER_WEEK
-        faults = [sum(contact.fault == whose for contact in self.contacts) for whose in WHOSE]
-        return dict(zip(CASE_COUNTS, (len(self.contacts), weeks, *faults), strict=True))
+        faults = [sum(contact.fault == party for contact in self.contacts) for party in FAULT_PARTIES]
+        return dict(zip(CASE_METRICS, (len(self.contacts), weeks, *faults), strict=True))
 
-    def with_names(self, names: Mapping[str, str]) -> ShownCase:
+    def with_names(self, names: Mapping[str, str]) -> PlaybackCase:
         """The case with other names for some touchpoints."""
-        return ShownCase(
+        return PlaybackCase(
             tuple(
                 replace(contact, touchpoints=tuple(names.get(name, name) for name in contact.touchpoints))
                 for contact in self.contacts
@@ -247,52 +253,54 @@ class ShownCase:
         )
 
 
-def settled_cases(
+def simulate_resolved_cases(
     journey: Journey, days: Sequence[OpenDay], seed: int, fault: Mapping[str, str]
-) -> Iterator[tuple[int, ShownCase]]:
+) -> Iterator[tuple[int, PlaybackCase]]:
     """Yield cases with their numbers as they are settled, none of which began before the first day.
 
     Equal seeds give a case the same number and the same customer, whatever else differs.
 
     Parameters
     ----------
-    fault : one of `WHOSE` by touchpoint.
+    fault : one of `FAULT_PARTIES` by touchpoint.
     """
     in_front = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
-    open_cases: dict[int, tuple[Contact, ...]] = {}
+    open_cases: dict[int, tuple[PlaybackContact, ...]] = {}
     for batch in simulate_batches(journey, days, RandomStreams(seed, REPLICATION)):
         goes_on = np.zeros(batch.arrivals.tick.size, dtype=bool)
         goes_on[batch.steps.visit[batch.steps.follow_up != NONE]] = True
-        contacts = _contacts(batch, fault, in_front)
+        contacts = _build_contacts(batch, fault, in_front)
         for case, contact, again in zip(batch.arrivals.case.tolist(), contacts, goes_on, strict=True):
             contacts_so_far = (*open_cases.pop(case, ()), contact)
             if again:
                 open_cases[case] = contacts_so_far
             else:
-                yield case, ShownCase(contacts_so_far)
+                yield case, PlaybackCase(contacts_so_far)
 
 
-def _contacts(batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]) -> Iterator[Contact]:
+def _build_contacts(
+    batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]
+) -> Iterator[PlaybackContact]:
     """Each visit of a batch as a contact."""
     steps, names = batch.steps, batch.plan.touchpoints
     first = np.flatnonzero(steps.step == 1)
     for start, end, day in zip(first, np.append(first[1:], steps.step.size), batch.arrivals.day, strict=True):
         touchpoints = tuple(names[number] for number in steps.touchpoint[start:end])
-        yield Contact(
+        yield PlaybackContact(
             day=batch.days[day].date,
             touchpoints=tuple(name for name in touchpoints if name in in_front) or touchpoints,
             fault=next((fault[name] for name in touchpoints if name in fault), "nobody"),
         )
 
 
-def pack(days: Sequence[ShownDay]) -> bytes:
+def pack_days(days: Sequence[PlaybackDay]) -> bytes:
     """Days as JSON, compressed as browsers know it ("deflate"); related ones belong side by side.
 
     Returns
     -------
     Of ``visits``, their ``steps`` and ``changes`` of capacity the columns by name, each a list for every day.
     """
-    columns = [_columns(day) for day in days]
+    columns = [_build_columns(day) for day in days]
     together = {
         kind: {name: [of[kind][name].tolist() for of in columns] for name in names}
         for kind, names in columns[0].items()
@@ -300,7 +308,7 @@ def pack(days: Sequence[ShownDay]) -> bytes:
     return zlib.compress(json.dumps(together, separators=(",", ":")).encode(), 9)
 
 
-def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
+def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
     """The columns of a day, by what their rows are.
 
     Of a visit ``came`` is seconds since the one before (of the first, since midnight), and ``kind`` the
@@ -310,9 +318,9 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
     of the group have their break, and ``attentive`` the percentage of its encounters that are.
     """
     steps, arrivals = day.simulated.steps, day.simulated.arrivals
-    came, joined = _seconds(arrivals.tick), _seconds(steps.joined)
+    came, joined = _to_seconds(arrivals.tick), _to_seconds(steps.joined)
     served = steps.started != NONE
-    ended, started = _seconds(steps.ended), _seconds(np.where(served, steps.started, steps.ended))
+    ended, started = _to_seconds(steps.ended), _to_seconds(np.where(served, steps.started, steps.ended))
     before = np.where(steps.step == 1, came[steps.visit], np.roll(ended, 1))
     changes = [
         (group, *change)
@@ -330,8 +338,8 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
             "came": np.diff(came, prepend=0),
             "kind": day.simulated.draws.customer_class,
             "pile": day.pile,
-            "told": day.evening.told_bad,
-            "isAnswered": day.evening.is_answered.astype(np.int64),
+            "told": day.aftermath.bad_story_recipients,
+            "isAnswered": day.aftermath.is_answered.astype(np.int64),
             "steps": np.bincount(steps.visit, minlength=came.size),
         },
         "steps": {
@@ -343,11 +351,11 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
             "early": joined - before,
             "wait": started - joined,
             "service": ended - started,
-            "held": np.maximum(_seconds(steps.released) - ended, 0),
+            "held": np.maximum(_to_seconds(steps.released) - ended, 0),
         },
         "changes": {
             "group": group,
-            "at": _seconds(tick),
+            "at": _to_seconds(tick),
             "on_duty": on_duty,
             "machine": machine,
             "at_lunch": np.array(at_lunch, dtype=np.int64),
@@ -356,27 +364,27 @@ def _columns(day: ShownDay) -> dict[str, dict[str, IntArray]]:
     }
 
 
-def _seconds(ticks: IntArray) -> IntArray:
+def _to_seconds(ticks: IntArray) -> IntArray:
     """Whole seconds; rounded before they are subtracted, so that services stay apart."""
     seconds: IntArray = np.rint(ticks * (60 / TICKS_PER_MINUTE)).astype(np.int64)
     return seconds
 
 
-_SHORT_MIN = (1, 5)
+_SHORT_WAIT_RANGE_MIN = (1, 5)
 """A wait that is worth telling, and nobody's reason for anything."""
 
 
 @dataclass(frozen=True)
-class Followed:
+class FollowedCustomer:
     """One customer who is followed through both branches."""
 
     name: str  # invented; the customer is a simulated one
     visits: tuple[int, int]  # number of the visit on both days, from 0
 
 
-def followed_customer(
-    name: str, today: ShownDay, changed: ShownDay, asked: str, watched: Span
-) -> Followed | None:
+def choose_followed_customer(
+    name: str, today: PlaybackDay, changed: PlaybackDay, metric: str, playback_span: Span
+) -> FollowedCustomer | None:
     """Choose a customer who fared well in one branch and badly in the other; None where nobody did.
 
     All staff looked at them, unless attention is what differs, and they met people, not machines. Of those
@@ -385,17 +393,17 @@ def followed_customer(
 
     Parameters
     ----------
-    asked : what the question is about, see `ShownDay.is_counted`: the visit that went badly is counted there,
+    metric : what the question is about, see `PlaybackDay.select_visits`: the visit that went badly is counted there,
         or anywhere else if that is ``fine``.
-    watched : minutes after midnight of the film, within which both visits begin and end.
+    playback_span : minutes after midnight of the film, within which both visits begin and end.
     """
 
-    def went_badly(day: ShownDay) -> BoolArray:
-        return day.pile != Pile.FINE if asked == PILES[Pile.FINE] else day.is_counted(asked)
+    def went_badly(day: PlaybackDay) -> BoolArray:
+        return day.pile != Pile.FINE if metric == PILES[Pile.FINE] else day.select_visits(metric)
 
-    def was_watched(day: ShownDay) -> BoolArray:
-        begins, ends = (to_ticks(minute) for minute in watched)
-        return (day.simulated.arrivals.tick >= begins) & (day.left <= ends)
+    def was_watched(day: PlaybackDay) -> BoolArray:
+        begins, ends = (to_ticks(minute) for minute in playback_span)
+        return (day.simulated.arrivals.tick >= begins) & (day.departure_ticks <= ends)
 
     better, worse = sorted((today, changed), key=lambda day: int(went_badly(day).sum()))
     _, well, badly = np.intersect1d(
@@ -410,30 +418,30 @@ def followed_customer(
         return None
     well, badly = well[could_be_followed], badly[could_be_followed]
     is_alike = today.attentive == changed.attentive
-    ignored = _ignored(better, is_alike)[well] | _ignored(worse, is_alike)[badly]
-    at_machine = _at_machine(better)[well] | _at_machine(worse)[badly]
-    stops = _stops(better)[well] + _stops(worse)[badly]
+    ignored = _find_ignored_visits(better, is_alike)[well] | _find_ignored_visits(worse, is_alike)[badly]
+    at_machine = _find_machine_visits(better)[well] | _find_machine_visits(worse)[badly]
+    stops = _count_steps(better)[well] + _count_steps(worse)[badly]
     difference = better.scores.score[well] - worse.scores.score[badly]
-    chosen = np.lexsort((-difference, ~_waited_shortly(better)[well], stops, at_machine, ignored))[0]
+    chosen = np.lexsort((-difference, ~_find_short_waits(better)[well], stops, at_machine, ignored))[0]
     visits = (int(well[chosen]), int(badly[chosen]))
     if better is changed:
         visits = visits[::-1]
-    return Followed(name, visits)
+    return FollowedCustomer(name, visits)
 
 
-def _stops(day: ShownDay) -> IntArray:
+def _count_steps(day: PlaybackDay) -> IntArray:
     """Touchpoints of each visit, shape (visits,)."""
     return np.bincount(day.simulated.steps.visit, minlength=day.pile.size)
 
 
-def _ignored(day: ShownDay, groups: BoolArray) -> BoolArray:
+def _find_ignored_visits(day: PlaybackDay, groups: BoolArray) -> BoolArray:
     """Whether somebody of some staff groups did not look at each visitor, shape (visits,)."""
     steps = day.simulated.steps
     by_them = (steps.group >= 0) & groups[steps.group]
     return np.bincount(steps.visit, by_them & day.scores.indifferent, minlength=day.pile.size) > 0
 
 
-def _at_machine(day: ShownDay) -> BoolArray:
+def _find_machine_visits(day: PlaybackDay) -> BoolArray:
     """Whether each visitor was served by a machine, shape (visits,)."""
     steps = day.simulated.steps
     is_machine = np.array([group.is_machine for group in day.simulated.plan.group_plans])
@@ -441,8 +449,8 @@ def _at_machine(day: ShownDay) -> BoolArray:
     return np.bincount(steps.visit, by_machine, minlength=day.pile.size) > 0
 
 
-def _waited_shortly(day: ShownDay) -> BoolArray:
+def _find_short_waits(day: PlaybackDay) -> BoolArray:
     """Whether each visitor waited, and for no longer than anybody calls short, shape (visits,)."""
     steps = day.simulated.steps
     wait = np.bincount(steps.visit, steps.compute_waits(), minlength=day.pile.size)
-    return (wait >= to_ticks(_SHORT_MIN[0])) & (wait <= to_ticks(_SHORT_MIN[1]))
+    return (wait >= to_ticks(_SHORT_WAIT_RANGE_MIN[0])) & (wait <= to_ticks(_SHORT_WAIT_RANGE_MIN[1]))

@@ -17,11 +17,11 @@ from types import MappingProxyType
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from journeysim.demo.lunch import Lunch
+from journeysim.demo.lunch import LunchGame
 from journeysim.language import LANGUAGES, filled, said_in
 
 LOOPBACK = "127.0.0.1"
-USUAL_PORT = 8765
+DEFAULT_PORT = 8765
 """Where the page is, unless something else is there already: a reload finds it again."""
 
 _TIMEOUT_S = 10
@@ -42,20 +42,22 @@ class PageServer(ThreadingHTTPServer):
     ----------
     page : the whole HTML file.
     port : where to listen; 0 takes any free one.
-    lunches : games whose years the page may ask for, by the key of their lesson.
+    lunch_games : games whose years the page may ask for, by the key of their lesson.
     """
 
     daemon_threads = True
     allow_reuse_address = os.name != "nt"  # there two servers would listen at one port
     request_queue_size = 32
 
-    def __init__(self, page: str, port: int = 0, lunches: Mapping[str, Lunch] = MappingProxyType({})) -> None:
+    def __init__(
+        self, page: str, port: int = 0, lunch_games: Mapping[str, LunchGame] = MappingProxyType({})
+    ) -> None:
         self.page = page.encode()
-        self.lunches = lunches
+        self.lunch_games = lunch_games
         self.is_complete = threading.Event()
-        super().__init__((LOOPBACK, port), _Handler)
+        super().__init__((LOOPBACK, port), _PageRequestHandler)
 
-    def complete(self, page: str) -> None:
+    def set_complete_page(self, page: str) -> None:
         """Give the whole page to one that was opened with its first lesson, and to whoever opens it now."""
         self.page = page.encode()
         self.is_complete.set()
@@ -71,7 +73,7 @@ class PageServer(ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _PageRequestHandler(BaseHTTPRequestHandler):
     """Answers one connection."""
 
     server: PageServer
@@ -80,17 +82,17 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Answer with the page, or with the year of a plan."""
-        if not self._is_from_the_page():
-            self._answer(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), "text/plain; charset=utf-8")
+        if not self._is_same_origin():
+            self._respond(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), "text/plain; charset=utf-8")
         elif self.path == "/":
-            self._answer(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
+            self._respond(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
         elif self.path == "/complete":
             self.server.is_complete.wait()
-            self._answer(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
-        elif (year := self._year()) is not None:
-            self._answer(HTTPStatus.OK, json.dumps(year).encode(), "application/json")
+            self._respond(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
+        elif (year := self._handle_year_request()) is not None:
+            self._respond(HTTPStatus.OK, json.dumps(year).encode(), "application/json")
         else:
-            self._answer(HTTPStatus.NOT_FOUND)
+            self._respond(HTTPStatus.NOT_FOUND)
 
     def _explain_refusal(self) -> str:
         """Say how to open the page, in every language, since the reader's is unknown."""
@@ -100,7 +102,7 @@ class _Handler(BaseHTTPRequestHandler):
         )
         return "\n".join(said_in(language, sentence) for language in LANGUAGES)
 
-    def _is_from_the_page(self) -> bool:
+    def _is_same_origin(self) -> bool:
         """Whether a person opened the page here, or the page itself asks."""
         port = self.server.server_port
         hosts = {f"{name}:{port}" for name in (LOOPBACK, "localhost")}
@@ -111,14 +113,14 @@ class _Handler(BaseHTTPRequestHandler):
             and self.headers.get("Sec-Fetch-Site") in (None, "none", "same-origin")
         )
 
-    def _year(self) -> dict[str, float] | None:
+    def _handle_year_request(self) -> dict[str, float] | None:
         """What is asked for by ``/year?game=KEY&plan=0310``; None if it is anything else."""
         target = urlsplit(self.path)
-        asked = dict(parse_qsl(target.query))
-        lunch, plan = self.server.lunches.get(asked.get("game", "")), asked.get("plan")
-        return lunch.year(plan) if target.path == "/year" and lunch and plan in lunch.plans else None
+        query = dict(parse_qsl(target.query))
+        lunch, plan = self.server.lunch_games.get(query.get("game", "")), query.get("plan")
+        return lunch.request_year(plan) if target.path == "/year" and lunch and plan in lunch.plans else None
 
-    def _answer(self, status: HTTPStatus, content: bytes = b"", kind: str = "text/plain") -> None:
+    def _respond(self, status: HTTPStatus, content: bytes = b"", kind: str = "text/plain") -> None:
         self.send_response(status)
         for name, value in {**_HEADERS, "Content-Type": kind, "Content-Length": str(len(content))}.items():
             self.send_header(name, value)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textwrap import indent
 
-from journeysim.demo import Lesson, lesson_from
+from journeysim.demo import Lesson, parse_lesson
 from journeysim.journey import parse_leniently
 from tests.support.small_branch import SMALL_MAP
 
@@ -30,4 +30,4 @@ def small_lesson(*changes: tuple[str, str]) -> Lesson:
     for old, new in changes:
         assert text.count(old) == 1, old
         text = text.replace(old, new)
-    return lesson_from(*parse_leniently(text, "lesson.yaml"))
+    return parse_lesson(*parse_leniently(text, "lesson.yaml"))

@@ -46,5 +46,5 @@ def lesson() -> Lesson:
 def file(lesson: Lesson, tmp_path_factory: pytest.TempPathFactory) -> str:
     """Address of the small lesson as one file."""
     path = tmp_path_factory.mktemp("page") / "demo.html"
-    path.write_text(LessonPage([lesson]).document().html(), encoding="utf-8")
+    path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
     return path.as_uri()

@@ -11,7 +11,7 @@ from tests.support.pages.small_lesson import small_lesson
 from tests.support.pages.trainer_page import go_to
 
 from journeysim.demo import LessonPage
-from journeysim.demo.lesson_page import helps_alone, lessons_of
+from journeysim.demo.lesson_page import find_extra_queues_served, generate_lessons
 from journeysim.journey import load_journey
 from journeysim.scenario.scenario_loader import what_if
 
@@ -27,9 +27,9 @@ LOOK_ALIKE = """() => {
 
 def shown(opened: Any, folder: Path, journey: Path, name: str, change: dict[str, Any]) -> Any:
     """The page of one option beside today."""
-    lessons = lessons_of(what_if(load_journey(journey), {"Today": {}, name: change}))
+    lessons = generate_lessons(what_if(load_journey(journey), {"Today": {}, name: change}))
     path = folder / "page.html"
-    path.write_text(LessonPage(lessons).document().html(), encoding="utf-8")
+    path.write_text(LessonPage(lessons).build_document().render_html(), encoding="utf-8")
     return opened(path.as_uri())
 
 
@@ -84,8 +84,8 @@ def test_a_group_helps_where_it_serves_a_line_of_its_own_side_alone() -> None:
     today = load_journey(CITY)
     changed = today.patched(HELPS)
     vip, counter = list(today.staff).index("vip_window"), list(today.queues).index("counter_line")
-    assert helps_alone(changed, today) == ((vip, counter),)
-    assert helps_alone(today, changed) == ()
+    assert find_extra_queues_served(changed, today) == ((vip, counter),)
+    assert find_extra_queues_served(today, changed) == ()
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_who_calls_hangs_up(opened: Any, tmp_path: Path) -> None:
 def test_chinese_questions_break_between_phrases_on_a_phone(opened: Any, tmp_path: Path) -> None:
     lesson = small_lesson(("How many more give up?", "柜员病了一位，中途离开的客户会多多少？"))
     path = tmp_path / "page.html"
-    path.write_text(LessonPage([lesson]).document().html(), encoding="utf-8")
+    path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
     page = opened(path.as_uri())
     go_to(page, "later")
     with page.expect_download() as download:

@@ -7,32 +7,34 @@ import pytest
 from tests.conftest import ROOT
 from tests.support.pages.small_lesson import small_lesson
 
-from journeysim.demo import Lesson, ShownDay, load_lesson, shown_day
-from journeysim.demo.playback import PILES, Followed, followed_customer
+from journeysim.demo import Lesson, PlaybackDay, load_lesson, simulate_playback_day
+from journeysim.demo.playback import PILES, FollowedCustomer, choose_followed_customer
 from journeysim.units import to_ticks
 
 LESSONS = ("one-teller-ill", "busier", "machine-or-teller", "greeting", "complaints")
 
 
-def days_of(lesson: Lesson) -> list[ShownDay]:
+def days_of(lesson: Lesson) -> list[PlaybackDay]:
     return [
-        shown_day(option.journey, option.behaviour, option.days[0], lesson.file.seed)
+        simulate_playback_day(option.journey, option.behaviour, option.days[0], lesson.file.seed)
         for option in lesson.day.options
     ]
 
 
-def followed(lesson: Lesson, days: list[ShownDay]) -> Followed | None:
+def followed(lesson: Lesson, days: list[PlaybackDay]) -> FollowedCustomer | None:
     assert lesson.file.show is not None
-    assert lesson.watched is not None
-    return followed_customer("Mei", *days, lesson.file.show.pile, lesson.watched)
+    assert lesson.playback_span is not None
+    return choose_followed_customer("Mei", *days, lesson.file.show.pile, lesson.playback_span)
 
 
-def piles_of(found: Followed, days: list[ShownDay]) -> tuple[str, ...]:
+def piles_of(found: FollowedCustomer, days: list[PlaybackDay]) -> tuple[str, ...]:
     """Where both visits ended."""
     return tuple(PILES[day.pile[visit]] for day, visit in zip(days, found.visits, strict=True))
 
 
-def doubts_about(lesson: Lesson, days: list[ShownDay], both: tuple[int, int]) -> tuple[bool, bool, int, bool]:
+def doubts_about(
+    lesson: Lesson, days: list[PlaybackDay], both: tuple[int, int]
+) -> tuple[bool, bool, int, bool]:
     """Whether somebody did not look up, or was a machine; how many were met; whether the wait was odd."""
     staff = list(lesson.today.journey.staff.values())
     is_alike = (days[0].attentive == days[1].attentive).tolist()
@@ -60,10 +62,10 @@ def test_one_customer_comes_to_both_whose_day_convinces(name: str) -> None:
     found = followed(lesson, days)
     assert found is not None
     assert lesson.file.show is not None
-    assert lesson.watched is not None
+    assert lesson.playback_span is not None
     ids = [day.simulated.arrivals.visit_id.tolist() for day in days]
     assert ids[0][found.visits[0]] == ids[1][found.visits[1]]
-    begins, ends = (to_ticks(minute) for minute in lesson.watched)
+    begins, ends = (to_ticks(minute) for minute in lesson.playback_span)
     candidates = []
     for left, visit in enumerate(ids[0]):
         if visit not in ids[1]:
@@ -71,7 +73,7 @@ def test_one_customer_comes_to_both_whose_day_convinces(name: str) -> None:
         both = (left, ids[1].index(visit))
         ended = [PILES[day.pile[place]] for day, place in zip(days, both, strict=True)]
         watched = all(
-            begins <= day.simulated.arrivals.tick[place] and day.left[place] <= ends
+            begins <= day.simulated.arrivals.tick[place] and day.departure_ticks[place] <= ends
             for day, place in zip(days, both, strict=True)
         )
         if watched and tuple(ended) == piles_of(found, days):
@@ -95,7 +97,7 @@ def test_where_stories_are_asked_about_the_customer_tells_one() -> None:
     days = days_of(lesson)
     found = followed(lesson, days)
     assert found is not None
-    told = [day.evening.told_bad[visit] for day, visit in zip(days, found.visits, strict=True)]
+    told = [day.aftermath.bad_story_recipients[visit] for day, visit in zip(days, found.visits, strict=True)]
     assert told[0] == 0 < told[1]
     assert piles_of(found, days)[0] == "fine"
 
@@ -106,7 +108,7 @@ def test_whose_complaint_is_solved_fares_well() -> None:
     found = followed(lesson, days)
     assert found is not None
     assert piles_of(found, days) == ("unhappy", "fine")
-    assert days[1].evening.is_answered[found.visits[1]]
+    assert days[1].aftermath.is_answered[found.visits[1]]
 
 
 def test_nobody_is_followed_where_both_sides_are_alike() -> None:

@@ -13,19 +13,19 @@ from tests.support.pages.small_lesson import SMALL_LESSON, small_lesson
 
 from journeysim.answer.finished_run import run
 from journeysim.demo import (
-    doubts,
-    in_language,
-    lesson_after,
-    lesson_numbers,
-    lesson_schema,
+    build_lesson_schema,
+    describe_lesson_verdict,
+    fill_placeholders,
+    find_lesson_warnings,
+    find_next_lesson,
+    find_translated_file,
+    format_ratio,
     load_lesson,
-    ratio_text,
-    shown_day,
-    verdict,
-    with_numbers,
+    simulate_lesson,
+    simulate_playback_day,
 )
 from journeysim.demo.lesson import LessonFile
-from journeysim.demo.lesson_page import lessons_of
+from journeysim.demo.lesson_page import generate_lessons
 from journeysim.errors import InputError
 from journeysim.journey import parse_leniently
 from journeysim.scenario.scenario_loader import what_if
@@ -90,9 +90,9 @@ def test_a_room_may_watch_past_midnight() -> None:
     night = ("{open: 09:00, close: 10:00}", "{every day: '22:00-02:00'}")
     for begins, until, watched in (("23:30", "00:30", (1410, 1470)), ("00:00", "02:00", (1440, 1560))):
         lesson = small_lesson(night, ('"09:10"', f'"{begins}"'), ('"09:40"', f'"{until}"'))
-        assert lesson.watched == watched
-    (of_a_map,) = lessons_of(what_if(lesson.today.journey, {}))
-    assert of_a_map.watched == (1320, 1560)
+        assert lesson.playback_span == watched
+    (of_a_map,) = generate_lessons(what_if(lesson.today.journey, {}))
+    assert of_a_map.playback_span == (1320, 1560)
 
 
 def test_a_text_that_begins_with_a_number_wants_quotes() -> None:
@@ -116,17 +116,17 @@ def test_a_translation_names_only_its_texts(tmp_path: Path) -> None:
     loaded = load_lesson(translation)
     assert (loaded.file.lesson, loaded.file.changed.name, loaded.file.right) == ("病了", "两位", 2)
     assert loaded.changed.journey.staff["tellers"].count == 2
-    assert lesson_after(loaded) == translation.resolve()
-    assert in_language(lesson, "zh") == translation
-    assert in_language(translation, "en") == lesson
+    assert find_next_lesson(loaded) == translation.resolve()
+    assert find_translated_file(lesson, "zh") == translation
+    assert find_translated_file(translation, "en") == lesson
 
 
 def test_a_shown_day_counts_what_the_run_of_its_seed_does() -> None:
     lesson = small_lesson(("right: 2", "right: 2\nseed: 6"))
     done = run(lesson.day, jobs=1, steps=False, progress=None)
     for option, result in zip(lesson.day.options, done.options, strict=True):
-        day = shown_day(option.journey, option.behaviour, option.days[0], lesson.day.seed)
-        found, visits = day.counts(), day.left.size
+        day = simulate_playback_day(option.journey, option.behaviour, option.days[0], lesson.day.seed)
+        found, visits = day.compute_metrics(), day.departure_ticks.size
         of_run = {name: estimate.mean for name, estimate in result.metrics.items()}
         assert visits == of_run["visits_per_day"] > 20
         assert found["gave_up"] == pytest.approx(of_run["reneged_fraction"] * visits)
@@ -135,30 +135,36 @@ def test_a_shown_day_counts_what_the_run_of_its_seed_does() -> None:
         assert sum(found[pile] for pile in ("gave_up", "unhappy", "fine")) == visits
         assert found["gave_up"] > 0
         # Who has left by a time has left later as well.
-        assert 0 < day.counts(9 * 60 + 30)["fine"] < found["fine"]
+        assert 0 < day.compute_metrics(9 * 60 + 30)["fine"] < found["fine"]
 
 
 def test_numbers_in_texts_are_of_the_day_shown_and_of_twenty_whole_ones() -> None:
     lesson = small_lesson(("right: 2", "right: 2\nseed: 3"))
-    numbers = lesson_numbers(lesson)
+    numbers = simulate_lesson(lesson)
     assert lesson.file.show
 
     def gave_up(option: int, seed: int, until: float | None) -> float:
         chosen = lesson.day.options[option]
-        return shown_day(chosen.journey, chosen.behaviour, chosen.days[0], seed).counts(until)["gave_up"]
+        return simulate_playback_day(chosen.journey, chosen.behaviour, chosen.days[0], seed).compute_metrics(
+            until
+        )["gave_up"]
 
     today, changed = (gave_up(option, 3, lesson.file.show.until) for option in (0, 1))
-    said = f"*{changed - today:.0f}* more, *{ratio_text(changed / today)}* times as many."
-    assert with_numbers(lesson.file.reveal, numbers) == said
+    said = f"*{changed - today:.0f}* more, *{format_ratio(changed / today)}* times as many."
+    assert fill_placeholders(lesson.file.reveal, numbers) == said
     usual = [median(gave_up(option, seed, None) for seed in range(1, 21)) for option in (0, 1)]
-    assert with_numbers(lesson.file.typical or "", numbers) == "Usually *{:.0f}* and *{:.0f}*.".format(*usual)
+    assert fill_placeholders(lesson.file.typical or "", numbers) == "Usually *{:.0f}* and *{:.0f}*.".format(
+        *usual
+    )
     assert usual[1] > usual[0] > 0
 
 
 def test_check_doubts_an_unusual_day_and_names_a_usual_one() -> None:
     by_seed = {
         seed: [
-            one for one in doubts(small_lesson(("right: 2", f"right: 2\nseed: {seed}"))) if one.path == "seed"
+            one
+            for one in find_lesson_warnings(small_lesson(("right: 2", f"right: 2\nseed: {seed}")))
+            if one.path == "seed"
         ]
         for seed in range(1, 7)
     }
@@ -166,15 +172,17 @@ def test_check_doubts_an_unusual_day_and_names_a_usual_one() -> None:
     assert 0 < len(unusual) < len(by_seed)
     advised = int(unusual[0].hint.split()[1])
     assert not [
-        one for one in doubts(small_lesson(("right: 2", f"right: 2\nseed: {advised}"))) if one.path == "seed"
+        one
+        for one in find_lesson_warnings(small_lesson(("right: 2", f"right: 2\nseed: {advised}")))
+        if one.path == "seed"
     ]
 
 
 def test_check_wants_the_right_guess_in_numbers() -> None:
-    (found,) = [one for one in doubts(small_lesson()) if one.path == "right"]
+    (found,) = [one for one in find_lesson_warnings(small_lesson()) if one.path == "right"]
     _, _, expect = found.hint.partition("expect: ")
     held = small_lesson(("right: 2", f"right: 2\nexpect: {expect}"))
-    assert not [one for one in doubts(held) if one.path == "right"]
+    assert not [one for one in find_lesson_warnings(held) if one.path == "right"]
 
 
 def test_check_calls_a_guess_right_only_where_the_days_say_so() -> None:
@@ -184,7 +192,7 @@ def test_check_calls_a_guess_right_only_where_the_days_say_so() -> None:
         "\nexpect: {gave_up: {ratio_at_most: 1.1}}": "guess 2 is not right (many)",
     }
     for expect, found in said.items():
-        assert verdict(small_lesson(("right: 2", f"right: 2{expect}"))).startswith(
+        assert describe_lesson_verdict(small_lesson(("right: 2", f"right: 2{expect}"))).startswith(
             f"{found}; usually gave_up "
         )
 
@@ -221,10 +229,10 @@ def test_check_names_the_reason_where_nothing_happens(name: str) -> None:
     if name == "hardly anybody comes":
         changes.append(("staff.tellers.count: 2", "arrivals.scale: 0.05"))
     lesson = small_lesson(*changes)
-    (found,) = [str(doubt) for doubt in doubts(lesson) if doubt.path == "right"]
+    (found,) = [str(doubt) for doubt in find_lesson_warnings(lesson) if doubt.path == "right"]
     assert reason in found
     assert ", hint: " in found
-    assert verdict(lesson).startswith(judged)
+    assert describe_lesson_verdict(lesson).startswith(judged)
 
 
 def test_check_says_when_what_is_expected_is_not_true(tmp_path: Path) -> None:
@@ -233,12 +241,12 @@ def test_check_says_when_what_is_expected_is_not_true(tmp_path: Path) -> None:
     )
     (tmp_path / "lesson.yaml").write_text(false, encoding="utf-8")
     done = journeysim("check", "lesson.yaml", folder=tmp_path)
-    usual = lesson_numbers(small_lesson()).usual
+    usual = simulate_lesson(small_lesson()).typical
     assert done.returncode == 0
     today, changed = (f"{one['gave_up']:.0f}" for one in (usual.today, usual.changed))
     assert (
         f"lesson.yaml: ok, One teller is ill: guess 2 is not right (many); usually gave_up {today} and "
-        f"{changed}, {ratio_text(usual.ratio('gave_up'))} times as many" in done.stdout
+        f"{changed}, {format_ratio(usual.compute_ratio('gave_up'))} times as many" in done.stdout
     )
     assert "warning: lesson.yaml:5:" in done.stderr
     assert "expect.gave_up.ratio_at_most: not true on usual days, found " in done.stderr
@@ -248,7 +256,7 @@ def test_check_says_when_what_is_expected_is_not_true(tmp_path: Path) -> None:
 
 def test_schema_file_is_what_the_models_say() -> None:
     text = (ROOT / "schemas" / "lesson.json").read_text(encoding="utf-8")
-    fresh = json.dumps(lesson_schema(), ensure_ascii=False, indent=2) + "\n"
+    fresh = json.dumps(build_lesson_schema(), ensure_ascii=False, indent=2) + "\n"
     assert text == fresh, "renew it: journeysim schema lesson > schemas/lesson.json"
 
 
@@ -261,10 +269,10 @@ def test_the_year_after_it_rests_on_the_presets_own_values() -> None:
 def test_the_day_of_a_scenarios_lesson_agrees_with_its_right_guess() -> None:
     """A few more or fewer are easily as many on one day: such a day would contradict the guess."""
     for factor in (0.94, 0.97, 1.03, 1.06):
-        (lesson,) = lessons_of(
+        (lesson,) = generate_lessons(
             what_if(small_lesson().today.journey, {"Today": {}, "Other": {"arrivals.scale": factor}})
         )
-        shown = lesson_numbers(lesson).shown
+        shown = simulate_lesson(lesson).shown
         assert lesson.file.show is not None
-        difference = round(shown.difference(lesson.file.show.pile))
+        difference = round(shown.compute_difference(lesson.file.show.pile))
         assert lesson.file.right == 2 + (difference > 0) - (difference < 0), factor

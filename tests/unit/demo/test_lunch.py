@@ -16,7 +16,13 @@ from tests.support.pages.small_lesson import small_lesson
 from tests.support.pages.trainer_page import Open, go_to, ready, step
 
 from journeysim.demo import Lesson, LessonPage, PageServer, load_lesson, lunch
-from journeysim.demo.lunch import KindOfDay, Lunch, Unplayable, kind_of_day, two_days
+from journeysim.demo.lunch import (
+    LunchGame,
+    LunchPlanResults,
+    UnplayableGameError,
+    find_contrasting_days,
+    simulate_lunch_plans,
+)
 
 MARKET = "market: {customers: 300, months: 1, burn_in_months: 1}\n"
 
@@ -40,13 +46,15 @@ def _one_round(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
 def shipped(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The page of the shipped game."""
     path = tmp_path_factory.mktemp("game") / "game.html"
-    path.write_text(LessonPage([load_lesson("who-eats-at-noon")]).document().html(), encoding="utf-8")
+    path.write_text(
+        LessonPage([load_lesson("who-eats-at-noon")]).build_document().render_html(), encoding="utf-8"
+    )
     return path
 
 
 def opened_game(opened: Open, folder: Path, lesson: Lesson, **settings: Any) -> Any:
     path = folder / "game.html"
-    path.write_text(LessonPage([lesson]).document().html(), encoding="utf-8")
+    path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
     return opened(path.as_uri(), **settings)
 
 
@@ -66,9 +74,9 @@ def headline(page: Any) -> str:
     return str(page.inner_text("#message"))
 
 
-def two_days_in(lesson: Lesson) -> tuple[Lunch, tuple[KindOfDay, KindOfDay] | None]:
-    played = Lunch(lesson)
-    return played, two_days(played.journeys, lesson.today.days[0], "tellers")
+def two_days_in(lesson: Lesson) -> tuple[LunchGame, tuple[LunchPlanResults, LunchPlanResults] | None]:
+    played = LunchGame(lesson)
+    return played, find_contrasting_days(played.journeys, lesson.today.days[0], "tellers")
 
 
 THREE = {"staff__tellers__count": 3, "arrivals__scale": 0.5}
@@ -79,16 +87,16 @@ def test_the_second_day_changes_the_answer(changes: dict[str, Any], tmp_path: Pa
     lesson = game(tmp_path, **changes)
     played, two = two_days_in(lesson)
     assert two is not None
-    usual = kind_of_day(played.journeys, lesson.today.days[0], "tellers")
+    usual = simulate_lunch_plans(played.journeys, lesson.today.days[0], "tellers")
     for kind, other in (two, two[::-1]):
-        gave_up = kind.gave_up.mean(axis=1)
-        assert gave_up[other.best] > 3 * gave_up[kind.best] + 5
+        gave_up = kind.abandonments.mean(axis=1)
+        assert gave_up[other.best_plan] > 3 * gave_up[kind.best_plan] + 5
         # Sharing the hours, which is best on usual days, is best on neither.
-        assert gave_up[usual.best] > gave_up[kind.best] + 2
+        assert gave_up[usual.best_plan] > gave_up[kind.best_plan] + 2
         # A room of any size sees it on every day that is shown.
-        for place in kind.usual_days(3, worse=other.best):
-            lost = kind.crowds[place].gave_up.cumsum(axis=1)[:, 7:]
-            assert (lost[other.best] > lost[kind.best]).all()
+        for place in kind.select_typical_days(3, worse=other.best_plan):
+            lost = kind.crowds[place].abandoned.cumsum(axis=1)[:, 7:]
+            assert (lost[other.best_plan] > lost[kind.best_plan]).all()
 
 
 @pytest.mark.slow
@@ -121,11 +129,11 @@ def test_the_room_are_the_programs_customers(shipped: Path, opened: Open) -> Non
         page.evaluate("people => { journeysim.state.room.people = people; }", people)
         number = played.plans.index("".join(str(plan.count(hour)) for hour in range(4)))
         for day, (kind, other) in enumerate((two, two[::-1])):
-            crowd = kind.crowds[kind.usual_days(1, worse=other.best)[0]]
+            crowd = kind.crowds[kind.select_typical_days(1, worse=other.best_plan)[0]]
             room = page.evaluate("([plan, day]) => journeysim.room(plan, day)", [plan, day])
             assert [each["number"] for each in room] == [*range(1, people + 1)]
             assert sorted(each["joined"] for each in room) == [each["joined"] for each in room]
-            assert sum(each["gaveUp"] for each in room) == crowd.gave_up[number, :people].sum()
+            assert sum(each["gaveUp"] for each in room) == crowd.abandoned[number, :people].sum()
             lost = [each for each in room if each["gaveUp"]]
             waits = [each["started"] - each["joined"] for each in lost]
             assert waits == pytest.approx([each["patience"] for each in lost], abs=0.1)
@@ -299,16 +307,16 @@ def test_a_slow_computer_leaves_out_pictures_and_no_time(shipped: Path, opened: 
 def test_it_says_kindly_where_it_cannot_be_played(
     changes: dict[str, Any], reason: str, tmp_path: Path
 ) -> None:
-    with pytest.raises(Unplayable, match=reason):
-        Lunch(game(tmp_path, **changes)).game()
+    with pytest.raises(UnplayableGameError, match=reason):
+        LunchGame(game(tmp_path, **changes)).build_game_data()
 
 
 @pytest.mark.slow
 def test_a_year_is_simulated_while_the_room_plays_and_is_kept(tmp_path: Path) -> None:
     lesson = game(tmp_path, MARKET)
     page = LessonPage([lesson])
-    html = page.document().html()
-    with PageServer(html, lunches=page.lunches) as server:
+    html = page.build_document().render_html()
+    with PageServer(html, lunch_games=page.lunch_games) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         assert asked(server, "/year?game=other&plan=0400")[0] == 404
         assert asked(server, "/year?game=game&plan=0500")[0] == 404
@@ -320,23 +328,25 @@ def test_a_year_is_simulated_while_the_room_plays_and_is_kept(tmp_path: Path) ->
         server.shutdown()
     lost = answers[-1][1]["lost"]
     assert lost >= 0
-    assert Lunch(lesson).lost == {"0400": lost, "1111": 0}
+    assert LunchGame(lesson).lost == {"0400": lost, "1111": 0}
 
 
 def test_a_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
-    played = Lunch(game(tmp_path))
+    played = LunchGame(game(tmp_path))
     played.simulate_years(played.plans[:2])
     assert played.lost == {}
 
 
 def test_the_other_lessons_come_while_the_room_plays(tmp_path: Path, opened: Open) -> None:
     made = LessonPage([game(tmp_path), small_lesson()])
-    with PageServer(made.document(of_first=True).html(), lunches=made.lunches) as server:
+    with PageServer(
+        made.build_document(first_only=True).render_html(), lunch_games=made.lunch_games
+    ) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         page = opened(server.address)
         begin(page, 1, "2")
         assert page.evaluate("journeysim.lessons().length") == 1
-        server.complete(made.document().html())
+        server.set_complete_page(made.build_document().render_html())
         while page.evaluate("journeysim.lessons().length") < 2:
             time.sleep(0.1)
         assert planned(page)[0] == [[1, None, None, None]]
@@ -356,7 +366,7 @@ def asked(server: PageServer, target: str) -> tuple[int, Any]:
 @pytest.mark.slow
 def test_those_who_help_out_at_lunchtime_do_not_eat(tmp_path: Path) -> None:
     """The shipped city branch has four tellers with a break each, and a fifth while they have it."""
-    plans = Lunch(load_lesson_of(tmp_path, "city-branch")).plans
+    plans = LunchGame(load_lesson_of(tmp_path, "city-branch")).plans
     assert {len(plan) for plan in plans} == {4}
     assert {sum(map(int, plan)) for plan in plans} == {4}
 

@@ -8,8 +8,8 @@ import pytest
 from tests.support.pages.small_lesson import small_lesson
 from tests.support.pages.trainer_page import Open, go_to
 
-from journeysim.demo import Lesson, LessonPage, lesson_numbers, lesson_page
-from journeysim.demo.year_projection import YearLater, years_later
+from journeysim.demo import Lesson, LessonPage, lesson_page, simulate_lesson
+from journeysim.demo.year_projection import YearProjection, project_lesson_years
 from journeysim.errors import InputError
 from journeysim.market.dynamics.churn import BASE_REASONS
 
@@ -29,17 +29,17 @@ NUMBERS = "[...document.querySelectorAll('section canvas')].map(canvas => canvas
 """What a panel's drawing says, as its canvas keeps it."""
 
 
-def a_year(_lesson: Lesson, _progress: object) -> list[YearLater]:
+def a_year(_lesson: Lesson, _progress: object) -> list[YearProjection]:
     """A year in which 11 of 100 who leave do so for indifferent staff, and 29 for waiting."""
     side = {"customers": [1000.0] * 12}
     reasons = {**dict.fromkeys(BASE_REASONS, 12.0), "indifferent_staff": 11.4, "waiting": 28.6}
     nothing = dict.fromkeys(("customers_end", "told_bad", "lost"), (0.0, -1.0, 1.0))
-    return [YearLater("", 10, side, side, dict.fromkeys(nothing, 1000.0), nothing, reasons)]
+    return [YearProjection("", 10, side, side, dict.fromkeys(nothing, 1000.0), nothing, reasons)]
 
 
 def saved(lesson: Lesson, folder: Path) -> str:
     path = folder / "lesson.html"
-    path.write_text(LessonPage([lesson]).document().html(), encoding="utf-8")
+    path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
     return path.as_uri()
 
 
@@ -48,7 +48,7 @@ def test_all_who_hear_of_a_bad_visit_stand_outside(opened: Open, tmp_path: Path)
     lesson = small_lesson(('until: "09:40"', 'until: "09:40", pile: told_bad'))
     page = opened(saved(lesson, tmp_path))
     go_to(page, "reveal")
-    shown = lesson_numbers(lesson).shown
+    shown = simulate_lesson(lesson).shown
     heard = [side["told_bad"] for side in (shown.today, shown.changed)]
     assert max(heard) > 0
     page.wait_for_function("heard => `${journeysim.heard()}` === `${heard}`", arg=heard)
@@ -58,8 +58,10 @@ def test_all_who_hear_of_a_bad_visit_stand_outside(opened: Open, tmp_path: Path)
 @pytest.mark.slow
 def test_a_year_of_bad_stories_shows_what_they_do_alone() -> None:
     in_market = ("right: 2", "right: 2\nmarket: {customers: 500, months: 2}")
-    of_stories, _ = years_later(small_lesson(in_market, ('until: "09:40"', 'until: "09:40", pile: told_bad')))
-    of_waits, by_research = years_later(small_lesson(in_market))
+    of_stories, _ = project_lesson_years(
+        small_lesson(in_market, ('until: "09:40"', 'until: "09:40", pile: told_bad'))
+    )
+    of_waits, by_research = project_lesson_years(small_lesson(in_market))
     assert of_waits.run != by_research.run
     # The same branch on both sides: its customers at the end of the year are those of the other lesson.
     assert of_stories.changed == of_waits.changed != of_stories.today
@@ -81,7 +83,7 @@ def test_a_slip_in_a_lesson_about_stories_is_named_once() -> None:
 def test_the_taught_share_stands_beside_that_of_the_branch(
     opened: Open, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(lesson_page, "years_later", a_year)
+    monkeypatch.setattr(lesson_page, "project_lesson_years", a_year)
     page = opened(saved(small_lesson(("right: 2\n", TAUGHT)), tmp_path), reduced_motion="reduce")
     page.evaluate(KEEP_NUMBERS)
     go_to(page, "year")

@@ -12,7 +12,7 @@ from tests.support.branch.days import EVERYTHING, MONDAY, journey_of
 
 from journeysim import what_if
 from journeysim.branch import list_open_days
-from journeysim.demo import ShownDay, pack, shown_day
+from journeysim.demo import PlaybackDay, pack_days, simulate_playback_day
 from journeysim.journey import Journey, load_journey
 from journeysim.market import default_behaviour
 from journeysim.units import TICKS_PER_MINUTE, IntArray
@@ -20,8 +20,8 @@ from journeysim.units import TICKS_PER_MINUTE, IntArray
 CITY = ROOT / "journeys" / "city-branch.yaml"
 
 
-def day_of(journey: Journey, seed: int = 7) -> ShownDay:
-    return shown_day(journey, default_behaviour(), list_open_days(journey, MONDAY, 1)[0], seed)
+def day_of(journey: Journey, seed: int = 7) -> PlaybackDay:
+    return simulate_playback_day(journey, default_behaviour(), list_open_days(journey, MONDAY, 1)[0], seed)
 
 
 def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
@@ -36,9 +36,9 @@ def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
 def test_a_trace_has_what_was_simulated() -> None:
     day = day_of(journey_of(EVERYTHING))
     steps = day.simulated.steps
-    read = unpacked(pack([day]))
+    read = unpacked(pack_days([day]))
     assert np.array_equal(read["visits"]["pile"], day.pile)
-    assert np.array_equal(read["visits"]["told"], day.evening.told_bad)
+    assert np.array_equal(read["visits"]["told"], day.aftermath.bad_story_recipients)
     assert read["visits"]["told"].any()
     assert np.array_equal(read["steps"]["touchpoint"], steps.touchpoint)
     assert np.array_equal(read["steps"]["server"], np.maximum(steps.server, 0))
@@ -50,7 +50,7 @@ def test_a_trace_has_what_was_simulated() -> None:
     lasted = np.bincount(
         steps.visit, read["steps"]["early"] + read["steps"]["wait"] + read["steps"]["service"]
     )
-    assert np.abs(came + lasted - day.left * 60 / TICKS_PER_MINUTE).max() <= 0.5
+    assert np.abs(came + lasted - day.departure_ticks * 60 / TICKS_PER_MINUTE).max() <= 0.5
     held = np.maximum(steps.released - steps.ended, 0) * 60 / TICKS_PER_MINUTE
     assert np.abs(read["steps"]["held"] - held).max() <= 1
     assert held.max() > 30
@@ -75,7 +75,7 @@ def test_a_trace_knows_who_is_at_lunch_and_who_looks_up() -> None:
         "between": "12:00-13:00",
     }
     journey = load_journey(CITY).patched({"staff.tellers.shifts": {"all at noon": shift}})
-    read = unpacked(pack([day_of(journey)]))
+    read = unpacked(pack_days([day_of(journey)]))
     is_teller = read["changes"]["group"] == list(journey.staff).index("tellers")
     hours, eating = read["changes"]["at"][is_teller] / 3600, read["changes"]["at_lunch"][is_teller]
     assert dict(zip(hours.tolist(), eating.tolist(), strict=True)) == {9: 0, 12: 4, 13: 0}
@@ -88,7 +88,7 @@ def test_a_trace_knows_who_is_at_lunch_and_who_looks_up() -> None:
 def test_a_day_takes_5_kb_and_one_like_it_little_more(change: dict[str, object]) -> None:
     options = what_if(load_journey(CITY), {"today": {}, "changed": change}).options
     today, changed = (day_of(option.journey) for option in options)
-    assert today.counts() != changed.counts()
-    alone = len(pack([today]))
+    assert today.compute_metrics() != changed.compute_metrics()
+    alone = len(pack_days([today]))
     assert alone < 5_000
-    assert len(pack([today, changed])) - alone < 2_600
+    assert len(pack_days([today, changed])) - alone < 2_600
