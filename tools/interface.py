@@ -95,10 +95,10 @@ def interface() -> Interface:
 def _commands() -> Words:
     import typer
 
-    from journeysim.cli.app import program
+    from journeysim.cli.app import build_app
 
     each: Any
-    for name, each in typer.main.get_group(program()).commands.items():
+    for name, each in typer.main.get_group(build_app()).commands.items():
         arguments = 0
         for parameter in each.params:
             required = "!" if parameter.required else ""

@@ -21,7 +21,7 @@ from PIL import Image
 from playwright.sync_api import FloatRect, Page, sync_playwright
 
 from journeysim.answer.finished_run import run
-from journeysim.cli.printed_answer import printed_answer
+from journeysim.cli.printed_answer import format_answer
 from journeysim.demo import FIRST_LESSON, LessonPage, add_translations, load_lessons
 from journeysim.journey import load_journey
 from journeysim.language import speaking
@@ -102,7 +102,7 @@ def draw_windows() -> None:
         for name, language, ending in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
             found = run(load_scenario(ROOT / "scenarios" / f"{name}.yaml"), steps=False)
             with speaking(language):
-                answer = printed_answer(found)
+                answer = format_answer(found)
             os.environ["JOURNEYSIM_LANG"] = language
             menu = runpy.run_path(str(ROOT / "tools" / "windows" / "start" / "menu.py"))["CHOICES"]
             for window, text in (("start", menu), ("answer", answer)):

@@ -254,14 +254,14 @@ def command_reference() -> str:
     """Markdown page of every command with its arguments, options and examples, as its ``--help`` has them."""
     import typer
 
-    from journeysim.cli.app import program
-    from journeysim.cli.help_texts import EXIT_CODES
+    from journeysim.cli.app import build_app
+    from journeysim.cli.help_texts import EXIT_CODES_HELP
 
-    commands = typer.main.get_group(program()).commands
+    commands = typer.main.get_group(build_app()).commands
     usages = {name: _usage(name, command) for name, command in commands.items()}
     having = Counter(line for usage in usages.values() for line in usage.values())
     shared = [line for line in dict.fromkeys([*usages["run"].values(), *having]) if having[line] > 1]
-    lines = [_COMMANDS.rstrip(), EXIT_CODES]
+    lines = [_COMMANDS.rstrip(), EXIT_CODES_HELP]
     for name, command in commands.items():
         also = [f"`{option}`" for option, line in usages[name].items() if line in shared]
         lines += ["", f"## {name}", "", *_help(command), ""]

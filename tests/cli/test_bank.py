@@ -13,7 +13,7 @@ from tests.support.records.known_branch import tickets
 from journeysim.calibration import BankMonth, ChangePoint
 from journeysim.calibration.estimation.change_points import ChangePointKind
 from journeysim.calibration.maps.bank_folder import lock_bank_folder
-from journeysim.cli.month_text import month_text, told_month
+from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.journey import load_journey
 from journeysim.language import speaking
 from journeysim.running import processes
@@ -162,13 +162,13 @@ def test_a_busy_month_is_told_with_its_days():
     days = {date(2026, 12, 23): 0.47, date(2026, 12, 31): -0.52, date(2027, 1, 25): 0.44}
     more = ChangePoint(ChangePointKind.CUSTOMERS, date(2027, 1, 4), 100, 120)
     month = BankMonth(Path("bank"), (), unusual_days=days, bank_wide_change=more)
-    assert month_text(told_month(month)).splitlines() == [
+    assert format_month(build_month_summary(month)).splitlines() == [
         "What changed  busy everywhere on 23 December 2026 (+47%) and 25 January 2027 (+44%)",
         "              quiet everywhere on 31 December 2026 (−52%)",
         "              all branches: since 4 January 2027 20% more customers come",
     ]
     with speaking("zh"):
-        assert "自 2027-01-04 起，客户增加了 20%" in month_text(told_month(month))
+        assert "自 2027-01-04 起，客户增加了 20%" in format_month(build_month_summary(month))
 
 
 def test_a_second_person_is_told_who_is_at_it(cli, bank):

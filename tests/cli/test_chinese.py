@@ -14,9 +14,9 @@ import pytest
 from tests.support.commands import journeysim
 from tests.support.records.known_branch import tickets
 
-from journeysim.cli.app import MODULES
-from journeysim.cli.guard import error_language
-from journeysim.cli.record_commands import MEANINGS
+from journeysim.cli.app import COMMAND_MODULES
+from journeysim.cli.guard import choose_error_language
+from journeysim.cli.record_commands import COLUMN_ROLES
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.journey import load_journey, parse_journey
 from journeysim.language import LANGUAGES, filled
@@ -80,17 +80,17 @@ def test_an_error_is_said_as_asked_else_as_a_file_says_else_as_the_system_does(t
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("sys.platform", "linux")
     monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
-    assert error_language(["run", "what.yaml"]) == "zh"
-    assert error_language(["run", "what.yaml", "--lang", "en"]) == "en"
-    assert error_language(["check", "broken.yaml"]) == "zh"
+    assert choose_error_language(["run", "what.yaml"]) == "zh"
+    assert choose_error_language(["run", "what.yaml", "--lang", "en"]) == "en"
+    assert choose_error_language(["check", "broken.yaml"]) == "zh"
     (tmp_path / "more.yaml").write_text("extends: what.yaml\n", encoding="utf-8")
-    assert error_language(["check", "more.yaml"]) == "zh"
+    assert choose_error_language(["check", "more.yaml"]) == "zh"
     (tmp_path / "more.yaml").write_text("extends: more.yaml\n", encoding="utf-8")
-    assert error_language(["check", "more.yaml"]) == "en"
-    assert error_language(["run", "nothing.yaml"]) == "en", "a script gets what it always got"
+    assert choose_error_language(["check", "more.yaml"]) == "en"
+    assert choose_error_language(["run", "nothing.yaml"]) == "en", "a script gets what it always got"
     monkeypatch.setattr("sys.stderr.isatty", lambda: True)
-    assert error_language(["run", "nothing.yaml"]) == "zh"
-    assert error_language(["run", "nothing.yaml", "--lang=en"]) == "en"
+    assert choose_error_language(["run", "nothing.yaml"]) == "zh"
+    assert choose_error_language(["run", "nothing.yaml", "--lang=en"]) == "en"
 
 
 def test_errors_are_english_where_chinese_cannot_be_printed(tmp_path):
@@ -137,7 +137,7 @@ def test_wrong_arguments(tmp_path, arguments, said):
     assert english_in(done.stderr) == []
 
 
-@pytest.mark.parametrize("command", ["", *MODULES])
+@pytest.mark.parametrize("command", ["", *COMMAND_MODULES])
 def test_help(command, tmp_path):
     done = journeysim(*command.split(), "--help", "--lang", "zh", folder=tmp_path)
     page = re.sub("^ +(journeysim|#) .*$", "", done.stdout, flags=re.MULTILINE)
@@ -304,7 +304,7 @@ def test_no_english_word_is_left_on_the_screens_of_records_nor_in_their_map(tmp_
     fitted = journeysim("fit", "叫号.csv", "-o", "网点.yaml", folder=tmp_path)
     validated = journeysim("validate", "网点.yaml", "叫号.csv", "--replications", "1", folder=tmp_path)
     comments = re.findall("#.*", (tmp_path / "网点.yaml").read_text(encoding="utf-8"))
-    names = rf"{NAMES} | UTF | Erlang | Kaplan-Meier | \b({'|'.join(MEANINGS)}|shape|sigma)\b"
+    names = rf"{NAMES} | UTF | Erlang | Kaplan-Meier | \b({'|'.join(COLUMN_ROLES)}|shape|sigma)\b"
     for text in (fitted.stdout, validated.stdout, "\n".join(comments)):
         assert re.search("[\u4e00-\u9fff]", text)
         assert re.findall("[A-Za-z]{2,}", re.sub(names, "", text)) == []

@@ -9,7 +9,7 @@ import pytest
 from tests.support.commands import signals_restored
 
 from journeysim.answer.finished_run import run
-from journeysim.cli.guard import guarded
+from journeysim.cli.guard import guard_command
 from journeysim.errors import StoppedEarly
 from journeysim.files import cannot_write
 from journeysim.scenario.scenario_loader import load_scenario
@@ -92,7 +92,7 @@ def test_an_interruption_is_heard_and_says_no_more_than_is_true(capsys, interrup
         interrupted()
 
     with signals_restored(), pytest.raises(SystemExit) as left:
-        guarded(command)()
+        guard_command(command)()
     assert left.value.code == 3
     assert capsys.readouterr().err == "stopped\n"
 

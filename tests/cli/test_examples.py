@@ -10,8 +10,8 @@ import pytest
 from tests.support.commands import journeysim
 
 from journeysim import InputError, load_scenario, read_log
-from journeysim.cli.app import translated_paragraphs
-from journeysim.cli.help_texts import HELP
+from journeysim.cli.app import translate_paragraphs
+from journeysim.cli.help_texts import COMMAND_HELP
 from journeysim.demo.lesson_page import FIRST_LESSON, load_lessons
 from journeysim.examples import KINDS, shipped_file, shipped_names
 from journeysim.journey import load_journey
@@ -115,9 +115,9 @@ def test_shifts_are_not_written_into_an_example(tmp_path: Path) -> None:
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_help_names_only_what_an_empty_folder_can_run(language: Language) -> None:
     named = []
-    for _, english in HELP.values():
+    for _, english in COMMAND_HELP.values():
         with speaking(language):
-            text = "\n".join(paragraph for paragraph, _ in translated_paragraphs(english))
+            text = "\n".join(paragraph for paragraph, _ in translate_paragraphs(english))
         assert not re.search(r"(scenarios|journeys|lessons|schemas)/", text)
         for line in re.findall(r"^  journeysim (.+)$", text, re.MULTILINE):
             command, *words = shlex.split(line, comments=True)

@@ -10,7 +10,7 @@ import polars as pl
 import pytest
 from tests.support.records.known_branch import tickets
 
-from journeysim.cli.record_commands import MEANINGS
+from journeysim.cli.record_commands import COLUMN_ROLES
 from journeysim.journey import load_journey
 from journeysim.scenario import load_scenario
 from journeysim.tables import TICKET_ROLES
@@ -119,7 +119,7 @@ def test_a_column_needs_a_meaning_that_is_known(cli, log):
 
 
 def test_all_meanings_can_be_named():
-    assert MEANINGS == TICKET_ROLES
+    assert COLUMN_ROLES == TICKET_ROLES
 
 
 def test_what_a_log_leaves_open_is_asked_on_a_terminal_and_else_told_with_the_command(cli):

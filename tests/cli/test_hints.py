@@ -12,7 +12,7 @@ import typer
 from tests.support.commands import journeysim
 from tools.interface import MAP, SCENARIO
 
-from journeysim.cli.app import program
+from journeysim.cli.app import build_app
 from journeysim.running import RunFolder, processes
 
 COMMANDS = {
@@ -45,7 +45,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def test_every_command_that_goes_on_is_tried_here() -> None:
-    commands = typer.main.get_group(program()).commands
+    commands = typer.main.get_group(build_app()).commands
     going_on = {name for name, one in commands.items() if any(each.name == "resume" for each in one.params)}
     assert going_on == {name.partition(",")[0] for name in COMMANDS}
 

@@ -14,7 +14,7 @@ from journeysim.calibration import (
     RealisedEffect,
     save_month_summary,
 )
-from journeysim.cli.month_text import month_text, told_month
+from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.language import speaking
 from journeysim.report import write_month_page
 
@@ -29,7 +29,7 @@ def outcome(*promised: OptionForecast, change: float = 0.05, branch: str = "Asht
 
 
 def said(folder, *outcomes: ImplementedChange) -> str:
-    return " ".join(month_text(told_month(BankMonth(folder, (), outcomes))).split())
+    return " ".join(format_month(build_month_summary(BankMonth(folder, (), outcomes))).split())
 
 
 @pytest.mark.parametrize(
@@ -68,7 +68,7 @@ def test_whoever_was_not_there_gets_a_page(tmp_path, language):
         tmp_path, (), (outcome(TELLER), outcome(replace(TELLER, option=LONG), branch="<城东支行>"))
     )
     (tmp_path / "made").mkdir()
-    save_month_summary(month, lambda: told_month(month))
+    save_month_summary(month, lambda: build_month_summary(month))
     with speaking(language):
         page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
         verdict, heading = {"en": ("as promised", "Came true?"), "zh": ("符合预期", "兑现了吗？")}[language]

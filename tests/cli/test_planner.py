@@ -12,7 +12,7 @@ from tests.support.commands import Terminal, journeysim
 
 from journeysim.answer import open_run, recommend_option
 from journeysim.cli.new_branch import new
-from journeysim.cli.starter_map import _ask, _number
+from journeysim.cli.starter_map import _ask, _parse_count
 from journeysim.journey import load_journey
 from journeysim.journey.calendar.days import get_step_value
 from journeysim.language import speaking
@@ -160,7 +160,7 @@ def test_new_asks_who_stays(cli, answers, customers, margin, leaving):
 )  # fmt: skip
 def test_new_reads_a_number_however_it_is_said(answer, number, monkeypatch):
     monkeypatch.setattr("builtins.input", lambda _: answer)
-    assert _ask("Customers", "120", lambda text: _number(text, "day")) == number
+    assert _ask("Customers", "120", lambda text: _parse_count(text, "day")) == number
 
 
 @pytest.mark.parametrize(
@@ -176,7 +176,7 @@ def test_new_says_what_is_wrong_with_an_answer(answer, wrong, monkeypatch, capsy
     answers = iter([answer, "350"])
     monkeypatch.setattr("builtins.input", lambda _: next(answers))
     with speaking("zh"):
-        assert _ask("Customers", "120", lambda text: _number(text, "day")) == 350
+        assert _ask("Customers", "120", lambda text: _parse_count(text, "day")) == 350
     assert wrong in capsys.readouterr().out
 
 

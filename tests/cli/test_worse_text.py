@@ -23,7 +23,7 @@ from journeysim.calibration.maps.bank_folder import BankSettings
 from journeysim.calibration.monitoring.attribution import CauseImpact
 from journeysim.calibration.monitoring.bank_month import BranchFigures, load_change_dates
 from journeysim.calibration.monitoring.month_causes import ServiceLevelGap
-from journeysim.cli.month_text import month_text, told_month
+from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.language import speaking
 from journeysim.report import write_month_page
 
@@ -53,7 +53,7 @@ def lines(folder, *branches: BranchMonth, **settings) -> str:
     month = BankMonth(
         folder / "Banco", branches, month=APRIL, previous_month=MARCH, settings=BankSettings(**settings)
     )
-    return " ".join(month_text(told_month(month)).split())
+    return " ".join(format_month(build_month_summary(month)).split())
 
 
 def test_a_branch_that_lost_somebody_stands_in_the_first_line(tmp_path):
@@ -132,9 +132,9 @@ def test_the_first_month_counts_who_came(tmp_path):
 def test_the_page_has_what_was_printed(tmp_path, language):
     month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, previous_month=MARCH)
     (tmp_path / "made").mkdir()
-    save_month_summary(month, lambda: told_month(month))
+    save_month_summary(month, lambda: build_month_summary(month))
     with speaking(language):
-        assert month_text(load_month_summary(tmp_path)) == month_text(told_month(month))
+        assert format_month(load_month_summary(tmp_path)) == format_month(build_month_summary(month))
 
 
 def test_a_month_that_an_earlier_version_kept_has_its_page(tmp_path):

@@ -18,8 +18,8 @@ from tests.conftest import ROOT
 
 import journeysim
 from journeysim.answer import collect_assumptions
-from journeysim.cli.app import paragraphs
-from journeysim.cli.help_texts import BEGINNINGS, EXIT_CODES, HELP
+from journeysim.cli.app import split_paragraphs
+from journeysim.cli.help_texts import COMMAND_HELP, EXIT_CODES_HELP, GETTING_STARTED
 from journeysim.language import (
     LANGUAGES,
     _,
@@ -75,7 +75,7 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
         name = getattr(node.func, "id", getattr(node.func, "attr", ""))
         if name in MARKS:
             forms = node.args[:2] if name in ("ngettext", "plural") else node.args[:1]
-        elif name == "replications_option":
+        elif name == "make_replications_option":
             forms = node.args[1:]
         else:
             forms = [keyword.value for keyword in node.keywords if keyword.arg == "help"]
@@ -143,8 +143,10 @@ def english():
     for path in SOURCE.rglob("*.j2"):
         for _line, _mark, sentence in extract_from_ast(Environment().parse(path.read_text(encoding="utf-8"))):
             found[sentence] = (sentence,)
-    for texts in [*HELP.values(), (BEGINNINGS, EXIT_CODES)]:
-        lines = [line.strip() for text in texts for paragraph, _ in paragraphs(text) for line in paragraph]
+    for texts in [*COMMAND_HELP.values(), (GETTING_STARTED, EXIT_CODES_HELP)]:
+        lines = [
+            line.strip() for text in texts for paragraph, _ in split_paragraphs(text) for line in paragraph
+        ]
         found |= {line: (line,) for line in lines}
     for preset in map(load_preset, PRESETS):
         assumptions = collect_assumptions(preset)

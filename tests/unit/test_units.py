@@ -8,7 +8,7 @@ import pytest
 from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import made_run
 
-from journeysim.cli.printed_answer import printed_answer, run_tables
+from journeysim.cli.printed_answer import format_answer, format_run_tables
 from journeysim.language import speaking
 from journeysim.report import write_workbook
 from journeysim.report.notebook import notebook_html
@@ -39,7 +39,7 @@ def test_a_target_of_seconds_is_said_in_seconds_everywhere(tmp_path, language, t
     workbook = CalamineWorkbook.from_path(str(write_workbook(run, tmp_path / "run.xlsx", language)))
     answer = workbook.get_sheet_by_index(0).to_python()
     with speaking(language):
-        texts = [printed_answer(run), run_tables(run), report_html(run, language), str(answer)]
+        texts = [format_answer(run), format_run_tables(run), report_html(run, language), str(answer)]
     if language == "en":
         # A notebook speaks as the map does.
         texts.append(notebook_html(run))

@@ -4,8 +4,8 @@ Owns the commands, their exit codes, the tables and messages on the terminal:
 
 - ``commands`` on runs, ``map_commands``, ``record_commands``, ``search_commands``, ``new_branch`` and
   ``demo_command``: options, and what is done with them. ``app`` puts them together, with their help.
-- ``printed_answer``, ``ranking_text``, ``record_texts``, ``month_text``, ``search_texts`` and
-  ``staffing_text``: what they say. ``own_branch``: what ``new`` writes.
+- ``format_answer``, ``format_ranking``, ``record_texts``, ``format_month``, ``search_texts`` and
+  ``format_staffing``: what they say. ``own_branch``: what ``new`` writes.
 - ``guard``: printing, and what happens when something goes wrong. ``terminal``: reading a scenario, progress.
   ``text_tables``: text that lines up.
 
@@ -27,7 +27,7 @@ __all__ = [
     "main",
 ]  # fmt: skip
 
-_STARTS_SOONER = {"PYDANTIC_DISABLE_PLUGINS": "__all__", "OPENBLAS_NUM_THREADS": "1"}
+_FAST_STARTUP_ENV = {"PYDANTIC_DISABLE_PLUGINS": "__all__", "OPENBLAS_NUM_THREADS": "1"}
 """Environment in which nobody asks every installed package whether it is a plugin, nor starts threads for
 matrices, of which there are no large ones."""
 
@@ -40,15 +40,15 @@ def main() -> None:
     # What is imported stays: Python need not search it for garbage, neither before it ends.
     gc.set_threshold(500_000)
     atexit.register(gc.freeze)
-    for name, value in _STARTS_SOONER.items():
+    for name, value in _FAST_STARTUP_ENV.items():
         os.environ.setdefault(name, value)
-    from journeysim.cli.app import call, program
-    from journeysim.cli.guard import exit_codes, nearest_text
+    from journeysim.cli.app import build_app, run_app
+    from journeysim.cli.guard import exit_on_error, replace_unencodable
     from journeysim.control_characters import escaped_output
     from journeysim.errors import InputWarning
 
     warnings.simplefilter("ignore", InputWarning)  # commands say it in their own words
-    codecs.register_error(nearest_text.__name__, nearest_text)
+    codecs.register_error(replace_unencodable.__name__, replace_unencodable)
     for name in ("stdin", "stdout", "stderr"):
         # Whoever began this may have closed it, and the next file opened would take its place.
         if getattr(sys, name) is None:
@@ -56,6 +56,6 @@ def main() -> None:
     for stream in (sys.stdout, sys.stderr):
         # Pipes on Windows and old terminals lack some signs, the minus of a loss among them.
         if hasattr(stream, "reconfigure"):
-            stream.reconfigure(errors=nearest_text.__name__)
-    with escaped_output(), exit_codes():
-        call(program(*sys.argv[1:2]))
+            stream.reconfigure(errors=replace_unencodable.__name__)
+    with escaped_output(), exit_on_error():
+        run_app(build_app(*sys.argv[1:2]))

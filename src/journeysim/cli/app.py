@@ -13,11 +13,11 @@ from typing import Annotated, Any, Protocol
 import typer
 from typer.core import TyperCommand, TyperGroup
 
-from journeysim.cli.guard import WRONG_INPUT, guarded, say
-from journeysim.cli.help_texts import BEGINNINGS, EXIT_CODES, HELP
+from journeysim.cli.guard import EXIT_INVALID_INPUT, guard_command, print_stderr
+from journeysim.cli.help_texts import COMMAND_HELP, EXIT_CODES_HELP, GETTING_STARTED
 from journeysim.language import _, filled, marked, one_text, spoken_language, translated
 
-MODULES = {
+COMMAND_MODULES = {
     "new": "new_branch",
     "fit": "record_commands",
     "run": "commands",
@@ -40,15 +40,15 @@ MODULES = {
 HELP_OPTIONS = ["-h", "--help"]
 
 
-def _show_version(wanted: bool) -> None:
-    if wanted:
+def _show_version(requested: bool) -> None:
+    if requested:
         import journeysim
 
         typer.echo(f"journeysim {journeysim.__version__}")
         raise typer.Exit
 
 
-def _root(
+def _declare_root_options(
     version: Annotated[
         bool,
         typer.Option("--version", callback=_show_version, is_eager=True, help="Print the version and leave."),
@@ -57,25 +57,25 @@ def _root(
     """Hold the options that stand before a command."""
 
 
-class _Program(TyperGroup):
+class _LocalisedGroup(TyperGroup):
     """All commands, with help in the language of who reads it."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        others = _without_language(args)
+        others = _strip_lang_option(args)
         # Before a command --lang would do nothing, but the help has a language.
         return super().parse_args(ctx, others if not others or set(others) & set(HELP_OPTIONS) else args)
 
     def get_help(self, ctx: Any) -> str:
-        return super().get_help(ctx) if spoken_language() == "en" else help_page(self, ctx)
+        return super().get_help(ctx) if spoken_language() == "en" else format_help(self, ctx)
 
 
-class _Command(TyperCommand):
+class _LocalisedCommand(TyperCommand):
     """A command, with help in the language of who reads it; `new --example` needs no name, to have a list."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         if all(parameter.name != "lang" for parameter in self.params):
             # Its help and errors have a language, too.
-            args = _without_language(args)
+            args = _strip_lang_option(args)
         if "--example" in args:
             name = args.index("--example") + 1
             if args[name : name + 1] == [] or args[name].startswith("-"):
@@ -83,10 +83,10 @@ class _Command(TyperCommand):
         return super().parse_args(ctx, args)
 
     def get_help(self, ctx: Any) -> str:
-        return super().get_help(ctx) if spoken_language() == "en" else help_page(self, ctx)
+        return super().get_help(ctx) if spoken_language() == "en" else format_help(self, ctx)
 
 
-def _without_language(args: list[str]) -> list[str]:
+def _strip_lang_option(args: list[str]) -> list[str]:
     """Arguments without ``--lang zh``."""
     before = ["", *args]
     return [
@@ -96,7 +96,7 @@ def _without_language(args: list[str]) -> list[str]:
     ]
 
 
-def program(command_name: str = "") -> typer.Typer:
+def build_app(command_name: str = "") -> typer.Typer:
     """The program with the command that is asked for alone, as each takes a while to describe.
 
     Parameters
@@ -105,24 +105,26 @@ def program(command_name: str = "") -> typer.Typer:
     """
     app = typer.Typer(
         name="journeysim",
-        cls=_Program,
+        cls=_LocalisedGroup,
         help="Simulates a bank's branch days from a journey map and compares what-if options.",
-        epilog=BEGINNINGS,
+        epilog=GETTING_STARTED,
         pretty_exceptions_enable=False,
         rich_markup_mode=None,
         add_completion=False,
         no_args_is_help=True,
         context_settings={"help_option_names": HELP_OPTIONS, "max_content_width": 100},
     )
-    app.callback()(_root)
-    for name in [command_name] if command_name in MODULES else MODULES:
-        short, text = HELP[name]
-        command = getattr(importlib.import_module(f"journeysim.cli.{MODULES[name]}"), name)
-        app.command(help=text, short_help=short, epilog=EXIT_CODES, cls=_Command)(guarded(command))
+    app.callback()(_declare_root_options)
+    for name in [command_name] if command_name in COMMAND_MODULES else COMMAND_MODULES:
+        short, text = COMMAND_HELP[name]
+        command = getattr(importlib.import_module(f"journeysim.cli.{COMMAND_MODULES[name]}"), name)
+        app.command(help=text, short_help=short, epilog=EXIT_CODES_HELP, cls=_LocalisedCommand)(
+            guard_command(command)
+        )
     return app
 
 
-SENTENCES = (
+TYPER_MESSAGES = (
     marked("Error: {}"),
     marked("Usage: {}"),
     marked("Try {} for help."),
@@ -162,76 +164,80 @@ class _UsageError(Protocol):
     def show(self, file: io.StringIO) -> None: ...
 
 
-def recognised(text: str) -> str:
-    """A text of typer's as one that can be said in any language; as it is where it is none of `SENTENCES`."""
-    for sentence in SENTENCES:
+def parse_typer_message(text: str) -> str:
+    """A text of typer's as one that can be said in any language; as it is where it is none of `TYPER_MESSAGES`."""
+    for sentence in TYPER_MESSAGES:
         pattern = "(.*?)".join(map(re.escape, sentence.split("{}")))
         if match := re.fullmatch(pattern, text, re.DOTALL):
-            return filled(sentence, *map(recognised, match.groups()))
+            return filled(sentence, *map(parse_typer_message, match.groups()))
     return text
 
 
-def with_placeholders(text: str) -> str:
+def translate_placeholders(text: str) -> str:
     """A text of typer's whose placeholders, such as SCENARIO, are words of a language."""
     return re.sub("[A-Z]{3,}", lambda word: _(word[0]), text)
 
 
-def call(app: typer.Typer) -> None:
+def run_app(app: typer.Typer) -> None:
     """Call the program as typer does, and say in a language what is wrong with its arguments."""
     # typer has no public name for errors of usage, of which a bad parameter is one.
     usage_error: Any = typer.BadParameter.__base__
     try:
         sys.exit(app(prog_name="journeysim", standalone_mode=spoken_language() == "en"))
     except usage_error as error:
-        say(usage_text(error))
-        sys.exit(WRONG_INPUT)
+        print_stderr(format_usage_error(error))
+        sys.exit(EXIT_INVALID_INPUT)
 
 
-def usage_text(error: _UsageError) -> str:
+def format_usage_error(error: _UsageError) -> str:
     """What typer prints for an error of usage, in a language."""
     printed = io.StringIO()
     error.show(printed)
     *usage, message = printed.getvalue().rstrip().split("\n\n")
     lines = [line for part in usage for line in [*part.splitlines(), ""]]
-    return with_placeholders("\n".join(translated(recognised(line)) for line in [*lines, message]))
+    return translate_placeholders(
+        "\n".join(translated(parse_typer_message(line)) for line in [*lines, message])
+    )
 
 
-_NAMES = 30
+_MAX_NAME_WIDTH = 30
 """Columns for the names of options; a longer one stands on a line of its own."""
 
-_WIDEST = 100
-_KEPT = "\b"
+_MAX_HELP_WIDTH = 100
+_VERBATIM_MARKER = "\b"
 """Begins a paragraph whose lines stay as they are."""
 
 
-def help_page(command: Any, context: Any) -> str:
+def format_help(command: Any, context: Any) -> str:
     """The help of a command, or of the program, in a language.
 
     Parameters
     ----------
     command, context : typer's own.
     """
-    from journeysim.cli.text_tables import wrapped
+    from journeysim.cli.text_tables import wrap_text
 
-    width = min(shutil.get_terminal_size().columns, _WIDEST)
+    width = min(shutil.get_terminal_size().columns, _MAX_HELP_WIDTH)
     usage = " ".join([context.command_path, *command.collect_usage_pieces(context)])
-    lines = [with_placeholders(translated(recognised(f"Usage: {usage}"))), ""]
-    for text, is_kept in translated_paragraphs(command.help):
-        lines += [f"  {line}" for line in (text.splitlines() if is_kept else wrapped(text, "", width - 2))]
+    lines = [translate_placeholders(translated(parse_typer_message(f"Usage: {usage}"))), ""]
+    for text, is_verbatim in translate_paragraphs(command.help):
+        lines += [
+            f"  {line}" for line in (text.splitlines() if is_verbatim else wrap_text(text, "", width - 2))
+        ]
         lines.append("")
     names = command.list_commands(context) if hasattr(command, "list_commands") else []
     sections = {
-        _("Arguments:"): _parameters(command, context, "argument"),
-        _("Options:"): _parameters(command, context, "option"),
+        _("Arguments:"): _list_parameters(command, context, "argument"),
+        _("Options:"): _list_parameters(command, context, "option"),
         _("Commands:"): [(name, _(command.get_command(context, name).short_help)) for name in names],
     }
     for heading, entries in sections.items():
-        lines += [heading, *_columns(entries, width), ""] if entries else []
-    lines += [text for text, _is_kept in translated_paragraphs(command.epilog)]
+        lines += [heading, *_format_help_columns(entries, width), ""] if entries else []
+    lines += [text for text, _is_verbatim in translate_paragraphs(command.epilog)]
     return "\n".join(lines).rstrip()
 
 
-def _parameters(command: Any, context: Any, kind: str) -> list[tuple[str, str]]:
+def _list_parameters(command: Any, context: Any, kind: str) -> list[tuple[str, str]]:
     """Names of the arguments or of the options, each with its explanation."""
     entries = []
     for parameter in command.get_params(context):
@@ -239,42 +245,47 @@ def _parameters(command: Any, context: Any, kind: str) -> list[tuple[str, str]]:
         if record is not None:
             # Behind an argument's name stands its type, which says no more.
             name = record[0].split(" <")[0] if kind == "argument" else record[0]
-            explained = _explained(record[1], parameter.help or "")
-            entries.append((with_placeholders(name), explained))
+            explanation = _translate_option_help(record[1], parameter.help or "")
+            entries.append((translate_placeholders(name), explanation))
     return entries
 
 
-def paragraphs(text: str | None) -> Iterator[tuple[list[str], bool]]:
+def split_paragraphs(text: str | None) -> Iterator[tuple[list[str], bool]]:
     """What is translated of a help text, by paragraph: one sentence after the other, or lines to be kept."""
     for paragraph in re.split(r"\n\s*\n", (text or "").strip()):
-        if paragraph.startswith(_KEPT):
-            yield paragraph.removeprefix(_KEPT).strip("\n").splitlines(), True
+        if paragraph.startswith(_VERBATIM_MARKER):
+            yield paragraph.removeprefix(_VERBATIM_MARKER).strip("\n").splitlines(), True
         elif paragraph:
             yield [" ".join(paragraph.split())], False
 
 
-def translated_paragraphs(text: str | None) -> Iterator[tuple[str, bool]]:
+def translate_paragraphs(text: str | None) -> Iterator[tuple[str, bool]]:
     """Paragraphs of a help text in a language, and whether their lines stay as they are."""
-    for lines, is_kept in paragraphs(text):
-        yield "\n".join(f"{line[: -len(line.lstrip())]}{_(line.strip())}" for line in lines), is_kept
+    for lines, is_verbatim in split_paragraphs(text):
+        yield "\n".join(f"{line[: -len(line.lstrip())]}{_(line.strip())}" for line in lines), is_verbatim
 
 
-def _explained(text: str, help_text: str) -> str:
+def _translate_option_help(text: str, help_text: str) -> str:
     """The text beside the name of an option, with what typer adds in brackets."""
     added = text.removeprefix(help_text).strip().removeprefix("[").removesuffix("]")
-    own, parts = filled(recognised(help_text)), [recognised(part) for part in added.split("; ") if part]
-    return translated(filled("{}  [{}]", own, one_text(parts)) if parts else own)
+    description, parts = (
+        filled(parse_typer_message(help_text)),
+        [parse_typer_message(part) for part in added.split("; ") if part],
+    )
+    return translated(filled("{}  [{}]", description, one_text(parts)) if parts else description)
 
 
-def _columns(entries: Iterable[tuple[str, str]], width: int) -> Iterator[str]:
+def _format_help_columns(entries: Iterable[tuple[str, str]], width: int) -> Iterator[str]:
     from rich.cells import cell_len
 
-    from journeysim.cli.text_tables import GAP, labelled
+    from journeysim.cli.text_tables import COLUMN_GAP, format_labelled
 
     names = [name for name, _ in entries]
-    indent = GAP + GAP + max(cell_len(name) for name in names if cell_len(name) <= _NAMES)
+    indent = (
+        COLUMN_GAP + COLUMN_GAP + max(cell_len(name) for name in names if cell_len(name) <= _MAX_NAME_WIDTH)
+    )
     for name, text in entries:
-        is_long = cell_len(name) > indent - 2 * GAP
+        is_long = cell_len(name) > indent - 2 * COLUMN_GAP
         if is_long:
             yield f"  {name}"
-        yield from labelled("" if is_long else f"  {name}", [text], indent, width)
+        yield from format_labelled("" if is_long else f"  {name}", [text], indent, width)

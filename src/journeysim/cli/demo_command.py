@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from journeysim.cli.guard import show
+from journeysim.cli.guard import print_stdout
 from journeysim.language import Language, _, filled, speaking, spoken_language, system_language, translated
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ def demo(
     ] = None,
 ) -> None:
     """Show two branches on the same customers to a room: guess, watch, understand."""
-    from journeysim.cli.terminal import note_unused_variants, progress_bar
+    from journeysim.cli.terminal import progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons
     from journeysim.files import refuse_unwritable_file
 
@@ -53,25 +53,25 @@ def demo(
         lang = system_language()
     with contextlib.ExitStack() as bars:
 
-        def begin(title: str, unit: str) -> Progress | None:
+        def start_progress(title: str, unit: str) -> Progress | None:
             bars.close()
             return bars.enter_context(progress_bar(title, unit=unit)).replications
 
-        lessons = load_lessons(what or FIRST_LESSON, lang, begin)
+        lessons = load_lessons(what or FIRST_LESSON, lang, start_progress)
         with speaking(lessons[0].file.language):
             if what is not None:
-                note_unused_variants(what)
+                warn_unused_variants(what)
             if file is not None:
-                _write_page(lessons, file, bars, begin, is_for_anybody=is_for_anybody)
+                _write_page(lessons, file, bars, start_progress, is_for_anybody=is_for_anybody)
             else:
-                _open_page(lessons, bars, begin)
+                _open_page(lessons, bars, start_progress)
 
 
 def _write_page(
     lessons: Sequence[Lesson],
     file: Path,
     bars: contextlib.ExitStack,
-    begin: ProgressFactory,
+    start_progress: ProgressFactory,
     *,
     is_for_anybody: bool,
 ) -> None:
@@ -82,27 +82,29 @@ def _write_page(
     from journeysim.files import write_whole
 
     with bars:
-        page = LessonPage([*add_translations(lessons)], begin)
+        page = LessonPage([*add_translations(lessons)], start_progress)
         document = replace(page.build_document(), is_for_anybody=is_for_anybody)
         for lunch in page.lunch_games.values():
-            lunch.simulate_years(lunch.plans, begin(_("Who eats at noon?"), "simulated years"))
+            lunch.simulate_years(lunch.plans, start_progress(_("Who eats at noon?"), "simulated years"))
         html = document.render_html()
     _show_notes(page)
     write_whole(file, html.encode())
-    show(translated(filled("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6)))
+    print_stdout(translated(filled("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6)))
 
 
 def _show_notes(page: LessonPage) -> None:
     for note in page.notes:
-        show(note.in_language(spoken_language()))
+        print_stdout(note.in_language(spoken_language()))
 
 
-def _open_page(lessons: Sequence[Lesson], bars: contextlib.ExitStack, begin: ProgressFactory) -> None:
+def _open_page(
+    lessons: Sequence[Lesson], bars: contextlib.ExitStack, start_progress: ProgressFactory
+) -> None:
     """Serve the page and open it in the browser, the game first: the room can play while the rest is made."""
     from journeysim.demo import DEFAULT_PORT, LessonPage, PageServer, add_translations, no_progress
 
     with bars:
-        page = LessonPage([*add_translations(lessons)], begin)
+        page = LessonPage([*add_translations(lessons)], start_progress)
         is_game = lessons[0].file.page == "lunch" and len(lessons) > 1
         document = page.build_document(first_only=is_game)
         html = document.render_html()
@@ -112,7 +114,7 @@ def _open_page(lessons: Sequence[Lesson], bars: contextlib.ExitStack, begin: Pro
     except OSError:
         server = PageServer(html, lunch_games=page.lunch_games)
     opened = filled("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
-    show(translated(opened))
+    print_stdout(translated(opened))
     # Some browsers do not return until they are closed, and the server must answer meanwhile.
     threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()
     with contextlib.suppress(KeyboardInterrupt), server:

@@ -47,23 +47,23 @@ from journeysim.language import (
 if TYPE_CHECKING:
     from journeysim.journey import Journey
 
-DONE = 0
-OUR_FAULT = 1
-WRONG_INPUT = 2
-STOPPED_EARLY = 3
+EXIT_OK = 0
+EXIT_INTERNAL_ERROR = 1
+EXIT_INVALID_INPUT = 2
+EXIT_STOPPED_EARLY = 3
 
-STOPPING = (signal.SIGINT, signal.SIGTERM)
-_A_MOMENT_SECONDS = 0.01
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)
+_INTERRUPT_RETRY_S = 0.01
 
 DEBUG_VARIABLE = "JOURNEYSIM_DEBUG"
 """Environment variable that shows a traceback where a person normally gets a short message."""
 
-_LEAST_MEMORY, _AMPLE_MEMORY = 700 << 20, 4 << 30
+_MIN_MEMORY_BYTES, _AMPLE_MEMORY_BYTES = 700 << 20, 4 << 30
 """Bytes without which no run is possible, and with which none needs to save."""
 _M_ARENA_MAX = -8
 """From ``malloc.h``: how many threads have memory of their own, for which each reserves 64 MB or more."""
 
-_NEAREST = {
+_ASCII_FALLBACKS = {
     **dict.fromkeys("−–—─━", "-"),
     **dict.fromkeys("‘’", "'"),
     **dict.fromkeys("“”„", '"'),
@@ -78,24 +78,24 @@ _NEAREST = {
 }
 """Replacements for signs that an encoding lacks, where Unicode has none."""
 
-GOES_ON = marked("{}\ncontinue with: {}")
-STARTS_AGAIN = marked("{}\nstart again with: {}")
+RESUME_HINT = marked("{}\ncontinue with: {}")
+RESTART_HINT = marked("{}\nstart again with: {}")
 """What is said after why a command was stopped, with the same command."""
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 
-def say(text: str) -> None:
+def print_stderr(text: str) -> None:
     """Print ``text`` to stderr as it is: no markup, no wrapping, no error when nobody reads it."""
     try:
         print(text, file=sys.stderr, flush=True)
     except OSError:
         # The exit code still says what happened.
-        _discard(sys.stderr)
+        _redirect_to_devnull(sys.stderr)
 
 
-def show(text: str) -> None:
+def print_stdout(text: str) -> None:
     """Print ``text`` to stdout as it is.
 
     Raises
@@ -108,22 +108,22 @@ def show(text: str) -> None:
     try:
         print(text, flush=True)
     except BrokenPipeError:
-        _discard(sys.stdout)
+        _redirect_to_devnull(sys.stdout)
         raise
     except OSError as error:
-        _discard(sys.stdout)
+        _redirect_to_devnull(sys.stdout)
         raise StoppedEarly(filled("the output cannot be written: {}", system_reason(error))) from error
 
 
-def show_json(document: Any) -> None:
+def print_json(document: Any) -> None:
     """Print plain data as JSON; in ASCII where stdout is not in UTF-8, so that every program can read it."""
     from journeysim.files import json_text
 
     encoding = codecs.lookup(sys.stdout.encoding or "utf-8").name
-    show(json_text(document, ascii_only=encoding != "utf-8"))
+    print_stdout(json_text(document, ascii_only=encoding != "utf-8"))
 
 
-def show_answer(
+def print_result(
     result: T,
     document: Callable[[T], Any],
     text: Callable[[T], str],
@@ -133,24 +133,24 @@ def show_answer(
 ) -> None:
     """Print a result: for programs its document, for people a text, below its tables where there are any."""
     if as_json:
-        show_json(document(result))
+        print_json(document(result))
     else:
-        show(f"{tables(result)}\n\n{text(result)}" if tables else text(result))
+        print_stdout(f"{tables(result)}\n\n{text(result)}" if tables else text(result))
 
 
-def nearest_text(error: UnicodeError) -> tuple[str, int]:
+def replace_unencodable(error: UnicodeError) -> tuple[str, int]:
     """Replace signs that an encoding lacks, for `codecs.register_error`: minus by a hyphen, é by e."""
     if not isinstance(error, UnicodeEncodeError):
         raise error
-    lacking = error.object[error.start : error.end]
-    return "".join(_NEAREST.get(sign) or _plain(sign) or "?" for sign in lacking), error.end
+    unencodable = error.object[error.start : error.end]
+    return "".join(_ASCII_FALLBACKS.get(char) or _to_ascii(char) or "?" for char in unencodable), error.end
 
 
-def _plain(sign: str) -> str:
-    return unicodedata.normalize("NFKD", sign).encode("ascii", "ignore").decode()
+def _to_ascii(char: str) -> str:
+    return unicodedata.normalize("NFKD", char).encode("ascii", "ignore").decode()
 
 
-def to_copy(*words: object) -> str:
+def format_command(*words: object) -> str:
     """A journeysim command to copy, which also works where the environment is not activated."""
     import shutil
 
@@ -159,86 +159,88 @@ def to_copy(*words: object) -> str:
     return in_shell([program if by_path else "journeysim", *map(str, words)])
 
 
-def refuse_shipped(path: Path) -> None:
+def check_not_example(path: Path) -> None:
     """Refuse to write into an example that ships."""
     if is_shipped(path):
-        hint = filled("make a copy to write to: {}", to_copy("new", "--example", path, f"my-{path.stem}"))
+        hint = filled(
+            "make a copy to write to: {}", format_command("new", "--example", path, f"my-{path.stem}")
+        )
         raise InputError.at(
             str(path), "--write needs a map of your own", filled("an example that ships"), hint
         )
 
 
-def page_to_forward(folder: Path) -> str:
+def format_report_hint(folder: Path) -> str:
     """How to get the report on a run."""
-    return _("a page to forward: {command}").format(command=to_copy("report", folder))
+    return _("a page to forward: {command}").format(command=format_command("report", folder))
 
 
-def guarded(command: Callable[P, None]) -> Callable[P, None]:
-    """Wrap a command so that it leaves with `exit_codes`, and can be stopped from its first moment on."""
+def guard_command(command: Callable[P, None]) -> Callable[P, None]:
+    """Wrap a command so that it leaves with `exit_on_error`, and can be stopped from its first moment on."""
     # Evaluated once: typer asks for the annotations several times, and would evaluate their text each time.
     signature = inspect.signature(command, eval_str=True)
-    usual_way_on = _way_on(signature.parameters)
+    default_stop_hint = _choose_stop_hint(signature.parameters)
 
     @functools.wraps(command)
     def run_guarded(*args: P.args, **kwargs: P.kwargs) -> None:
-        way_on = "" if usual_way_on and _is_shown(kwargs) else usual_way_on
-        with exit_codes(way_on):
-            signal.signal(signal.SIGTERM, _interrupt)
+        stop_hint = "" if default_stop_hint and _is_display_only(kwargs) else default_stop_hint
+        with exit_on_error(stop_hint):
+            signal.signal(signal.SIGTERM, _raise_interrupt)
             if hasattr(signal, "pthread_sigmask"):
-                signal.pthread_sigmask(signal.SIG_UNBLOCK, STOPPING)
-            usual, sys.unraisablehook = sys.unraisablehook, _interrupt_again
+                signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
+            previous_hook, sys.unraisablehook = sys.unraisablehook, _retry_lost_interrupt
             try:
-                _save_memory(way_on)
+                _adapt_to_memory_limit(stop_hint)
                 command(*args, **kwargs)
             finally:
                 # Another Ctrl-C takes nothing from the last message, and leads to no other exit code.
-                for number in STOPPING:
+                for number in STOP_SIGNALS:
                     signal.signal(number, signal.SIG_IGN)
-                sys.unraisablehook = usual
+                sys.unraisablehook = previous_hook
 
     run_guarded.__annotations__ = {name: each.annotation for name, each in signature.parameters.items()}
     run_guarded.__dict__["__signature__"] = signature
     return run_guarded
 
 
-def _way_on(parameters: Mapping[str, inspect.Parameter]) -> str:
+def _choose_stop_hint(parameters: Mapping[str, inspect.Parameter]) -> str:
     """How a command with such options goes on; where ``--resume`` is hidden, it starts again."""
     if "resume" not in parameters:
         return ""
     (option,) = parameters["resume"].annotation.__metadata__
-    return STARTS_AGAIN if option.hidden else GOES_ON
+    return RESTART_HINT if option.hidden else RESUME_HINT
 
 
-def _is_shown(options: Mapping[str, Any]) -> bool:
+def _is_display_only(options: Mapping[str, Any]) -> bool:
     """Whether a command only shows a run that is kept."""
-    asks = options.get("resume") or options.get("replications")
-    return not asks and Path(options.get("scenario", ""), "run.json").is_file()
+    simulates = options.get("resume") or options.get("replications")
+    return not simulates and Path(options.get("scenario", ""), "run.json").is_file()
 
 
 @contextlib.contextmanager
-def exit_codes(way_on: str = "") -> Iterator[None]:
+def exit_on_error(stop_hint: str = "") -> Iterator[None]:
     """Leave with the exit codes of the program where the block fails, and say why.
 
     0 done; 1 internal error; 2 invalid input; 3 stopped early, what a run had finished is kept.
 
     Parameters
     ----------
-    way_on : `GOES_ON` or `STARTS_AGAIN` where the same command does so after it was stopped.
+    stop_hint : `RESUME_HINT` or `RESTART_HINT` where the same command does so after it was stopped.
     """
 
     def stop(reason: str) -> NoReturn:
-        _leave(STOPPED_EARLY, _with_way_on(reason, way_on))
+        _exit_with_error(EXIT_STOPPED_EARLY, _append_stop_hint(reason, stop_hint))
 
     try:
         # Until a map says more, whatever is said is in the language of its errors.
-        with speaking(error_language(sys.argv[1:])):
+        with speaking(choose_error_language(sys.argv[1:])):
             yield
     except (InputError, RouteError, RuleError) as error:
-        _leave(WRONG_INPUT, error)
+        _exit_with_error(EXIT_INVALID_INPUT, error)
     except StoppedEarly as error:
         stop(error.args[0])
     except BrokenPipeError:
-        sys.exit(DONE)
+        sys.exit(EXIT_OK)
     except KeyboardInterrupt:
         stop(marked("stopped"))
     except MemoryError:
@@ -246,50 +248,50 @@ def exit_codes(way_on: str = "") -> Iterator[None]:
     except UnicodeEncodeError as error:
         problem = filled("names of files are in {} here", sys.getfilesystemencoding())
         hint = "give it another name, or set PYTHONUTF8=1"
-        _leave(WRONG_INPUT, InputError.at(error.object, problem, hint=hint))
+        _exit_with_error(EXIT_INVALID_INPUT, InputError.at(error.object, problem, hint=hint))
     except OSError as error:
         # Nothing more can or will be printed.
-        _discard(sys.stdout)
+        _redirect_to_devnull(sys.stdout)
         reason = system_reason(error)
         stop(filled("{}: {}", error.filename, reason) if error.filename else reason)
     except JourneySimError as error:
-        _leave(OUR_FAULT, error)
+        _exit_with_error(EXIT_INTERNAL_ERROR, error)
     except Exception as error:  # noqa: BLE001 -- the last place to describe a fault of ours plainly
-        _leave(OUR_FAULT, _our_fault(error))
+        _exit_with_error(EXIT_INTERNAL_ERROR, _format_internal_error(error))
 
 
-def _with_way_on(reason: str, way_on: str) -> str:
+def _append_stop_hint(reason: str, stop_hint: str) -> str:
     arguments = sys.argv[1:]
-    command = continuing(arguments) if way_on == GOES_ON else to_copy(*arguments)
-    return filled(way_on, filled(reason), command) if way_on else filled(reason)
+    command = format_resume_command(arguments) if stop_hint == RESUME_HINT else format_command(*arguments)
+    return filled(stop_hint, filled(reason), command) if stop_hint else filled(reason)
 
 
-def continuing(arguments: list[str]) -> str:
+def format_resume_command(arguments: list[str]) -> str:
     """The command that continues a run started with these arguments."""
     more = [] if "--resume" in arguments else ["--resume"]
-    return to_copy(*arguments, *more)
+    return format_command(*arguments, *more)
 
 
-def language_for(journey: Journey, lang: Language | None, *, as_json: bool = False) -> Language:
+def choose_language(journey: Journey, lang: Language | None, *, as_json: bool = False) -> Language:
     """Language of the output: as asked, else as the map says, else the system's where a person reads.
 
     JSON is for programs, and always English.
     """
     if as_json:
         return "en"
-    says_none = lang is None and "language" not in journey.model_fields_set
-    return journey.spoken(system_language() if says_none and sys.stdout.isatty() else lang)
+    is_unspecified = lang is None and "language" not in journey.model_fields_set
+    return journey.spoken(system_language() if is_unspecified and sys.stdout.isatty() else lang)
 
 
-def language_unread(files: Iterable[str | Path], lang: str | None) -> Language:
+def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:
     """Language of what is said before a map could be read, as of its errors.
 
     As asked, else as one of the files says in a line that can be read, else the system's for a person.
     English where stderr lacks the letters of the other.
     """
-    usual = system_language() if sys.stderr.isatty() else "en"
-    candidates = (lang, *map(language_line, files))
-    language = next((language for language in candidates if language in LANGUAGES), usual)
+    default = system_language() if sys.stderr.isatty() else "en"
+    candidates = (lang, *map(read_language_setting, files))
+    language = next((language for language in candidates if language in LANGUAGES), default)
     try:
         translations(language).gettext("Error: {}").encode(sys.stderr.encoding or "utf-8")
     except UnicodeEncodeError:
@@ -297,11 +299,11 @@ def language_unread(files: Iterable[str | Path], lang: str | None) -> Language:
     return language
 
 
-def language_line(file: str | Path, files: int = 5) -> str | None:
+def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
     """What stands after ``language:`` in a file, or in the one that it names; None where nothing does.
 
     Of a bank's folder, and of a question about all branches, it is what one of the maps says. At most so many
-    ``files`` are read, as one may extend itself.
+    ``max_files`` are read, as one may extend itself.
     """
     with contextlib.suppress(OSError, ValueError):
         path = found_file(file)
@@ -316,25 +318,25 @@ def language_line(file: str | Path, files: int = 5) -> str | None:
             if language := written_language(text):
                 return language
             other_file = re.search(r"""^(?:journey|extends):\s*["']?(.+\.ya?ml)\b""", text, re.MULTILINE)
-            if other_file and files > 1:
-                return language_line(path.parent / other_file[1], files - 1)
+            if other_file and max_files > 1:
+                return read_language_setting(path.parent / other_file[1], max_files - 1)
             if re.search(r"^journey:\s*all branches\b", text, re.MULTILINE):
-                return language_line(path.parent, files)
+                return read_language_setting(path.parent, max_files)
     return None
 
 
-def warnings_text(problems: Iterable[Problem]) -> str:
+def format_warnings(problems: Iterable[Problem]) -> str:
     """One line for each problem, beginning with ``warning``."""
     warning, language = _("warning: {problem}"), spoken_language()
     return "\n".join(warning.format(problem=problem.in_language(language)) for problem in problems)
 
 
-def _save_memory(way_on: str) -> None:
+def _adapt_to_memory_limit(stop_hint: str) -> None:
     """Do with little where memory is limited as by ``ulimit -v``, which counts what threads only reserve.
 
     Parameters
     ----------
-    way_on : see `exit_codes`.
+    stop_hint : see `exit_on_error`.
 
     Raises
     ------
@@ -346,10 +348,10 @@ def _save_memory(way_on: str) -> None:
     except ImportError:  # on Windows
         return
     limit, _ = resource.getrlimit(resource.RLIMIT_AS)
-    if limit == resource.RLIM_INFINITY or limit >= _AMPLE_MEMORY:
+    if limit == resource.RLIM_INFINITY or limit >= _AMPLE_MEMORY_BYTES:
         return
-    if limit < _LEAST_MEMORY:
-        problem = filled("{} MB of memory or more are required", _LEAST_MEMORY >> 20)
+    if limit < _MIN_MEMORY_BYTES:
+        problem = filled("{} MB of memory or more are required", _MIN_MEMORY_BYTES >> 20)
         raise InputError.at("ulimit -v", problem, f"{limit >> 20} MB", "raise this limit")
     import ctypes
 
@@ -358,29 +360,29 @@ def _save_memory(way_on: str) -> None:
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     from journeysim.compiled import exit_on_abort
 
-    words = said_in(error_language(sys.argv[1:]), _with_way_on(OUT_OF_MEMORY, way_on))
-    exit_on_abort(f"{words}\n", STOPPED_EARLY)
+    message = said_in(choose_error_language(sys.argv[1:]), _append_stop_hint(OUT_OF_MEMORY, stop_hint))
+    exit_on_abort(f"{message}\n", EXIT_STOPPED_EARLY)
 
 
-def _interrupt(_signal: int, _frame: FrameType | None) -> NoReturn:
+def _raise_interrupt(_signal: int, _frame: FrameType | None) -> NoReturn:
     """Treat SIGTERM like Ctrl-C: keep what has finished and say how to continue."""
     raise KeyboardInterrupt
 
 
-def _interrupt_again(lost: sys.UnraisableHookArgs) -> None:
+def _retry_lost_interrupt(unraisable: sys.UnraisableHookArgs) -> None:
     """Repeat an interrupt that came where Python ignores errors, such as when an object is deleted."""
-    if lost.exc_type is KeyboardInterrupt and hasattr(signal, "pthread_kill"):
+    if unraisable.exc_type is KeyboardInterrupt and hasattr(signal, "pthread_kill"):
         again = signal.pthread_kill, [threading.get_ident(), signal.SIGTERM]
-        threading.Timer(_A_MOMENT_SECONDS, *again).start()
+        threading.Timer(_INTERRUPT_RETRY_S, *again).start()
     else:
-        sys.__unraisablehook__(lost)
+        sys.__unraisablehook__(unraisable)
 
 
-def _leave(code: int, error: JourneySimError | str) -> NoReturn:
+def _exit_with_error(code: int, error: JourneySimError | str) -> NoReturn:
     if os.environ.get(DEBUG_VARIABLE):
         traceback.print_exc()
-    language = error_language(sys.argv[1:])
-    say(
+    language = choose_error_language(sys.argv[1:])
+    print_stderr(
         error.in_language(language)
         if isinstance(error, JourneySimError)
         else said_in(language, filled(error))
@@ -388,21 +390,21 @@ def _leave(code: int, error: JourneySimError | str) -> NoReturn:
     sys.exit(code)
 
 
-def error_language(arguments: Sequence[str]) -> Language:
-    """Language of an error, from the arguments of the command alone; see `language_unread`."""
+def choose_error_language(arguments: Sequence[str]) -> Language:
+    """Language of an error, from the arguments of the command alone; see `guess_language`."""
     option = re.search(r"--lang[= ](\w+)", " ".join(arguments))
     files = [argument for argument in arguments if not argument.startswith("-")]
-    return language_unread(files, option and option[1])
+    return guess_language(files, option and option[1])
 
 
-def _discard(stream: TextIO) -> None:
+def _redirect_to_devnull(stream: TextIO) -> None:
     # The interpreter flushes it once more at exit, which would complain again.
     with contextlib.suppress(OSError):  # with too many files open
         os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
 
 
-def _our_fault(error: Exception) -> str:
-    command = to_copy(*sys.argv[1:])
+def _format_internal_error(error: Exception) -> str:
+    command = format_command(*sys.argv[1:])
     return filled(
         "this is a fault in journeysim, not in your input: {}\nPlease report it, with the command that led "
         "to it and with what this prints:\n  {}",

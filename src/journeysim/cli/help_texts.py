@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 # "\b" keeps the lines of the paragraph that it begins as they are.
-BEGINNINGS = """\b
+GETTING_STARTED = """\b
 Begin with:
   journeysim new my-branch                    your own branch
   journeysim run lunch-hour                   an example
   journeysim new --example                    all examples, to copy and edit"""
 
-EXIT_CODES = "Exit codes: 0 done, 2 invalid input, 3 stopped early, 1 internal error."
+EXIT_CODES_HELP = "Exit codes: 0 done, 2 invalid input, 3 stopped early, 1 internal error."
 
-HELP = {
+COMMAND_HELP = {
     "new": (
         "Write a map of your own branch and a first what-if.",
         """Write a commented map of your own branch, and a first what-if that runs at once.

@@ -26,8 +26,8 @@ from journeysim.calibration import (
     SummaryTable,
     find_export_gaps,
 )
-from journeysim.cli.guard import to_copy
-from journeysim.cli.text_tables import Table, labelled, wrapped
+from journeysim.cli.guard import format_command
+from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
 from journeysim.language import (
     _,
@@ -42,64 +42,68 @@ from journeysim.language import (
 )
 from journeysim.units import duration_text
 
-_MOST_LINES = 12
+_MAX_SECTION_LINES = 12
 """Lines of one kind that are told; the rest are counted."""
-_MOST_ROWS = 20
+_MAX_BRANCH_ROWS = 20
 """Branches whose figures are shown on the terminal; the page has all."""
-_FEW_MAPS = 3
+_MAX_MAPS_NAMED = 3
 
 
-def month_text(month: MonthSummary) -> str:
+def format_month(month: MonthSummary) -> str:
     """The month in lines, the most urgent first."""
     summary = _("{bank}, {summary}").format(bank=month.bank, summary=month.summary)
     lines = [
-        line for text in (month.summary and summary, *month.reasons) if text for line in wrapped(text, "  ")
+        line for text in (month.summary and summary, *month.reasons) if text for line in wrap_text(text, "  ")
     ]
     if month.figures is not None:
         figures = month.figures
-        rows = figures.rows[:_MOST_ROWS]
-        lines += ["", *Table(figures.title, figures.head, rows).lines()]
+        rows = figures.rows[:_MAX_BRANCH_ROWS]
+        lines += ["", *TextTable(figures.title, figures.head, rows).format_lines()]
         if more := len(figures.rows) - len(rows):
-            lines.append(_("and {n} more: {command}").format(n=more, command=to_copy("report", month.bank)))
+            lines.append(
+                _("and {n} more: {command}").format(n=more, command=format_command("report", month.bank))
+            )
     lines += [""] if lines and month.sections else []
     for section in month.sections:
-        lines += labelled(section.heading, _first(section.texts))
+        lines += format_labelled(section.heading, _truncate_lines(section.texts))
     return "\n".join(lines)
 
 
-def told_month(month: BankMonth) -> MonthSummary:
+def build_month_summary(month: BankMonth) -> MonthSummary:
     """What there is to say of a month, in the language that is spoken."""
     sections = (
-        SummarySection("outcomes", _("Came true?"), tuple(map(_outcome_text, month.evaluations))),
-        SummarySection("changed", _("What changed"), tuple(_changes(month))),
-        SummarySection("look", _("Please look"), tuple(_to_look_at(month))),
-        SummarySection("kept", _("Kept, yours"), tuple(_kept(month.branches))),
-        SummarySection("renewed", _("Renewed"), tuple(_renewed(month.branches))),
-        SummarySection("tested", _("Tested"), tuple(_tested(month.branches))),
+        SummarySection("outcomes", _("Came true?"), tuple(map(_format_outcome, month.evaluations))),
+        SummarySection("changed", _("What changed"), tuple(_describe_changes(month))),
+        SummarySection("look", _("Please look"), tuple(_list_review_items(month))),
+        SummarySection("kept", _("Kept, yours"), tuple(_describe_preserved_edits(month.branches))),
+        SummarySection("renewed", _("Renewed"), tuple(_describe_refitted_maps(month.branches))),
+        SummarySection("tested", _("Tested"), tuple(_describe_backtests(month.branches))),
         SummarySection("quality", _("Data quality"), tuple(_summarise_quality(month.branches))),
     )
-    effects = tuple(_told_effect(outcome, outcome.effect) for outcome in month.evaluations if outcome.effect)
+    effects = tuple(
+        _build_effect_summary(outcome, outcome.effect) for outcome in month.evaluations if outcome.effect
+    )
     return MonthSummary(
         bank=month.folder.resolve().name,
-        summary=first_line(month) if month.month else _describe_first_days(month),
+        summary=format_headline(month) if month.month else _describe_first_days(month),
         effects=effects,
         sections=tuple(section for section in sections if section.texts),
-        reasons=tuple(reasons(month)),
-        figures=_figures(month),
+        reasons=tuple(describe_causes(month)),
+        figures=_build_figures_table(month),
     )
 
 
-_MOST = 3
+_MAX_BRANCHES_DETAILED = 3
 """Branches that have a sentence each; the others share one."""
-_WORSE = {
+_DECLINE_REASONS = {
     CauseKind.PEOPLE: marked("a person gone"),
     CauseKind.PACE: marked("somebody slower"),
     CauseKind.CUSTOMERS: marked("more customers come"),
     CauseKind.HOURS: marked("other hours"),
     CauseKind.UNKNOWN: marked("reason unknown"),
 }
-_BETTER = {
-    **_WORSE,
+_IMPROVEMENT_REASONS = {
+    **_DECLINE_REASONS,
     CauseKind.PEOPLE: marked("one more person"),
     CauseKind.PACE: marked("somebody quicker"),
     CauseKind.CUSTOMERS: marked("fewer customers come"),
@@ -118,67 +122,75 @@ def _describe_first_days(month: BankMonth) -> str:
     )
 
 
-def first_line(month: BankMonth) -> str:
+def format_headline(month: BankMonth) -> str:
     """How many branches got worse, and which; or else who got better."""
     assert month.month is not None
-    name = month_name(month.month.first)
+    name = format_month_name(month.month.first)
     known = sum(branch.diagnosis is not None for branch in month.branches)
     if not known:
-        came = [branch.figures.customers for branch in month.branches if branch.figures.customers]
+        arrivals = [branch.figures.customers for branch in month.branches if branch.figures.customers]
         text = _("{month}: {n} customers came.")
         if month.previous_month is None:
             text = _("{month}: {n} customers came. Which branches got worse can be told from next month on.")
-        return text.format(month=name, n=f"{sum(came):,}")
-    told = month.flagged_branches
-    if told and told[0].impact.lost_per_day > 0:
+        return text.format(month=name, n=f"{sum(arrivals):,}")
+    reported = month.flagged_branches
+    if reported and reported[0].impact.lost_per_day > 0:
         text = plural(
             "{month}: {n} of {branches} branch got worse: {names}",
             "{month}: {n} of {branches} branches got worse: {names}",
             known,
         )
-        return text.format(month=name, n=len(told), branches=known, names=_names(told))
+        return text.format(month=name, n=len(reported), branches=known, names=_format_branch_names(reported))
     text = plural(
         "{month}: its {branches} branch did not clearly get worse{better}",
         "{month}: none of {branches} branches clearly got worse{better}",
         known,
     )
-    better = _("; better: {names}").format(names=_names(told)) if told else ""
+    better = _("; better: {names}").format(names=_format_branch_names(reported)) if reported else ""
     return text.format(month=name, branches=known, better=better)
 
 
-def reasons(month: BankMonth) -> Iterator[str]:
+def describe_causes(month: BankMonth) -> Iterator[str]:
     """A sentence for each branch that got worse, or else better; then whom to call."""
-    for one in month.flagged_branches[:_MOST]:
-        yield _sentence(month, one)
+    for finding in month.flagged_branches[:_MAX_BRANCHES_DETAILED]:
+        yield _describe_branch_change(month, finding)
     if others := [
         _("{branch}, {reason}: {n} a day").format(
-            branch=one.branch.name, reason=_reason(month, one), n=f"{abs(one.impact.lost_per_day):.0f}"
+            branch=finding.branch.name,
+            reason=_describe_cause(month, finding),
+            n=f"{abs(finding.impact.lost_per_day):.0f}",
         )
-        for one in month.flagged_branches[_MOST:]
+        for finding in month.flagged_branches[_MAX_BRANCHES_DETAILED:]
     ]:
         yield _("Also: {}.").format(_("; ").join(others))
     if missing := [
-        _missing_text(gap) for gap in find_export_gaps(_came(month)) if gap.branch and not gap.moved_to
+        _format_gap(gap)
+        for gap in find_export_gaps(_get_daily_arrivals(month))
+        if gap.branch and not gap.moved_to
     ]:
         yield _("Call: {}: closed, or an export missing?").format(_("; ").join(missing))
 
 
-def _names(told: Sequence[FlaggedBranch]) -> str:
-    reasons = _WORSE if told[0].impact.lost_per_day > 0 else _BETTER
+def _format_branch_names(reported: Sequence[FlaggedBranch]) -> str:
+    reasons = _DECLINE_REASONS if reported[0].impact.lost_per_day > 0 else _IMPROVEMENT_REASONS
     names = _(", ").join(
-        _("{branch} ({reason})").format(branch=one.branch.name, reason=_(reasons[one.impact.cause.kind]))
-        for one in told[:_MOST]
+        _("{branch} ({reason})").format(
+            branch=finding.branch.name, reason=_(reasons[finding.impact.cause.kind])
+        )
+        for finding in reported[:_MAX_BRANCHES_DETAILED]
     )
     return (
-        names if len(told) <= _MOST else _("{names}, and {n} more").format(names=names, n=len(told) - _MOST)
+        names
+        if len(reported) <= _MAX_BRANCHES_DETAILED
+        else _("{names}, and {n} more").format(names=names, n=len(reported) - _MAX_BRANCHES_DETAILED)
     )
 
 
-def _sentence(month: BankMonth, one: FlaggedBranch) -> str:
+def _describe_branch_change(month: BankMonth, finding: FlaggedBranch) -> str:
     """Why a branch is other, what that does to its customers, and what one more person would bring."""
     assert month.month is not None
-    assert one.branch.diagnosis is not None
-    cost, more = one.impact, one.branch.diagnosis.extra_server_gain
+    assert finding.branch.diagnosis is not None
+    cost, more = finding.impact, finding.branch.diagnosis.extra_server_gain
     if cost.is_over:
         text = _("{n} fewer customers a day were served within {target}; that is over.")
         if cost.lost_per_day < 0:
@@ -195,19 +207,19 @@ def _sentence(month: BankMonth, one: FlaggedBranch) -> str:
         more=f"{more or 0:.0f}",
     )
     return _("{branch}: {reason}. {effect}").format(
-        branch=one.branch.name, reason=_reason(month, one), effect=effect
+        branch=finding.branch.name, reason=_describe_cause(month, finding), effect=effect
     )
 
 
-def _reason(month: BankMonth, one: FlaggedBranch) -> str:
+def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
     """What is other in a branch, and since when."""
-    cause = one.impact.cause
-    since = _("since {day}").format(day=day_name(cause.since))
-    if one.impact.is_over:
-        since = _days_name(cause.since, cause.until)
+    cause = finding.impact.cause
+    since = _("since {day}").format(day=format_day(cause.since))
+    if finding.impact.is_over:
+        since = _format_day_range(cause.since, cause.until)
     who = ""
     if month.settings.staff_names and cause.servers:
-        who = _(" ({names})").format(names=_(", ").join(map(_staff_name, cause.servers)))
+        who = _(" ({names})").format(names=_(", ").join(map(_format_staff_name, cause.servers)))
     match cause.kind:
         case CauseKind.PEOPLE:
             n = round(abs(cause.size))
@@ -224,7 +236,9 @@ def _reason(month: BankMonth, one: FlaggedBranch) -> str:
         case CauseKind.CUSTOMERS:
             text = _("{by} more customers {since}") if cause.size > 0 else _("{by} fewer customers {since}")
             text = text.format(by=f"{abs(cause.size):.0%}", since=since)
-            closed = {heir.branch: heir.closed_branch for heir in month.migrations}.get(one.branch.name)
+            closed = {successor.branch: successor.closed_branch for successor in month.migrations}.get(
+                finding.branch.name
+            )
             return text + _(" (from {branch}, closed then?)").format(branch=closed) if closed else text
         case CauseKind.HOURS:
             assert cause.hours is not None
@@ -232,14 +246,14 @@ def _reason(month: BankMonth, one: FlaggedBranch) -> str:
     return _("the records do not say why; ask the branch")
 
 
-def _staff_name(name: str) -> str:
+def _format_staff_name(name: str) -> str:
     """A member of staff as the records have him; a number may be his or that of a counter."""
     return _("number {}").format(name) if name.isdigit() else name
 
 
-def unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
+def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
     """Times without records that no call to a branch explains: by branch, or "" for all of them."""
-    for gap in find_export_gaps(_came(month)):
+    for gap in find_export_gaps(_get_daily_arrivals(month)):
         if gap.moved_to:
             yield (
                 gap.branch,
@@ -257,40 +271,44 @@ def unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
             )
 
 
-def _missing_text(gap: ExportGap) -> str:
+def _format_gap(gap: ExportGap) -> str:
     if gap.until is None:
-        return _("{branch}, no records since {day}").format(branch=gap.branch, day=day_name(gap.since))
-    days = _days_name(gap.since, gap.until)
+        return _("{branch}, no records since {day}").format(branch=gap.branch, day=format_day(gap.since))
+    days = _format_day_range(gap.since, gap.until)
     return _("{branch}, no records {days}").format(branch=gap.branch, days=days)
 
 
-def _came(month: BankMonth) -> dict[str, Mapping[date, int]]:
+def _get_daily_arrivals(month: BankMonth) -> dict[str, Mapping[date, int]]:
     return {branch.name: branch.arrivals for branch in month.branches}
 
 
-def month_name(first: date) -> str:
+def format_month_name(first: date) -> str:
     """A month with its year."""
     return f"{first.year}年{first.month}月" if spoken_language() == "zh" else f"{first:%B %Y}"
 
 
-def day_name(day: date) -> str:
+def format_day(day: date) -> str:
     """A day of a month that is known."""
     return f"{day.month}月{day.day}日" if spoken_language() == "zh" else f"{day.day} {day:%B}"
 
 
-def _days_name(first: date, last: date) -> str:
+def _format_day_range(first: date, last: date) -> str:
     """From which day to which."""
     is_short = (first.year, first.month) == (last.year, last.month)
     if spoken_language() == "zh":
-        return f"{day_name(first)}至{f'{last.day}日' if is_short else day_name(last)}"
-    return f"from {first.day if is_short else day_name(first)} to {day_name(last)}"
+        return f"{format_day(first)}至{f'{last.day}日' if is_short else format_day(last)}"
+    return f"from {first.day if is_short else format_day(first)} to {format_day(last)}"
 
 
-def _outcome_text(outcome: ImplementedChange) -> str:
+def _format_outcome(outcome: ImplementedChange) -> str:
     """What came of an option: whether that is as promised, then the numbers."""
-    what, effect, since = _what(outcome), outcome.effect, format_date_range(outcome.since, outcome.since)
+    title, effect, since = (
+        _format_outcome_title(outcome),
+        outcome.effect,
+        format_date_range(outcome.since, outcome.since),
+    )
     if effect is None:
-        return _("{what}: too early to tell, it began on {since}.").format(what=what, since=since)
+        return _("{what}: too early to tell, it began on {since}.").format(what=title, since=since)
     sentences = [
         _(
             "Since {since}, {share} are served within {target}. Without this change it would be {without}: "
@@ -305,71 +323,71 @@ def _outcome_text(outcome: ImplementedChange) -> str:
             high=format_signed(100 * effect.high),
         )
     ]
-    promised = [format_signed(100 * promise.change) for promise in outcome.forecasts]
-    if verdict := _verdict(outcome, effect):
-        sentences = [f"{verdict}{_('.')}", *sentences, _("Promised: {}.").format(*promised)]
+    forecasts = [format_signed(100 * forecast.change) for forecast in outcome.forecasts]
+    if verdict := _compare_with_forecast(outcome, effect):
+        sentences = [f"{verdict}{_('.')}", *sentences, _("Promised: {}.").format(*forecasts)]
     elif len(outcome.options) > 1:
         sentences.append(_("They began together, so their effects cannot be told apart."))
-        if len(promised) > 1:
-            sentences.append(_("Promised for each by itself: {}.").format(translated(and_listed(promised))))
+        if len(forecasts) > 1:
+            sentences.append(_("Promised for each by itself: {}.").format(translated(and_listed(forecasts))))
     return _("{what}: {texts}").format(
-        what=what, texts=one_after_another([*sentences, *_money(outcome, effect)])
+        what=title, texts=one_after_another([*sentences, *_describe_financial_effect(outcome, effect)])
     )
 
 
-def _what(outcome: ImplementedChange) -> str:
+def _format_outcome_title(outcome: ImplementedChange) -> str:
     """Which options, and in which branch."""
     return _("{options}, {branch}").format(
         options=translated(and_listed(outcome.options)), branch=outcome.branch
     )
 
 
-def _verdict(outcome: ImplementedChange, effect: RealisedEffect) -> str:
+def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -> str:
     """An effect beside what had been promised of one option; empty where nothing was."""
     if len(outcome.options) != 1 or not outcome.forecasts:
         return ""
-    promised = outcome.forecasts[0].change
+    forecast = outcome.forecasts[0].change
     # The promise was for other days, which have their luck as well.
-    chance = math.sqrt(2) * (effect.high - effect.low) / 2
-    if effect.change < promised - chance:
+    margin = math.sqrt(2) * (effect.high - effect.low) / 2
+    if effect.change < forecast - margin:
         return _("less than promised")
-    return _("more than promised") if effect.change > promised + chance else _("as promised")
+    return _("more than promised") if effect.change > forecast + margin else _("as promised")
 
 
-def _money(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
+def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
     """What an option costs and what came of that, where its question had money."""
-    promised = outcome.forecasts
-    if len(promised) < len(outcome.options):
+    forecasts = outcome.forecasts
+    if len(forecasts) < len(outcome.options):
         return
-    changes, currency = (effect.low, effect.change, effect.high), promised[0].currency
-    worth = promised[0].estimate_npv(*changes) if len(promised) == 1 else None
-    if worth is not None:
-        factor, unit = choose_money_unit(max(map(abs, worth)), currency)
-        low, middle, high = (format_signed(end * factor) for end in worth)
-        before = promised[0].estimate_npv(promised[0].change) or worth
+    changes, currency = (effect.low, effect.change, effect.high), forecasts[0].currency
+    npv = forecasts[0].estimate_npv(*changes) if len(forecasts) == 1 else None
+    if npv is not None:
+        factor, unit = choose_money_unit(max(map(abs, npv)), currency)
+        low, middle, high = (format_signed(end * factor) for end in npv)
+        before = forecasts[0].estimate_npv(forecasts[0].change) or npv
         yield _(
             "Over three years that is worth {middle} {unit} ({low} to {high}), if a customer brings as "
             "much as the question assumed; promised: {promised}."
         ).format(middle=middle, unit=unit, low=low, high=high, promised=format_signed(before[1] * factor))
         return
-    cost = sum(promise.cost for promise in promised)
-    if not cost or promised[0].earned:
+    cost = sum(forecast.cost for forecast in forecasts)
+    if not cost or forecasts[0].earned:
         return
-    sum_a_day = _("{sum} a week") if promised[0].span == "week" else _("{sum} a day")
-    sum_a_day = sum_a_day.format(sum=format_money(cost, currency))
+    period_cost = _("{sum} a week") if forecasts[0].span == "week" else _("{sum} a day")
+    period_cost = period_cost.format(sum=format_money(cost, currency))
     if outcome.customers_per_day and cost > 0:
         low, middle, high = (format_signed(outcome.customers_per_day * change) for change in changes)
         yield _("That is {n} customers a day ({low} to {high}) for {sum_a_day}.").format(
-            n=middle, low=low, high=high, sum_a_day=sum_a_day
+            n=middle, low=low, high=high, sum_a_day=period_cost
         )
     else:
-        yield (_("It costs {sum}.") if cost > 0 else _("It saves {sum}.")).format(sum=sum_a_day)
+        yield (_("It costs {sum}.") if cost > 0 else _("It saves {sum}.")).format(sum=period_cost)
 
 
-def _told_effect(outcome: ImplementedChange, effect: RealisedEffect) -> EffectSummary:
-    verdict = _verdict(outcome, effect)
+def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) -> EffectSummary:
+    verdict = _compare_with_forecast(outcome, effect)
     return EffectSummary(
-        name=_what(outcome),
+        name=_format_outcome_title(outcome),
         since=format_date_range(outcome.since, outcome.since),
         low=100 * effect.low,
         change=100 * effect.change,
@@ -379,7 +397,7 @@ def _told_effect(outcome: ImplementedChange, effect: RealisedEffect) -> EffectSu
     )
 
 
-def _changes(month: BankMonth) -> Iterator[str]:
+def _describe_changes(month: BankMonth) -> Iterator[str]:
     """What changed in all branches, then in each."""
     busy, quiet = marked("busy everywhere on {}"), marked("quiet everywhere on {}")
     days: dict[str, list[str]] = {}
@@ -389,41 +407,48 @@ def _changes(month: BankMonth) -> Iterator[str]:
         )
     yield from (translated(filled(text, and_listed(listed))) for text, listed in days.items())
     if month.bank_wide_change:
-        yield translated(filled("all branches: {}", with_since(month.bank_wide_change)))
+        yield translated(filled("all branches: {}", format_dated_change(month.bank_wide_change)))
     for branch in month.branches:
         for change in branch.changes:
-            yield translated(filled("{}: {}", branch.name, with_since(change)))
-    told = {one.branch.name for one in month.flagged_branches if one.impact.cause.kind is CauseKind.CUSTOMERS}
-    for heir in (heir for heir in month.migrations if heir.branch not in told):
+            yield translated(filled("{}: {}", branch.name, format_dated_change(change)))
+    reported = {
+        finding.branch.name
+        for finding in month.flagged_branches
+        if finding.impact.cause.kind is CauseKind.CUSTOMERS
+    }
+    for successor in (successor for successor in month.migrations if successor.branch not in reported):
         more = _("{branch}: {n} more customers a day since {since}, when {closed} seems to have closed")
-        since = format_date_range(heir.since, heir.since)
+        since = format_date_range(successor.since, successor.since)
         yield more.format(
-            branch=heir.branch, n=f"{heir.extra_per_day:.0f}", since=since, closed=heir.closed_branch
+            branch=successor.branch,
+            n=f"{successor.extra_per_day:.0f}",
+            since=since,
+            closed=successor.closed_branch,
         )
 
 
-def with_since(change: ChangePoint) -> str:
+def format_dated_change(change: ChangePoint) -> str:
     """What is other in a branch, and since when."""
     return filled("since {} {}", format_date_range(change.since, change.since), change.text)
 
 
-def _first(texts: Sequence[str]) -> Sequence[str]:
-    more = len(texts) - _MOST_LINES
-    return texts if more <= 0 else [*texts[:_MOST_LINES], _("and {n} more").format(n=more)]
+def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
+    more = len(texts) - _MAX_SECTION_LINES
+    return texts if more <= 0 else [*texts[:_MAX_SECTION_LINES], _("and {n} more").format(n=more)]
 
 
-def _to_look_at(month: BankMonth) -> Iterator[str]:
+def _list_review_items(month: BankMonth) -> Iterator[str]:
     """What records lack, maps that stay, questions that cannot be asked, outdated typed values."""
-    of_maps = [*unexplained_gaps(month)]
-    of_maps += [(branch.name, branch.problem) for branch in month.branches if branch.problem]
-    of_maps += month.problems.items()
+    issues = [*find_unexplained_gaps(month)]
+    issues += [(branch.name, branch.problem) for branch in month.branches if branch.problem]
+    issues += month.problems.items()
     for branch in month.branches:
         if branch.merge is not None:
-            of_maps += [(branch.name, text) for text in typed_values_to_check(branch.merge)]
-    yield from (translated(filled("{}: {}", name, text) if name else text) for name, text in of_maps)
+            issues += [(branch.name, text) for text in describe_edit_conflicts(branch.merge)]
+    yield from (translated(filled("{}: {}", name, text) if name else text) for name, text in issues)
 
 
-def typed_values_to_check(renewal: MapMerge) -> Iterator[str]:
+def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
     """What people typed and the records now contradict, or a map of an earlier version has lost."""
     for path, typed, recorded in renewal.apart:
         yield filled("{}: you typed {}, the records now say {}", path, typed, recorded)
@@ -431,7 +456,7 @@ def typed_values_to_check(renewal: MapMerge) -> Iterator[str]:
         yield filled("replaced; what was typed there must be typed again: {}", in_a_row(renewal.renewed))
 
 
-def _kept(branches: Sequence[BranchMonth]) -> Iterator[str]:
+def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """Typed values that stay, those first that most maps have."""
     maps: dict[str, list[str]] = {}
     for branch in branches:
@@ -440,49 +465,49 @@ def _kept(branches: Sequence[BranchMonth]) -> Iterator[str]:
     paths: dict[tuple[str, ...], list[str]] = {}
     for path, names in maps.items():
         paths.setdefault(tuple(names), []).append(path)
-    for where_kept, alike in sorted(paths.items(), key=lambda pair: -len(pair[0])):
-        where = _(", ").join(where_kept)
-        if len(where_kept) > _FEW_MAPS:
-            where = _("{n} maps").format(n=len(where_kept))
-        yield translated(filled("{}: {}", _(", ").join(alike), where))
+    for map_names, shared_paths in sorted(paths.items(), key=lambda pair: -len(pair[0])):
+        where = _(", ").join(map_names)
+        if len(map_names) > _MAX_MAPS_NAMED:
+            where = _("{n} maps").format(n=len(map_names))
+        yield translated(filled("{}: {}", _(", ").join(shared_paths), where))
 
 
-def _renewed(branches: Sequence[BranchMonth]) -> Iterator[str]:
+def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """How many maps were made, and from what."""
     made = [branch for branch in branches if branch.dates]
-    again = sum(branch.merge is not None for branch in made)
-    new = len(made) - again
-    if again:
-        yield plural("{n} map, from the records", "{n} maps, from the records", again).format(n=again)
+    refitted = sum(branch.merge is not None for branch in made)
+    new = len(made) - refitted
+    if refitted:
+        yield plural("{n} map, from the records", "{n} maps, from the records", refitted).format(n=refitted)
     if new:
         yield plural("{n} new map", "{n} new maps", new).format(n=new)
     if days := [day for branch in branches for day in branch.arrivals]:
-        came = sum(bool(branch.arrivals) for branch in branches)
+        branch_count = sum(bool(branch.arrivals) for branch in branches)
         yield plural(
             "{branches} branch, {customers} customers, {period}",
             "{branches} branches, {customers} customers, {period}",
-            came,
+            branch_count,
         ).format(
-            branches=came,
+            branches=branch_count,
             customers=f"{sum(sum(branch.arrivals.values()) for branch in branches):,}",
             period=format_date_range(min(days), max(days)),
         )
 
 
-def _tested(branches: Sequence[BranchMonth]) -> Iterator[str]:
+def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
     """How many maps foretold the days that they had not seen, and why others did not."""
     tested = {branch.name: branch.verdict for branch in branches if branch.verdict is not None}
-    fits = {name: again.fits(again=True) for name, again in tested.items()}
+    fits = {name: backtest.fits(again=True) for name, backtest in tested.items()}
     if tested:
         yield _("{n} of {maps} maps predicted the new days well").format(
             n=[*fits.values()].count(True), maps=len(tested)
         )
-    for name, again in tested.items():
+    for name, backtest in tested.items():
         if fits[name] is False:
-            yield translated(filled("{}: {}", name, again.sentence))
+            yield translated(filled("{}: {}", name, backtest.sentence))
     if too_few := [name for name in tested if fits[name] is None]:
         yield translated(filled("{}: these days are too few to tell", and_listed(too_few)))
-    yield from trust_by_branch({branch.name: branch.trust for branch in branches})
+    yield from describe_trust_levels({branch.name: branch.trust for branch in branches})
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
 
@@ -501,34 +526,36 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
             rule = translated(filled("{}: {}", filled(finding.rule), filled(finding.done)))
             rows.setdefault(rule, Counter())[branch.name] += finding.rows
     for rule, counts in sorted(rows.items(), key=lambda pair: -pair[1].total()):
-        where = _(", ").join(counts) if len(counts) <= _FEW_MAPS else _("{n} maps").format(n=len(counts))
+        where = (
+            _(", ").join(counts) if len(counts) <= _MAX_MAPS_NAMED else _("{n} maps").format(n=len(counts))
+        )
         text = plural("{rule} ({n} row; {where})", "{rule} ({n} rows; {where})", counts.total())
         yield text.format(rule=rule, n=f"{counts.total():,}", where=where)
 
 
-def trust_by_branch(trust: Mapping[str, Trust | None]) -> Iterator[str]:
+def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
     """How far maps can be trusted that are not fit for what-ifs, those together of which the same holds."""
     for kind, text in TRUST_TEXTS.items():
-        names = [name for name, of_map in trust.items() if of_map == kind]
+        names = [name for name, level in trust.items() if level == kind]
         if names and kind != "what-ifs":
             yield translated(filled("{}: {}", and_listed(names), filled(text)))
 
 
-def _percent(part: int, of: int) -> str:
-    return f"{100 * part / of:.0f}" if of else ""
+def _format_percent(part: int, total: int) -> str:
+    return f"{100 * part / total:.0f}" if total else ""
 
 
-_COLUMNS: Mapping[str, Callable[[BranchFigures], str]] = {
+_COLUMN_FORMATTERS: Mapping[str, Callable[[BranchFigures], str]] = {
     marked("customers"): lambda of: f"{of.customers:,}" if of.customers else "",
     marked("mean wait,\nmin"): lambda of: f"{of.total_wait_min / of.served:.1f}" if of.served else "",
-    marked("served within\n{target}, %"): lambda of: _percent(of.within_target, of.with_known_outcome),
-    marked("gave up,\n%"): lambda of: _percent(of.abandoned, of.with_known_outcome),
-    marked("satisfied, by\nown ratings, %"): lambda of: _percent(of.satisfied, of.rated),
+    marked("served within\n{target}, %"): lambda of: _format_percent(of.within_target, of.with_known_outcome),
+    marked("gave up,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
+    marked("satisfied, by\nown ratings, %"): lambda of: _format_percent(of.satisfied, of.rated),
 }
 """Headings, and how a number is written; empty where the records do not tell."""
 
 
-def _figures(month: BankMonth) -> SummaryTable | None:
+def _build_figures_table(month: BankMonth) -> SummaryTable | None:
     """The figures of all branches; None where nobody came."""
     both = {branch.name: (branch.figures, branch.previous_figures) for branch in month.branches}
     both = {name: pair for name, pair in both.items() if any(figures.customers for figures in pair)}
@@ -539,17 +566,19 @@ def _figures(month: BankMonth) -> SummaryTable | None:
         both = {_("all"): (now, before), **both}
     target = duration_text(month.month.target_min)
     columns = {
-        _(heading).format(target=target): [_cell(*map(written, pair)) for pair in both.values()]
-        for heading, written in _COLUMNS.items()
+        _(heading).format(target=target): [
+            _format_with_previous(*map(formatter, pair)) for pair in both.values()
+        ]
+        for heading, formatter in _COLUMN_FORMATTERS.items()
     }
     known = {heading: cells for heading, cells in columns.items() if any(cells)}
-    title = month_name(month.month.first)
+    title = format_month_name(month.month.first)
     if month.previous_month is not None:
-        before_it = month_name(month.previous_month.first)
-        title = _("{month} (in brackets: {before})").format(month=title, before=before_it)
+        previous_month = format_month_name(month.previous_month.first)
+        title = _("{month} (in brackets: {before})").format(month=title, before=previous_month)
     return SummaryTable(title, ("", *known), tuple(zip(both, *known.values(), strict=True)))
 
 
-def _cell(now: str, before: str) -> str:
+def _format_with_previous(now: str, before: str) -> str:
     """A figure with that of the month before."""
     return _("{now} ({before})").format(now=now or "\N{EN DASH}", before=before) if before else now

@@ -7,7 +7,13 @@ from typing import Annotated
 
 import typer
 
-from journeysim.cli.guard import language_line, language_unread, say, show, to_copy
+from journeysim.cli.guard import (
+    format_command,
+    guess_language,
+    print_stderr,
+    print_stdout,
+    read_language_setting,
+)
 from journeysim.errors import InputError
 from journeysim.examples import SHIPPED, shipped_file, shipped_names, with_named_files
 from journeysim.language import (
@@ -19,7 +25,7 @@ from journeysim.language import (
     spoken_language,
 )
 
-_KINDS = (marked("scenarios"), marked("journeys"), marked("lessons"))
+_EXAMPLE_FOLDERS = (marked("scenarios"), marked("journeys"), marked("lessons"))
 """Folders of the examples."""
 
 
@@ -59,9 +65,9 @@ def new(
     from journeysim.files import refuse_unwritable_folder
 
     if example == "":
-        show(_examples())
+        print_stdout(_format_example_list())
         return
-    shipped = None if example is None else _shipped(example)
+    shipped = None if example is None else _find_example(example)
     if shipped is not None and market:
         raise InputError.at(
             "--market", "an example is copied as it is", "", "leave out --example or --market"
@@ -74,46 +80,46 @@ def new(
         raise InputError.at(str(folder), problem, "", "choose another name")
     refuse_unwritable_folder(folder)
     if shipped is not None:
-        _copy(shipped, folder, lang)
+        _copy_example(shipped, folder, lang)
         return
     from journeysim.cli.starter_map import write_branch  # an example needs none of it
 
     write_branch(folder, from_, lang, market=market)
 
 
-def _examples() -> str:
+def _format_example_list() -> str:
     """All examples with what each is about, by kind; those in a language other than English come first."""
     import yaml
 
-    from journeysim.cli.text_tables import labelled
+    from journeysim.cli.text_tables import format_labelled
 
     def is_foreign(file: Path) -> bool:
-        return spoken_language() != "en" and language_line(file) != spoken_language()
+        return spoken_language() != "en" and read_language_setting(file) != spoken_language()
 
     lines: list[str] = []
-    width = max(len(name) for kind in _KINDS for name in shipped_names(kind)) + 4
-    for kind in _KINDS:
+    width = max(len(name) for kind in _EXAMPLE_FOLDERS for name in shipped_names(kind)) + 4
+    for kind in _EXAMPLE_FOLDERS:
         files = [SHIPPED / kind / f"{name}.yaml" for name in shipped_names(kind)]
         lines += ["", _(kind)] if lines else [_(kind)]
         for file in sorted(files, key=is_foreign):
             translated = file.with_suffix(f".{spoken_language()}.yaml")
             text = (translated if translated.exists() else file).read_text(encoding="utf-8")
             example = yaml.safe_load(text)
-            about = example.get("description") or example[kind.removesuffix("s")]
-            lines += labelled(f"  {file.stem}", [about], width)
+            description = example.get("description") or example[kind.removesuffix("s")]
+            lines += format_labelled(f"  {file.stem}", [description], width)
     return "\n".join(lines)
 
 
-def _shipped(name: str) -> Path:
+def _find_example(name: str) -> Path:
     """The file of an example."""
     file = shipped_file(name)
     if file is None:
-        say(_examples())
+        print_stderr(_format_example_list())
         raise InputError.at(name, "the name of an example is required")
     return file
 
 
-def _copy(example: Path, folder: Path, lang: Language | None) -> None:
+def _copy_example(example: Path, folder: Path, lang: Language | None) -> None:
     """Copy an example with the files that it names, which keep their places beside it."""
     from journeysim.files import make_folder, write_whole
 
@@ -121,9 +127,9 @@ def _copy(example: Path, folder: Path, lang: Language | None) -> None:
     for copy in copies:
         make_folder(copy.parent)
         write_whole(copy, (SHIPPED / copy.relative_to(folder)).read_bytes())
-    language = language_unread([example], lang)
+    language = guess_language([example], lang)
     translated = copies[0].with_suffix(f".{language}.yaml")
     first = translated if translated in copies else copies[0]
-    command = to_copy("demo" if first.parent.name == "lessons" else "run", first)
+    command = format_command("demo" if first.parent.name == "lessons" else "run", first)
     listed = "\n".join(str(copy) for copy in copies if copy.suffix == ".yaml")
-    show(said_in(language, filled("{}\n\nTry it:  {}", listed, command)))
+    print_stdout(said_in(language, filled("{}\n\nTry it:  {}", listed, command)))

@@ -15,16 +15,16 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
-from journeysim.cli.commands import InLanguage, Seed, TablesAsJson, replications_option
+from journeysim.cli.commands import JsonOption, LanguageOption, SeedOption, make_replications_option
 from journeysim.cli.guard import (
-    error_language,
-    language_for,
-    language_unread,
-    refuse_shipped,
-    say,
-    show,
-    show_json,
-    to_copy,
+    check_not_example,
+    choose_error_language,
+    choose_language,
+    format_command,
+    guess_language,
+    print_json,
+    print_stderr,
+    print_stdout,
 )
 from journeysim.errors import InputError, OpenQuestion
 from journeysim.language import (
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-MEANINGS = (
+COLUMN_ROLES = (
     "arrived", "called", "started", "ended", "left", "day", "need", "segment", "server", "place", "rating",
     "outcome", "id", "direction",
     *(
@@ -56,28 +56,30 @@ MEANINGS = (
 """What a column of a log of tickets or calls can be named as; see `journeysim.tables.TICKET_ROLES`."""
 
 
-LogFiles = Annotated[
+LogFilesArgument = Annotated[
     list[Path], typer.Argument(metavar="LOG...", help="Files of the ticket machine: CSV, Excel or Parquet.")
 ]
-Columns = Annotated[
+ColumnOption = Annotated[
     list[str] | None,
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help=f"Which column is which; repeatable. {', '.join(MEANINGS)}, case_outcome.",
+        help=f"Which column is which; repeatable. {', '.join(COLUMN_ROLES)}, case_outcome.",
     ),
 ]
-Zone = Annotated[
+ZoneOption = Annotated[
     str | None, typer.Option(metavar="ZONE", help="Time zone of the branch, such as Europe/Warsaw.")
 ]
-DateOrder = Annotated[
+DateOrderOption = Annotated[
     str | None, typer.Option(metavar="dmy|mdy|ymd", help="Order of day, month and year in dates.")
 ]
-Roster = Annotated[
+RosterOption = Annotated[
     Path | None,
     typer.Option(metavar="FILE", help="Who worked when; default: worked out from who served when."),
 ]
-Place = Annotated[str | None, typer.Option(metavar="NAME", help="Which branch, if the records have several.")]
+PlaceOption = Annotated[
+    str | None, typer.Option(metavar="NAME", help="Which branch, if the records have several.")
+]
 
 
 def fit(
@@ -88,19 +90,19 @@ def fit(
     out: Annotated[Path, typer.Option("-o", "--out", metavar="MAP", help="The map to write.")] = Path(
         "my-branch.yaml"
     ),
-    column: Columns = None,
-    zone: Zone = None,
-    date_order: DateOrder = None,
+    column: ColumnOption = None,
+    zone: ZoneOption = None,
+    date_order: DateOrderOption = None,
     until: Annotated[
         str | None, typer.Option(metavar="DATE", help="Last date to use; keep later ones for a test.")
     ] = None,
-    roster: Roster = None,
-    place: Place = None,
+    roster: RosterOption = None,
+    place: PlaceOption = None,
     by_speed: Annotated[
         bool,
         typer.Option("--by-speed", help="Put people who clearly take longer into groups of their own."),
     ] = False,
-    lang: InLanguage = None,
+    lang: LanguageOption = None,
     customers: Annotated[
         list[Path] | None,
         typer.Option(
@@ -125,8 +127,8 @@ def fit(
         parse_date_argument,
         write_behaviour,
     )
-    from journeysim.cli.record_texts import fit_text
-    from journeysim.cli.terminal import say_notes, stages
+    from journeysim.cli.record_texts import format_fit
+    from journeysim.cli.terminal import print_notes, show_stages
     from journeysim.files import refuse_unwritable_file
 
     if not logs and not customers:
@@ -136,16 +138,16 @@ def fit(
         behaviour = out.with_name("behaviour.yaml")
         fitted = fit_customers(customers, **({"behaviour": behaviour} if behaviour.is_file() else {}))
         text = customers_text(fitted, write_behaviour(fitted, behaviour), behaviour)
-        show(f"{text}\n" if logs else text)
+        print_stdout(f"{text}\n" if logs else text)
     if not logs:
         return
-    last, spoken = parse_date_argument("--until", until), spoken_language()
+    last, language = parse_date_argument("--until", until), spoken_language()
     # A person at a Chinese terminal gets a Chinese map of any records, unless it is made again.
-    map_language = lang or (spoken if spoken == "zh" and not out.is_file() else None)
+    map_language = lang or (language if language == "zh" and not out.is_file() else None)
 
     def make_maps(**options: Any) -> FittedMaps:
         # What the records leave open is asked when the bar is gone.
-        with stages(out.stem) as watchers:
+        with show_stages(out.stem) as watchers:
             return maps_from_log(
                 logs,
                 out,
@@ -154,17 +156,17 @@ def fit(
                 roster=roster,
                 language=map_language,
                 by_speed=by_speed,
-                may_ask=can_ask(),
+                may_ask=is_interactive(),
                 say=lambda text: watchers.begin(partial(translated, text)),
                 progress=watchers.replications,
                 **options,
             )
 
-    maps = RecordOptions(tuple(column or ()), date_order, place).read(make_maps)
+    maps = LogCommandOptions(tuple(column or ()), date_order, place).read(make_maps)
     with speaking(maps.language):
-        show(fit_text(maps))
+        print_stdout(format_fit(maps))
         if maps.log.doubt is not None:
-            say_notes([maps.log.doubt.sentence])
+            print_notes([maps.log.doubt.sentence])
 
 
 def _fit_bank(
@@ -175,17 +177,17 @@ def _fit_bank(
     lang: Language | None,
 ) -> None:
     """Make the maps of all branches of a bank."""
-    say(_("finding the exports"))  # before what loads slowly
+    print_stderr(_("finding the exports"))  # before what loads slowly
     from journeysim.calibration import review_bank_month, save_month_summary
-    from journeysim.cli.month_text import month_text, told_month
-    from journeysim.cli.terminal import stages
+    from journeysim.cli.month_text import build_month_summary, format_month
+    from journeysim.cli.terminal import show_stages
 
     if len(folders) > 1:
         raise InputError.at(filled("LOG"), "one folder of a bank, or files, are required")
 
-    def make_month(**how: Any) -> BankMonth:
-        del how["place"]
-        with stages(folders[0].name, marked("branches")) as watchers:
+    def make_month(**options: Any) -> BankMonth:
+        del options["place"]
+        with show_stages(folders[0].name, marked("branches")) as watchers:
             assert watchers.replications is not None
             return review_bank_month(
                 folders[0],
@@ -193,18 +195,18 @@ def _fit_bank(
                 language=lang,
                 on_status=lambda text: watchers.begin(partial(translated, text)),
                 progress=watchers.replications,
-                **how,
+                **options,
             )
 
-    month = RecordOptions(tuple(column or ()), date_order, None).read(make_month)
-    save_month_summary(month, lambda: told_month(month))
-    with speaking(lang or language_unread(folders, None)):
-        show(month_text(told_month(month)))
+    month = LogCommandOptions(tuple(column or ()), date_order, None).read(make_month)
+    save_month_summary(month, lambda: build_month_summary(month))
+    with speaking(lang or guess_language(folders, None)):
+        print_stdout(format_month(build_month_summary(month)))
 
 
 def validate(
     journey: Annotated[Path, typer.Argument(metavar="MAP", help="A map, such as `journeysim fit` writes.")],
-    logs: LogFiles,
+    logs: LogFilesArgument,
     from_: Annotated[
         str | None,
         typer.Option(
@@ -213,16 +215,16 @@ def validate(
             help="First day to predict; default: the log's last month, or the last fifth of its cases.",
         ),
     ] = None,
-    column: Columns = None,
-    zone: Zone = None,
-    date_order: DateOrder = None,
-    roster: Roster = None,
-    place: Place = None,
+    column: ColumnOption = None,
+    zone: ZoneOption = None,
+    date_order: DateOrderOption = None,
+    roster: RosterOption = None,
+    place: PlaceOption = None,
     all_days: Annotated[
         bool, typer.Option("--all-days", help="Also predict unusual days and those with a surge.")
     ] = False,
-    replications: Annotated[int, replications_option(1, "Simulations of the days.")] = 20,
-    seed: Seed = None,
+    replications: Annotated[int, make_replications_option(1, "Simulations of the days.")] = 20,
+    seed: SeedOption = None,
     write: Annotated[
         bool,
         typer.Option("--write", help="Write into the map how far it can be trusted, for answers to repeat."),
@@ -231,8 +233,8 @@ def validate(
         Path | None,
         typer.Option(metavar="DIR", help="Folder for the figure and the verdicts; default: the map's."),
     ] = None,
-    lang: InLanguage = None,
-    json_: TablesAsJson = False,
+    lang: LanguageOption = None,
+    json_: JsonOption = False,
 ) -> None:
     """Simulate recorded days again and say how far the map can be trusted."""
     from journeysim.calibration import (
@@ -243,7 +245,7 @@ def validate(
         parse_date_argument,
         predict_days,
     )
-    from journeysim.cli.record_texts import cases_text, validation_text
+    from journeysim.cli.record_texts import format_case_validation, format_validation
     from journeysim.cli.terminal import progress_bar
     from journeysim.files import make_folder, refuse_unwritable_folder
     from journeysim.journey import load_journey
@@ -253,9 +255,9 @@ def validate(
     refuse_unwritable_folder(folder)
     make_folder(folder)
     if write:
-        refuse_shipped(journey)
+        check_not_example(journey)
     branch = load_journey(journey)
-    with speaking(language_for(branch, lang)), progress_bar(branch.name) as watchers:
+    with speaking(choose_language(branch, lang)), progress_bar(branch.name) as watchers:
         predict = partial(
             predict_days,
             branch,
@@ -268,29 +270,29 @@ def validate(
             seed=1 if seed is None else seed,
             progress=watchers.replications,
         )
-        test = RecordOptions(tuple(column or ()), date_order, place).read(predict)
+        test = LogCommandOptions(tuple(column or ()), date_order, place).read(predict)
     verdict = build_verdict(test)
-    kept = kept_verdicts(verdict, folder / f"{journey.stem}-validation.json")
+    history = kept_verdicts(verdict, folder / f"{journey.stem}-validation.json")
     picture = folder / f"{journey.stem}-validation.svg"
-    with speaking(language_for(branch, lang, as_json=json_)):
+    with speaking(choose_language(branch, lang, as_json=json_)):
         if isinstance(verdict, CaseVerdict):
-            text, figure = cases_text(verdict, branch.limitations), plot_case_backtest(verdict)
+            text, figure = format_case_validation(verdict, branch.limitations), plot_case_backtest(verdict)
         else:
-            text, figure = validation_text(verdict, branch.limitations), plot_backtest(verdict)
+            text, figure = format_validation(verdict, branch.limitations), plot_backtest(verdict)
         save_figure(figure, picture)
-        trust = _trust_in_map(branch, verdict, write=write)
+        trust = _record_trust_level(branch, verdict, write=write)
         if json_:
-            show_json({**verdict.document, "limitations": list(branch.limitations), "months": kept})
+            print_json({**verdict.document, "limitations": list(branch.limitations), "months": history})
             return
-        show(text)
+        print_stdout(text)
         if trust:
-            show(f"\n{translated(trust)}")
+            print_stdout(f"\n{translated(trust)}")
         months = _("Months so far, and by how much the map was off:")
-        show(f"\n{months}\n{translated(months_line(kept))}")
-        show(_("Figure: {}").format(picture))
+        print_stdout(f"\n{months}\n{translated(months_line(history))}")
+        print_stdout(_("Figure: {}").format(picture))
 
 
-def _trust_in_map(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
+def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
     """Write into the map how far it can be trusted if that is wanted, and say so; else how to."""
     from journeysim.calibration import write_trust
 
@@ -306,7 +308,7 @@ def _trust_in_map(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
 
 
 @dataclass(frozen=True)
-class RecordOptions:
+class LogCommandOptions:
     """Options that say how records are to be read, as on the command line."""
 
     column: tuple[str, ...]
@@ -325,21 +327,21 @@ class RecordOptions:
 
         try:
             return read(
-                columns=columns_named(self.column),
+                columns=parse_column_options(self.column),
                 date_order=parse_date_order(self.date_order),
                 place=self.place,
             )
         except OpenQuestion as question:
-            if not can_ask():
-                raise _with_command(question) from None
-            answer, folder = _chosen_answer(question), getattr(question, "folder", None)
+            if not is_interactive():
+                raise _add_command_hint(question) from None
+            answer, folder = _prompt_for_answer(question), getattr(question, "folder", None)
         result = self.with_options(answer).read(read)
         if folder is not None:
             with contextlib.suppress(OSError):  # the records may lie where nobody can write
-                save_column_answers(folder, columns_named(answer[1::2]))
+                save_column_answers(folder, parse_column_options(answer[1::2]))
         return result
 
-    def with_options(self, options: Sequence[str]) -> RecordOptions:
+    def with_options(self, options: Sequence[str]) -> LogCommandOptions:
         """The same with further options, such as ``--date-order``, ``dmy``."""
         changed: dict[str, Any] = {"column": self.column}
         for option, value in zip(options[::2], options[1::2], strict=True):
@@ -348,50 +350,50 @@ class RecordOptions:
         return replace(self, **changed)
 
 
-def can_ask() -> bool:
+def is_interactive() -> bool:
     """Whether somebody sits at a terminal."""
     return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
 
 
-def _with_command(question: OpenQuestion) -> InputError:
+def _add_command_hint(question: OpenQuestion) -> InputError:
     """The same problems with a command to copy, for the likeliest answer."""
     *others, last = question.problems
-    command = to_copy(*sys.argv[1:], *question.answers[0])
+    command = format_command(*sys.argv[1:], *question.answers[0])
     hint = filled("{}, such as {}", last.hint, command) if last.hint else command
     return InputError([*others, replace(last, hint=hint)])
 
 
-def _chosen_answer(question: OpenQuestion) -> Sequence[str]:
+def _prompt_for_answer(question: OpenQuestion) -> Sequence[str]:
     """The answer that somebody chooses; Enter takes the first."""
-    language = error_language(sys.argv[1:])
+    language = choose_error_language(sys.argv[1:])
     for problem in question.problems:
-        say(replace(problem, hint="").in_language(language))
+        print_stderr(replace(problem, hint="").in_language(language))
     options = [" ".join(answer) for answer in question.answers]
     for number, sentence in enumerate(getattr(question, "sentences", options), 1):
-        say(f"  {number}  {said_in(language, sentence)}")
-    say(said_in(language, filled("Which is right? [1]")))
+        print_stderr(f"  {number}  {said_in(language, sentence)}")
+    print_stderr(said_in(language, filled("Which is right? [1]")))
     while True:
         text = sys.stdin.readline()
         if not text:
-            raise _with_command(question)
+            raise _add_command_hint(question)
         if text.strip() in ("", *map(str, range(1, len(question.answers) + 1))):
             return question.answers[int(text.strip() or 1) - 1]
-        say(said_in(language, filled("  a number from 1 to {}", len(question.answers))))
+        print_stderr(said_in(language, filled("  a number from 1 to {}", len(question.answers))))
 
 
-def columns_named(settings: Sequence[str]) -> dict[str, str]:
+def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
     """Read names of columns by their meaning, such as ``need=type``."""
     from journeysim.tables import get_known_names
 
     columns = {}
     for text in settings:
-        meaning, _, name = text.partition("=")
+        role, _, name = text.partition("=")
         if (
-            meaning
-            not in {*MEANINGS, "case_outcome", *get_known_names("steps"), *get_known_names("displays")}
+            role
+            not in {*COLUMN_ROLES, "case_outcome", *get_known_names("steps"), *get_known_names("displays")}
             or not name
         ):
-            problem, hint = "a meaning and a column are required", "need=type; " + ", ".join(MEANINGS)
+            problem, hint = "a meaning and a column are required", "need=type; " + ", ".join(COLUMN_ROLES)
             raise InputError.at("--column", problem, text, hint)
-        columns[meaning] = name
+        columns[role] = name
     return columns

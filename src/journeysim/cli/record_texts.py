@@ -22,43 +22,45 @@ from journeysim.calibration import (
     by_row,
     over_days,
 )
-from journeysim.cli.guard import to_copy
-from journeysim.cli.month_text import typed_values_to_check, with_since
-from journeysim.cli.text_tables import Table, shortened, wrapped
+from journeysim.cli.guard import format_command
+from journeysim.cli.month_text import describe_edit_conflicts, format_dated_change
+from journeysim.cli.text_tables import TextTable, truncate, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
 from journeysim.language import _, and_listed, filled, in_a_row, marked, one_text, says, translated
 from journeysim.statistics import Estimate
 from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
 from journeysim.units import FloatArray
 
-_MATTERS = 0.1
+_STAFF_EFFECT_THRESHOLD = 0.1
 """Share of the wait from which on it matters who is on duty."""
 
 
-def fit_text(maps: FittedMaps) -> str:
+def format_fit(maps: FittedMaps) -> str:
     """How far the map can be trusted, the quality of the records, what was found, and what to do next."""
     lines = [
-        *wrapped(translated(_made_of(maps)), "  "),
-        *_section(_("How far to trust it"), _trust(maps)),
-        *_section(_("What changed"), _changes(maps)),
-        *_section(_("Your map"), _renewal(maps.renewal, maps.before)),
-        *quality_lines(maps.quality),
-        *_section(_("Found"), (*maps.log.reading, *maps.fit.presence.notes, *_facts(maps))),
-        *_ratings(maps.ratings),
-        *_section(_("Assumed"), _assumed(maps)),
+        *wrap_text(translated(_describe_source_data(maps)), "  "),
+        *_format_section(_("How far to trust it"), _describe_trust(maps)),
+        *_format_section(_("What changed"), _describe_changes(maps)),
+        *_format_section(_("Your map"), _describe_refit(maps.renewal, maps.before)),
+        *format_data_quality(maps.quality),
+        *_format_section(
+            _("Found"), (*maps.log.reading, *maps.fit.presence.notes, *_describe_findings(maps))
+        ),
+        *_format_ratings(maps.ratings),
+        *_format_section(_("Assumed"), _describe_assumptions(maps)),
         "",
-        f"{_('Next')}  {to_copy('run', maps.path)}",
+        f"{_('Next')}  {format_command('run', maps.path)}",
     ]
     return "\n".join(lines)
 
 
-def _section(heading: str, texts: Iterable[str]) -> list[str]:
+def _format_section(heading: str, texts: Iterable[str]) -> list[str]:
     """Texts below their heading; nothing without any."""
-    lines = [line for text in texts for line in wrapped(f"  {translated(text)}", "    ")]
+    lines = [line for text in texts for line in wrap_text(f"  {translated(text)}", "    ")]
     return ["", heading, *lines] if lines else []
 
 
-def _renewal(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
+def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
     """What became of the map that was there before, if there was one."""
     if renewal is None:
         return
@@ -66,7 +68,7 @@ def _renewal(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
         yield filled("kept as it was typed by hand: {}", in_a_row(renewal.kept))
     if renewal.left_out:
         yield filled("left out, as somebody had deleted it: {}", in_a_row(renewal.left_out))
-    yield from typed_values_to_check(renewal)
+    yield from describe_edit_conflicts(renewal)
     if renewal.gone:
         yield filled("no longer in the records: {}", in_a_row(renewal.gone))
     if renewal.is_known and renewal.renewed:
@@ -75,7 +77,7 @@ def _renewal(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
     yield filled("the map before: {}", before)
 
 
-def quality_lines(quality: Sequence[QualityFinding]) -> list[str]:
+def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
     """Faults in the rows of a log: how many rows, which fault, what was done, and an example."""
     if not quality:
         return []
@@ -84,13 +86,13 @@ def quality_lines(quality: Sequence[QualityFinding]) -> list[str]:
     for finding in quality:
         indent = " " * (width + 4)
         fault = translated(filled("{}: {}", filled(finding.rule), filled(finding.done)))
-        lines += wrapped(f"  {finding.rows:>{width},}  {fault}", indent)
+        lines += wrap_text(f"  {finding.rows:>{width},}  {fault}", indent)
         if finding.example:
-            lines.append(shortened(f"{indent}{translated(finding.example)}", 100))
+            lines.append(truncate(f"{indent}{translated(finding.example)}", 100))
     return lines
 
 
-def _made_of(maps: FittedMaps) -> str:
+def _describe_source_data(maps: FittedMaps) -> str:
     fit = maps.fit
     return filled(
         "{} is a map of your branch, made from {:,} customers on {} usual days, {}.",
@@ -101,10 +103,10 @@ def _made_of(maps: FittedMaps) -> str:
     )
 
 
-def _changes(maps: FittedMaps) -> Iterator[str]:
+def _describe_changes(maps: FittedMaps) -> Iterator[str]:
     """What changed in the branch, and whether the map is of the days since then."""
     for change in maps.log.changes:
-        since = with_since(change)
+        since = format_dated_change(change)
         if change.since == maps.since:
             yield filled("{}: the map uses only the days since then", since)
         elif maps.since is None or change.since > maps.since:
@@ -113,7 +115,7 @@ def _changes(maps: FittedMaps) -> Iterator[str]:
             yield since
 
 
-def _trust(maps: FittedMaps) -> Iterator[str]:
+def _describe_trust(maps: FittedMaps) -> Iterator[str]:
     """Say how far to trust the map, and how well its last days were predicted from those before."""
     for kind, evidence in maps.fit.limitations.items():
         yield filled("{} ({})", filled(LIMITATION_TEXTS[kind]), evidence)
@@ -135,10 +137,10 @@ def _trust(maps: FittedMaps) -> Iterator[str]:
             if days == 1
             else marked("its last {} days, predicted from those before, have a {}")
         )
-        yield filled(sentence, days, _waits(maps.again))
+        yield filled(sentence, days, _compare_waits(maps.again))
 
 
-def _waits(verdict: Verdict) -> str:
+def _compare_waits(verdict: Verdict) -> str:
     """Mean wait and share who gave up, simulated beside recorded."""
     recorded, simulated = map(verdict.wait_text, (verdict.wait.observed, verdict.wait.simulated))
     if verdict.test.of_displays:
@@ -150,15 +152,15 @@ def _waits(verdict: Verdict) -> str:
     return filled("{}; {:.1%} give up, recorded {:.1%}", waits, gave_up.simulated, gave_up.observed)
 
 
-def _facts(maps: FittedMaps) -> Iterator[str]:
+def _describe_findings(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
     per_day, needs, lines = fit.customers / len(fit.dates), len(fit.start), len(fit.lines)
-    of_needs = filled(marked("{} need") if needs == 1 else marked("{} needs"), needs)
-    came = filled("{:,.0f} customers a day, {}", per_day, of_needs)
+    needs_text = filled(marked("{} need") if needs == 1 else marked("{} needs"), needs)
+    arrivals = filled("{:,.0f} customers a day, {}", per_day, needs_text)
     if lines == 1:
-        yield filled("{} in 1 line", came)
+        yield filled("{} in 1 line", arrivals)
     else:
-        yield filled("{} in {} lines", came, lines) if lines else came
+        yield filled("{} in {} lines", arrivals, lines) if lines else arrivals
     for kind in fit.days.others:
         days = and_listed([describe_day_term(term) for term in kind.terms])
         yield filled("on {} {:.1f} times as many customers come", days, kind.factor.value)
@@ -175,7 +177,7 @@ def _facts(maps: FittedMaps) -> Iterator[str]:
     if fit.gave_up[""].value > 0:
         yield filled("{:.1%} gave up waiting", fit.gave_up[""].value)
     if fit.lines and fit.servers is not None:
-        yield _people_differ(fit.servers)
+        yield _describe_speed_differences(fit.servers)
         if fit.servers.slower and not fit.time_factor:
             slower = len(fit.servers.slower)
             sentence = (
@@ -191,13 +193,13 @@ def _facts(maps: FittedMaps) -> Iterator[str]:
         )
 
 
-def _ratings(ratings: RatingComparison | None) -> list[str]:
+def _format_ratings(ratings: RatingComparison | None) -> list[str]:
     """How many rated, if anybody did, and their satisfied share beside that of the map."""
     if ratings is None:
         return []
     if not ratings.shares:
         alike = _("Ratings: {:,} of {:,} served customers rated, all alike: they tell nothing.")
-        return ["", *wrapped(alike.format(ratings.rated, ratings.served), "  ")]
+        return ["", *wrap_text(alike.format(ratings.rated, ratings.served), "  ")]
     counts = filled(
         "Ratings: {:,} of {:,} served customers rated; {} counted as satisfied.",
         ratings.rated,
@@ -206,7 +208,7 @@ def _ratings(ratings: RatingComparison | None) -> list[str]:
     )
     rows = [
         [
-            translated(_who(shares)),
+            translated(_label_rating_group(shares)),
             f"{shares.recorded.n:,}",
             f"{shares.recorded.value:.0%}",
             f"{shares.simulated:.0%}",
@@ -214,10 +216,10 @@ def _ratings(ratings: RatingComparison | None) -> list[str]:
         for shares in ratings.shares
     ]
     head = ["", _("rated"), _("satisfied"), _("in the map")]
-    return ["", *wrapped(translated(counts), "  "), *Table("", head, rows).lines()]
+    return ["", *wrap_text(translated(counts), "  "), *TextTable("", head, rows).format_lines()]
 
 
-def _who(shares: SatisfiedShare) -> str:
+def _label_rating_group(shares: SatisfiedShare) -> str:
     """Whose ratings are compared."""
     if shares.wait_min is None:
         return shares.touchpoint or filled("all")
@@ -227,25 +229,25 @@ def _who(shares: SatisfiedShare) -> str:
     return filled("waited {:.0f} to {:.0f} min", since, until)
 
 
-def _people_differ(servers: ServerSpeeds) -> str:
+def _describe_speed_differences(servers: ServerSpeeds) -> str:
     """How much longer the slowest take than the quickest, and whether it matters for the wait."""
     if round(servers.slowest_over_quickest, 2) == 0:
         return filled("{} people who seem to serve equally fast", servers.people)
-    apart = filled(
+    difference = filled(
         "of {} people, the slowest take {:.0%} longer than the quickest",
         servers.people,
         servers.slowest_over_quickest,
     )
-    if servers.wait_by_day < _MATTERS:
-        return filled("{}; for the wait it hardly matters who is on duty", apart)
+    if servers.wait_by_day < _STAFF_EFFECT_THRESHOLD:
+        return filled("{}; for the wait it hardly matters who is on duty", difference)
     return filled(
         "{}; depending on who is on duty, the wait differs by about {:.0%} from day to day",
-        apart,
+        difference,
         servers.wait_by_day,
     )
 
 
-def _assumed(maps: FittedMaps) -> Iterator[str]:
+def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
 
     def is_read_as(sentence: str) -> bool:
@@ -269,8 +271,13 @@ def _assumed(maps: FittedMaps) -> Iterator[str]:
         )
     elif not fit.patience:
         yield filled("nobody gives up waiting: too few did to say after how long")
-    returns = [again for place in fit.places.values() for way in place.route.ways for again in way.returns]
-    if pooled := [again.count for again in returns if again.is_pooled]:
+    returns = [
+        route_back
+        for place in fit.places.values()
+        for path in place.route.ways
+        for route_back in path.returns
+    ]
+    if pooled := [route_back.count for route_back in returns if route_back.is_pooled]:
         yield filled(
             "rare routes to a later day share one delay per touchpoint: {} routes with {:,} visits in all",
             len(pooled),
@@ -288,19 +295,19 @@ def _assumed(maps: FittedMaps) -> Iterator[str]:
         yield filled("days differ by chance alone: there are too few to tell")
 
 
-def validation_text(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
+def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
     """The answer, what it rests on, and where the error is."""
-    return _page(
+    return _format_page(
         verdict,
         limitations,
-        _closeness(verdict),
-        _waits_by_hour(verdict),
-        _waits_by_need(verdict),
-        _worst(verdict),
+        _format_accuracy(verdict),
+        _format_waits_by_hour(verdict),
+        _format_waits_by_need(verdict),
+        _describe_worst_hours(verdict),
     )
 
 
-def cases_text(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> str:
+def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> str:
     """The answer, and recorded beside simulated cases."""
     test, document = verdict.test, verdict.document
     days = _("{} days, {} to {}, on which {:,} cases began").format(
@@ -308,116 +315,130 @@ def cases_text(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> 
     )
     head = ("", _("happened"), _("simulated"), _("off by, 95%\ninterval over days"), _("cases\nbefore"))
 
-    def row(name: str, number: int, measure: dict[str, float | None]) -> list[str]:
-        happened, simulated, before = (
+    def format_row(name: str, number: int, measure: dict[str, float | None]) -> list[str]:
+        observed, simulated, before = (
             "-" if measure[key] is None else f"{measure[key]:.2f}"
             for key in ("observed", "simulated", "before")
         )
-        return [name, happened, simulated, _off_by(verdict.off_by(number)), before]
+        return [name, observed, simulated, _format_relative_error(verdict.off_by(number)), before]
 
     measures = [
-        row(translated(verdict.names[number]), number, document[key])
+        format_row(translated(verdict.names[number]), number, document[key])
         for key, number in verdict.measures.items()
     ]
     first = len(verdict.names) - len(test.activities)
     activities = [
-        row(activity["activity"], number, activity)
+        format_row(activity["activity"], number, activity)
         for number, activity in enumerate(document["by_activity"], first)
     ]
-    often = _("How often each activity was done in a case")
-    return _page(
-        verdict, limitations, Table(days, head, measures).lines(), Table(often, head, activities).lines()
+    activity_title = _("How often each activity was done in a case")
+    return _format_page(
+        verdict,
+        limitations,
+        TextTable(days, head, measures).format_lines(),
+        TextTable(activity_title, head, activities).format_lines(),
     )
 
 
-def _page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts: Sequence[str]) -> str:
+def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts: Sequence[str]) -> str:
     """The verdict, the numbers behind it, and at the end what was left out."""
     limits = [filled("Limitation: {}.", filled(LIMITATION_TEXTS[kind])) for kind in limitations]
     first = [
-        line for text in (verdict.sentence, *limits, verdict.advice) for line in wrapped(translated(text), "")
+        line
+        for text in (verdict.sentence, *limits, verdict.advice)
+        for line in wrap_text(translated(text), "")
     ]
-    left_out = [translated(filled("Left out: {}.", note)) for note in verdict.test.notes]
-    left_out += [line for note in verdict.test.roster_notes for line in wrapped(translated(note), "  ")]
-    return "\n\n".join("\n".join(part) for part in [first, *parts, left_out] if part)
+    omitted = [translated(filled("Left out: {}.", note)) for note in verdict.test.notes]
+    omitted += [line for note in verdict.test.roster_notes for line in wrap_text(translated(note), "  ")]
+    return "\n\n".join("\n".join(part) for part in [first, *parts, omitted] if part)
 
 
-def _closeness(verdict: Verdict) -> list[str]:
+def _format_accuracy(verdict: Verdict) -> list[str]:
     """How close the mean wait and the share who gave up are, over all days and by the hour."""
-    test, unit, wait = verdict.test, *_wait_unit(verdict)
+    test, unit, wait = verdict.test, *_choose_wait_format(verdict)
     title = _("waiting in a line") if test.of_displays else _("mean wait, {}").format(_(unit))
     measures = [(title, verdict.wait, WAIT_S, wait)]
     if test.gives_up:
-        measures.append((_("gave up, %"), verdict.gave_up, GAVE_UP, _percent))
-    rows, own_level = [], []
-    for name, closeness, measure, as_text in measures:
-        errors = [as_text(error) for error in closeness.errors]
-        happened, simulated = as_text(closeness.observed), as_text(closeness.simulated)
-        rows.append([name, happened, simulated, _off_by(closeness.off_by), *errors])
-        own_level.append(f"{name} {as_text(Closeness.of(test, measure, test.at_own_level).simulated)}")
+        measures.append((_("gave up, %"), verdict.gave_up, GAVE_UP, _format_percent))
+    rows, rescaled = [], []
+    for name, accuracy, measure, formatter in measures:
+        errors = [formatter(error) for error in accuracy.errors]
+        observed, simulated = formatter(accuracy.observed), formatter(accuracy.simulated)
+        rows.append([name, observed, simulated, _format_relative_error(accuracy.off_by), *errors])
+        rescaled.append(f"{name} {formatter(Closeness.of(test, measure, test.at_own_level).simulated)}")
     head = ("", _("happened"), _("simulated"), _("off by, 95%\ninterval over days"), _("error\nby hour"))
     title = _("{} days, {} to {}, {:,.0f} customers").format(
         len(test.dates), test.dates[0], test.dates[-1], test.came.sum()
     )
-    table = Table(title, (*head, _("formula's\nerror"), _("last month's\nerror")), rows)
+    table = TextTable(title, (*head, _("formula's\nerror"), _("last month's\nerror")), rows)
     level = filled(
         "With services as long as on these days ({:+.0%}): {}.",
         test.service_level - 1,
-        one_text(own_level, "{}, {}"),
+        one_text(rescaled, "{}, {}"),
     )
-    lines = [*table.lines(), *wrapped(translated(level), "")]
+    lines = [*table.format_lines(), *wrap_text(translated(level), "")]
     if test.usual is not None:
         changes = and_listed(test.usual.told or [filled("nothing that matters for waits")])
-        lines += wrapped(translated(filled("Different from the usual day of the map: {}.", changes)), "")
+        lines += wrap_text(translated(filled("Different from the usual day of the map: {}.", changes)), "")
     return lines
 
 
-def _waits_by_hour(verdict: Verdict) -> list[str]:
+def _format_waits_by_hour(verdict: Verdict) -> list[str]:
     """Recorded beside simulated values by the hour, the first after the longest time without customers."""
-    came = verdict.test.came.sum(axis=(0, 2))
-    hours = [hour for hour in range(came.size) if came[hour]]
-    gaps = [(hour - before) % came.size for before, hour in pairwise([*hours[-1:], *hours])]
+    arrivals = verdict.test.came.sum(axis=(0, 2))
+    hours = [hour for hour in range(arrivals.size) if arrivals[hour]]
+    gaps = [(hour - before) % arrivals.size for before, hour in pairwise([*hours[-1:], *hours])]
     begins = gaps.index(max(gaps))
     rows = {f"{hour:02}:00": hour for hour in (*hours[begins:], *hours[:begins])}
-    return _waits_by(_("By hour, ± half the 95% interval over days"), _("hour"), rows, came, 3, verdict)
+    return _format_wait_table(
+        _("By hour, ± half the 95% interval over days"), _("hour"), rows, arrivals, 3, verdict
+    )
 
 
-def _waits_by_need(verdict: Verdict) -> list[str]:
+def _format_waits_by_need(verdict: Verdict) -> list[str]:
     """Recorded beside simulated values by need."""
     test = verdict.test
-    came = test.came.sum(axis=(0, 1))
-    rows = {need: at for at, need in enumerate(test.needs) if came[at]}
-    return _waits_by(_("By need, ± half the 95% interval over days"), _("need"), rows, came, 2, verdict)
+    arrivals = test.came.sum(axis=(0, 1))
+    rows = {need: at for at, need in enumerate(test.needs) if arrivals[at]}
+    return _format_wait_table(
+        _("By need, ± half the 95% interval over days"), _("need"), rows, arrivals, 2, verdict
+    )
 
 
-def _waits_by(
-    title: str, what: str, rows: Mapping[str, int], came: FloatArray, other: int, verdict: Verdict
+def _format_wait_table(
+    title: str,
+    row_heading: str,
+    rows: Mapping[str, int],
+    arrivals: FloatArray,
+    sum_axis: int,
+    verdict: Verdict,
 ) -> list[str]:
     """A table of recorded beside simulated values.
 
     Parameters
     ----------
     rows : their names, with their places in sums.
-    came : customers, by place.
-    other : axis of sums over which to add up.
+    arrivals : customers, by place.
+    sum_axis : axis of sums over which to add up.
     """
-    test, unit, wait = verdict.test, *_wait_unit(verdict)
-    observed, simulated = (waits.sum(axis=other) for waits in (test.observed, test.simulated))
-    of_waits = _("waiting:\nhappened") if test.of_displays else _("wait, {}:\nhappened").format(_(unit))
-    measures = [(of_waits, WAIT_S, wait)]
+    test, unit, wait = verdict.test, *_choose_wait_format(verdict)
+    observed, simulated = (waits.sum(axis=sum_axis) for waits in (test.observed, test.simulated))
+    wait_heading = _("waiting:\nhappened") if test.of_displays else _("wait, {}:\nhappened").format(_(unit))
+    measures = [(wait_heading, WAIT_S, wait)]
     if test.gives_up:
-        measures.append((_("gave up, %:\nhappened"), GAVE_UP, _percent))
+        measures.append((_("gave up, %:\nhappened"), GAVE_UP, _format_percent))
     lines = []
     for name, at in rows.items():
-        cells = [name, f"{came[at]:,.0f}"]
-        for _title, measure, as_text in measures:
-            cells += [_with_half(over_days(observed[:, :, at], measure), as_text)]
-            cells += [as_text(float(by_row(simulated.sum(axis=1), measure)[at]))]
+        cells = [name, f"{arrivals[at]:,.0f}"]
+        for _title, measure, formatter in measures:
+            cells += [_format_with_half_width(over_days(observed[:, :, at], measure), formatter)]
+            cells += [formatter(float(by_row(simulated.sum(axis=1), measure)[at]))]
         lines.append(cells)
     heads = [part for heading, *_rest in measures for part in (heading, _("simulated"))]
-    return Table(title, (what, _("customers"), *heads), lines).lines()
+    return TextTable(title, (row_heading, _("customers"), *heads), lines).format_lines()
 
 
-def _worst(verdict: Verdict) -> list[str]:
+def _describe_worst_hours(verdict: Verdict) -> list[str]:
     """The hours of the day that add most to the error, and their share of it."""
     if not verdict.worst_hours:
         return []
@@ -429,27 +450,27 @@ def _worst(verdict: Verdict) -> list[str]:
     return [translated(filled(sentence, and_listed(verdict.hours_text), verdict.worst_share))]
 
 
-def _wait_unit(verdict: Verdict) -> tuple[str, Callable[[float], str]]:
+def _choose_wait_format(verdict: Verdict) -> tuple[str, Callable[[float], str]]:
     """Unit of waits, and the function that writes them in it."""
     if verdict.wait_unit == "min":
-        return "min", lambda seconds: _number(seconds / 60)
-    return verdict.wait_unit, _number
+        return "min", lambda seconds: _format_number(seconds / 60)
+    return verdict.wait_unit, _format_number
 
 
-def _percent(share: float) -> str:
-    return _number(100 * share)
+def _format_percent(share: float) -> str:
+    return _format_number(100 * share)
 
 
-def _number(value: float) -> str:
+def _format_number(value: float) -> str:
     return f"{value:.1f}" if math.isfinite(value) else "-"
 
 
-def _with_half(estimate: Estimate, as_text: Callable[[float], str]) -> str:
+def _format_with_half_width(estimate: Estimate, formatter: Callable[[float], str]) -> str:
     half = estimate.half_width
-    return as_text(estimate.mean) + (f" ± {as_text(half)}" if math.isfinite(half) else "")
+    return formatter(estimate.mean) + (f" ± {formatter(half)}" if math.isfinite(half) else "")
 
 
-def _off_by(estimate: Estimate) -> str:
+def _format_relative_error(estimate: Estimate) -> str:
     if not math.isfinite(estimate.low):
         return f"{estimate.mean:+.1%}"
     interval = _("{} to {}").format(f"{estimate.low:+.0%}", f"{estimate.high:+.0%}")

@@ -13,26 +13,33 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from journeysim.cli.commands import (
-    Changes,
-    Cluster,
-    Details,
-    InLanguage,
-    Jobs,
-    Resume,
-    RunsFolder,
-    Seed,
-    TablesAsJson,
-    answer_for_branches,
-    replications_option,
+    ClusterOption,
+    DetailsOption,
+    JobsOption,
+    JsonOption,
+    LanguageOption,
+    ResumeOption,
+    RunsFolderOption,
+    SeedOption,
+    SetOption,
+    answer_bank_question,
+    make_replications_option,
 )
-from journeysim.cli.guard import language_for, refuse_shipped, say, show, show_answer, show_json
+from journeysim.cli.guard import (
+    check_not_example,
+    choose_language,
+    print_json,
+    print_result,
+    print_stderr,
+    print_stdout,
+)
 from journeysim.errors import InputError, Problem, read_all
 from journeysim.language import _, filled, marked, speaking, spoken_language, translated
 
 if TYPE_CHECKING:
     from journeysim.search import Illness, Sensitivity, ShiftRule, Staffing
 
-Months = Annotated[
+MonthsOption = Annotated[
     int | None, typer.Option(metavar="N", min=1, help="Months of the horizon; default: the scenario's.")
 ]
 
@@ -42,8 +49,8 @@ def golden(
         Path,
         typer.Argument(metavar="SCENARIO", help="A scenario file with a market; its baseline is improved."),
     ],
-    set_: Changes = None,
-    months: Months = None,
+    set_: SetOption = None,
+    months: MonthsOption = None,
     cost: Annotated[
         list[str] | None,
         typer.Option(
@@ -63,33 +70,33 @@ def golden(
     ] = None,
     replications: Annotated[
         int | None,
-        replications_option(
+        make_replications_option(
             2, "Replications of every improvement; default: 4, with --budget but without a market 10."
         ),
     ] = None,
     fresh: Annotated[
         int | None,
-        replications_option(
+        make_replications_option(
             2, "Fresh replications of the best; default: 10, with --budget as many as the scenario has."
         ),
     ] = None,
-    seed: Seed = None,
-    jobs: Jobs = None,
-    cluster: Cluster = None,
-    out: RunsFolder = Path("runs"),
-    resume: Resume = False,
-    details: Details = False,
-    json_: TablesAsJson = False,
-    lang: InLanguage = None,
+    seed: SeedOption = None,
+    jobs: JobsOption = None,
+    cluster: ClusterOption = None,
+    out: RunsFolderOption = Path("runs"),
+    resume: ResumeOption = False,
+    details: DetailsOption = False,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
 ) -> None:
     """Find the touchpoint that, improved by one notch, is worth most over three years for its cost."""
-    from journeysim.cli.search_texts import budget_text, golden_tables, golden_text
-    from journeysim.cli.terminal import execution_in, read_scenario, say_notes, searching
+    from journeysim.cli.search_texts import format_budget, format_golden, format_golden_tables
+    from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.scenario import is_for_all_branches
     from journeysim.search import DEFAULT_FRESH, DEFAULT_SCREENING, golden as search, golden_document
 
     if budget is not None and is_for_all_branches(scenario):
-        answer_for_branches(
+        answer_bank_question(
             scenario,
             lang,
             as_json=json_,
@@ -100,13 +107,13 @@ def golden(
             jobs=jobs,
         )
         return
-    execution = execution_in(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
+    execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with speaking(language_for(loaded.baseline_option.journey, lang, as_json=json_)):
+    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         if budget is not None:
             from journeysim.search import budget_document, spend
 
-            with searching(loaded, execution, lang) as execution:
+            with show_search_progress(loaded, execution, lang) as execution:
                 spending = spend(
                     loaded,
                     budget,
@@ -116,9 +123,9 @@ def golden(
                     name=str(scenario),
                     execution=execution,
                 )
-            show_answer(spending, budget_document, budget_text, as_json=json_)
+            print_result(spending, budget_document, format_budget, as_json=json_)
             return
-        with searching(loaded, execution, lang) as execution:
+        with show_search_progress(loaded, execution, lang) as execution:
             result = search(
                 loaded,
                 replications=replications or DEFAULT_SCREENING,
@@ -127,9 +134,9 @@ def golden(
                 name=str(scenario),
                 execution=execution,
             )
-        say_notes([*result.screening.notes, *(result.fresh.notes if result.fresh else ())])
-        tables = golden_tables if details else None
-        show_answer(result, golden_document, golden_text, tables, as_json=json_)
+        print_notes([*result.screening.notes, *(result.fresh.notes if result.fresh else ())])
+        tables = format_golden_tables if details else None
+        print_result(result, golden_document, format_golden, tables, as_json=json_)
 
 
 def select(
@@ -152,32 +159,36 @@ def select(
         float, typer.Option(metavar="P", help="Largest probability of a wrong choice; default: 0.05.")
     ] = 0.05,
     smallest: Annotated[bool, typer.Option("--smallest", help="The smallest mean is best.")] = False,
-    first: Annotated[int, replications_option(20, "First replications of every option; default: 20.")] = 20,
-    at_most: Annotated[int, replications_option(20, "Most replications of an option; default: 500.")] = 500,
-    set_: Changes = None,
-    seed: Seed = None,
-    jobs: Jobs = None,
-    cluster: Cluster = None,
-    out: RunsFolder = Path("runs"),
-    resume: Resume = False,
-    json_: TablesAsJson = False,
-    lang: InLanguage = None,
+    first: Annotated[
+        int, make_replications_option(20, "First replications of every option; default: 20.")
+    ] = 20,
+    at_most: Annotated[
+        int, make_replications_option(20, "Most replications of an option; default: 500.")
+    ] = 500,
+    set_: SetOption = None,
+    seed: SeedOption = None,
+    jobs: JobsOption = None,
+    cluster: ClusterOption = None,
+    out: RunsFolderOption = Path("runs"),
+    resume: ResumeOption = False,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
 ) -> None:
     """Choose the best option of a scenario by one metric, with a stated probability of being right."""
-    from journeysim.cli.search_texts import select_text
-    from journeysim.cli.terminal import execution_in, read_scenario, say_notes, searching
+    from journeysim.cli.search_texts import format_selection
+    from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.search import SelectionRule, select as search, usual_lead, usual_metric
 
-    execution = execution_in(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
+    execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, lang=lang)
-    with speaking(language_for(loaded.baseline_option.journey, lang, as_json=json_)):
-        with searching(loaded, execution, lang) as execution:
+    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+        with show_search_progress(loaded, execution, lang) as execution:
             metric = metric or usual_metric(loaded)
             lead = usual_lead(loaded, metric) if lead is None else lead
             rule = SelectionRule(lead, alpha, first, at_most, smallest)
             result = search(loaded, metric, rule, name=str(scenario), execution=execution)
-        say_notes(result.notes)
-        show_answer(result, lambda selected: selected.document, select_text, as_json=json_)
+        print_notes(result.notes)
+        print_result(result, lambda selected: selected.document, format_selection, as_json=json_)
 
 
 def sensitivity(
@@ -209,28 +220,34 @@ def sensitivity(
     all_: Annotated[
         bool, typer.Option("--all", help="Move everything, also routes, money and constants with a source.")
     ] = False,
-    set_: Changes = None,
-    months: Months = None,
+    set_: SetOption = None,
+    months: MonthsOption = None,
     replications: Annotated[
-        int, replications_option(2, "Replications at each end of a range; default: 4.")
+        int, make_replications_option(2, "Replications at each end of a range; default: 4.")
     ] = 4,
-    seed: Seed = None,
-    jobs: Jobs = None,
-    cluster: Cluster = None,
-    out: RunsFolder = Path("runs"),
+    seed: SeedOption = None,
+    jobs: JobsOption = None,
+    cluster: ClusterOption = None,
+    out: RunsFolderOption = Path("runs"),
     picture: Annotated[
         Path | None,
         typer.Option("-o", metavar="FILE", help="Write the tornado here too: .svg, .png or .pdf."),
     ] = None,
-    resume: Resume = False,
-    details: Details = False,
-    json_: TablesAsJson = False,
-    lang: InLanguage = None,
+    resume: ResumeOption = False,
+    details: DetailsOption = False,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
 ) -> None:
     """Say what an answer depends on: every number moved by itself, ranked by what it does to a metric."""
     from journeysim.answer import open_run, recommend_option
-    from journeysim.cli.search_texts import sensitivity_tables, sensitivity_text
-    from journeysim.cli.terminal import choose_run_folder, execution_in, read_scenario, say_notes, searching
+    from journeysim.cli.search_texts import format_sensitivity, format_sensitivity_tables
+    from journeysim.cli.terminal import (
+        choose_run_folder,
+        make_execution,
+        print_notes,
+        read_scenario,
+        show_search_progress,
+    )
     from journeysim.files import refuse_unwritable_file
     from journeysim.running import RunFolder
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
@@ -247,10 +264,10 @@ def sensitivity(
         option, scenario = option or recommend_option(run).subject, scenario / "scenario.yaml"
         # With changes, or today's constants, its worlds are not those that are asked about.
         finished = None if set_ or months is not None or seed is not None or is_earlier else run
-    execution = execution_in(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
+    execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with speaking(language_for(loaded.baseline_option.journey, lang, as_json=json_)):
-        with searching(loaded, execution, lang) as execution:
+    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+        with show_search_progress(loaded, execution, lang) as execution:
             result = search(
                 loaded,
                 metric or usual_metric(loaded),
@@ -264,9 +281,12 @@ def sensitivity(
                 execution=execution,
             )
             pictures = _draw_tornado(result, picture)
-        say_notes(result.run.notes)
-        text, tables = partial(sensitivity_text, pictures=pictures), sensitivity_tables if details else None
-        show_answer(result, sensitivity_document, text, tables, as_json=json_)
+        print_notes(result.run.notes)
+        text, tables = (
+            partial(format_sensitivity, pictures=pictures),
+            format_sensitivity_tables if details else None,
+        )
+        print_result(result, sensitivity_document, text, tables, as_json=json_)
 
 
 def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
@@ -277,23 +297,23 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
         return []
     import polars as pl
 
-    from journeysim.cli.search_texts import sensitivity_question
+    from journeysim.cli.search_texts import format_sensitivity_question
     from journeysim.report import save_figure, tornado
 
-    beyond_chance = (pl.col("low") > 0) | (pl.col("high") < 0)
+    is_significant = (pl.col("low") > 0) | (pl.col("high") < 0)
     # Only what is beyond chance gets a bar, unless nothing is.
-    sure = result.table.filter(beyond_chance.any().over("parameter"))
-    table = sure if sure.height else result.table
+    significant = result.table.filter(is_significant.any().over("parameter"))
+    table = significant if significant.height else result.table
     texts = {end.text: translated(end.text) for swing in result.swings for end in swing.ends}
     table = table.with_columns(pl.col("value").replace(texts))
     currency = result.scenario.baseline_option.journey.currency
-    figure = tornado(table, result.metric, currency=currency, title=sensitivity_question(result))
+    figure = tornado(table, result.metric, currency=currency, title=format_sensitivity_question(result))
     for file in files:
         save_figure(figure, file)
     return files
 
 
-FormerOption = Annotated[str | None, typer.Option(hidden=True)]
+RemovedOption = Annotated[str | None, typer.Option(hidden=True)]
 """An option of earlier versions: refused, with what to write instead."""
 
 
@@ -356,80 +376,92 @@ def staff(
         ),
     ] = False,
     write: Annotated[bool, typer.Option("--write", help="Write the shifts into the map.")] = False,
-    set_: Changes = None,
-    replications: Annotated[int, replications_option(2, "Replications of the search.")] = 10,
-    fresh: Annotated[int, replications_option(2, "Fresh replications of the shifts found.")] = 30,
-    seed: Seed = None,
-    jobs: Jobs = None,
-    cluster: Cluster = None,
-    out: RunsFolder = Path("runs"),
-    json_: TablesAsJson = False,
-    lang: InLanguage = None,
-    group: FormerOption = None,
-    slot: FormerOption = None,
-    shift_hours: FormerOption = None,
+    set_: SetOption = None,
+    replications: Annotated[int, make_replications_option(2, "Replications of the search.")] = 10,
+    fresh: Annotated[int, make_replications_option(2, "Fresh replications of the shifts found.")] = 30,
+    seed: SeedOption = None,
+    jobs: JobsOption = None,
+    cluster: ClusterOption = None,
+    out: RunsFolderOption = Path("runs"),
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
+    group: RemovedOption = None,
+    slot: RemovedOption = None,
+    shift_hours: RemovedOption = None,
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> None:
     """Find the cheapest shifts of all groups of people with which every touchpoint meets its target."""
     from journeysim.answer import Recommendation, save_answer
-    from journeysim.cli.staffing_text import WALL_PAGE, doubts, staffing_answer, staffing_text
-    from journeysim.cli.terminal import execution_in, read_scenario, say_notes, searching
+    from journeysim.cli.staffing_text import (
+        ROSTER_PAGE,
+        format_staffing,
+        format_staffing_answer,
+        list_roster_warnings,
+    )
+    from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.scenario import load_scenario
     from journeysim.search import parse_target, staff as search
 
-    former = {"group": group, "slot": slot, "shift-hours": shift_hours}
-    targets = read_all(parse_target, target or (), _former_options(former))
+    removed = {"group": group, "slot": slot, "shift-hours": shift_hours}
+    targets = read_all(parse_target, target or (), _check_removed_options(removed))
     if write:
-        refuse_shipped(scenario)
-    rule = _rule(shifts, break_, _people("--least", least), _people("--most", most))
+        check_not_example(scenario)
+    rule = _build_shift_rule(
+        shifts, break_, _parse_headcounts("--least", least), _parse_headcounts("--most", most)
+    )
     longest = max(rule.lengths_min) / 60
     if hours_a_week is not None and hours_a_week < longest:
         problem = "at least as many hours as in the longest shift are required"
         raise InputError.at("--hours-a-week", problem, f"{hours_a_week:g}", filled("{:g} or more", longest))
-    execution = execution_in(
+    execution = make_execution(
         out, replications=replications, seed=seed, jobs=jobs, cluster=cluster, resume=resume
     )
     loaded = read_scenario(scenario, set_, seed, lang=lang)
-    journey, illness = loaded.baseline_option.journey, _illness(ill)
-    if (week or illness or journey.people) and journey.arrivals.recorded is not None:
+    journey, absence = loaded.baseline_option.journey, _parse_absence(ill)
+    if (week or absence or journey.people) and journey.arrivals.recorded is not None:
         # The recorded days are over.
         loaded = load_scenario(scenario, changes=set_ or (), seed=seed, on_recorded_days=False)
-    with speaking(language_for(loaded.baseline_option.journey, lang, as_json=json_)):
-        with searching(loaded, execution, lang) as execution:
+    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+        with show_search_progress(loaded, execution, lang) as execution:
             first = week.date() if week else None
             staffing = search(
                 loaded,
                 targets,
                 rule=rule,
                 week=first,
-                ill=illness,
+                ill=absence,
                 anew=anew,
                 fresh=fresh,
                 execution=execution,
             )
         option = None if staffing.missed or staffing.keeps_today else staffing.run.scenario.options[1].name
-        save_answer(staffing.run, lambda: Recommendation(option, (staffing_answer(staffing, loaded),)))
-        say_notes(staffing.run.notes)
+        save_answer(staffing.run, lambda: Recommendation(option, (format_staffing_answer(staffing, loaded),)))
+        print_notes(staffing.run.notes)
         if staffing.by_date and staffing.run.folder:
             from journeysim.report import write_weekly_roster
 
-            known = loaded.baseline_option.journey if staffing.before else None
+            previous = loaded.baseline_option.journey if staffing.before else None
             first = staffing.kinds[0].dates[0]
-            first -= timedelta(days=first.weekday() if illness else 0)
-            page = staffing.run.folder / WALL_PAGE
+            first -= timedelta(days=first.weekday() if absence else 0)
+            page = staffing.run.folder / ROSTER_PAGE
             write_weekly_roster(
-                staffing.journey, first, page, spoken_language(), before=known, notes=doubts(staffing)
+                staffing.journey,
+                first,
+                page,
+                spoken_language(),
+                before=previous,
+                notes=list_roster_warnings(staffing),
             )
         if json_:
             people = {} if hours_a_week is None else {"people": staffing.people_needed(hours_a_week)}
-            show_json(staffing.document | people)
+            print_json(staffing.document | people)
         else:
-            show(staffing_text(staffing, hours_a_week, loaded))
+            print_stdout(format_staffing(staffing, hours_a_week, loaded))
         if write:
-            (say if json_ else show)(_written(Path(journey.file), staffing))
+            (print_stderr if json_ else print_stdout)(_write_shifts_to_map(Path(journey.file), staffing))
 
 
-def _illness(text: str | None) -> Illness | None:
+def _parse_absence(text: str | None) -> Illness | None:
     """Read who is ill on which date."""
     from journeysim.search import Illness
 
@@ -442,7 +474,7 @@ def _illness(text: str | None) -> Illness | None:
         raise InputError.at("--ill", "a name and a date are required", text, "Ben=2027-02-02") from None
 
 
-def _written(path: Path, staffing: Staffing) -> str:
+def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
     """Write the shifts into the map, and say where they are."""
     from journeysim.scenario import write_shifts
 
@@ -457,29 +489,31 @@ def _written(path: Path, staffing: Staffing) -> str:
     return message.format(path=path)
 
 
-def _former_options(values: dict[str, str | None]) -> list[Problem]:
+def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
     """Problems that say what to write in place of former options, for those that have a value."""
-    instead = {
+    hints = {
         "group": marked("leave it out, all groups are searched together"),
         "slot": marked("leave it out, shifts begin at any half hour"),
         "shift-hours": marked("--shifts lists their lengths, such as 4h,6h,8h"),
     }
     return [
-        Problem(f"--{name}", 0, 0, "", "no longer an option", value, instead[name])
+        Problem(f"--{name}", 0, 0, "", "no longer an option", value, hints[name])
         for name, value in values.items()
         if value is not None
     ]
 
 
-def _rule(shifts: str, break_: str, least: dict[str, int], most: dict[str, int]) -> ShiftRule:
+def _build_shift_rule(
+    shifts: str, break_: str, minimum: dict[str, int], maximum: dict[str, int]
+) -> ShiftRule:
     """The rule for shifts that the options describe."""
     from journeysim.search import ShiftRule, parse_lengths, parse_minutes
 
-    together = least.pop("", 0)
-    return ShiftRule(parse_lengths(shifts), parse_minutes("--break", break_, 0), together, least, most)
+    min_total = minimum.pop("", 0)
+    return ShiftRule(parse_lengths(shifts), parse_minutes("--break", break_, 0), min_total, minimum, maximum)
 
 
-def _people(option: str, settings: list[str] | None) -> dict[str, int]:
+def _parse_headcounts(option: str, settings: list[str] | None) -> dict[str, int]:
     """Read numbers of people by group; one without a name is for all groups together."""
     people = {}
     for text in settings or []:

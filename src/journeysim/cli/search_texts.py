@@ -25,8 +25,8 @@ from journeysim.answer import (
     list_map_warnings,
     warn_few_replications,
 )
-from journeysim.cli.guard import page_to_forward
-from journeysim.cli.text_tables import Table, few_lines, labelled, wrapped
+from journeysim.cli.guard import format_report_hint
+from journeysim.cli.text_tables import TextTable, format_labelled, format_small_sample_warning, wrap_text
 from journeysim.language import _, filled, one_after_another, plural, spoken_language, translated
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Scenario
@@ -49,18 +49,18 @@ from journeysim.search import (
 )
 from journeysim.statistics import CONFIDENCE, Difference, ends_of
 
-_MOST_ROWS = 10
+_MAX_ROWS = 10
 """Rows of the table below an answer; ``--details`` prints all."""
-_MOST_UNKNOWNS = 4
+_MAX_UNCERTAIN_PARAMETERS = 4
 """Likewise of the table of what nobody knows, where each takes two lines."""
 
 
-def page(
+def format_page(
     scenario: str,
     question: str,
     answer: str,
-    table: Table,
-    left_out: int,
+    table: TextTable,
+    omitted: int,
     notes: Mapping[str, Sequence[str]],
     second_table: list[str] | None = None,
 ) -> str:
@@ -68,31 +68,35 @@ def page(
 
     Parameters
     ----------
-    left_out : rows that the table has no room for.
+    omitted : rows that the table has no room for.
     notes : texts that stand below, by the words before them.
     second_table : lines of one more table.
     """
-    more = [_("and {n} more").format(n=left_out)] if left_out > 0 else []
-    below = [line for label, texts in notes.items() for line in labelled(label, texts)]
-    above = [scenario, *wrapped(question, "")]
-    parts = [above, labelled(_("Answer"), [answer]), [*table.lines(), *more] if table.rows else []]
+    more = [_("and {n} more").format(n=omitted)] if omitted > 0 else []
+    below = [line for label, texts in notes.items() for line in format_labelled(label, texts)]
+    above = [scenario, *wrap_text(question, "")]
+    parts = [
+        above,
+        format_labelled(_("Answer"), [answer]),
+        [*table.format_lines(), *more] if table.rows else [],
+    ]
     parts += [second_table or [], below]
     return "\n\n".join("\n".join(part) for part in parts if part)
 
 
-def _kept(folders: Iterable[Path | None]) -> list[str]:
+def _describe_saved_folders(folders: Iterable[Path | None]) -> list[str]:
     """Say where the runs of a search are kept, if anywhere."""
     return [_("kept in {folder}").format(folder=folder) for folder in folders if folder is not None]
 
 
-def _runs(scenario: Scenario) -> str:
+def _format_run_count(scenario: Scenario) -> str:
     count = scenario.replications
     return plural("{runs} run of {span}", "{runs} runs of {span}", max(count, 2)).format(
-        runs=count, span=span_text(scenario)
+        runs=count, span=format_horizon(scenario)
     )
 
 
-def span_text(scenario: Scenario) -> str:
+def format_horizon(scenario: Scenario) -> str:
     """Length of a replication, such as ``20 days``."""
     option = scenario.baseline_option
     if option.market is not None:
@@ -101,20 +105,22 @@ def span_text(scenario: Scenario) -> str:
     return plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
 
 
-def golden_text(result: Golden) -> str:
+def format_golden(result: Golden) -> str:
     """Return the golden point, and the improvements that were worth most."""
     scenario = result.screening.scenario
     money = f"\n{result.currency}" if result.currency else ""
-    rows = [[_place_and_detail(gain), *_worth_and_cost(gain)] for gain in result.ranking[:_MOST_ROWS]]
-    runs = _("{n} small improvements, {runs} each").format(n=len(result.ranking), runs=_runs(scenario))
+    rows = [[_label_improvement(gain), *_format_npv_and_cost(gain)] for gain in result.ranking[:_MAX_ROWS]]
+    runs = _("{n} small improvements, {runs} each").format(
+        n=len(result.ranking), runs=_format_run_count(scenario)
+    )
     if result.fresh is not None:
-        again = (
+        confirmation = (
             _("{runs}; the best {best} again in {n} other worlds")
             if scenario.draws_worlds
             else _("{runs}; the best {best} again in {n} other runs")
         )
         count = result.fresh.scenario.replications
-        runs = again.format(runs=runs, best=len(result.confirmed), n=count)
+        runs = confirmation.format(runs=runs, best=len(result.confirmed), n=count)
     folders = [run.folder for run in (result.screening, result.fresh) if run is not None]
     notes = {
         _("Rests on"): [
@@ -128,46 +134,46 @@ def golden_text(result: Golden) -> str:
         ],
         _("More"): [
             _("all improvements and the assumed costs: add --details"),
-            *_kept(folders),
+            *_describe_saved_folders(folders),
         ],
     }
     question = _("Which small improvement of {baseline} is worth most for its cost?").format(
         baseline=scenario.baseline
     )
     head = ("", _("worth over\n3 years") + money, _("cost\na year") + money, _("worth\nper cost"))
-    table = Table("", head, rows)
-    left_out = len(result.ranking) - len(rows)
-    return page(result.scenario, question, golden_answer(result), table, left_out, notes)
+    table = TextTable("", head, rows)
+    omitted = len(result.ranking) - len(rows)
+    return format_page(result.scenario, question, golden_answer(result), table, omitted, notes)
 
 
-def _place_and_detail(gain: Gain) -> str:
-    notch = gain.notch
-    return _("{part}: {option}").format(part=notch.where, option=notch.detail)
+def _label_improvement(gain: Gain) -> str:
+    improvement = gain.notch
+    return _("{part}: {option}").format(part=improvement.where, option=improvement.detail)
 
 
-def _worth_and_cost(gain: Gain) -> Iterator[str]:
-    worth, cost, ratio = gain.worth.difference, gain.notch.cost_per_year, gain.worth_per_cost
-    by_chance = not sign_of(worth) and not math.isnan(worth.low)
-    yield _("may be chance") if by_chance else amount(worth.difference)
+def _format_npv_and_cost(gain: Gain) -> Iterator[str]:
+    npv, cost, ratio = gain.worth.difference, gain.notch.cost_per_year, gain.worth_per_cost
+    is_insignificant = not sign_of(npv) and not math.isnan(npv.low)
+    yield _("may be chance") if is_insignificant else amount(npv.difference)
     for number in (cost, ratio):
         yield MISSING_CELL if number is None or math.isnan(number) else amount(number)
 
 
-def golden_tables(result: Golden) -> str:
+def format_golden_tables(result: Golden) -> str:
     """Return the whole ranking, the best on fresh replications, and the costs assumed."""
-    parts = [_golden_heading(result), _golden_table(result, _("Screening"), result.ranking)]
+    parts = [_format_golden_heading(result), _format_golden_table(result, _("Screening"), result.ranking)]
     if result.confirmed and result.fresh is not None:
         title = _("The best again, on {n} fresh replications").format(n=result.fresh.scenario.replications)
-        parts.append(_golden_table(result, title, result.confirmed))
-    parts += [_golden_notes(result), [*_cost_lines(result)]]
+        parts.append(_format_golden_table(result, title, result.confirmed))
+    parts += [_format_golden_notes(result), [*_format_assumed_costs(result)]]
     return "\n\n".join("\n".join(part) for part in parts)
 
 
-def _golden_heading(result: Golden) -> list[str]:
+def _format_golden_heading(result: Golden) -> list[str]:
     scenario = result.screening.scenario
     count = scenario.replications
-    fewest = min([count, *(gain.worth.difference.n for gain in result.confirmed)])
-    return wrapped(
+    min_replications = min([count, *(gain.worth.difference.n for gain in result.confirmed)])
+    return wrap_text(
         _(
             "{scenario}: golden point of {baseline}. {n} small improvements, {count} replications of "
             "{span} with the same luck, seed {seed}; differences from {baseline} ± half their {confidence} "
@@ -177,15 +183,15 @@ def _golden_heading(result: Golden) -> list[str]:
             baseline=scenario.baseline,
             n=len(result.ranking),
             count=count,
-            span=span_text(scenario),
+            span=format_horizon(scenario),
             seed=scenario.seed,
             confidence=f"{CONFIDENCE:.0%}",
         ),
         "",
-    ) + few_lines(fewest)
+    ) + format_small_sample_warning(min_replications)
 
 
-def _golden_table(result: Golden, title: str, gains: tuple[Gain, ...]) -> list[str]:
+def _format_golden_table(result: Golden, title: str, gains: tuple[Gain, ...]) -> list[str]:
     money = f"\n{result.currency}" if result.currency else "\n"
     head = (
         _("improvement"),
@@ -195,14 +201,14 @@ def _golden_table(result: Golden, title: str, gains: tuple[Gain, ...]) -> list[s
         _("worth\nper cost"),
         _("real"),
     )
-    return Table(title, head, [_golden_row(gain) for gain in gains]).lines()
+    return TextTable(title, head, [_format_golden_row(gain) for gain in gains]).format_lines()
 
 
-def _golden_row(gain: Gain) -> list[str]:
+def _format_golden_row(gain: Gain) -> list[str]:
     cost, ratio = gain.notch.cost_per_year, gain.worth_per_cost
     return [
-        _place_and_detail(gain),
-        _worth_with_half(gain.worth.difference),
+        _label_improvement(gain),
+        _format_npv_interval(gain.worth.difference),
         MISSING_CELL if cost is None else amount(gain.net_value.difference.difference),
         MISSING_CELL if cost is None else amount(cost),
         MISSING_CELL if ratio is None or math.isnan(ratio) else amount(ratio),
@@ -210,15 +216,15 @@ def _golden_row(gain: Gain) -> list[str]:
     ]
 
 
-def _worth_with_half(worth: Difference) -> str:
-    if math.isnan(worth.difference):
+def _format_npv_interval(npv: Difference) -> str:
+    if math.isnan(npv.difference):
         return MISSING_CELL
-    if math.isnan(worth.low):
-        return amount(worth.difference)
-    return f"{amount(worth.difference)} ± {amount((worth.high - worth.low) / 2)}"
+    if math.isnan(npv.low):
+        return amount(npv.difference)
+    return f"{amount(npv.difference)} ± {amount((npv.high - npv.low) / 2)}"
 
 
-def _golden_notes(result: Golden) -> list[str]:
+def _format_golden_notes(result: Golden) -> list[str]:
     order = (
         _("worth over three years for each unit of yearly cost")
         if result.by_cost
@@ -229,28 +235,28 @@ def _golden_notes(result: Golden) -> list[str]:
         "the rest. Real: Holm-adjusted p < .05 over the improvements of the table. The best of many looks "
         "better than it is, so trust the numbers of the fresh replications."
     )
-    lines = wrapped(ranked.format(order=order), "")
+    lines = wrap_text(ranked.format(order=order), "")
     if any(gain.notch.cost_per_year is None for gain in result.ranking) and result.by_cost:
-        lines += wrapped(
+        lines += wrap_text(
             _(
                 "The cost is unknown where none of the map's staff serve, or where they have no "
                 "cost_per_hour."
             ),
             "",
         )
-    notches = {gain.notch.where: gain.notch for gain in result.ranking}
+    improvements = {gain.notch.where: gain.notch for gain in result.ranking}
     touchpoints = [
-        _("{name} ({detail})").format(name=where, detail=_(", ").join(notch.touches))
-        for where, notch in notches.items()
-        if notch.touches != (notch.place,)
+        _("{name} ({detail})").format(name=where, detail=_(", ").join(improvement.touches))
+        for where, improvement in improvements.items()
+        if improvement.touches != (improvement.place,)
     ]
     if touchpoints:
         places = _("Where the staff and the lines are: {places}.")
-        lines += wrapped(places.format(places=_("; ").join(touchpoints)), "")
+        lines += wrap_text(places.format(places=_("; ").join(touchpoints)), "")
     return lines
 
 
-def _cost_lines(result: Golden) -> Iterator[str]:
+def _format_assumed_costs(result: Golden) -> Iterator[str]:
     yield _("Assumed costs a year (change one with --cost LEVER=VALUE)")
     for name, rule in result.costs.items():
         if rule.is_share:
@@ -262,14 +268,14 @@ def _cost_lines(result: Golden) -> Iterator[str]:
         yield "  " + line.format(setting=f"{name}={rule.text}", meaning=_(rule.meaning))
 
 
-def _shown_as(
-    metric: str, scenario: Scenario, values: Iterable[float], halves: Iterable[float]
+def _build_metric_column(
+    metric: str, scenario: Scenario, values: Iterable[float], half_widths: Iterable[float]
 ) -> MetricColumn:
     """The column of a metric, with its unit as heading: shares in percent, money in a handy unit.
 
     Parameters
     ----------
-    values, halves : the values to be shown, and half the width of their intervals.
+    values, half_widths : the values to be shown, and half the width of their intervals.
     """
     column = metric_column(metric)
     unit = "%" if METRICS[metric].unit == "share" else ""
@@ -279,14 +285,16 @@ def _shown_as(
         currency = scenario.baseline_option.journey.currency
         factor, unit = choose_money_unit(max(map(abs, values), default=0.0), currency)
         column = replace(column, factor=factor)
-    return replace(column, heading=unit, decimals=choose_decimals([half * column.factor for half in halves]))
+    return replace(
+        column, heading=unit, decimals=choose_decimals([half * column.factor for half in half_widths])
+    )
 
 
-def select_text(result: Selected) -> str:
+def format_selection(result: Selected) -> str:
     """Return the choice, the options, and what is promised."""
     means = [candidate.mean for candidate in result.candidates]
     # Nobody needs it more exactly than to a tenth of what is worth telling apart.
-    column = _shown_as(result.metric, result.scenario, means, [result.rule.lead / 10])
+    column = _build_metric_column(result.metric, result.scenario, means, [result.rule.lead / 10])
     rows = [
         [
             _("{option} (chosen)").format(option=candidate.name)
@@ -301,8 +309,8 @@ def select_text(result: Selected) -> str:
         ]
         for candidate in result.candidates
     ]
-    table = Table("", ("", "\n".join(filter(None, (_("mean"), column.heading))), _("runs")), rows)
-    again = (
+    table = TextTable("", ("", "\n".join(filter(None, (_("mean"), column.heading))), _("runs")), rows)
+    confirmation = (
         _("the answer's numbers come from {n} other worlds, because the best of many looks better than it is")
         if result.scenario.draws_worlds
         else _(
@@ -312,11 +320,11 @@ def select_text(result: Selected) -> str:
     notes = {
         _("Rests on"): [
             result.guarantee,
-            again.format(n=result.fresh.scenario.replications),
+            confirmation.format(n=result.fresh.scenario.replications),
             *list_map_warnings(result.scenario),
             *filter(None, [describe_simulated_days(result.fresh)]),
         ],
-        _("More"): _kept([result.folder, result.fresh.folder]),
+        _("More"): _describe_saved_folders([result.folder, result.fresh.folder]),
     }
     question = (
         _("Which of {n} options has the smallest {what}?")
@@ -325,10 +333,10 @@ def select_text(result: Selected) -> str:
     )
     what = METRICS[result.metric].phrases[spoken_language()].removeprefix("the ")
     question = question.format(n=len(rows), what=what)
-    return page(result.scenario.name, question, _choice(result, column), table, 0, notes)
+    return format_page(result.scenario.name, question, _describe_choice(result, column), table, 0, notes)
 
 
-def _choice(result: Selected, column: MetricColumn) -> str:
+def _describe_choice(result: Selected, column: MetricColumn) -> str:
     value, gap = result.estimate, result.versus_baseline
     ends = [f"{end * column.factor:,.{column.decimals}f}" for end in (value.mean, value.low, value.high)]
     unit = f" {column.heading}".replace(" %", "%").rstrip()
@@ -364,21 +372,21 @@ def _choice(result: Selected, column: MetricColumn) -> str:
     return text
 
 
-def sensitivity_text(result: Sensitivity, pictures: Sequence[Path]) -> str:
+def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
     """Return what the answer depends on, and the numbers that move it most."""
-    moving = [swing for swing in result.swings if swing.sure]
-    changes = [end.change for swing in moving for end in swing.ends]
-    halves = [(change.high - change.low) / 2 for change in changes]
+    influential = [swing for swing in result.swings if swing.sure]
+    changes = [end.change for swing in influential for end in swing.ends]
+    half_widths = [(change.high - change.low) / 2 for change in changes]
     sizes = [change.difference for change in changes]
-    column = _shown_as(result.metric, result.scenario, sizes, halves)
+    column = _build_metric_column(result.metric, result.scenario, sizes, half_widths)
     rows = [
         [
             swing.title,
             translated(swing.middle),
-            *_moved(swing.low, column),
-            *_moved(swing.high, column),
+            *_format_endpoint(swing.low, column),
+            *_format_endpoint(swing.high, column),
         ]
-        for swing in moving
+        for swing in influential
     ]
     unit = column.heading.replace("%", _("points")).split()
     change = "\n".join((_("changes by"), *unit))
@@ -387,33 +395,33 @@ def sensitivity_text(result: Sensitivity, pictures: Sequence[Path]) -> str:
         _("{n} numbers changed one at a time, {runs} each")
         if result.unknowns is None
         else _("{n} numbers changed one at a time from the preset's own values, {runs} each")
-    ).format(n=len(result.swings), runs=_runs(result.run.scenario))
-    few = warn_few_replications(result.run.scenario.replications, result.run.recorded_days)
+    ).format(n=len(result.swings), runs=_format_run_count(result.run.scenario))
+    small_sample_warning = warn_few_replications(result.run.scenario.replications, result.run.recorded_days)
     notes = {
         _("Rests on"): [
             runs,
             *list_map_warnings(result.scenario),
-            *filter(None, [few, describe_simulated_days(result.run)]),
+            *filter(None, [small_sample_warning, describe_simulated_days(result.run)]),
         ],
         _("More"): [
             _("all numbers, with intervals: add --details"),
             *(_("picture in {path}").format(path=path) for path in pictures),
-            *_kept([result.run.folder]),
+            *_describe_saved_folders([result.run.folder]),
         ],
     }
-    table = Table("", head, rows[:_MOST_ROWS])
-    return page(
+    table = TextTable("", head, rows[:_MAX_ROWS])
+    return format_page(
         result.scenario.name,
-        sensitivity_question(result),
+        format_sensitivity_question(result),
         sensitivity_answer(result),
         table,
-        len(rows) - _MOST_ROWS,
+        len(rows) - _MAX_ROWS,
         notes,
-        _unknowns_table(result, _MOST_UNKNOWNS),
+        _format_uncertainty_table(result, _MAX_UNCERTAIN_PARAMETERS),
     )
 
 
-def sensitivity_question(result: Sensitivity) -> str:
+def format_sensitivity_question(result: Sensitivity) -> str:
     """What was asked: what a metric depends on, or what the effect of an option on it does."""
     what = METRICS[result.metric].phrases[spoken_language()]
     if result.option:
@@ -423,50 +431,52 @@ def sensitivity_question(result: Sensitivity) -> str:
     return _("What does {what} depend on?").format(what=what)
 
 
-def _unknowns_table(result: Sensitivity, most: int | None = None) -> list[str]:
+def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> list[str]:
     """What the metric is where numbers that nobody knows are low, and high; empty without worlds."""
     if result.unknowns is None:
         return []
-    unknowns, numbers = result.unknowns, result.unknowns.numbers[:most]
-    means = [half.mean for number in numbers for half in (number.low, number.high)]
-    column = _shown_as(result.metric, result.scenario, means, [unknowns.chance / 2])
+    uncertainty, parameters = result.unknowns, result.unknowns.numbers[:limit]
+    means = [half.mean for parameter in parameters for half in (parameter.low, parameter.high)]
+    column = _build_metric_column(result.metric, result.scenario, means, [uncertainty.chance / 2])
     rows = []
-    for number in numbers:
-        cells = [_(number.what)]
-        for half in (number.low, number.high):
+    for parameter in parameters:
+        cells = [_(parameter.what)]
+        for half in (parameter.low, parameter.high):
             value = half.mean * column.factor
             text = (
                 format_signed(value, column.decimals)
                 if result.option
                 else format_number(value, column.decimals)
             )
-            factor = "× " if number.path.startswith("map.") else ""
+            factor = "× " if parameter.path.startswith("map.") else ""
             span = _("{low} to {high}").format(low=f"{half.least:.2g}", high=f"{half.most:.2g}")
             cells += [f"{factor}{span}", text]
-        rows += [cells, [f"  {_how_to_know(number)}", *[""] * 4]]
+        rows += [cells, [f"  {_suggest_measurement(parameter)}", *[""] * 4]]
     unit = "\n".join(column.heading.split())
     title = _(
         "What nobody knows: results of {n} plausible worlds, where the number is low and where it is high"
     )
-    lines = Table(title.format(n=unknowns.worlds), ("", _("low"), unit, _("high"), unit), rows).lines()
-    gap = f"{unknowns.chance * column.factor:,.{column.decimals}f} {column.heading}".rstrip()
+    lines = TextTable(
+        title.format(n=uncertainty.worlds), ("", _("low"), unit, _("high"), unit), rows
+    ).format_lines()
+    gap = f"{uncertainty.chance * column.factor:,.{column.decimals}f} {column.heading}".rstrip()
     remark = _(
         "If low and high lie less than {gap} apart, that may be chance, as it is for {n} of the {numbers} "
         "numbers."
-    ).format(gap=gap, n=unknowns.within_chance, numbers=len(unknowns.numbers))
+    ).format(gap=gap, n=uncertainty.within_chance, numbers=len(uncertainty.numbers))
     # A name too long for its column would leave an empty line where it has no numbers.
-    return [*filter(None, lines), *wrapped(remark, "")]
+    return [*filter(None, lines), *wrap_text(remark, "")]
 
 
-def _how_to_know(number: Unknown) -> str:
+def _suggest_measurement(parameter: Unknown) -> str:
     """What a bank can do about a number that nobody knows."""
-    if not number.setting:
-        return _("{path}, which no bank can look up").format(path=number.path)
-    how = _("enter it: {setting}") if number.setting.startswith("--") else _("measure it: {setting}")
-    return how.format(setting=number.setting)
+    if not parameter.setting:
+        return _("{path}, which no bank can look up").format(path=parameter.path)
+    how = _("enter it: {setting}") if parameter.setting.startswith("--") else _("measure it: {setting}")
+    return how.format(setting=parameter.setting)
 
 
-def _moved(end: End | None, column: MetricColumn) -> tuple[str, str]:
+def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
     """What a number is at one end, and what that changes."""
     if end is None:
         return MISSING_CELL, MISSING_CELL
@@ -476,17 +486,17 @@ def _moved(end: End | None, column: MetricColumn) -> tuple[str, str]:
     return value, format_signed(end.change.difference * column.factor, column.decimals)
 
 
-def sensitivity_tables(result: Sensitivity) -> str:
+def format_sensitivity_tables(result: Sensitivity) -> str:
     """Return the whole ranking, what moved nothing, and what was left out."""
-    parts = [_sensitivity_heading(result)]
-    moving = [swing for swing in result.swings if swing.most > 0]
-    if moving:
-        parts.append(_sensitivity_table(result, moving) + _sensitivity_notes(result))
-    parts.append(_unknowns_table(result))
-    still = [swing.title for swing in result.swings if swing.most == 0]
-    if still:
+    parts = [_format_sensitivity_heading(result)]
+    influential = [swing for swing in result.swings if swing.most > 0]
+    if influential:
+        parts.append(_format_sensitivity_table(result, influential) + _format_sensitivity_notes(result))
+    parts.append(_format_uncertainty_table(result))
+    no_effect = [swing.title for swing in result.swings if swing.most == 0]
+    if no_effect:
         nothing = _("No effect, neither low nor high: {numbers}.")
-        parts.append(wrapped(nothing.format(numbers=_(", ").join(still)), ""))
+        parts.append(wrap_text(nothing.format(numbers=_(", ").join(no_effect)), ""))
     if result.left_out:
         reasons = [
             _("{part}: {option}").format(part=what.title, option=translated(filled(what.reason)))
@@ -494,11 +504,11 @@ def sensitivity_tables(result: Sensitivity) -> str:
         ]
         parts.append([_("Not tried:"), *(f"  {reason}" for reason in reasons)])
     if result.never:
-        parts.append(wrapped(_("Never changed: {numbers}.").format(numbers=_("; ").join(result.never)), ""))
+        parts.append(wrap_text(_("Never changed: {numbers}.").format(numbers=_("; ").join(result.never)), ""))
     return "\n\n".join("\n".join(part) for part in parts if part)
 
 
-def _sensitivity_heading(result: Sensitivity) -> list[str]:
+def _format_sensitivity_heading(result: Sensitivity) -> list[str]:
     column, scenario = metric_column(result.metric), result.run.scenario
     what = result.metric
     if result.option:
@@ -517,21 +527,21 @@ def _sensitivity_heading(result: Sensitivity) -> list[str]:
             "replications of {span} with the same luck, seed {seed}"
         )
     )
-    return wrapped(
+    return wrap_text(
         heading.format(
             scenario=result.scenario.name,
             what=what,
             value=f"{value_text(result.middle, column)} {unit}".rstrip(),
             n=len(result.swings),
             count=scenario.replications,
-            span=span_text(result.scenario),
+            span=format_horizon(result.scenario),
             seed=scenario.seed,
         ),
         "",
-    ) + few_lines(scenario.replications, result.run.recorded_days)
+    ) + format_small_sample_warning(scenario.replications, result.run.recorded_days)
 
 
-def _sensitivity_table(result: Sensitivity, moving: list[Swing]) -> list[str]:
+def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> list[str]:
     column = metric_column(result.metric)
     unit = unit_text(column, difference=True)
     head = (
@@ -545,15 +555,15 @@ def _sensitivity_table(result: Sensitivity, moving: list[Swing]) -> list[str]:
         [
             swing.title,
             translated(swing.middle),
-            _range(swing),
-            *(_change(end, column) for end in (swing.low, swing.high)),
+            _format_range(swing),
+            *(_format_change(end, column) for end in (swing.low, swing.high)),
         ]
-        for swing in moving
+        for swing in influential
     ]
-    return Table(_("What changes it most"), head, rows).lines()
+    return TextTable(_("What changes it most"), head, rows).format_lines()
 
 
-def _range(swing: Swing) -> str:
+def _format_range(swing: Swing) -> str:
     """Both ends of a range, marked where it was cut."""
     ends = (swing.low, swing.high)
     return " .. ".join(
@@ -561,11 +571,11 @@ def _range(swing: Swing) -> str:
     )
 
 
-def _change(end: End | None, column: MetricColumn) -> str:
+def _format_change(end: End | None, column: MetricColumn) -> str:
     return MISSING_CELL if end is None else format_difference(end.change, column, "*" if end.real else " ")
 
 
-def _sensitivity_notes(result: Sensitivity) -> list[str]:
+def _format_sensitivity_notes(result: Sensitivity) -> list[str]:
     is_share = METRICS[result.metric].unit == "share"
     text = (
         _(
@@ -580,10 +590,10 @@ def _sensitivity_notes(result: Sensitivity) -> list[str]:
     ).format(confidence=f"{CONFIDENCE:.0%}")
     if any(end.clipped for swing in result.swings for end in swing.ends):
         text += _("; ! the range is cut where it went beyond what is possible")
-    return wrapped(text, "")
+    return wrap_text(text, "")
 
 
-def budget_text(result: Spending) -> str:
+def format_budget(result: Spending) -> str:
     """Return the answer and, below it, the changes in the order of what they bring for their cost."""
     money = f"\n{result.currency}" if result.currency else ""
     rows = [
@@ -604,18 +614,18 @@ def budget_text(result: Spending) -> str:
         "{n} combinations of changes, {runs} runs each",
         result.tried,
     )
-    rests_on, folder = [tried.format(n=result.tried, runs=result.scenario.replications)], None
-    rests_on += list_map_warnings(result.scenario)
+    basis, folder = [tried.format(n=result.tried, runs=result.scenario.replications)], None
+    basis += list_map_warnings(result.scenario)
     if result.run is not None:
-        rests_on += filter(
+        basis += filter(
             None, [warn_few_replications(result.run.scenario.replications, result.run.recorded_days)]
         )
         if any(step.change.cost_is_assumed for step in result.steps):
-            rests_on.append(_("* this cost is assumed: enter your own with --cost"))
+            basis.append(_("* this cost is assumed: enter your own with --cost"))
         folder = result.run.folder
     question = _("What is the best use of {amount} a year?").format(
         amount=f"{amount(result.budget)} {result.currency}".rstrip()
     )
-    more = [] if folder is None else [page_to_forward(folder)]
-    notes, table = {_("Rests on"): rests_on, _("More"): more}, Table("", head, rows)
-    return page(result.scenario.name, question, budget_answer(result), table, 0, notes)
+    more = [] if folder is None else [format_report_hint(folder)]
+    notes, table = {_("Rests on"): basis, _("More"): more}, TextTable("", head, rows)
+    return format_page(result.scenario.name, question, budget_answer(result), table, 0, notes)

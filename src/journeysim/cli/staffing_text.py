@@ -10,9 +10,9 @@ from datetime import date
 from rich.cells import cell_len
 
 from journeysim.answer import format_currency, list_map_warnings
-from journeysim.cli.guard import page_to_forward
-from journeysim.cli.search_texts import span_text
-from journeysim.cli.text_tables import Table, labelled
+from journeysim.cli.guard import format_report_hint
+from journeysim.cli.search_texts import format_horizon
+from journeysim.cli.text_tables import TextTable, format_labelled
 from journeysim.journey import describe_violations, format_date_range, format_day_key, format_span
 from journeysim.language import _, one_after_another
 from journeysim.scenario import Scenario
@@ -20,19 +20,19 @@ from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
 from journeysim.search.staffing import RosterPlan
 from journeysim.units import WEEKDAYS, duration_text
 
-WALL_PAGE = "week.html"
+ROSTER_PAGE = "week.html"
 """Page for the wall in the folder of a run that planned a week by date."""
 
 
-def staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
-    """What to do, in a few sentences; see `staffing_text`."""
+def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
+    """What to do, in a few sentences; see `format_staffing`."""
     if staffing.plan.works:
-        return one_after_another([*_answer_by_name(staffing), *doubts(staffing)])
-    answer = one_after_another([_answer(staffing), *doubts(staffing)])
+        return one_after_another([*_describe_named_roster(staffing), *list_roster_warnings(staffing)])
+    answer = one_after_another([_describe_cost(staffing), *list_roster_warnings(staffing)])
     return answer if scenario is None or staffing.by_date else for_a_year(answer, scenario)
 
 
-def staffing_text(
+def format_staffing(
     staffing: Staffing, hours_a_week: float | None = None, scenario: Scenario | None = None
 ) -> str:
     """The answer, what each touchpoint gets, who works when, and how many people that takes.
@@ -43,22 +43,24 @@ def staffing_text(
     """
     head = (_("served in time"), _("target"), _("today"), _("these shifts"))
     parts = [
-        labelled(_("Answer"), [staffing_answer(staffing, scenario)]),
-        Table("", head, list(_rows(staffing))).lines(),
-        *(_week(staffing) if staffing.plan.works else _shifts(staffing)),
+        format_labelled(_("Answer"), [format_staffing_answer(staffing, scenario)]),
+        TextTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
+        *(_format_week_tables(staffing) if staffing.plan.works else _format_shift_lists(staffing)),
     ]
     rest = []
     if hours_a_week is not None:
         people = [f"{name} {number}" for name, number in staffing.people_needed(hours_a_week).items()]
         takes = _("people with {hours} hours a week each: {people}")
-        rest = labelled(_("Needs"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))])
-    rest += labelled(_("Pay"), [*_pay(staffing)])
-    rest += labelled(_("Rests on"), [_("; ").join(_rests_on(staffing))])
-    rest += labelled(_("More"), [*_pages(staffing)], width=sys.maxsize)
+        rest = format_labelled(
+            _("Needs"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
+        )
+    rest += format_labelled(_("Pay"), [*_describe_unplanned_pay(staffing)])
+    rest += format_labelled(_("Rests on"), [_("; ").join(_describe_basis(staffing))])
+    rest += format_labelled(_("More"), [*_list_output_files(staffing)], width=sys.maxsize)
     return "\n\n".join("\n".join(part) for part in [*parts, rest])
 
 
-def _pages(staffing: Staffing) -> Iterator[str]:
+def _list_output_files(staffing: Staffing) -> Iterator[str]:
     """What there is to print and to forward."""
     folder = staffing.run.folder
     if folder is None:
@@ -67,24 +69,24 @@ def _pages(staffing: Staffing) -> Iterator[str]:
         page = _("a page for the wall: {file}")
         if staffing.before is not None:
             page = _("a page for the wall, with a frame around each change: {file}")
-        yield page.format(file=folder / WALL_PAGE)
-    yield page_to_forward(folder)
+        yield page.format(file=folder / ROSTER_PAGE)
+    yield format_report_hint(folder)
 
 
-def _pay(staffing: Staffing) -> Iterator[str]:
+def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
     """How many hours are paid though nobody is planned; nothing if they are next to none."""
-    today, found = map(round, staffing.unplanned_hours)
-    if not staffing.ill and (today or found):
+    today, proposed = map(round, staffing.unplanned_hours)
+    if not staffing.ill and (today or proposed):
         yield _(
             "{found} h of contracts are paid though nobody is planned, and {today} h by today's roster"
-        ).format(found=found, today=today)
+        ).format(found=proposed, today=today)
 
 
-def _rests_on(staffing: Staffing) -> Iterator[str]:
+def _describe_basis(staffing: Staffing) -> Iterator[str]:
     """What the numbers come from, and why the shifts may differ from today's."""
     scenario = staffing.run.scenario
     yield _("{n} runs of {span}, with other customers than in the search").format(
-        n=staffing.weeks, span=span_text(scenario)
+        n=staffing.weeks, span=format_horizon(scenario)
     )
     yield from list_map_warnings(scenario)
     if staffing.replications < DEFAULT_REPLICATIONS:
@@ -94,19 +96,21 @@ def _rests_on(staffing: Staffing) -> Iterator[str]:
         ).format(n=staffing.replications)
     if staffing.before is not None and staffing.ill is None:
         yield _("this week as it stood on the map, changed as little as possible: --anew plans it afresh")
-    if without := _without_break(staffing):
+    if without := _find_groups_without_break(staffing):
         yield _("{groups} have no break on the map, but have one in these shifts").format(
-            groups=_and(without)
+            groups=_join_with_and(without)
         )
     if booked := scenario.baseline_option.journey.groups_with_slots():
-        yield _("{groups} as today, because appointments follow their hours").format(groups=_and(booked))
+        yield _("{groups} as today, because appointments follow their hours").format(
+            groups=_join_with_and(booked)
+        )
 
 
-def _and(names: Iterable[str]) -> str:
+def _join_with_and(names: Iterable[str]) -> str:
     return f" {_('and')} ".join(names)
 
 
-def _answer(staffing: Staffing) -> str:
+def _describe_cost(staffing: Staffing) -> str:
     """What the shifts cost, and why they cost more than today's if they do."""
     unit = f" {format_currency(staffing.journey.currency)}".rstrip()
     if not staffing.cost_per_week(TODAY):
@@ -127,7 +131,7 @@ def _answer(staffing: Staffing) -> str:
         answer = _(
             "No shifts were found that meet every target. The best ones cost {costs}, and miss it at {where}."
         )
-    answer = answer.format(costs=costs, where=_missed_at(staffing))
+    answer = answer.format(costs=costs, where=_format_missed_targets(staffing))
     if cost > today and staffing.missed_today:
         more = _(
             " They cost more because today's roster misses the target at {places}. If serving as many in "
@@ -138,53 +142,56 @@ def _answer(staffing: Staffing) -> str:
                 " They cost more because today's roster misses the target at {places}. If serving as many in "
                 "time as today is enough, other shifts cost {saved} less than today's."
             )
-        places = _and(dict.fromkeys(name for _kind, name in staffing.missed_today))
+        places = _join_with_and(dict.fromkeys(name for _kind, name in staffing.missed_today))
         answer += more.format(places=places, saved=f"{today - (staffing.to_match_today or 0):,.0f}")
-    return answer + _just_short(staffing)
+    return answer + _describe_near_misses(staffing)
 
 
-def _missed_at(staffing: Staffing) -> str:
-    return _(", ").join(_place(staffing, *missed) for missed in staffing.missed)
+def _format_missed_targets(staffing: Staffing) -> str:
+    return _(", ").join(_format_place(staffing, *missed) for missed in staffing.missed)
 
 
-def _place(staffing: Staffing, kind: str, name: str) -> str:
+def _format_place(staffing: Staffing, kind: str, name: str) -> str:
     """A touchpoint, and on which days, if there are others."""
     if len(staffing.kinds) == 1 and not staffing.by_date:
         return name
-    days = _weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
+    days = _format_weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
     return _("{place} on {days}").format(place=name, days=days)
 
 
-def _just_short(staffing: Staffing) -> str:
+def _describe_near_misses(staffing: Staffing) -> str:
     """Where a target that counts as met is missed by a little."""
     places = [
-        f"{_place(staffing, kind, name)} ({_percent(share)})" for kind, name, share in staffing.nearly_met
+        f"{_format_place(staffing, kind, name)} ({_format_percent_floor(share)})"
+        for kind, name, share in staffing.nearly_met
     ]
     short = _(" Just short of the target: {places}.")
     return short.format(places=_(", ").join(places)) if places else ""
 
 
-def _answer_by_name(staffing: Staffing) -> Iterator[str]:
+def _describe_named_roster(staffing: Staffing) -> Iterator[str]:
     """Whether the people of a map can hold the targets of a week, what they cannot hold, and who moves."""
     days = format_date_range(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
     if staffing.before is not None:
-        yield from [*_moves(staffing, staffing.before)] or [_("Nobody has to change anything.")]
+        yield from [*_describe_shift_changes(staffing, staffing.before)] or [
+            _("Nobody has to change anything.")
+        ]
     if staffing.missed:
         yield _("No roster was found that meets every target, {days}. This one misses it at {where}.").format(
-            days=days, where=_missed_at(staffing)
+            days=days, where=_format_missed_targets(staffing)
         )
     else:
-        yield _("Every target is met, {days}.").format(days=days) + _just_short(staffing)
-    yield from describe_violations(staffing.journey, staffing.plan.lacks, _weekday)
+        yield _("Every target is met, {days}.").format(days=days) + _describe_near_misses(staffing)
+    yield from describe_violations(staffing.journey, staffing.plan.lacks, _format_weekday)
 
 
-def doubts(staffing: Staffing) -> list[str]:
+def list_roster_warnings(staffing: Staffing) -> list[str]:
     """A sentence, if the search ended before it had a roster that is near the best one."""
     text = _("There may be a better roster, by up to {share}: the search ended before it could tell.")
     return [text.format(share=f"{staffing.plan.gap:.0%}")] if staffing.plan.gap else []
 
 
-def _moves(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
+def _describe_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
     """Who has other hours, or another place, than before; of a week also when."""
     now = staffing.plan.works
     for kind, name in sorted({*now, *before.works}):
@@ -200,15 +207,15 @@ def _moves(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
         change = change.format(
             name=name, group=shift and shift.group, hours=hours, then=was and f"{was.group} {then}"
         )
-        day = _weekday(date.fromisoformat(kind))
+        day = _format_weekday(date.fromisoformat(kind))
         yield change if staffing.ill else _("{day}: {change}").format(day=day, change=change)
 
 
-def _weekday(day: date) -> str:
+def _format_weekday(day: date) -> str:
     return f"{format_day_key(WEEKDAYS[day.weekday()])} {day:%m-%d}"
 
 
-def _without_break(staffing: Staffing) -> list[str]:
+def _find_groups_without_break(staffing: Staffing) -> list[str]:
     """Groups that have no break today, where that is why the shifts found cost more."""
     today, cost = staffing.amounts_per_week
     with_break = {
@@ -223,39 +230,39 @@ def _without_break(staffing: Staffing) -> list[str]:
     return [name for name in counted if cost > today and name in with_break]
 
 
-def _rows(staffing: Staffing) -> Iterator[tuple[str, str, str, str]]:
+def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, str, str]]:
     """Share served in time at each touchpoint, on each kind of day."""
     for kind, target, today, with_shifts in staffing.results():
         name = target.touchpoint
         if len(staffing.kinds) > 1:
-            day = _weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
+            day = _format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
         limit = duration_text(target.limit_min)
-        wanted = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
-        yield name, wanted, _percent(today.mean), _percent(with_shifts.mean)
+        target_text = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
+        yield name, target_text, _format_percent_floor(today.mean), _format_percent_floor(with_shifts.mean)
 
 
-def _percent(share: float) -> str:
+def _format_percent_floor(share: float) -> str:
     """A share, rounded down: 79.6% must not look as if it met a target of 80%."""
     return f"{math.floor(100 * share + 1e-9)}%"
 
 
-def _week(staffing: Staffing) -> Iterator[list[str]]:
+def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
     """The week of everybody with a name: hours and breaks by date, for each group in which they work."""
-    works = staffing.plan.works
-    head = ["", *(_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
-    for group in sorted({shift.group for shift in works.values()}):
+    assignments = staffing.plan.works
+    head = ["", *(_format_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
+    for group in sorted({shift.group for shift in assignments.values()}):
         rows = []
-        for name in dict.fromkeys(key[1] for key, shift in works.items() if shift.group == group):
-            own = [works.get((kind.name, name)) for kind in staffing.kinds]
+        for name in dict.fromkeys(key[1] for key, shift in assignments.items() if shift.group == group):
+            own = [assignments.get((kind.name, name)) for kind in staffing.kinds]
             today = [shift if shift and shift.group == group else None for shift in own]
             rows.append([name, *(format_span((s.start, s.end)) if s else "" for s in today)])
             breaks = [format_span((s.break_start, s.break_end)) if s and s.has_break else "" for s in today]
             rows += [[_("  break"), *breaks]] if any(breaks) else []
-        yield Table(group, head, rows).lines()
+        yield TextTable(group, head, rows).format_lines()
 
 
-def _shifts(staffing: Staffing) -> Iterator[list[str]]:
+def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
     """Who works when, for each kind of day."""
     width = max(
         (cell_len(shift.group) for roster in staffing.rosters.values() for shift in roster), default=0

@@ -15,8 +15,8 @@ from unicodedata import normalize
 
 from pydantic_core import PydanticCustomError
 
-from journeysim.cli.guard import show, to_copy
-from journeysim.cli.terminal import say_notes
+from journeysim.cli.guard import format_command, print_stdout
+from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem
 from journeysim.files import make_folder, write_whole
 from journeysim.journey import (
@@ -53,7 +53,7 @@ from journeysim.tables import (
 )
 from journeysim.units import show_end, show_time
 
-_MAP = marked("""\
+_MAP_TEMPLATE = marked("""\
 # Your branch. Change what is not so; every number here is a guess until you do.
 #   journeysim check branch.yaml      says what is wrong, and where
 #   journeysim run what-if.yaml       answers
@@ -98,18 +98,20 @@ touchpoints:                     # how long it takes: the mean, and how much it 
   advice: {{stage: Advise, queue: advice_line, service: {{gamma: {{mean: {advice_min} min, cv: 0.5}}}}}}
 """)
 
-RATES = marked("""\
+RATES_TEMPLATE = marked("""\
   per_hour:                      # customers an hour, from each time on: {customers} a day
 {rates}
   # From the ticket machine instead of per_hour:   counts: {{file: tickets.xlsx}}""")
 
-COUNTS = marked("  counts: {{{file}}}     # other dates: the mean of their weekday")
+COUNTS_TEMPLATE = marked("  counts: {{{file}}}     # other dates: the mean of their weekday")
 
-_MARGIN = marked("\n    margin_per_year: {amount}         # what a customer brings in a year")
+_MARGIN_TEMPLATE = marked("\n    margin_per_year: {amount}         # what a customer brings in a year")
 
-_ASSUMED = marked("\nassumed: [margin_per_year, arrivals, service]    # take out what you have measured")
+_ASSUMED_TEMPLATE = marked(
+    "\nassumed: [margin_per_year, arrivals, service]    # take out what you have measured"
+)
 
-_WHAT_IF = marked("""\
+_WHAT_IF_TEMPLATE = marked("""\
 scenario: Who helps {when}?
 journey: branch.yaml
 {market}target_wait: 10 min
@@ -124,46 +126,46 @@ options:                         # each is compared with the first
       staff.counter.count: +1
 """)
 
-_MARKET = marked("""\
+_MARKET_TEMPLATE = marked("""\
 market:                          # who stays, and what that is worth
   customers: {customers}
   months: 12
 {leaving}
 """)
 
-AT_THE_COUNTER, COUNTER_MIN, ADVICE_MIN = 0.9, 4, 20
+COUNTER_SHARE, COUNTER_MIN, ADVICE_MIN = 0.9, 4, 20
 """Share of customers who come to the counter, the minutes that each takes there, and those for advice."""
-_LONG_MIN, _LONGEST_SHIFT_MIN = 360, 720
+_BREAK_THRESHOLD_MIN, _MAX_SHIFT_MIN = 360, 720
 """Whoever works longer than the first has a break; nobody works longer than the second."""
-_NOON = 720
-BRINGS_A_YEAR: dict[Language, int] = {"en": 300, "zh": 900}
+_NOON_MIN = 720
+DEFAULT_ANNUAL_MARGIN: dict[Language, int] = {"en": 300, "zh": 900}
 """What a private customer brings a bank in a year, in EUR and in CNY: an assumption."""
 _FULL_DAY = marked("full day")
 
 
 @dataclass(frozen=True)
-class Branch:
+class StarterBranch:
     """Facts about a branch."""
 
     hours: Mapping[str, tuple[Span, ...]]  # opening hours by weekdays, the usual ones first
     arrivals: str  # the lines below ``arrivals``
-    people: int  # at the counter
-    come_a_day: float  # customers on a usual day
-    most_per_hour: float  # customers an hour when most come
+    counter_staff: int  # at the counter
+    daily_arrivals: float  # customers on a usual day
+    peak_per_hour: float  # customers an hour when most come
 
     @property
-    def help_span(self) -> Span:
+    def extra_shift_span(self) -> Span:
         """Hours for which the first what-if asks for help: the middle of a usual day, or of its morning."""
-        return _middle(next(iter(self.hours.values()))[0])
+        return _find_midday_span(next(iter(self.hours.values()))[0])
 
 
 @dataclass(frozen=True)
-class Customers:
+class CustomerBase:
     """What a market needs to know about the customers of a branch."""
 
     count: int  # how many there are
     margin_per_year: int | None  # what one brings in a year; None where the bank does not know it
-    leaving_per_year: float | None  # share that leaves in a year; None where the bank does not know it
+    annual_churn: float | None  # share that leaves in a year; None where the bank does not know it
 
 
 def write_branch(folder: Path, table: Path | None, lang: Language | None, *, market: bool) -> None:
@@ -175,62 +177,66 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
     table : counts that tell the hours and the customers; None: these are asked, too.
     market : whether to ask about all customers of the branch as well.
     """
-    sheets = None if table is None else _sheets(table)
-    with speaking(lang or _usual_language(sheets or {})):
-        branch = _branch_from_answers() if table is None else _branch_from_counts(table, sheets or {})
-        customers = _ask_customers(branch.come_a_day) if market else None
+    sheets = None if table is None else _read_count_sheets(table)
+    with speaking(lang or _choose_default_language(sheets or {})):
+        branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets or {})
+        customers = _ask_customers(branch.daily_arrivals) if market else None
         make_folder(folder)
         if table is not None:
             shutil.copyfile(table, folder / table.name)
         name = folder.resolve().name.replace("-", " ").replace("_", " ").capitalize()
         journey, question = folder / "branch.yaml", folder / "what-if.yaml"
-        write_whole(journey, map_text(name, branch, customers).encode())
-        write_whole(question, what_if_text(branch, customers).encode())
+        write_whole(journey, render_map(name, branch, customers).encode())
+        write_whole(question, render_what_if(branch, customers).encode())
         summary = _(
             "{map}    your branch\n{what_if}   the question: who helps {when}?\n\nAnswer it:  {command}"
         )
-        command = to_copy("run", question)
-        show(summary.format(map=journey, what_if=question, when=when_text(branch), command=command))
+        command = format_command("run", question)
+        print_stdout(
+            summary.format(
+                map=journey, what_if=question, when=format_extra_shift_time(branch), command=command
+            )
+        )
 
 
-def _usual_language(sheets: Mapping[str, Sheet]) -> Language:
+def _choose_default_language(sheets: Mapping[str, Sheet]) -> Language:
     """Chinese for a Chinese table, or where a person is asked at a Chinese terminal; English for scripts."""
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row)
     if language_of_records(cell for cell in cells if isinstance(cell, str)) == "zh":
         return "zh"
-    return system_language() if _is_answered_by_hand() else "en"
+    return system_language() if _is_interactive() else "en"
 
 
-def _middle(span: Span) -> Span:
+def _find_midday_span(span: Span) -> Span:
     """From noon to two, or as near to that as possible in the morning; without noon the middle."""
     start, end = span
-    begin = min(_NOON, end - 120) if start < _NOON <= end else (start + end) // 120 * 60 - 60
+    begin = min(_NOON_MIN, end - 120) if start < _NOON_MIN <= end else (start + end) // 120 * 60 - 60
     return max(start, begin), min(end, max(start, begin) + 120)
 
 
-def when_text(branch: Branch) -> str:
+def format_extra_shift_time(branch: StarterBranch) -> str:
     """Say when somebody helps in the first what-if."""
-    span = branch.help_span
+    span = branch.extra_shift_span
     if _is_lunch(span):
         return _("at lunch")
     return _("from {start} to {end}").format(start=show_time(span[0]), end=show_end(span[1]))
 
 
 def _is_lunch(span: Span) -> bool:
-    return span[0] <= _NOON <= span[1]
+    return span[0] <= _NOON_MIN <= span[1]
 
 
-def _shifts(span: Span) -> dict[str, Span]:
+def _split_into_shifts(span: Span) -> dict[str, Span]:
     """One shift, or two or three that follow one another where a day is too long for one."""
     start, end = span
-    number = 1 if end - start <= _LONGEST_SHIFT_MIN else 2 if end - start <= 1.5 * _LONGEST_SHIFT_MIN else 3
+    number = 1 if end - start <= _MAX_SHIFT_MIN else 2 if end - start <= 1.5 * _MAX_SHIFT_MIN else 3
     early, late, night = marked("early"), marked("late"), marked("night")
     names = (night, early, late) if start == 0 else (early, late, night)
     edges = [start + round((end - start) * part / number / 30) * 30 for part in range(number)]
     return dict(zip((_FULL_DAY,) if number == 1 else names, pairwise([*edges, end]), strict=False))
 
 
-def map_text(name: str, branch: Branch, customers: Customers | None) -> str:
+def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None) -> str:
     """The map of a branch, with comments to change it by."""
     hours = "\n".join(
         f"  {days}: {', '.join(map(format_span, spans))}" for days, spans in branch.hours.items()
@@ -238,69 +244,71 @@ def map_text(name: str, branch: Branch, customers: Customers | None) -> str:
     shifts = []
     for number, (days, spans) in enumerate(branch.hours.items()):
         # With two spans people work while the branch is open, and have their break between them.
-        by_name = _shifts(spans[0]) if len(spans) == 1 else {_FULL_DAY: None}
+        by_name = _split_into_shifts(spans[0]) if len(spans) == 1 else {_FULL_DAY: None}
         for name_, span in by_name.items():
-            when = f"on: {_listed(days)}"
+            when = f"on: {_format_day_list(days)}"
             if span is not None:
                 when += f", hours: {format_span(span)}"
-                if span[1] - span[0] > _LONG_MIN:
-                    when += f", break: 1 h, between: {format_span(_middle(span))}"
+                if span[1] - span[0] > _BREAK_THRESHOLD_MIN:
+                    when += f", break: 1 h, between: {format_span(_find_midday_span(span))}"
             key = _(name_) if not number else days if len(by_name) == 1 else f"{days} {_(name_)}"
-            shifts.append(f"      {key}: {{people: {branch.people}, {when}}}")
+            shifts.append(f"      {key}: {{people: {branch.counter_staff}, {when}}}")
     lines = "\n".join(shifts)
     margin, assumed = "", ""
     if customers is not None:
-        margin = _(_MARGIN).format(amount=customers.margin_per_year or BRINGS_A_YEAR[spoken_language()])
+        margin = _(_MARGIN_TEMPLATE).format(
+            amount=customers.margin_per_year or DEFAULT_ANNUAL_MARGIN[spoken_language()]
+        )
         if customers.margin_per_year is None:
-            assumed = _(_ASSUMED)
-    busy = (1 - AT_THE_COUNTER) * branch.most_per_hour * ADVICE_MIN / 60
-    return _(_MAP).format(
-        advisers=max(1, math.ceil(busy)),
+            assumed = _(_ASSUMED_TEMPLATE)
+    offered_load = (1 - COUNTER_SHARE) * branch.peak_per_hour * ADVICE_MIN / 60
+    return _(_MAP_TEMPLATE).format(
+        advisers=max(1, math.ceil(offered_load)),
         advice_min=ADVICE_MIN,
         journey=to_yaml({"journey": name}).strip(),
         assumed=assumed,
         hours=hours,
         arrivals=branch.arrivals,
         margin=margin,
-        at_the_counter=AT_THE_COUNTER,
-        for_advice=f"{1 - AT_THE_COUNTER:.1f}",
+        at_the_counter=COUNTER_SHARE,
+        for_advice=f"{1 - COUNTER_SHARE:.1f}",
         shifts=lines,
         counter_min=COUNTER_MIN,
     )
 
 
-def _listed(days: str) -> str:
+def _format_day_list(days: str) -> str:
     """Days as a value within braces, where a comma would end it."""
     return f"[{days}]" if "," in days else days
 
 
-def what_if_text(branch: Branch, customers: Customers | None) -> str:
+def render_what_if(branch: StarterBranch, customers: CustomerBase | None) -> str:
     """The first what-if: whether one more should help, at busy hours or all day."""
-    span = branch.help_span
-    help_ = f"{{people: 1, on: {_listed(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
-    market = "" if customers is None else _market_text(customers)
-    return _(_WHAT_IF).format(
-        when=when_text(branch),
+    span = branch.extra_shift_span
+    help_ = f"{{people: 1, on: {_format_day_list(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
+    market = "" if customers is None else _render_market(customers)
+    return _(_WHAT_IF_TEMPLATE).format(
+        when=format_extra_shift_time(branch),
         market=market,
         extra_shift=_("lunch help") if _is_lunch(span) else _("extra help"),
         help=help_,
     )
 
 
-def _market_text(customers: Customers) -> str:
-    share = customers.leaving_per_year
+def _render_market(customers: CustomerBase) -> str:
+    share = customers.annual_churn
     setting = f"set: {{behaviour.leaving.per_year: {share or 0.05}}}"
-    leaving = (
+    churn_line = (
         _("# {setting}     # the share that leaves in a year, once you know it")
         if share is None
         else _("{setting}     # the share that leaves in a year")
     )
-    return _(_MARKET).format(customers=customers.count, leaving=leaving.format(setting=setting))
+    return _(_MARKET_TEMPLATE).format(customers=customers.count, leaving=churn_line.format(setting=setting))
 
 
 T = TypeVar("T")
 
-_DAY_SHAPES: dict[Language, tuple[float, ...]] = {
+_ARRIVAL_PROFILES: dict[Language, tuple[float, ...]] = {
     "en": (0.7, 0.9, 1.1, 1.35, 1.35, 1.1, 0.9, 0.6),
     "zh": (1.1, 1.4, 1.3, 1.0, 0.9, 0.95, 0.85, 0.5),
 }
@@ -308,39 +316,39 @@ _DAY_SHAPES: dict[Language, tuple[float, ...]] = {
 
 Most come at lunch; to a Chinese branch in the morning.
 """
-_CUSTOMERS_A_VISITOR = 20
+_CUSTOMERS_PER_DAILY_VISIT = 20
 """Customers of a branch for each who comes on a day: most come about once a month."""
-_USUAL_LEAVERS = "15%"
+_DEFAULT_CHURN = "15%"
 """Share of customers who leave in a year by the rules of thumb."""
-_ABOUT: dict[Language, str] = {"en": "about ", "zh": "约 "}
+_APPROXIMATE_PREFIX: dict[Language, str] = {"en": "about ", "zh": "约 "}
 """Before a usual answer that nobody measured: who accepts it has entered nothing."""
-_MOST_ASKED = 100_000
+_MAX_ANSWER = 100_000
 
 
-def _is_answered_by_hand() -> bool:
+def _is_interactive() -> bool:
     return sys.stdin is not None and sys.stdin.isatty()
 
 
-def _ask(question: str, usual: str, read: Callable[[str], T]) -> T:
+def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
     """Ask until the answer can be read; Enter and the end of the input mean the usual answer.
 
     Answers may also come from a file or another program: then the question is not printed.
     """
-    prompt = f"{translated(filled(question))} [{usual}]: " if _is_answered_by_hand() else ""
+    prompt = f"{translated(filled(question))} [{default}]: " if _is_interactive() else ""
     while True:
         try:
             answer = input(prompt).strip()
-            return read(answer or usual)
+            return parse(answer or default)
         except (EOFError, OSError, RuntimeError):  # there is no input
             break
         except PydanticCustomError as error:
             problem, hint = ((error.context or {}).get(key, "") for key in ("problem", "hint"))
-            wrong = Problem("", 0, 0, "", problem, answer, hint or filled("for example {}", usual))
-            print(f"  {wrong.in_language(spoken_language())}")
-    return read(usual)
+            invalid = Problem("", 0, 0, "", problem, answer, hint or filled("for example {}", default))
+            print(f"  {invalid.in_language(spoken_language())}")
+    return parse(default)
 
 
-def _opening(text: str) -> tuple[Span, ...]:
+def _parse_opening_hours(text: str) -> tuple[Span, ...]:
     # The question names the days, and so does who repeats it.
     text = re.sub(r"^(周|星期|[Mm]on)\D*", "", normalize("NFKC", text))
     spans = parse_spans(normalise_spans(text) or text)
@@ -354,7 +362,7 @@ _NUMBER = re.compile(
 )
 """A number, perhaps with its thousands set apart, and what it is multiplied by."""
 _THOUSANDS = re.compile(r"[1-9]\d{0,2}(?:[.,' ]\d{3})+")
-_PERIODS = {
+_PERIOD_PATTERNS = {
     "hour": r"\bhours?\b|hourly|/ ?h\b|小时",
     "day": r"\bdays?\b|daily|[每一/](天|日)",
     "week": r"\bweeks?\b|weekly|[每一/]周",
@@ -362,10 +370,13 @@ _PERIODS = {
     "year": r"\byears?\b|yearly|[每一/]年",
 }
 """Words for the time in which something is counted."""
-_FOR_A = {"day": marked("a number for a day is required"), "year": marked("a number for a year is required")}
+_WRONG_PERIOD_MESSAGES = {
+    "day": marked("a number for a day is required"),
+    "year": marked("a number for a year is required"),
+}
 
 
-def _number_in(text: str, period: str = "") -> float:
+def _extract_number(text: str, period: str = "") -> float:
     """The one number of an answer such as 350人, about 350 a day or 1.2万.
 
     Parameters
@@ -383,61 +394,69 @@ def _number_in(text: str, period: str = "") -> float:
         raise make_value_error("a number is required")
     if len(numbers) > 1:
         raise make_value_error("one number is required")
-    if period and any(re.search(words, text) for name, words in _PERIODS.items() if name != period):
-        raise make_value_error(_FOR_A[period])
-    digits, times = numbers[0]
+    if period and any(re.search(words, text) for name, words in _PERIOD_PATTERNS.items() if name != period):
+        raise make_value_error(_WRONG_PERIOD_MESSAGES[period])
+    digits, multiplier = numbers[0]
     plain = re.sub("[.,' ]", "" if _THOUSANDS.fullmatch(digits) else ".", digits)
-    return float(plain) * {"": 1, "万": 10_000}.get(times, 1000)
+    return float(plain) * {"": 1, "万": 10_000}.get(multiplier, 1000)
 
 
-def _number(text: str, period: str = "") -> int:
-    number = _number_in(text, period)
-    if not (number.is_integer() and 1 <= number <= _MOST_ASKED):
-        raise make_value_error(filled("a whole number from 1 to {} is required", _MOST_ASKED))
+def _parse_count(text: str, period: str = "") -> int:
+    number = _extract_number(text, period)
+    if not (number.is_integer() and 1 <= number <= _MAX_ANSWER):
+        raise make_value_error(filled("a whole number from 1 to {} is required", _MAX_ANSWER))
     return int(number)
 
 
-def _margin(text: str) -> int | None:
+def _parse_margin(text: str) -> int | None:
     """Read an amount; None for the usual one, which nobody measured."""
-    usual = [f"{about}{BRINGS_A_YEAR[language]}" for language, about in _ABOUT.items()]
-    return None if text in usual else _number(text, "year")
+    default = [
+        f"{prefix}{DEFAULT_ANNUAL_MARGIN[language]}" for language, prefix in _APPROXIMATE_PREFIX.items()
+    ]
+    return None if text in default else _parse_count(text, "year")
 
 
-def _leaving_share(text: str) -> float | None:
+def _parse_churn_rate(text: str) -> float | None:
     """Read ``5%``, ``5`` or ``0.05``; None for the usual share, which nobody measured."""
-    if text in [about + _USUAL_LEAVERS for about in _ABOUT.values()]:
+    if text in [prefix + _DEFAULT_CHURN for prefix in _APPROXIMATE_PREFIX.values()]:
         return None
-    number = _number_in(text, "year")
+    number = _extract_number(text, "year")
     share = number / 100 if "%" in normalize("NFKC", text) or number >= 1 else number
     if not 0 < share < 1:
         raise make_value_error("a share above 0% and below 100% is required")
     return round(share, 6)
 
 
-def _ask_customers(come_a_day: float) -> Customers:
+def _ask_customers(daily_arrivals: float) -> CustomerBase:
     """Ask the three questions on which the worth of a change depends most."""
-    usual = min(round(come_a_day * _CUSTOMERS_A_VISITOR) or 1, _MOST_ASKED)
-    about = _ABOUT[spoken_language()]
-    return Customers(
-        _ask(marked("Customers of the branch, whether they come or not"), str(usual), _number),
-        _ask(marked("What one brings in a year, EUR"), f"{about}{BRINGS_A_YEAR[spoken_language()]}", _margin),
-        _ask(marked("Customers who leave the bank in a year"), f"{about}{_USUAL_LEAVERS}", _leaving_share),
+    default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
+    prefix = _APPROXIMATE_PREFIX[spoken_language()]
+    return CustomerBase(
+        _ask(marked("Customers of the branch, whether they come or not"), str(default), _parse_count),
+        _ask(
+            marked("What one brings in a year, EUR"),
+            f"{prefix}{DEFAULT_ANNUAL_MARGIN[spoken_language()]}",
+            _parse_margin,
+        ),
+        _ask(
+            marked("Customers who leave the bank in a year"), f"{prefix}{_DEFAULT_CHURN}", _parse_churn_rate
+        ),
     )
 
 
-def _ask_people(per_hour: float) -> int:
+def _ask_counter_staff(per_hour: float) -> int:
     """People at the counter; usually as many as are busy in the fullest hour."""
-    busy = per_hour * AT_THE_COUNTER * COUNTER_MIN / 60
-    return _ask(marked("People at the counter"), str(max(1, math.ceil(busy))), _number)
+    offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
+    return _ask(marked("People at the counter"), str(max(1, math.ceil(offered_load))), _parse_count)
 
 
-def _branch_from_answers() -> Branch:
+def _ask_branch() -> StarterBranch:
     """Ask three questions about a branch."""
-    spans = _ask(marked("Open from and to, Monday to Friday"), "09:00-17:00", _opening)
-    customers = _ask(marked("Customers on a usual day"), "120", lambda text: _number(text, "day"))
+    spans = _ask(marked("Open from and to, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
+    customers = _ask(marked("Customers on a usual day"), "120", lambda text: _parse_count(text, "day"))
     # Minutes of opening time, without a pause at noon.
     minutes = [minute for start, end in spans for minute in range(start, end)]
-    shape = _DAY_SHAPES[spoken_language()]
+    shape = _ARRIVAL_PROFILES[spoken_language()]
     part = len(minutes) / len(shape)
     # Parts begin at whole half hours from opening on; on a short day several begin together.
     starts = [round(number * part / 30) * 30 for number in range(len(shape))]
@@ -446,12 +465,12 @@ def _branch_from_answers() -> Branch:
     total = sum(weight * length / 60 for weight, length in zip(weights.values(), lengths, strict=True))
     rates = {minutes[opened]: round(customers * weight / total, 1) for opened, weight in weights.items()}
     lines = "\n".join(f"    {show_time(minute)}: {rate:g}" for minute, rate in rates.items())
-    arrivals = _(RATES).format(customers=customers, rates=lines)
-    most = max(rates.values())
-    return Branch({"mon-fri": spans}, arrivals, _ask_people(most), customers, most)
+    arrivals = _(RATES_TEMPLATE).format(customers=customers, rates=lines)
+    peak_rate = max(rates.values())
+    return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), customers, peak_rate)
 
 
-def _sheets(table: Path) -> Mapping[str, Sheet]:
+def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
     """Cells of a table of counts."""
     try:
         return read_sheets(table)
@@ -461,28 +480,28 @@ def _sheets(table: Path) -> Mapping[str, Sheet]:
         raise InputError.at(str(table), *fault.parts) from None
 
 
-def _branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Branch:
+def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
     """Take hours and customers from a table of counts, and ask for the people."""
     try:
         grid = group_by_working_day(find_count_grid(sheets, 0))
     except DataFileError as fault:
         problem, value, hint = fault.parts
         if isinstance(fault, NoCountsError):
-            log = filled("if the file is a log of single tickets, use {}", to_copy("fit", table))
+            log = filled("if the file is a log of single tickets, use {}", format_command("fit", table))
             hint = one_text([filled(hint), log])
         raise InputError.at(str(table), problem, value, hint) from None
-    say_notes(grid.notes)
+    print_notes(grid.notes)
     by_weekday: dict[int, list[Mapping[int, float]]] = {}
     for day, counts in grid.counts.items():
         by_weekday.setdefault(day.weekday(), []).append(counts)
-    usual = {weekday: find_typical_span(days, grid.slot_min) for weekday, days in by_weekday.items()}
-    spans = {weekday: span for weekday, span in usual.items() if span is not None}
+    typical = {weekday: find_typical_span(days, grid.slot_min) for weekday, days in by_weekday.items()}
+    spans = {weekday: span for weekday, span in typical.items() if span is not None}
     if not spans:
         raise InputError.at(str(table), "counts above 0 are required")
-    usual_first = sorted(group_weekdays(spans).items(), key=lambda item: -len(item[1]))
-    hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in usual_first}
-    most = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
-    arrivals = _(COUNTS).format(file=to_yaml({"file": table.name}).strip())
+    commonest_first = sorted(group_weekdays(spans).items(), key=lambda item: -len(item[1]))
+    hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in commonest_first}
+    peak_rate = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
+    arrivals = _(COUNTS_TEMPLATE).format(file=to_yaml({"file": table.name}).strip())
     totals = [sum(counts.values()) for counts in grid.counts.values()]
-    come_a_day = sum(totals) / sum(total > 0 for total in totals)
-    return Branch(hours, arrivals, _ask_people(most), come_a_day, most)
+    daily_arrivals = sum(totals) / sum(total > 0 for total in totals)
+    return StarterBranch(hours, arrivals, _ask_counter_staff(peak_rate), daily_arrivals, peak_rate)

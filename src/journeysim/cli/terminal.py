@@ -10,8 +10,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
-from journeysim.cli.guard import language_for, language_unread, say, show, to_copy, warnings_text
-from journeysim.cli.text_tables import wrapped
+from journeysim.cli.guard import (
+    choose_language,
+    format_command,
+    format_warnings,
+    guess_language,
+    print_stderr,
+    print_stdout,
+)
+from journeysim.cli.text_tables import wrap_text
 from journeysim.control_characters import escape_controls, escaped_output, raw_stderr
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.examples import is_shipped
@@ -44,7 +51,7 @@ VARIANTS_NOT_USED = marked(
 )
 
 
-class SoFar:
+class InterimAnswer:
     """The best answer so far: it stands above the bar, and stays there if the command is stopped."""
 
     text = ""
@@ -54,7 +61,7 @@ class SoFar:
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         if self.text and kind is not None and issubclass(kind, KeyboardInterrupt | StoppedEarly):
-            show(f"{self.text}\n")
+            print_stdout(f"{self.text}\n")
 
 
 @contextlib.contextmanager
@@ -63,7 +70,7 @@ def progress_bar(
     within_s: float | None = None,
     console: Console | None = None,
     unit: str = marked("replications"),
-    so_far: SoFar | None = None,
+    interim: InterimAnswer | None = None,
 ) -> Iterator[Watchers]:
     """Show a bar while the block runs.
 
@@ -73,7 +80,7 @@ def progress_bar(
     within_s : seconds after which nothing new begins; None: as long as it takes.
     console : where to show it; None: stderr, where it is a terminal.
     unit : what is counted.
-    so_far : what stands above the bar; None: nothing does. It is for people: pipes get the last answer alone.
+    interim : what stands above the bar; None: nothing does. It is for people: pipes get the last answer alone.
     """
     if console is None and not sys.stderr.isatty():
         yield Watchers()
@@ -82,18 +89,18 @@ def progress_bar(
     from rich.progress import BarColumn, Progress, TextColumn
     from rich.text import Text
 
-    class BarBelow(Progress):
+    class ProgressWithAnswer(Progress):
         def get_renderables(self) -> Iterator[RenderableType]:
-            if so_far is not None and so_far.text:
-                yield Text(escape_controls(so_far.text))
+            if interim is not None and interim.text:
+                yield Text(escape_controls(interim.text))
             yield from super().get_renderables()
 
-    def answer(text: str) -> None:
-        assert so_far is not None
-        so_far.text = text
+    def show_interim(text: str) -> None:
+        assert interim is not None
+        interim.text = text
         bar.refresh()
 
-    bar = BarBelow(
+    bar = ProgressWithAnswer(
         TextColumn("{task.description}", markup=False),
         BarColumn(bar_width=20),
         TextColumn("{task.fields[state]}", markup=False),
@@ -101,26 +108,26 @@ def progress_bar(
         auto_refresh=False,  # nothing moves but by what is told
         transient=True,
     )
-    began = time.monotonic()
+    started = time.monotonic()
     pace = RemainingTimeEstimator()
     # The bar replaces stdout and stderr with streams of its own, which would pass escape sequences on.
     with bar, escaped_output():
         task = bar.add_task(escape_controls(title), total=None, state="")
 
-        def replications(done: int, total: int) -> None:
+        def update_progress(done: int, total: int) -> None:
             now = time.monotonic()
-            left = pace.estimate_seconds(done, total, now)
-            if left is not None and within_s is not None:
-                left = min(left, max(0.0, began + within_s - now))
+            remaining_s = pace.estimate_seconds(done, total, now)
+            if remaining_s is not None and within_s is not None:
+                remaining_s = min(remaining_s, max(0.0, started + within_s - now))
             count = filled("{}/{} {}", done, total, filled(unit))
-            state = translated(filled("{}{}", count, format_time_left(left)))
+            state = translated(filled("{}{}", count, format_time_left(remaining_s)))
             bar.update(task, completed=done, total=total, state=state, refresh=True)
 
-        yield Watchers(replications, answer=answer if so_far is not None else None)
+        yield Watchers(update_progress, answer=show_interim if interim is not None else None)
 
 
 @contextlib.contextmanager
-def stages(
+def show_stages(
     title: str, unit: str = marked("replications"), language: Language | None = None
 ) -> Iterator[Watchers]:
     """Show a line on stderr and a progress bar of its own for each stage of the block.
@@ -131,27 +138,27 @@ def stages(
     unit : what is counted.
     language : of who looks on, as the texts of a JSON document are English; None: the one that is spoken.
     """
-    so_far, shown = SoFar() if sys.stdout.isatty() else None, Watchers()
+    interim, current = InterimAnswer() if sys.stdout.isatty() else None, Watchers()
 
-    def begin(text: str) -> None:
-        nonlocal shown
+    def start_stage(text: str) -> None:
+        nonlocal current
         bar.close()
-        say(text)
-        shown = bar.enter_context(progress_bar(title, unit=unit, so_far=so_far))
+        print_stderr(text)
+        current = bar.enter_context(progress_bar(title, unit=unit, interim=interim))
 
-    def replications(done: int, total: int) -> None:
-        if shown.replications:
+    def update_progress(done: int, total: int) -> None:
+        if current.replications:
             with speaking(language):
-                shown.replications(done, total)
+                current.replications(done, total)
 
-    def answer(text: str) -> None:
-        from journeysim.cli.printed_answer import terminal_width
+    def show_interim(text: str) -> None:
+        from journeysim.cli.printed_answer import get_terminal_width
 
-        if shown.answer:
-            shown.answer("\n".join(wrapped(text, "", terminal_width())))
+        if current.answer:
+            current.answer("\n".join(wrap_text(text, "", get_terminal_width())))
 
-    with so_far or contextlib.nullcontext(), contextlib.ExitStack() as bar:
-        yield Watchers(replications, begin, language, answer)
+    with interim or contextlib.nullcontext(), contextlib.ExitStack() as bar:
+        yield Watchers(update_progress, start_stage, language, show_interim)
 
 
 def read_scenario(
@@ -174,23 +181,23 @@ def read_scenario(
         raise InputError.at(str(path), "a question about one branch is required", "", hint)
     horizon = [] if months is None else [f"market.months={months}"]
     scenario = load_scenario(path, changes=(*(changes or ()), *horizon), replications=replications, seed=seed)
-    with speaking(language_for(scenario.baseline_option.journey, lang)):
+    with speaking(choose_language(scenario.baseline_option.journey, lang)):
         if is_shipped(path):
-            copy = to_copy("new", "--example", path, _("my-{name}").format(name=path.stem))
+            copy = format_command("new", "--example", path, _("my-{name}").format(name=path.stem))
             note = filled("{} is an example that ships with journeysim; to edit a copy: {}", path, copy)
-            say_notes([note])
+            print_notes([note])
         if scenario.warnings:
-            say(warnings_text(scenario.warnings))
+            print_stderr(format_warnings(scenario.warnings))
         if scenario.variants and not with_variants:
-            say_notes([VARIANTS_NOT_USED])
+            print_notes([VARIANTS_NOT_USED])
     return scenario
 
 
-def note_unused_variants(path: str | Path) -> None:
+def warn_unused_variants(path: str | Path) -> None:
     """Say that a command ignores the variants in a file, if it has any."""
     with contextlib.suppress(InputError):
         if get_nested(read_document(path).data, ("variants",)) is not None:
-            say_notes([VARIANTS_NOT_USED])
+            print_notes([VARIANTS_NOT_USED])
 
 
 def choose_run_folder(folder: Path, lang: Language | None) -> Path:
@@ -198,26 +205,28 @@ def choose_run_folder(folder: Path, lang: Language | None) -> Path:
     if (index := read_variant_index(folder)) is None:
         return folder
     name, first = next(iter(list_variant_folders(folder, index).items()))
-    with speaking(language_unread([first / "scenario.yaml"], lang)):
+    with speaking(guess_language([first / "scenario.yaml"], lang)):
         note = marked("this command uses the first variant, {}; for another, name its folder inside {}")
-        say_notes([filled(note, name, folder)])
+        print_notes([filled(note, name, folder)])
     return first
 
 
-def say_notes(notes: Iterable[str]) -> None:
+def print_notes(notes: Iterable[str]) -> None:
     """Print notes to stderr, each once."""
     for note in dict.fromkeys(notes):
-        say(translated(filled("note: {}", filled(note))))
+        print_stderr(translated(filled("note: {}", filled(note))))
 
 
-def execution_in(out: Path, **how: Any) -> Execution:
+def make_execution(out: Path, **options: Any) -> Execution:
     """How to carry out a search whose runs are kept in a folder, which is refused if it cannot be written."""
     refuse_unwritable_folder(out)
-    return Execution(out=out, **how)
+    return Execution(out=out, **options)
 
 
 @contextlib.contextmanager
-def searching(scenario: Scenario, execution: Execution, lang: Language | None) -> Iterator[Execution]:
+def show_search_progress(
+    scenario: Scenario, execution: Execution, lang: Language | None
+) -> Iterator[Execution]:
     """Show the progress of a search while the block runs, in the reader's language.
 
     Parameters
@@ -229,6 +238,6 @@ def searching(scenario: Scenario, execution: Execution, lang: Language | None) -
     ------
     The execution, which now shows its progress.
     """
-    spoken = language_for(scenario.baseline_option.journey, lang)
-    with stages(scenario.name, language=spoken) as watchers:
+    language = choose_language(scenario.baseline_option.journey, lang)
+    with show_stages(scenario.name, language=language) as watchers:
         yield replace(execution, watchers=watchers)

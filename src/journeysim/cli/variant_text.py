@@ -8,9 +8,9 @@ from pathlib import Path
 from rich.cells import cell_len
 
 from journeysim.answer import VariantComparison
-from journeysim.cli.guard import page_to_forward, to_copy
-from journeysim.cli.printed_answer import printed_answer, run_tables
-from journeysim.cli.text_tables import Table, labelled, wrapped
+from journeysim.cli.guard import format_command, format_report_hint
+from journeysim.cli.printed_answer import format_answer, format_run_tables
+from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _
 
 
@@ -19,26 +19,28 @@ def format_comparison(comparison: VariantComparison, width: int, *, details: boo
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
     more = [] if details else [_("the answer and all tables of each variant: add --details")]
     if comparison.folder is not None:
-        more.append(page_to_forward(comparison.folder))
-        more.append(_("one variant alone: {command}").format(command=to_copy("run", Path(folders[0]))))
+        more.append(format_report_hint(comparison.folder))
+        more.append(_("one variant alone: {command}").format(command=format_command("run", Path(folders[0]))))
     answer, notes, basis, commands = _("Answer"), _("Notes"), _("Based on"), _("More")
     indent = max(map(cell_len, (answer, notes, basis, commands))) + 3
     table = comparison.format_table()
     blocks = [
-        [comparison.name, *wrapped(" ".join(comparison.description.split()), "", width)],
-        labelled(answer, [comparison.write_answer()], indent, width),
+        [comparison.name, *wrap_text(" ".join(comparison.description.split()), "", width)],
+        format_labelled(answer, [comparison.write_answer()], indent, width),
         [
-            *Table("", table.head, table.rows).lines(width),
-            *(line for note in table.notes for line in wrapped(note, "", width)),
+            *TextTable("", table.head, table.rows).format_lines(width),
+            *(line for note in table.notes for line in wrap_text(note, "", width)),
         ],
         [
-            *labelled(notes, comparison.write_notes(), indent, width),
-            *labelled(basis, comparison.write_basis(), indent, width),
+            *format_labelled(notes, comparison.write_notes(), indent, width),
+            *format_labelled(basis, comparison.write_basis(), indent, width),
             # Commands are not wrapped: people copy them.
-            *labelled(commands, more, indent, sys.maxsize),
+            *format_labelled(commands, more, indent, sys.maxsize),
         ],
     ]
     if details:
         runs = comparison.runs.values()
-        blocks[:0] = [[run_tables(run), "", printed_answer(run, width, below_tables=True)] for run in runs]
+        blocks[:0] = [
+            [format_run_tables(run), "", format_answer(run, width, below_tables=True)] for run in runs
+        ]
     return "\n\n".join("\n".join(block) for block in blocks)

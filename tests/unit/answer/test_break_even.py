@@ -11,7 +11,7 @@ from tests.support.market.small_town import BRANCH, simulate
 
 from journeysim.answer import Adviser, recommend_option
 from journeysim.answer.break_even import BreakEven
-from journeysim.cli.printed_answer import printed_answer
+from journeysim.cli.printed_answer import format_answer
 from journeysim.files import to_yaml
 from journeysim.language import speaking
 from journeysim.market.parameters.word_of_mouth_schema import Programme
@@ -84,7 +84,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
     assert needed["easiest"] <= needed["break_even"] <= needed["hardest"] < needed["assumed"] == 0.4
     share = f"{100 * needed['break_even']:.2g}%"
     page = build_first_page(run)
-    for text in (printed_answer(run), " ".join(page.lead), option["answer"]):
+    for text in (format_answer(run), " ".join(page.lead), option["answer"]):
         assert f"pays off if more than {share} of leavers are won back" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
     with speaking("zh"):
@@ -98,7 +98,7 @@ def test_the_annual_cost_and_the_npv_of_a_short_run_are_those_of_three_years():
     assert cost > 1000
     assert Adviser(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
     assert npv_of(short) == pytest.approx(npv_of(whole))
-    assert "36 months were simulated for the NPV only" in " ".join(printed_answer(short).split())
+    assert "36 months were simulated for the NPV only" in " ".join(format_answer(short).split())
 
 
 @pytest.mark.slow

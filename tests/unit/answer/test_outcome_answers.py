@@ -9,8 +9,8 @@ import pytest
 
 import journeysim
 from journeysim.answer import build_headline_table, recommend_option
-from journeysim.cli.printed_answer import printed_answer
-from journeysim.cli.search_texts import select_text
+from journeysim.cli.printed_answer import format_answer
+from journeysim.cli.search_texts import format_selection
 from journeysim.errors import InputError
 from journeysim.report.first_page import build_first_page
 from journeysim.running import Execution
@@ -130,7 +130,7 @@ def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_
     assert advice.subject is None
     assert advice.sentences[0].startswith("Not ranked: Most drop out. The share of cases that end at talk")
     assert advice.lines[0] == "outcomes:"
-    assert "\n".join(advice.lines) in printed_answer(run)
+    assert "\n".join(advice.lines) in format_answer(run)
     assert build_first_page(run).lines == advice.lines
     assert run.document["recommendation"]["lines"] == list(advice.lines)
 
@@ -155,7 +155,7 @@ def test_select_does_not_choose_shorter_waits_that_come_from_lost_cases(named, r
     today, loser = result.document["options"]
     assert loser["mean"] < today["mean"]
     assert (result.best, result.close, loser["excluded"]) == ("Today", (), reason)
-    assert ("Ruled out, because fewer" if named else "Not ranked: Most drop out") in select_text(result)
+    assert ("Ruled out, because fewer" if named else "Not ranked: Most drop out") in format_selection(result)
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ from tests.support.records.random_logs import generate_log
 from journeysim.calibration import maps_from_log, read_log
 from journeysim.calibration.estimation.arrival_rates import fit_arrivals
 from journeysim.calibration.maps.usual_rosters import infer_shifts
-from journeysim.cli.record_texts import fit_text
+from journeysim.cli.record_texts import format_fit
 from journeysim.errors import InputError
 from journeysim.journey import format_span, load_journey
 from journeysim.journey.calendar.days import parse_spans
@@ -39,7 +39,7 @@ def test_fit_writes_a_valid_map_or_says_what_is_lacking(seed, tmp_path):
         assert problem.hint
         assert not path.exists()
         return
-    assert "is a map of your branch" in " ".join(fit_text(made).split())
+    assert "is a map of your branch" in " ".join(format_fit(made).split())
     assert len(load_journey(made.recorded_days).arrivals.recorded.dates) > 0
     assert made.journey.needs
     if log.kind == "tickets":

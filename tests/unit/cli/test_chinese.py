@@ -11,10 +11,10 @@ from rich.cells import cell_len
 from tests.support.commands import journeysim
 
 from journeysim.answer import run_scenario
-from journeysim.cli.guard import language_for
+from journeysim.cli.guard import choose_language
 from journeysim.cli.map_commands import check
-from journeysim.cli.printed_answer import printed_answer, run_tables
-from journeysim.cli.staffing_text import staffing_text
+from journeysim.cli.printed_answer import format_answer, format_run_tables
+from journeysim.cli.staffing_text import format_staffing
 from journeysim.journey import load_journey, parse_journey
 from journeysim.language import speaking, translations
 from journeysim.metric_table import METRICS
@@ -58,7 +58,7 @@ QUICK = Execution(replications=2, jobs=1)
 def test_the_only_option_of_a_map_has_a_chinese_name(folder):
     found = run_scenario(load_scenario(folder / "map.yaml"), QUICK)
     with speaking("zh"):
-        text = run_tables(found.named_in("zh")) + printed_answer(found.named_in("zh"))
+        text = format_run_tables(found.named_in("zh")) + format_answer(found.named_in("zh"))
     assert "\n现在 " in text
     assert english_in(text) == []
     assert found.named_in("en").baseline.name == found.document["options"][0]["name"] == "Today"
@@ -77,7 +77,7 @@ def test_shifts_stand_in_line_though_characters_are_twice_as_wide(folder):
     (folder / "two-groups.yaml").write_text(text, encoding="utf-8")
     with speaking("zh"):
         found = staff(folder / "two-groups.yaml", [], rule=ShiftRule((120,), 0), fresh=2, execution=QUICK)
-        shifts = [line for line in staffing_text(found).splitlines() if " 人 " in line]
+        shifts = [line for line in format_staffing(found).splitlines() if " 人 " in line]
     assert len(shifts) == 2
     assert len({cell_len(line.partition(" 人 ")[0]) for line in shifts}) == 1
 
@@ -99,12 +99,12 @@ def test_the_language_is_the_one_asked_for_else_the_maps_else_the_systems(monkey
     monkeypatch.setattr("sys.platform", "linux")
     monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
     chinese, silent = parse_journey(MAP), parse_journey(MAP.replace("language: zh\n", ""))
-    assert (language_for(chinese, None), language_for(chinese, "en")) == ("zh", "en")
-    assert language_for(chinese, None, as_json=True) == "en"
-    assert language_for(silent, None) == "en", "a script gets what it always got"
+    assert (choose_language(chinese, None), choose_language(chinese, "en")) == ("zh", "en")
+    assert choose_language(chinese, None, as_json=True) == "en"
+    assert choose_language(silent, None) == "en", "a script gets what it always got"
     monkeypatch.setattr("sys.stdout.isatty", lambda: True)
-    assert language_for(silent, None) == "zh"
-    assert language_for(parse_journey(MAP.replace("language: zh", "language: en")), None) == "en"
+    assert choose_language(silent, None) == "zh"
+    assert choose_language(parse_journey(MAP.replace("language: zh", "language: en")), None) == "en"
 
 
 def ticket_log(path):

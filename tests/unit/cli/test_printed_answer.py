@@ -11,8 +11,8 @@ import pytest
 from rich.cells import cell_len
 from tests.support.synthetic_runs import made_run
 
-from journeysim.cli.guard import to_copy
-from journeysim.cli.printed_answer import MOST_LINES, printed_answer
+from journeysim.cli.guard import format_command
+from journeysim.cli.printed_answer import MAX_LINES, format_answer
 from journeysim.language import speaking
 
 
@@ -32,8 +32,8 @@ def of_29_options():
 @pytest.mark.parametrize("width", [80, 100])
 def test_the_answer_fits_on_a_screen_however_many_options_there_are(of_29_options, language, width):
     with speaking(language):
-        lines = printed_answer(of_29_options, width).splitlines()
-    assert len(lines) <= MOST_LINES
+        lines = format_answer(of_29_options, width).splitlines()
+    assert len(lines) <= MAX_LINES
     assert max(map(cell_len, lines)) <= width
     assert all(any(line.startswith(name) for line in lines) for name in ("Option 29 ", "Today "))
 
@@ -46,11 +46,11 @@ def test_what_same_means_is_said_only_where_a_table_says_it(satisfied, explanati
         "staff_cost_per_day": (120, 0),
     }  # fmt: skip
     run = made_run("  Today: {}\n  Fifth teller: {}\n", {"Fifth teller": change})
-    assert printed_answer(run).count('"same" means') == explanations
+    assert format_answer(run).count('"same" means') == explanations
 
 
 def _rests_on(run, **more):
-    printed = printed_answer(run, 100, **more)
+    printed = format_answer(run, 100, **more)
     return printed[printed.index("Rests on") :].partition("\nMore ")[0].splitlines()
 
 
@@ -72,13 +72,13 @@ def test_what_limits_an_answer_stays_in_place_of_what_it_assumes():
 
 
 def test_commands_can_be_copied_where_a_folder_has_a_space(of_29_options):
-    lines = printed_answer(replace(of_29_options, folder=Path("my runs/lunch"))).splitlines()
+    lines = format_answer(replace(of_29_options, folder=Path("my runs/lunch"))).splitlines()
     assert lines[-1].endswith("journeysim sensitivity 'my runs/lunch'")
 
 
 def test_a_command_to_copy_names_the_program_as_it_was_called_unless_it_is_on_the_path(monkeypatch):
     monkeypatch.setattr(sys, "argv", [".venv/bin/journeysim", "run", "x.yaml"])
     monkeypatch.setenv("PATH", "")
-    assert to_copy("report", Path("runs/my run")) == ".venv/bin/journeysim report 'runs/my run'"
+    assert format_command("report", Path("runs/my run")) == ".venv/bin/journeysim report 'runs/my run'"
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
-    assert to_copy("report", "runs/a") == "journeysim report runs/a"
+    assert format_command("report", "runs/a") == "journeysim report runs/a"

@@ -17,8 +17,8 @@ from journeysim.answer.metric_columns import (
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.answer.tables import assemble_table, build_detail_tables
-from journeysim.cli.printed_answer import table_lines
-from journeysim.cli.text_tables import WIDTH
+from journeysim.cli.printed_answer import format_data_table
+from journeysim.cli.text_tables import DEFAULT_WIDTH
 from journeysim.statistics import Difference, Estimate
 
 WAIT = MetricColumn("wait_mean_min", "wait\nmin")
@@ -59,7 +59,7 @@ def test_columns_that_do_not_fit_are_left_out_by_importance():
         MetricColumn("visits_per_day", "visits\na day"),
     )
     cells = {wait: ["9" * 30], served: ["8" * 30], visits: ["7" * 30]}
-    lines = table_lines(assemble_table("", "", ["Today"], cells, [visits, served, wait]))
+    lines = format_data_table(assemble_table("", "", ["Today"], cells, [visits, served, wait]))
     assert lines[-1].split() == ["Today", "8" * 30, "9" * 30]
 
 
@@ -115,7 +115,7 @@ def tables(*options, months=2):
     run = SimpleNamespace(
         options=options, baseline=options[0], scenario=SimpleNamespace(baseline_option=of_map)
     )
-    return {table.caption: table_lines(table) for table in build_detail_tables(run)}
+    return {table.caption: format_data_table(table) for table in build_detail_tables(run)}
 
 
 def row(lines, name):
@@ -135,7 +135,11 @@ def test_among_differences_worth_stays_where_not_all_fit():
 
     def fitting(longest):
         table = assemble_table("", "", ["x" * longest], cells, columns)
-        shown = " ".join(table_lines(table)[-1].split()[1:]) if longest < 60 else table_lines(table)[-1]
+        shown = (
+            " ".join(format_data_table(table)[-1].split()[1:])
+            if longest < 60
+            else format_data_table(table)[-1]
+        )
         return [metric for metric, text in texts.items() if " ".join(text.split()) in shown]
 
     chosen = {longest: fitting(longest) for longest in (10, 24, 60)}
@@ -153,7 +157,7 @@ def test_every_table_is_there_and_fits():
     titles = " | ".join(shown)
     for word in ("by segment", "by rung", "by reason", "word of mouth", "Banks", "Money", "By month, Today"):
         assert word in titles
-    assert max(cell_len(line) for lines in shown.values() for line in lines) <= WIDTH
+    assert max(cell_len(line) for lines in shown.values() for line in lines) <= DEFAULT_WIDTH
 
 
 def test_reasons_show_their_share_of_all_who_were_lost():

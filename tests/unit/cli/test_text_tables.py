@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from rich.cells import cell_len
 
-from journeysim.cli.text_tables import WIDTH, Table, wrapped
+from journeysim.cli.text_tables import DEFAULT_WIDTH, TextTable, wrap_text
 
 
 def test_wide_names_line_up():
-    lines = Table("Title", ["option", "wait\nmin"], [["今天", "6.1 ±0.3"], ["Today", "12.1"]]).lines()
+    lines = TextTable(
+        "Title", ["option", "wait\nmin"], [["今天", "6.1 ±0.3"], ["Today", "12.1"]]
+    ).format_lines()
     assert lines == [
         "Title",
         "            wait",
@@ -22,8 +24,8 @@ def test_wide_names_line_up():
 
 def test_a_name_that_is_too_long_stands_on_a_line_of_its_own():
     rows = [["柜台" * 60, "1"], ["short", "2"]]
-    lines = Table("", ["option", "x" * 80], rows).lines()
-    assert max(cell_len(line) for line in lines) <= WIDTH
+    lines = TextTable("", ["option", "x" * 80], rows).format_lines()
+    assert max(cell_len(line) for line in lines) <= DEFAULT_WIDTH
     assert lines[2].startswith("柜台")
     assert lines[2].endswith("…")
     assert lines[3].strip() == "1"
@@ -31,14 +33,14 @@ def test_a_name_that_is_too_long_stands_on_a_line_of_its_own():
 
 
 def test_long_texts_are_broken_between_words_whatever_the_script():
-    lines = wrapped("柜台 " * 60 + "x" * 120)
-    assert max(cell_len(line) for line in lines) <= WIDTH
+    lines = wrap_text("柜台 " * 60 + "x" * 120)
+    assert max(cell_len(line) for line in lines) <= DEFAULT_WIDTH
     assert all(line.startswith("    柜台") for line in lines[1:-1])
     assert " ".join(" ".join(lines[:-1]).split()) == " ".join(["柜台"] * 60)
     assert lines[-1].endswith("…")
-    assert wrapped("short") == ["short"]
+    assert wrap_text("short") == ["short"]
 
 
 def test_a_setting_to_copy_stays_on_one_line():
     for setting in ("--set behaviour.leaving.per_year=0.05", "--set 'segments.Private clients.share=0.1'"):
-        assert wrapped(f"Enter it: {setting}", "", 45) == ["Enter it:", setting]
+        assert wrap_text(f"Enter it: {setting}", "", 45) == ["Enter it:", setting]

@@ -8,7 +8,7 @@ import pytest
 from tests.support.mortgage import DROPS, mortgage
 
 import journeysim
-from journeysim.cli.printed_answer import run_tables
+from journeysim.cli.printed_answer import format_run_tables
 from journeysim.report import export, report_html
 
 OPTIONS = {"Today": {}, "Fewer <drop> out": {DROPS: 0.1}}
@@ -38,7 +38,7 @@ def test_visits_name_the_outcome_of_each_case_once(finished):
 
 
 def test_the_details_show_the_funnel_of_every_option(finished):
-    funnel = run_tables(finished).partition("\nFunnel\n")[2]
+    funnel = format_run_tables(finished).partition("\nFunnel\n")[2]
     rows = {
         "lost: declined": "declined",
         "lost: withdrew while waiting": "withdrawn",

@@ -10,8 +10,8 @@ import pytest
 from rich.console import Console
 
 from journeysim.cli import terminal
-from journeysim.cli.guard import continuing
-from journeysim.cli.terminal import SoFar, progress_bar
+from journeysim.cli.guard import format_resume_command
+from journeysim.cli.terminal import InterimAnswer, progress_bar
 from journeysim.language import _, speaking
 from journeysim.running import Watchers
 from journeysim.running.progress import (
@@ -85,9 +85,9 @@ def test_no_more_is_left_than_the_time_allows(clock):
 
 
 def test_the_best_answer_so_far_stands_above_the_bar_and_stays_where_it_was_stopped(capsys):
-    text, so_far = io.StringIO(), SoFar()
+    text, so_far = io.StringIO(), InterimAnswer()
     console = Console(file=text, force_terminal=True, width=120)
-    with progress_bar("Name", None, console, so_far=so_far) as bar:
+    with progress_bar("Name", None, console, interim=so_far) as bar:
         bar.answer("Take [b]one")
         bar.answer("Take another")
         shown = text.getvalue()
@@ -156,10 +156,10 @@ def test_a_bar_is_for_terminals_and_notebooks(monkeypatch, terminal, seen):
 
 
 def test_the_command_that_continues():
-    assert continuing(["run", "my map.yaml", "--set", 'staff."No. 3".count=2']) == (
+    assert format_resume_command(["run", "my map.yaml", "--set", 'staff."No. 3".count=2']) == (
         """journeysim run 'my map.yaml' --set 'staff."No. 3".count=2' --resume"""
     )
-    assert continuing(["run", "a.yaml", "--resume"]) == "journeysim run a.yaml --resume"
+    assert format_resume_command(["run", "a.yaml", "--resume"]) == "journeysim run a.yaml --resume"
 
 
 def test_a_search_tells_its_stages_in_the_language_of_who_reads_them():

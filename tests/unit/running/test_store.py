@@ -15,7 +15,7 @@ from tests.support.small_branch import small_scenario
 
 from journeysim import files
 from journeysim.answer.finished_run import open_run, run
-from journeysim.cli.guard import guarded
+from journeysim.cli.guard import guard_command
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.running.store import Chunk, RunFolder, RunHeader, open_run_folder
 from journeysim.scenario import format_folder_name
@@ -326,7 +326,7 @@ def test_memory_that_runs_out_without_a_folder_is_exit_code_3(capsys):
         raise MemoryError
 
     with signals_restored(), pytest.raises(SystemExit) as left:
-        guarded(command)()
+        guard_command(command)()
     assert left.value.code == 3
     assert "the memory ran out: use fewer --jobs" in capsys.readouterr().err
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from journeysim.cli.ranking_text import spread_text
+from journeysim.cli.ranking_text import format_allocation
 from journeysim.search import BranchRanking, best_for
 from journeysim.search.branches import BranchGains
 from journeysim.statistics import Estimate
@@ -48,11 +48,11 @@ def test_the_sum_goes_where_it_brings_most(budget, bought):
 
 
 def test_a_branch_that_may_be_as_good_is_named():
-    text = " ".join(spread_text(RANKING, best_for(RANKING, 200), ()).split())
+    text = " ".join(format_allocation(RANKING, best_for(RANKING, 200), ()).split())
     assert "Spend 190 EUR a year in Carlow and Norbury: 68 more customers a day (55 to 81)" in text
     assert "The last part of it may bring as much in Hexley." in text
 
 
 def test_below_the_cheapest_that_helps_it_is_named():
-    text = " ".join(spread_text(RANKING, best_for(RANKING, 50), ()).split())
+    text = " ".join(format_allocation(RANKING, best_for(RANKING, 50), ()).split())
     assert "The cheapest one that helps: 0, Carlow, 90.0 EUR a year." in text

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from tests.support.commands import journeysim
 
-from journeysim.cli.staffing_text import staffing_text
+from journeysim.cli.staffing_text import format_staffing
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, parse_journey
 from journeysim.language import speaking
@@ -126,10 +126,10 @@ def test_with_too_few_people_the_answer_says_what_they_miss(folder: Path) -> Non
         come = [(shift.group, people) for roster in both for shift, people in roster.items()]
         assert sum(people for group, people in come if group == "clerks") <= 1
         assert 1 <= sum(people for _, people in come) <= 2
-    assert staffing_text(staffing).startswith("Answer        No shifts were found that meet every target")
+    assert format_staffing(staffing).startswith("Answer        No shifts were found that meet every target")
     pay_day = (folder / "question.yaml").read_text(encoding="utf-8") + "set: {arrivals.per_hour: 50}\n"
     (folder / "pay-day.yaml").write_text(pay_day, encoding="utf-8")
-    text = staffing_text(staffing, scenario=load_scenario(folder / "pay-day.yaml"))
+    text = format_staffing(staffing, scenario=load_scenario(folder / "pay-day.yaml"))
     assert text.startswith("Answer        If every open day were like these: No shifts were found")
 
 
@@ -208,10 +208,10 @@ def test_a_break_while_the_branch_is_shut_is_none_that_today_lacks(staffing: Sta
     dearer = today.journey.patched({"staff.clerks.count": 9})
     for pause, mentioned in (((720, 780), False), ((780, 840), True)):
         rosters = {kind.name: {PlannedShift("clerks", 540, 1020, *pause): 1}}
-        text = staffing_text(replace(staffing, journey=dearer, kinds=(kind,), plan=RosterPlan(rosters)))
+        text = format_staffing(replace(staffing, journey=dearer, kinds=(kind,), plan=RosterPlan(rosters)))
         assert ("clerks have no break on the map" in " ".join(text.split())) is mentioned
     assert "which can mislead" in " ".join(text.split())
-    assert "can mislead" not in staffing_text(replace(staffing, replications=10))
+    assert "can mislead" not in format_staffing(replace(staffing, replications=10))
 
 
 def test_who_has_slots_for_appointments_keeps_today_s_hours(tmp_path: Path) -> None:
@@ -224,7 +224,7 @@ def test_who_has_slots_for_appointments_keeps_today_s_hours(tmp_path: Path) -> N
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
     staffing = staff(tmp_path / "map.yaml", fresh=2, execution=Execution(replications=2, jobs=1))
     assert {shift.group for roster in staffing.rosters.values() for shift in roster} == {"clerks"}
-    assert "advisers as today" in " ".join(staffing_text(staffing).split())
+    assert "advisers as today" in " ".join(format_staffing(staffing).split())
 
 
 def test_nobody_is_needed_in_hours_without_customers(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ import pytest
 from tests.support.market.maps import SCENARIO, write_market
 
 from journeysim.answer.finished_run import run
-from journeysim.cli.search_texts import sensitivity_tables, sensitivity_text
+from journeysim.cli.search_texts import format_sensitivity, format_sensitivity_tables
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.scenario.scenario_loader import load_scenario
@@ -85,7 +85,7 @@ def test_worlds_are_simulated_unless_a_finished_run_has_them(scenario, monkeypat
     assert result.run.worlds.is_empty()
     assert asked(None).unknowns == result.unknowns
     assert stages[1] == "4 plausible worlds"
-    text, tables = sensitivity_text(result, []), sensitivity_tables(result)
+    text, tables = format_sensitivity(result, []), format_sensitivity_tables(result)
     assert "What nobody knows: results of 4 plausible worlds" in text
     assert "changed one at a time from the preset's own values, 2 runs of 1 month each" in " ".join(
         text.split()

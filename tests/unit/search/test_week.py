@@ -14,7 +14,7 @@ from tests.support.roster_check import broken
 
 from journeysim.answer import describe_basis, run
 from journeysim.branch import OpenDay
-from journeysim.cli.staffing_text import staffing_text
+from journeysim.cli.staffing_text import format_staffing
 from journeysim.errors import InputError
 from journeysim.journey import Journey, load_journey
 from journeysim.running import Execution
@@ -176,7 +176,7 @@ def test_a_week_is_planned_by_date_for_the_people_of_the_map(staffing: Staffing)
         assert {shift.group for name, shift in today.items()} == {"clerks", "advisers"}
     assert staffing.missed == ()
     assert not broken(staffing.journey, MONDAY)
-    text = staffing_text(staffing)
+    text = format_staffing(staffing)
     assert text.startswith("Answer        Every target is met, 1 to 4 February 2027.")
     assert "Anna" in text
 
@@ -184,7 +184,9 @@ def test_a_week_is_planned_by_date_for_the_people_of_the_map(staffing: Staffing)
 def test_what_the_roster_lacks_is_said_by_day_and_hours(staffing: Staffing) -> None:
     lacks = [RosterViolation("on duty", "2027-02-02", 1, "desk", at) for at in (540, 570, 900)]
     lacks += [RosterViolation("hours", "", 4, name) for name in ("Anna", "Ben")]
-    text = " ".join(staffing_text(replace(staffing, plan=replace(staffing.plan, lacks=tuple(lacks)))).split())
+    text = " ".join(
+        format_staffing(replace(staffing, plan=replace(staffing.plan, lacks=tuple(lacks)))).split()
+    )
     assert "tue 02-02 at 09:00-10:00, 15:00-15:30: nobody is left for desk." in text
     assert "Fewer hours than agreed: Anna 4, Ben 4." in text
 
@@ -201,7 +203,7 @@ def test_a_week_that_stands_on_the_map_changes_as_little_as_possible(
     assert len(changed) <= 1
     assert again.before is not None
     assert not broken(again.journey, MONDAY)
-    assert "--anew plans it afresh" in " ".join(staffing_text(again).split())
+    assert "--anew plans it afresh" in " ".join(format_staffing(again).split())
 
 
 def test_the_map_takes_the_names(staffing: Staffing, path: Path, tmp_path: Path) -> None:
@@ -306,7 +308,7 @@ def test_when_somebody_is_ill_few_others_move(path: Path) -> None:
     )
     assert {*before} - {*after} == {"Farah"}
     assert 0 < len(after.items() - before.items()) <= 3
-    assert re.match(r"Answer +\w+ moves to advisers .*, from clerks", staffing_text(staffing))
+    assert re.match(r"Answer +\w+ moves to advisers .*, from clerks", format_staffing(staffing))
     # The other days of that week stay in what is written.
     monday = read_current_roster(staffing.journey, [MONDAY])
     assert {*monday.works} == {*read_current_roster(load_journey(path), [MONDAY]).works}

@@ -16,7 +16,7 @@ from journeysim.calibration import fit_branch, maps_from_log, read_step_log
 from journeysim.calibration.estimation.fit import impute_segments, to_steps
 from journeysim.calibration.estimation.limitations import find_limitations
 from journeysim.calibration.logs.step_logs import case_steps_to_tickets
-from journeysim.cli.record_texts import fit_text
+from journeysim.cli.record_texts import format_fit
 from journeysim.errors import InputError
 from journeysim.scenario import load_scenario
 
@@ -67,7 +67,7 @@ def test_rare_routes_to_a_later_day_are_pooled(tmp_path):
     assert {again.delay.mean_s.value for again in made.fit.places["Apply"].route.ways[0].returns} == {
         6.5 * 86_400
     }
-    assert "rare routes to a later day share one delay" in fit_text(made)
+    assert "rare routes to a later day share one delay" in format_fit(made)
     assert made.journey.limitations == ()
 
 
@@ -83,7 +83,7 @@ def test_steps_without_an_activity_or_an_end_are_reported(tmp_path):
     )
     made = maps_from_log(log, tmp_path / "map.yaml")
     assert {finding.rule: finding.rows for finding in made.quality} == {"no activity": 1, "no end": 119}
-    assert "services at Note take as long as elsewhere" in fit_text(made)
+    assert "services at Note take as long as elsewhere" in format_fit(made)
 
 
 @pytest.mark.parametrize(
@@ -139,7 +139,7 @@ def build_chats():
 
 def test_shared_servers_qualify_the_verdict_and_reach_the_answer(tmp_path):
     made = maps_from_log(build_chats(), tmp_path / "map.yaml", tested="what-ifs")
-    assert "apart from that, the map is fit for what-ifs" in fit_text(made)
+    assert "apart from that, the map is fit for what-ifs" in format_fit(made)
     (line,) = list_map_warnings(load_scenario(made.path))
     assert "several customers at once" in line
 

@@ -13,7 +13,7 @@ from journeysim.calibration import fit_branch, maps_from_log, predict_days, read
 from journeysim.calibration.estimation.arrival_rates import fit_arrivals
 from journeysim.calibration.validation.judgement import classify_trust
 from journeysim.calibration.validation.verdict import Verdict
-from journeysim.cli.record_texts import fit_text
+from journeysim.cli.record_texts import format_fit
 from journeysim.journey import TRUST_TEXTS, build_journey, load_journey, read_document, use_recorded_days
 from journeysim.scenario import scenario_from_journey
 
@@ -66,7 +66,7 @@ def test_how_far_to_trust_a_map_is_said_once_the_worst_first(is_fit, free_ratio,
 
 
 def test_fit_says_how_far_to_trust_the_map_and_how_its_last_days_were_predicted(made):
-    text = " ".join(fit_text(made).split())
+    text = " ".join(format_fit(made).split())
     waits = made.again.wait
     recorded, simulated = f"{waits.observed / 60:.1f} min", f"{waits.simulated / 60:.1f} min"
     assert f"How far to trust it {TRUST_TEXTS[made.trust]} its last 10 days" in text

@@ -9,7 +9,7 @@ from tests.support.records.known_branch import tickets
 from journeysim.calibration import branch_from_log, maps_from_log
 from journeysim.calibration.maps.map_entries import apply_map_names
 from journeysim.calibration.maps.merge_edits import merge_map, read_last_fitted_map
-from journeysim.cli.record_texts import fit_text
+from journeysim.cli.record_texts import format_fit
 from journeysim.errors import InputError
 from journeysim.journey import parse_document, read_document
 
@@ -298,7 +298,7 @@ def test_fit_says_what_it_kept_and_where_the_map_before_is(tmp_path):
     made = maps_from_log(both, path)
     assert made.before.read_text() == typed
     assert "    cost_per_hour: 24    # the office\n" in path.read_text()
-    said = " ".join(fit_text(made).split())
+    said = " ".join(format_fit(made).split())
     assert "kept as it was typed by hand: staff.people.cost_per_hour renewed from the records:" in said
     assert f"the map before: {made.before}" in said
     assert read_document(path).data["staff"]["people"]["cost_per_hour"] == 24
