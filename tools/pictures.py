@@ -24,7 +24,7 @@ from journeysim.answer.finished_run import run
 from journeysim.cli.printed_answer import format_answer
 from journeysim.demo import FIRST_LESSON, LessonPage, add_translations, load_lessons
 from journeysim.journey import load_journey
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import wait_by_time, write_report
 from journeysim.report.drawing import build_drawing_content, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
@@ -101,7 +101,7 @@ def draw_windows() -> None:
         page = browser.new_page(viewport={"width": 1000, "height": 800})
         for name, language, ending in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
             found = run(load_scenario(ROOT / "scenarios" / f"{name}.yaml"), steps=False)
-            with speaking(language):
+            with use_language(language):
                 answer = format_answer(found)
             os.environ["JOURNEYSIM_LANG"] = language
             menu = runpy.run_path(str(ROOT / "tools" / "windows" / "start" / "menu.py"))["CHOICES"]

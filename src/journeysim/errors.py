@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, Self, TypeVar
 
 from journeysim.control_characters import escape_controls
-from journeysim.language import Filled, filled, in_a_row, marked, said_in
+from journeysim.language import LazyMessage, gettext_noop, join_with_commas, lazy_format, render_message
 
 T = TypeVar("T")
 
@@ -32,7 +32,7 @@ class Problem:
 
     Parameters
     ----------
-    file : the file's name as the user gave it, or `filled` words for it; empty for input that is no file.
+    file : the file's name as the user gave it, or `lazy_format` words for it; empty for input that is no file.
     line, column : from 1; 0 where the place is unknown.
     path : dotted path of the value in the document, such as ``staff.tellers.count``; empty for the whole.
     problem : what is required or wrong, in plain words.
@@ -54,19 +54,21 @@ class Problem:
     @property
     def sentence(self) -> str:
         """What is wrong, what was found and how to mend it, without the place."""
-        sentence = filled(self.problem)
+        sentence = lazy_format(self.problem)
         if self.found:
-            sentence = filled("{}, found {}", sentence, self.found)
-        return filled("{}, hint: {}", sentence, filled(self.hint)) if self.hint else sentence
+            sentence = lazy_format("{}, found {}", sentence, self.found)
+        return lazy_format("{}, hint: {}", sentence, lazy_format(self.hint)) if self.hint else sentence
 
     def in_language(self, language: str) -> str:
         """The problem with its place, in one line whatever line breaks a key or a value holds."""
         text = (
-            filled("{path}: {problem}", path=self.path, problem=self.sentence) if self.path else self.sentence
+            lazy_format("{path}: {problem}", path=self.path, problem=self.sentence)
+            if self.path
+            else self.sentence
         )
-        file = said_in(language, self.file)
+        file = render_message(language, self.file)
         place = f"{file}:{self.line}:{self.column}" if self.line else file
-        line = " ".join(said_in(language, text).splitlines())
+        line = " ".join(render_message(language, text).splitlines())
         return escape_controls(f"{place}: {line}" if place else line)
 
 
@@ -75,7 +77,7 @@ class JourneySimError(Exception):
 
     def in_language(self, language: str) -> str:
         """The message in the language of who reads it."""
-        return said_in(language, filled(self.args[0]))
+        return render_message(language, lazy_format(self.args[0]))
 
     def _render_traceback_(self) -> list[str]:
         """Lines that a notebook shows in place of a traceback: the message says it all."""
@@ -97,7 +99,7 @@ class InputError(JourneySimError):
         """Problems, one a line; of many of one kind the first ones, and how many more there are."""
         alike: dict[tuple[str, str], list[Problem]] = {}
         for problem in self.problems:
-            kind = problem.problem.sentence if isinstance(problem.problem, Filled) else problem.problem
+            kind = problem.problem.template if isinstance(problem.problem, LazyMessage) else problem.problem
             alike.setdefault((problem.file, kind), []).append(problem)
         more = {
             problems[_MOST_ALIKE]: problems[_MOST_ALIKE:]
@@ -107,7 +109,7 @@ class InputError(JourneySimError):
         left_out = {problem for problems in more.values() for problem in problems}
         lines = [problem for problem in self.problems if problem not in left_out]
         for first, others in more.items():
-            again = filled("{}, {} more times from here on", filled(first.problem), len(others))
+            again = lazy_format("{}, {} more times from here on", lazy_format(first.problem), len(others))
             lines.append(replace(first, path="", problem=again, found="", hint=""))
         return "\n".join(problem.in_language(language) for problem in lines)
 
@@ -163,7 +165,7 @@ class StoppedEarly(JourneySimError):
         super().__init__(message)
 
 
-OUT_OF_MEMORY = marked("the memory ran out: use fewer --jobs, or raise the limit (ulimit -v)")
+OUT_OF_MEMORY = gettext_noop("the memory ran out: use fewer --jobs, or raise the limit (ulimit -v)")
 
 
 class RouteError(JourneySimError):
@@ -237,9 +239,9 @@ def nearest(name: str, known: Iterable[str]) -> str:
     names = list(dict.fromkeys(known))
     close = closest(name, names)
     if close is not None:
-        return filled("did you mean {}?", close)
+        return lazy_format("did you mean {}?", close)
     if 0 < len(names) <= 8:
-        return filled("known: {}", in_a_row(names))
+        return lazy_format("known: {}", join_with_commas(names))
     return ""
 
 

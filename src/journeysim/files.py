@@ -17,7 +17,7 @@ import polars as pl
 import yaml
 
 from journeysim.errors import InputError, StoppedEarly
-from journeysim.language import filled, system_reason
+from journeysim.language import describe_os_error, lazy_format
 
 _IS_WINDOWS = os.name == "nt"
 """There a file that another program has open can be neither replaced nor deleted."""
@@ -161,10 +161,13 @@ def refuse_unwritable_file(path: Path) -> None:
     folder = path.parent
     if not _exists(folder):
         raise _unusable(
-            path, "a folder that exists is required", filled("no folder {}", folder), "make the folder first"
+            path,
+            "a folder that exists is required",
+            lazy_format("no folder {}", folder),
+            "make the folder first",
         )
     if _exists(path) and not path.is_file():
-        obstacle = filled("a folder") if path.is_dir() else filled("something that is no file")
+        obstacle = lazy_format("a folder") if path.is_dir() else lazy_format("something that is no file")
         raise _unusable(path, "the name of a file is required", obstacle, "give the file another name")
     if _IS_WINDOWS and path.is_file():
         _refuse_open_elsewhere(path)
@@ -177,7 +180,7 @@ def _refuse_open_elsewhere(path: Path) -> None:
     except OSError as error:
         problem, hint = "a file that can be replaced is required", "close it there, or give another name"
         is_open = isinstance(error, PermissionError) and os.access(path, os.W_OK)
-        why = filled("it is open in another program") if is_open else system_reason(error)
+        why = lazy_format("it is open in another program") if is_open else describe_os_error(error)
         raise _unusable(path, problem, why, hint) from None
 
 
@@ -201,7 +204,7 @@ def refuse_unwritable_folder(path: Path) -> None:
 def _try_to_write(path: Path, folder: Path, name: str) -> None:
     """Refuse a folder that takes no files; permissions alone do not show that a disk is full or read-only."""
     if not folder.is_dir():
-        raise _unusable(path, "a folder is required", filled("a file, {}", folder), "give another place")
+        raise _unusable(path, "a folder is required", lazy_format("a file, {}", folder), "give another place")
     probe = folder / name
     try:
         with contextlib.suppress(FileNotFoundError):
@@ -209,7 +212,7 @@ def _try_to_write(path: Path, folder: Path, name: str) -> None:
         probe.write_bytes(b"?")
     except OSError as error:
         problem = "a place that can be written to is required"
-        why = filled("{}: {}", folder, system_reason(error))
+        why = lazy_format("{}: {}", folder, describe_os_error(error))
         raise _unusable(path, problem, why, "give another place") from None
     finally:
         with contextlib.suppress(OSError):
@@ -237,7 +240,7 @@ def remove_stale(folder: Path) -> None:
 
 def cannot_write(path: Path, error: OSError) -> StoppedEarly:
     """Build the error for a file or folder that cannot be written, with the system's reason."""
-    return StoppedEarly(filled("{}: cannot be written: {}", path, system_reason(error)))
+    return StoppedEarly(lazy_format("{}: cannot be written: {}", path, describe_os_error(error)))
 
 
 def _aside(path: Path) -> Path:

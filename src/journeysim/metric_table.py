@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 import yaml
 
 from journeysim.errors import Problem, closest, nearest
-from journeysim.language import ByLanguage, filled
+from journeysim.language import LocalisedText, lazy_format
 
 T = TypeVar("T")
 
@@ -87,9 +87,9 @@ def _entries() -> dict[str, MetricEntry]:
             name=name,
             about=entry["about"],
             unit=entry["unit"],
-            headings=ByLanguage(entry["heading"]),
-            phrases=ByLanguage(entry["phrase"]),
-            labels=ByLanguage(entry.get("label", entry["phrase"])),
+            headings=LocalisedText(entry["heading"]),
+            phrases=LocalisedText(entry["phrase"]),
+            labels=LocalisedText(entry.get("label", entry["phrase"])),
             meaning=entry["meaning"],
             better=entry.get("better", ""),
         )
@@ -141,9 +141,9 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
     if not meant:
         return nearest(name, known)
     metric = next((each for each in meant if each in known), meant[0])
-    hint = "" if metric == name else filled("did you mean {}?", metric)
+    hint = "" if metric == name else lazy_format("did you mean {}?", metric)
     has_market = any(METRICS[each].about != "visits" for each in known if each in METRICS)
     if metric in known or METRICS[metric].about == "visits" or has_market:
         return hint
-    add_market = filled("give the scenario a market, for example {customers: 12000}")
-    return filled("{} It needs a market: {}", hint, add_market) if hint else add_market
+    add_market = lazy_format("give the scenario a market, for example {customers: 12000}")
+    return lazy_format("{} It needs a market: {}", hint, add_market) if hint else add_market

@@ -12,7 +12,7 @@ from datetime import date
 import numpy as np
 from numpy.typing import NDArray
 
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 
 FloatArray = NDArray[np.float64]
 IntArray = NDArray[np.int64]
@@ -58,9 +58,9 @@ def show_end(minute: int) -> str:
 
 
 _LONGER_UNITS = (
-    (MINUTES_PER_DAY, marked("{n} days"), 2),
-    (60, marked("{n} h"), 2),
-    (1, marked("{n} min"), 1),
+    (MINUTES_PER_DAY, gettext_noop("{n} days"), 2),
+    (60, gettext_noop("{n} h"), 2),
+    (1, gettext_noop("{n} min"), 1),
 )
 """Minutes in each, its text, and the least of it that is said."""
 

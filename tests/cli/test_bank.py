@@ -15,7 +15,7 @@ from journeysim.calibration.estimation.change_points import ChangePointKind
 from journeysim.calibration.maps.bank_folder import lock_bank_folder
 from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.journey import load_journey
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.running import processes
 
 WHERE = """\
@@ -167,7 +167,7 @@ def test_a_busy_month_is_told_with_its_days():
         "              quiet everywhere on 31 December 2026 (−52%)",
         "              all branches: since 4 January 2027 20% more customers come",
     ]
-    with speaking("zh"):
+    with use_language("zh"):
         assert "自 2027-01-04 起，客户增加了 20%" in format_month(build_month_summary(month))
 
 

@@ -19,7 +19,7 @@ from journeysim.cli.guard import choose_error_language
 from journeysim.cli.record_commands import COLUMN_ROLES
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.journey import load_journey, parse_journey
-from journeysim.language import LANGUAGES, filled
+from journeysim.language import LANGUAGES, lazy_format
 
 MAP = """\
 journey: 小网点
@@ -107,7 +107,9 @@ def test_errors_are_english_in_python():
 
 
 def test_what_is_filled_in_is_said_in_the_same_language_and_names_are_kept():
-    error = StoppedEarly(filled("{}; what had finished is kept in {}", filled("stopped"), "stopped"))
+    error = StoppedEarly(
+        lazy_format("{}; what had finished is kept in {}", lazy_format("stopped"), "stopped")
+    )
     assert str(error) == "stopped; what had finished is kept in stopped"
     assert error.in_language("zh") == "已停止；已完成的部分保存在 stopped"
 

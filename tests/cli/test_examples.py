@@ -15,7 +15,7 @@ from journeysim.cli.help_texts import COMMAND_HELP
 from journeysim.demo.lesson_page import FIRST_LESSON, load_lessons
 from journeysim.examples import KINDS, shipped_file, shipped_names
 from journeysim.journey import load_journey
-from journeysim.language import LANGUAGES, Language, speaking
+from journeysim.language import LANGUAGES, Language, use_language
 
 OWN_MAP = """\
 journey: My own
@@ -116,7 +116,7 @@ def test_shifts_are_not_written_into_an_example(tmp_path: Path) -> None:
 def test_help_names_only_what_an_empty_folder_can_run(language: Language) -> None:
     named = []
     for _, english in COMMAND_HELP.values():
-        with speaking(language):
+        with use_language(language):
             text = "\n".join(paragraph for paragraph, _ in translate_paragraphs(english))
         assert not re.search(r"(scenarios|journeys|lessons|schemas)/", text)
         for line in re.findall(r"^  journeysim (.+)$", text, re.MULTILINE):

@@ -15,7 +15,7 @@ from journeysim.calibration import (
     save_month_summary,
 )
 from journeysim.cli.month_text import build_month_summary, format_month
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import write_month_page
 
 LONG = "Closing at three in the afternoon on all Mondays, as the regional office had asked for"
@@ -69,7 +69,7 @@ def test_whoever_was_not_there_gets_a_page(tmp_path, language):
     )
     (tmp_path / "made").mkdir()
     save_month_summary(month, lambda: build_month_summary(month))
-    with speaking(language):
+    with use_language(language):
         page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
         verdict, heading = {"en": ("as promised", "Came true?"), "zh": ("符合预期", "兑现了吗？")}[language]
     assert f'<td class="verdict">{verdict}</td>' in page

@@ -15,7 +15,7 @@ from journeysim.cli.new_branch import new
 from journeysim.cli.starter_map import _ask, _parse_count
 from journeysim.journey import load_journey
 from journeysim.journey.calendar.days import get_step_value
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.scenario import load_scenario
 
 QUICK = ("--replications", "3", "--fresh", "4", "--jobs", "1", "--shifts", "1h,2h", "--seed", "3")
@@ -46,7 +46,7 @@ def test_staff_writes_the_shifts_into_the_map(searched, shared_cli):
 def test_a_report_on_the_run_begins_with_what_staff_answered(searched, shared_cli):
     run = open_run(next((shared_cli.folder / "runs").glob("*shifts*")))
     assert " ".join(searched.split()).startswith(f"Answer {recommend_option(run).sentences[0]}")
-    with speaking("zh"):
+    with use_language("zh"):
         assert recommend_option(run).sentences[0].startswith("新排班能达到全部目标")
 
 
@@ -175,7 +175,7 @@ def test_new_reads_a_number_however_it_is_said(answer, number, monkeypatch):
 def test_new_says_what_is_wrong_with_an_answer(answer, wrong, monkeypatch, capsys):
     answers = iter([answer, "350"])
     monkeypatch.setattr("builtins.input", lambda _: next(answers))
-    with speaking("zh"):
+    with use_language("zh"):
         assert _ask("Customers", "120", lambda text: _parse_count(text, "day")) == 350
     assert wrong in capsys.readouterr().out
 

@@ -24,7 +24,7 @@ from journeysim.calibration.monitoring.attribution import CauseImpact
 from journeysim.calibration.monitoring.bank_month import BranchFigures, load_change_dates
 from journeysim.calibration.monitoring.month_causes import ServiceLevelGap
 from journeysim.cli.month_text import build_month_summary, format_month
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import write_month_page
 
 APRIL, MARCH = (
@@ -62,7 +62,7 @@ def test_a_branch_that_lost_somebody_stands_in_the_first_line(tmp_path):
         "Banco, April 2027: 1 of 2 branches got worse: Elche (a person gone) Elche: one person fewer since "
         "12 April. 60 fewer customers a day are served within 10 min; one more person would bring 71."
     )
-    with speaking("zh"):
+    with use_language("zh"):
         text = lines(tmp_path, branch("Elche", GONE))
     assert (
         "Elche：4月12日起少了 1 人。每天少 60 位客户在 10 分钟内得到受理；增加 1 人，每天可多 71 位。" in text
@@ -133,7 +133,7 @@ def test_the_page_has_what_was_printed(tmp_path, language):
     month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, previous_month=MARCH)
     (tmp_path / "made").mkdir()
     save_month_summary(month, lambda: build_month_summary(month))
-    with speaking(language):
+    with use_language(language):
         assert format_month(load_month_summary(tmp_path)) == format_month(build_month_summary(month))
 
 

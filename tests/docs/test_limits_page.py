@@ -129,7 +129,7 @@ def test_every_maximum_that_a_message_states_is_on_the_page():
         name
         for path in (ROOT / "src/journeysim").rglob("*.py")
         for name in re.findall(
-            r'filled\(\s*"[^"]*",[^()]*?\b(_?(?:MAX|MOST)_\w+)', path.read_text(encoding="utf-8")
+            r'lazy_format\(\s*"[^"]*",[^()]*?\b(_?(?:MAX|MOST)_\w+)', path.read_text(encoding="utf-8")
         )
     }
     assert stated - listed <= {"MAX_KINDS", "MAX_OUTCOMES", "MAX_INLINE_VALUES"}  # listed by their keys

@@ -17,7 +17,7 @@ from tests.support.commands import journeysim
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.recommendation import recommend_option
 from journeysim.journey import Journey, load_journey
-from journeysim.language import Language, speaking
+from journeysim.language import Language, use_language
 from journeysim.report.first_page import build_first_page
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario
@@ -95,7 +95,7 @@ def short_run(file: Path) -> Run:
 @pytest.mark.parametrize("file", runs_of_all())
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_the_first_page_can_be_read_without_a_terminal(file: Path, language: Language) -> None:
-    with speaking(language):
+    with use_language(language):
         page = build_first_page(short_run(file))
     sentences = [*page.lead, page.footer, *(text for _, texts in page.notes for text in texts)]
     assert sentences[-1]

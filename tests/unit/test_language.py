@@ -23,15 +23,15 @@ from journeysim.cli.help_texts import COMMAND_HELP, EXIT_CODES_HELP, GETTING_STA
 from journeysim.language import (
     LANGUAGES,
     _,
-    catalogue_text,
-    filled,
-    language_of_records,
-    plural,
-    sentences,
-    speaking,
-    spoken_language,
-    translated,
-    translations,
+    detect_records_language,
+    get_language,
+    get_translations,
+    lazy_format,
+    parse_po,
+    read_catalogue_text,
+    translate_lazy,
+    translate_plural,
+    use_language,
 )
 from journeysim.market import PRESETS, load_preset
 from journeysim.running.processes import open_pool
@@ -87,7 +87,7 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
 
 def said_in(script: str) -> Iterator[str]:
     """Texts of the trainer's page in a script: sentences, and words that have a translation."""
-    known = sentences(catalogue_text(OTHERS[0]))
+    known = parse_po(read_catalogue_text(OTHERS[0]))
     script = re.sub(r"^\s*//.*$", "", script, flags=re.MULTILINE)
     yield from re.findall(r'\bword\("([^"]+)"', script)
     for text in re.findall(r'"((?:[^"\\\n]|\\.)*)"', script):
@@ -171,7 +171,7 @@ def fields(sentence: str) -> Counter[str]:
 
 @pytest.mark.parametrize("language", OTHERS)
 def test_every_marked_sentence_has_its_translation_and_no_translation_is_left_over(language, english):
-    found = sentences(catalogue_text(language))
+    found = parse_po(read_catalogue_text(language))
     missing = "\n".join(
         f'msgid "{one}"\nmsgstr ""\n' for one in english if is_said(one) and not found.get(one)
     )
@@ -181,14 +181,14 @@ def test_every_marked_sentence_has_its_translation_and_no_translation_is_left_ov
 
 @pytest.mark.parametrize("language", OTHERS)
 def test_no_sentence_has_two_translations(language):
-    entries = catalogue_text(language).split("\n\n")
-    counts = Counter(sentence for entry in entries for sentence in sentences(entry))
+    entries = read_catalogue_text(language).split("\n\n")
+    counts = Counter(sentence for entry in entries for sentence in parse_po(entry))
     assert [sentence for sentence, count in counts.items() if count > 1] == []
 
 
 @pytest.mark.parametrize("language", OTHERS)
 def test_a_translation_fills_in_what_the_sentence_does(language, english):
-    _ = translations(language).gettext
+    _ = get_translations(language).gettext
     for first, forms in english.items():
         assert set(fields(_(first))) == set(fields(forms[-1])), first
 
@@ -235,45 +235,49 @@ def test_marks_are_found_in_calls_of_every_kind():
 
 def test_a_catalogue_joins_lines_and_reads_escapes():
     text = 'msgid ""\nmsgstr "X: zh\\n"\n\n# why\nmsgid "a "\n"\\"b\\""\nmsgstr "甲"\n"乙"\n#~ msgid "c"\n'
-    assert sentences(text) == {'a "b"': "甲乙"}
+    assert parse_po(text) == {'a "b"': "甲乙"}
     pair = 'msgid "{n} day"\nmsgid_plural "{n} days"\nmsgstr[0] "{n} 天"\n'
-    assert sentences(pair) == {"{n} day": "{n} 天"}
+    assert parse_po(pair) == {"{n} day": "{n} 天"}
 
 
 def test_english_is_the_source():
-    words = translations("en")
+    words = get_translations("en")
     assert words.gettext("Keep {name}.") == "Keep {name}."
     assert words.ngettext("{n} day", "{n} days", 2) == "{n} days"
 
 
 def test_a_language_is_spoken_inside_its_block_alone():
-    with speaking("zh"):
-        assert (spoken_language(), _("yes"), plural("{n} day", "{n} days", 2)) == ("zh", "是", "{n} 天")
-        with speaking(None):
-            assert spoken_language() == "zh", "nobody asked for another"
-        with pytest.raises(ValueError, match="a"), speaking("en"):
+    with use_language("zh"):
+        assert (get_language(), _("yes"), translate_plural("{n} day", "{n} days", 2)) == (
+            "zh",
+            "是",
+            "{n} 天",
+        )
+        with use_language(None):
+            assert get_language() == "zh", "nobody asked for another"
+        with pytest.raises(ValueError, match="a"), use_language("en"):
             raise ValueError("a")
-        assert spoken_language() == "zh"
-    assert (spoken_language(), _("yes")) == ("en", "yes")
+        assert get_language() == "zh"
+    assert (get_language(), _("yes")) == ("en", "yes")
 
 
 def test_a_new_thread_begins_in_english_and_does_not_disturb_the_others():
     def in_chinese() -> tuple[str, str]:
-        before = spoken_language()
-        with speaking("zh"):
+        before = get_language()
+        with use_language("zh"):
             return before, _("yes")
 
-    with speaking("zh"), ThreadPoolExecutor(2) as threads:
+    with use_language("zh"), ThreadPoolExecutor(2) as threads:
         assert [reply.result() for reply in [threads.submit(in_chinese) for _number in range(4)]] == [
             ("en", "是")
         ] * 4
-    assert spoken_language() == "en"
+    assert get_language() == "en"
 
 
 def test_a_sentence_from_a_worker_process_is_said_in_the_readers_language():
-    with open_pool(2) as pool, speaking("zh"):
-        problem = pool.executor.submit(filled, "note: {}", filled("yes")).result()
-        assert translated(problem) == "说明：是"
+    with open_pool(2) as pool, use_language("zh"):
+        problem = pool.executor.submit(lazy_format, "note: {}", lazy_format("yes")).result()
+        assert translate_lazy(problem) == "说明：是"
 
 
 def test_a_generator_speaks_as_whoever_reads_it():
@@ -282,7 +286,7 @@ def test_a_generator_speaks_as_whoever_reads_it():
         yield _("no")
 
     replies = answers()
-    with speaking("zh"):
+    with use_language("zh"):
         assert next(replies) == "是"
     assert next(replies) == "no"
 
@@ -300,7 +304,7 @@ def test_a_generator_speaks_as_whoever_reads_it():
     ],
 )
 def test_records_are_chinese_where_most_names_of_one_kind_are(names, language):
-    assert language_of_records(*names) == language
+    assert detect_records_language(*names) == language
 
 
 def test_chinese_keeps_to_the_words_of_a_branch():
@@ -308,7 +312,7 @@ def test_chinese_keeps_to_the_words_of_a_branch():
     replaced = re.compile(
         "地图|等待|(?<!排队中)放弃|得到服务|差评|(?<!随机)种子|机器|队列|队长|人员组|员工组|客户类型|寻常|(?<!时间)常数"
     )
-    chinese = sentences(catalogue_text("zh"))
+    chinese = parse_po(read_catalogue_text("zh"))
     pages = [ROOT / "README.zh.md", *(ROOT / "docs" / "zh").glob("*.md")]
     lines = [line for page in pages for line in page.read_text(encoding="utf-8").splitlines()]
     assert [text for text in [*chinese.values(), *lines] if replaced.search(text)] == []

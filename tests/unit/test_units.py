@@ -9,7 +9,7 @@ from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import made_run
 
 from journeysim.cli.printed_answer import format_answer, format_run_tables
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import write_workbook
 from journeysim.report.notebook import notebook_html
 from journeysim.report.page import report_html
@@ -27,7 +27,7 @@ from journeysim.units import duration_text
 )  # fmt: skip
 def test_a_duration_is_said_in_the_unit_that_suits_it(minutes, english, chinese):
     assert duration_text(minutes) == english
-    with speaking("zh"):
+    with use_language("zh"):
         assert duration_text(minutes) == chinese
 
 
@@ -38,7 +38,7 @@ def test_a_target_of_seconds_is_said_in_seconds_everywhere(tmp_path, language, t
     run = replace(run, scenario=replace(run.scenario, target_wait_min=20 / 60))
     workbook = CalamineWorkbook.from_path(str(write_workbook(run, tmp_path / "run.xlsx", language)))
     answer = workbook.get_sheet_by_index(0).to_python()
-    with speaking(language):
+    with use_language(language):
         texts = [format_answer(run), format_run_tables(run), report_html(run, language), str(answer)]
     if language == "en":
         # A notebook speaks as the map does.

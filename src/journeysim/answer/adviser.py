@@ -23,23 +23,23 @@ from journeysim.answer.effects import EffectSize, MetricEffect
 from journeysim.answer.metric_columns import add_full_stop, join_names
 from journeysim.answer.results import OptionResult
 from journeysim.answer.uncertainty import NO_STAFF_PARAMETER, PayoffVerdict, get_parameter_guide
-from journeysim.language import _, marked, plural
+from journeysim.language import _, gettext_noop, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.statistics import FEWEST_ALIKE
 
 _NPV_VERDICTS: Mapping[PayoffVerdict, str] = {
-    "pays": marked("pays off"),
-    "probably pays": marked("probably pays off"),
-    "may or may not pay": marked("may or may not pay off"),
-    "probably does not pay": marked("probably does not pay off"),
-    "pays on average": marked("pays off on average"),
+    "pays": gettext_noop("pays off"),
+    "probably pays": gettext_noop("probably pays off"),
+    "may or may not pay": gettext_noop("may or may not pay off"),
+    "probably does not pay": gettext_noop("probably does not pay off"),
+    "pays on average": gettext_noop("pays off on average"),
 }
 _RETENTION_VERDICTS: Mapping[PayoffVerdict, str] = {
-    "pays": marked("keeps more customers"),
-    "probably pays": marked("probably keeps more customers"),
-    "may or may not pay": marked("may or may not keep more customers"),
-    "probably does not pay": marked("probably does not keep more customers"),
-    "pays on average": marked("keeps more customers on average"),
+    "pays": gettext_noop("keeps more customers"),
+    "probably pays": gettext_noop("probably keeps more customers"),
+    "may or may not pay": gettext_noop("may or may not keep more customers"),
+    "probably does not pay": gettext_noop("probably does not keep more customers"),
+    "pays on average": gettext_noop("keeps more customers on average"),
 }
 """The same where no margins are known."""
 _MAX_ALTERNATIVES = 2
@@ -324,9 +324,11 @@ class Adviser(OptionDescriber):
             return _("the number of customers does not clearly change")
         count = round(abs(effect.gain))
         clause = (
-            plural("it adds {n} customer", "it adds {n} customers", count)
+            translate_plural("it adds {n} customer", "it adds {n} customers", count)
             if effect.gain > 0
-            else plural("it ends with {n} fewer customer", "it ends with {n} fewer customers", count)
+            else translate_plural(
+                "it ends with {n} fewer customer", "it ends with {n} fewer customers", count
+            )
         ).format(n=effect.change_text[1:])
         if with_range:
             clause += self.format_range(self.format_customer_range(option, CUSTOMERS))

@@ -19,7 +19,7 @@ from journeysim.answer.comparison import NPV, OptionComparer
 from journeysim.answer.results import MetricKey, OptionResult, group_values_by_metric
 from journeysim.answer.scorecard import FormattedRange
 from journeysim.answer.uncertainty import GainDistribution
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_added_programmes
 from journeysim.statistics import paired_difference
@@ -28,10 +28,12 @@ from journeysim.units import FloatArray
 _FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
 """The best that each kind of programme can do."""
 _BREAK_EVEN_TEMPLATES = {
-    "churn": marked("{option} pays off if it cuts switching by more than {size}{range}."),
-    "win_back": marked("{option} pays off if more than {size} of leavers are won back{range}."),
-    "referral": marked("{option} pays off if more than {size} of recommendations win a customer{range}."),
-    "stars": marked("{option} pays off if it adds more than {size} stars to a review{range}."),
+    "churn": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
+    "win_back": gettext_noop("{option} pays off if more than {size} of leavers are won back{range}."),
+    "referral": gettext_noop(
+        "{option} pays off if more than {size} of recommendations win a customer{range}."
+    ),
+    "stars": gettext_noop("{option} pays off if it adds more than {size} stars to a review{range}."),
 }
 
 

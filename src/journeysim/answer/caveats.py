@@ -36,7 +36,7 @@ from journeysim.journey import (
     format_day_key,
     get_required_break_min,
 )
-from journeysim.language import _, marked, plural
+from journeysim.language import _, gettext_noop, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import MIN_JACKKNIFE_DAYS
 from journeysim.scenario import Option, Scenario, list_journeys
@@ -54,9 +54,9 @@ _MAX_LISTED = 2
 _MIN_CHURN_CAUSE_SHARE = 0.1
 """The smallest share of leavers for which a cause is named."""
 _CHURN_CAUSES = {
-    "indifferent_staff": marked("indifferent staff"),
-    "waiting": marked("waiting"),
-    "product": marked("what went wrong"),
+    "indifferent_staff": gettext_noop("indifferent staff"),
+    "waiting": gettext_noop("waiting"),
+    "product": gettext_noop("what went wrong"),
 }
 """Reasons for leaving that the branch can do something about."""
 
@@ -322,14 +322,16 @@ class _CaveatWriter(Adviser):
         months = 0 if baseline.market is None else baseline.market.months
         count = months or len(baseline.days)
         span = (
-            plural("{n} month", "{n} months", count) if months else plural("{n} day", "{n} days", count)
+            translate_plural("{n} month", "{n} months", count)
+            if months
+            else translate_plural("{n} day", "{n} days", count)
         ).format(n=count)
         if self.others and runs == 1 and not self.run.recorded_days:
             return _("one run of {span}, which cannot tell a change from chance").format(span=span)
         return (
             _("{runs} simulations of {span}, with varied assumptions")
             if self.run.worlds.height
-            else plural("{runs} simulation of {span}", "{runs} simulations of {span}", runs)
+            else translate_plural("{runs} simulation of {span}", "{runs} simulations of {span}", runs)
         ).format(runs=runs, span=span)
 
     def note_different_demand(self) -> list[str]:
@@ -553,7 +555,7 @@ def describe_worse_staff_terms(before: Option, after: Option) -> tuple[str, ...]
     for group, hours in hours_before.items():
         fewer = round(hours - hours_after.get(group, 0.0))
         if fewer > 0 and not after.passes:
-            line = plural(
+            line = translate_plural(
                 "the {group} lose {n} paid hour a week", "the {group} lose {n} paid hours a week", fewer
             )
             lines.append(line.format(group=group.replace("_", " "), n=f"{fewer:,}"))

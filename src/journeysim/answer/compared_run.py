@@ -29,7 +29,7 @@ from journeysim.answer.results import (
     summarise_options,
 )
 from journeysim.journey import Journey, get_nested, split_path
-from journeysim.language import translations
+from journeysim.language import get_translations
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import number_or_none, paired_difference
@@ -115,7 +115,7 @@ class ComparedRun(RunData):
 
     def named_in(self, language: str) -> Self:
         """The run to show to people: the only option of a bare map, "Today", is named in their language."""
-        name = translations(language).gettext(DEFAULT_OPTION_NAME)
+        name = get_translations(language).gettext(DEFAULT_OPTION_NAME)
         if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
             DEFAULT_OPTION_NAME
         ]:

@@ -15,7 +15,7 @@ from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, 
 from journeysim.answer.results import Comparison, MetricKey, OptionResult, group_values_by_metric
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
 from journeysim.scenario import Option, find_option_effect
@@ -56,9 +56,9 @@ _MINUS = "\N{MINUS SIGN}"
 
 RULES_OF_THUMB_PRESET = "Rules of thumb"
 _PRESET_LABELS = {
-    RULES_OF_THUMB_PRESET: marked("rules of thumb"),
-    CALIBRATED_PRESET_LABEL: marked("rules of thumb with the bank's own counts"),
-    "Evidence": marked("published research"),
+    RULES_OF_THUMB_PRESET: gettext_noop("rules of thumb"),
+    CALIBRATED_PRESET_LABEL: gettext_noop("rules of thumb with the bank's own counts"),
+    "Evidence": gettext_noop("published research"),
 }
 """Names of the presets in a sentence."""
 

@@ -29,7 +29,7 @@ from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Exclusion
 from journeysim.answer.side_effects import SideEffectDescriber
-from journeysim.language import _, plural, translated
+from journeysim.language import _, translate_lazy, translate_plural
 from journeysim.scenario import find_option_effect
 
 _PRECEDENCE = {
@@ -199,7 +199,7 @@ class OptionDescriber(SideEffectDescriber):
             if self.get_effect(option, SERVED).size is not EffectSize.SAME
             else 0
         )
-        clause = plural(
+        clause = translate_plural(
             "{n} more person {a_day} leaves unserved", "{n} more people {a_day} leave unserved", more
         )
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
@@ -316,7 +316,9 @@ class OptionDescriber(SideEffectDescriber):
         keys, days = find_option_effect(after, before), after.days
         if keys.is_inert:
             sentence = _("{option} cannot affect the simulation: {reason}. Hint: {hint}.")
-            return sentence.format(option=names, reason=translated(keys.reason), hint=translated(keys.hint))
+            return sentence.format(
+                option=names, reason=translate_lazy(keys.reason), hint=translate_lazy(keys.hint)
+            )
         sentence = _("{option} changes nothing on the simulated days, {first} to {last}.")
         return sentence.format(option=option.name, first=days[0].date, last=days[-1].date)
 

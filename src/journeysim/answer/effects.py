@@ -29,7 +29,7 @@ from journeysim.answer.comparison import (
     format_signed,
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
 UNCERTAIN_MARK = "?"
@@ -77,45 +77,70 @@ def _build_money_display(heading: str, phrase: str) -> MetricDisplay:
 
 
 METRIC_DISPLAYS: Mapping[str, MetricDisplay] = {
-    SUCCESS_RATE: MetricDisplay(marked("success\nrate %"), marked("{after} of cases succeed, not {before}")),
+    SUCCESS_RATE: MetricDisplay(
+        gettext_noop("success\nrate %"), gettext_noop("{after} of cases succeed, not {before}")
+    ),
     SUCCESSES: _build_count_display(
-        marked("successes\nper day"), marked("{after} cases a day succeed, not {before}"), 1, 0.01, 0.01
+        gettext_noop("successes\nper day"),
+        gettext_noop("{after} cases a day succeed, not {before}"),
+        1,
+        0.01,
+        0.01,
     ),
     DAYS_TO_SUCCESS: _build_count_display(
-        marked("days to\nsuccess"), marked("a success takes {after} days, not {before}"), -1, 0.1, 0.05
+        gettext_noop("days to\nsuccess"),
+        gettext_noop("a success takes {after} days, not {before}"),
+        -1,
+        0.1,
+        0.05,
     ),
     OUTCOME_VALUE: _build_money_display(
-        marked("value a day\n{unit}"), marked("the value of outcomes changes by {change} a day")
+        gettext_noop("value a day\n{unit}"), gettext_noop("the value of outcomes changes by {change} a day")
     ),
     DAILY_NET_VALUE: _build_money_display(
-        marked("net a day\n{unit}"), marked("the result after costs changes by {change} a day")
+        gettext_noop("net a day\n{unit}"), gettext_noop("the result after costs changes by {change} a day")
     ),
     CONTACTS: _build_count_display(
-        marked("contacts\na case"), marked("a case takes {after} contacts, not {before}"), -1, 0.1
+        gettext_noop("contacts\na case"), gettext_noop("a case takes {after} contacts, not {before}"), -1, 0.1
     ),
     DAYS_TO_RESOLUTION: _build_count_display(
-        marked("days\na case"), marked("cases close after {after} days, not {before}"), -1, 0.1, 0.05
+        gettext_noop("days\na case"),
+        gettext_noop("cases close after {after} days, not {before}"),
+        -1,
+        0.1,
+        0.05,
     ),
     SERVICE_LEVEL: MetricDisplay(
-        marked("served in\n{target} %"), marked("{after} are served within {target}, not {before}")
+        gettext_noop("served in\n{target} %"),
+        gettext_noop("{after} are served within {target}, not {before}"),
     ),
     SENT_HOME: MetricDisplay(
-        marked("sent\nhome %"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
+        gettext_noop("sent\nhome %"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
     ),
-    SERVED: MetricDisplay(marked("served\n%"), marked("{after} are served at all, not {before}")),
+    SERVED: MetricDisplay(gettext_noop("served\n%"), gettext_noop("{after} are served at all, not {before}")),
     ABANDONMENT_RATE: MetricDisplay(
-        marked("gave\nup %"), marked("{after} abandon the queue, not {before}"), -1, decimals=(1, 1)
+        gettext_noop("gave\nup %"),
+        gettext_noop("{after} abandon the queue, not {before}"),
+        -1,
+        decimals=(1, 1),
     ),
-    MEAN_WAIT: _build_count_display("", marked("the mean wait is {after} min, not {before}"), -1, 0.1),
-    P90_WAIT: MetricDisplay(marked("9 of 10 wait\nat most, min"), direction=-1, factor=1.0, threshold=1.0),
+    MEAN_WAIT: _build_count_display("", gettext_noop("the mean wait is {after} min, not {before}"), -1, 0.1),
+    P90_WAIT: MetricDisplay(
+        gettext_noop("9 of 10 wait\nat most, min"), direction=-1, factor=1.0, threshold=1.0
+    ),
     SATISFIED_VISITS: MetricDisplay(
-        marked("satisfied\nvisits %"), marked("{after} of visits end satisfied, not {before}")
+        gettext_noop("satisfied\nvisits %"), gettext_noop("{after} of visits end satisfied, not {before}")
     ),
     SATISFIED_CUSTOMERS: MetricDisplay(
-        marked("satisfied\ncustomers %"), marked("{after} of customers are satisfied, not {before}")
+        gettext_noop("satisfied\ncustomers %"),
+        gettext_noop("{after} of customers are satisfied, not {before}"),
     ),
     CUSTOMERS: MetricDisplay(
-        marked("customers\nat the end"), factor=1.0, decimals=(0, 0), threshold=1.0, is_shown_as_change=True
+        gettext_noop("customers\nat the end"),
+        factor=1.0,
+        decimals=(0, 0),
+        threshold=1.0,
+        is_shown_as_change=True,
     ),
 }
 """The measures by metric name. The thresholds are assumptions about what a planner would act on."""

@@ -12,7 +12,7 @@ from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
 from journeysim.branch import format_exit_name, format_unserved_cause
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 
 FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
 
@@ -20,13 +20,13 @@ _OPTIONS_PER_TABLE = 4
 _HEADING_WIDTH = 15
 _CASES = "cases_per_day"
 _BUILT_IN_LOSSES = {
-    format_unserved_cause("balked"): marked("lost: did not join the queue"),
-    format_unserved_cause("rejected"): marked("lost: no room in the queue"),
-    format_unserved_cause("reneged"): marked("lost: abandoned the queue"),
-    format_unserved_cause("closed"): marked("lost: sent home at closing"),
-    format_unserved_cause("in_progress"): marked("lost: unfinished at closing"),
-    format_unserved_cause("failed"): marked("lost: the service failed"),
-    "withdrawn": marked("lost: withdrew while waiting"),
+    format_unserved_cause("balked"): gettext_noop("lost: did not join the queue"),
+    format_unserved_cause("rejected"): gettext_noop("lost: no room in the queue"),
+    format_unserved_cause("reneged"): gettext_noop("lost: abandoned the queue"),
+    format_unserved_cause("closed"): gettext_noop("lost: sent home at closing"),
+    format_unserved_cause("in_progress"): gettext_noop("lost: unfinished at closing"),
+    format_unserved_cause("failed"): gettext_noop("lost: the service failed"),
+    "withdrawn": gettext_noop("lost: withdrew while waiting"),
 }
 
 

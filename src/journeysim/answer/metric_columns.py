@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from journeysim.answer.results import Comparison, ContrastResult, Estimates, OptionResult
-from journeysim.language import _, marked, spoken_language
+from journeysim.language import _, get_language, gettext_noop
 from journeysim.metric_table import METRICS
 from journeysim.statistics import REAL_BELOW, Difference, Estimate, ends_of
 
@@ -33,7 +33,7 @@ class MetricColumn:
         """The heading in a language: that of the table of metrics, or a marked one of its own."""
         entry = METRICS.get(self.metric)
         if entry is not None and self.heading == entry.headings["en"]:
-            return entry.headings[spoken_language()]
+            return entry.headings[get_language()]
         return _(self.heading)
 
 
@@ -295,7 +295,11 @@ def list_visited_parts(option: OptionResult, scope: str) -> list[str]:
     return [name for name, estimates in option.by(scope).items() if VISITS.metric in estimates]
 
 
-_MONEY_UNITS = ((999_500, 1e-6, marked("million")), (1e4, 1e-3, marked("thousand")), (0.0, 1.0, ""))
+_MONEY_UNITS = (
+    (999_500, 1e-6, gettext_noop("million")),
+    (1e4, 1e-3, gettext_noop("thousand")),
+    (0.0, 1.0, ""),
+)
 """From which amount on, the factor, and the word; what would be rounded to 1,000 thousand is a million."""
 _CHINESE_MONEY_UNITS = ((1e8, 1e-8, "亿"), (1e4, 1e-4, "万"), (0.0, 1.0, ""))
 """Chinese counts in ten thousands."""
@@ -306,7 +310,7 @@ MONEY_DECIMALS = {1e-8: 2, 1e-4: 1, 1e-6: 1}
 
 def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
     """Factor and unit of amounts of money up to ``largest``."""
-    in_chinese = spoken_language() == "zh"
+    in_chinese = get_language() == "zh"
     units = _CHINESE_MONEY_UNITS if in_chinese else _MONEY_UNITS
     factor, word = next((factor, word) for threshold, factor, word in units if largest >= threshold)
     if in_chinese and currency in ("CNY", "RMB"):
@@ -339,15 +343,15 @@ def add_full_stop(clause: str) -> str:
 
 def join_names(names: Sequence[str], conjunction: str = "and") -> str:
     """Names with commas, and a word such as "and" before the last."""
-    comma, gap = ("、", "") if spoken_language() == "zh" else (", ", " ")
+    comma, gap = ("、", "") if get_language() == "zh" else (", ", " ")
     return f"{gap}{conjunction}{gap}".join([comma.join(names[:-1]), names[-1]] if len(names) > 1 else names)
 
 
 PART_NAMES = (
-    marked("enthusiast"), marked("active"), marked("stable"), marked("indifferent"), marked("freezing"),
-    marked("at risk"), marked("died"), marked("moved"), marked("other relationships"), marked("rival"),
-    marked("product"), marked("indifferent staff"), marked("waiting"), marked("price"), marked("branch"),
-    marked("ours"), marked("Rival A"), marked("Rival B"),
+    gettext_noop("enthusiast"), gettext_noop("active"), gettext_noop("stable"), gettext_noop("indifferent"), gettext_noop("freezing"),
+    gettext_noop("at risk"), gettext_noop("died"), gettext_noop("moved"), gettext_noop("other relationships"), gettext_noop("rival"),
+    gettext_noop("product"), gettext_noop("indifferent staff"), gettext_noop("waiting"), gettext_noop("price"), gettext_noop("branch"),
+    gettext_noop("ours"), gettext_noop("Rival A"), gettext_noop("Rival B"),
 )  # fmt: skip
 """Rungs of loyalty, reasons to leave and banks that the program names itself."""
 
@@ -372,22 +376,22 @@ class MetricPhrase:
 
 
 _BRANCH_PHRASES = (
-    MetricPhrase("wait_mean_min", marked("the mean wait is {} min")),
-    MetricPhrase("wait_p90_min", marked("one in ten waits longer than {} min")),
-    MetricPhrase("served_fraction", marked("{} of visits are served"), 100),
-    MetricPhrase("contacts_per_case", marked("a case takes {} contacts"), omitted_value=1.0),
-    MetricPhrase("good_visits_fraction", marked("{} of visits leave the customer satisfied"), 100),
+    MetricPhrase("wait_mean_min", gettext_noop("the mean wait is {} min")),
+    MetricPhrase("wait_p90_min", gettext_noop("one in ten waits longer than {} min")),
+    MetricPhrase("served_fraction", gettext_noop("{} of visits are served"), 100),
+    MetricPhrase("contacts_per_case", gettext_noop("a case takes {} contacts"), omitted_value=1.0),
+    MetricPhrase("good_visits_fraction", gettext_noop("{} of visits leave the customer satisfied"), 100),
 )
 """Main results of a branch without a market."""
 
 _MARKET_PHRASES = (
-    MetricPhrase("wait_mean_min", marked("the mean wait is {} min")),
-    MetricPhrase("contacts_per_case", marked("a case takes {} contacts"), omitted_value=1.0),
-    MetricPhrase("satisfied_fraction", marked("{} of customers are satisfied at the end"), 100),
+    MetricPhrase("wait_mean_min", gettext_noop("the mean wait is {} min")),
+    MetricPhrase("contacts_per_case", gettext_noop("a case takes {} contacts"), omitted_value=1.0),
+    MetricPhrase("satisfied_fraction", gettext_noop("{} of customers are satisfied at the end"), 100),
     MetricPhrase(
-        "retained_fraction", marked("{} of the customers at the start are still there at the end"), 100
+        "retained_fraction", gettext_noop("{} of the customers at the start are still there at the end"), 100
     ),
-    MetricPhrase("customers_end", marked("the bank has {} customers at the end")),
+    MetricPhrase("customers_end", gettext_noop("the bank has {} customers at the end")),
 )
 """Main results of a market."""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from journeysim.language import _, in_a_row, translated
+from journeysim.language import _, join_with_commas, translate_lazy
 from journeysim.market import NPV_MONTHS
 from journeysim.market.projection.long_horizon import needs_long_horizon
 from journeysim.scenario import Scenario
@@ -29,4 +29,4 @@ def note_long_horizon(scenario: Scenario) -> Iterator[str]:
         yield _(
             "{options}: {all} months were simulated for the NPV only, because events, programmes and slow "
             "cases cannot be extrapolated; all other results are for months 1 to {months}."
-        ).format(options=translated(in_a_row(names)), all=NPV_MONTHS, months=market.months)
+        ).format(options=translate_lazy(join_with_commas(names)), all=NPV_MONTHS, months=market.months)

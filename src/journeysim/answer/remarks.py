@@ -23,7 +23,15 @@ from journeysim.branch import (
 )
 from journeysim.errors import show
 from journeysim.journey import Journey, format_days_heading, get_nested
-from journeysim.language import _, filled, marked, plural, says, spoken_language, translated
+from journeysim.language import (
+    _,
+    contains_message,
+    get_language,
+    gettext_noop,
+    lazy_format,
+    translate_lazy,
+    translate_plural,
+)
 from journeysim.market import (
     NO_SOURCE,
     OVERRIDE_SOURCE,
@@ -92,10 +100,10 @@ def estimate_realised_fraction(differences: FloatArray) -> float | None:
     return float(shapes[best, -1])
 
 
-SIGNIFICANCE_NOTE = marked("real: p < .05 after Holm's adjustment for the number of options")
+SIGNIFICANCE_NOTE = gettext_noop("real: p < .05 after Holm's adjustment for the number of options")
 """What the star beside a difference means."""
 
-UNADJUSTED_NOTE = marked("p < .05, not adjusted for the number of contrasts")
+UNADJUSTED_NOTE = gettext_noop("p < .05, not adjusted for the number of contrasts")
 """What the star beside a difference of differences means."""
 
 _MEAN_SATISFACTION = "satisfaction_mean"
@@ -106,15 +114,15 @@ _MONTHS_PER_YEAR = 12
 def describe_sampling(run: ComparedRun) -> str:
     """How many replications the numbers come from, and their seed."""
     count = run.options[0].replications
-    sampled = plural("{n} replication", "{n} replications", count).format(n=count)
+    sampled = translate_plural("{n} replication", "{n} replications", count).format(n=count)
     if run.asked > count:
         template = _("{replications} (the time was not enough for all {asked})")
         sampled = template.format(replications=sampled, asked=run.asked)
     option = run.scenario.baseline_option
     if option.market is None:
-        span = plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
+        span = translate_plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
     else:
-        months = plural("{n} month", "{n} months", option.market.months)
+        months = translate_plural("{n} month", "{n} months", option.market.months)
         span = _("{months} in a market of {people} people").format(
             months=months.format(n=option.market.months), people=f"{option.market.people:,}"
         )
@@ -231,7 +239,7 @@ def describe_annualisation(months: int) -> str:
     """How a year's money is computed from another horizon; empty for a horizon of a year."""
     if months == _MONTHS_PER_YEAR:
         return ""
-    return plural(
+    return translate_plural(
         "Money for a year is that of the one month times {year}/{n}",
         "Money for a year is that of the {n} months times {year}/{n}",
         months,
@@ -252,7 +260,7 @@ def format_days_phrase(name: str) -> str:
     if span := re.fullmatch(r"([\d-]{10})\.\.([\d-]{10})( \((\d+)/\d+\))?", name):
         text = _("on {n} days from {first} to {last}") if span[3] else _("from {first} to {last}")
         return text.format(first=span[1], last=span[2], n=span[4])
-    is_ordinal = spoken_language() == "en" and re.match(r"\d+(st|nd|rd|th)\b", name)
+    is_ordinal = get_language() == "en" and re.match(r"\d+(st|nd|rd|th)\b", name)
     return _("on {days}").format(days=f"the {name}" if is_ordinal else format_days_heading(name))
 
 
@@ -273,13 +281,16 @@ def describe_option_costs(scenario: Scenario) -> list[str]:
     return [text.format(option=name, amount=f"{amount:,.0f} {unit}".rstrip()) for text, name, amount in texts]
 
 
-SET_BY_SCENARIO = marked("set by the scenario"), marked("set by the scenario, in place of {value}")
+SET_BY_SCENARIO = (
+    gettext_noop("set by the scenario"),
+    gettext_noop("set by the scenario, in place of {value}"),
+)
 """Source of a constant that a scenario has changed, where nothing stood before, and where something did."""
 
 
 def format_source(source: str) -> str:
     """Where a constant comes from, in the language that is spoken; comments of own files stay as they are."""
-    return translated(filled(source))
+    return translate_lazy(lazy_format(source))
 
 
 _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
@@ -288,17 +299,17 @@ _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
 class SourceKind(StrEnum):
     """Kind of source of a constant, the firmest first."""
 
-    PUBLISHED = marked("measured and published")
-    PARTLY = marked("published in part, with an assumed size")
-    TRAINING = marked("taught in service training: popular rather than measured")
-    SCENARIO = marked("set by this scenario")
-    ASSUMPTION = marked("assumption")
-    NONE = marked("no source given")
+    PUBLISHED = gettext_noop("measured and published")
+    PARTLY = gettext_noop("published in part, with an assumed size")
+    TRAINING = gettext_noop("taught in service training: popular rather than measured")
+    SCENARIO = gettext_noop("set by this scenario")
+    ASSUMPTION = gettext_noop("assumption")
+    NONE = gettext_noop("no source given")
 
 
 def classify_source(source: str) -> SourceKind:
     """Kind of a constant's source, by how comments in behaviour files begin, or as the program says it."""
-    if any(says(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
+    if any(contains_message(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO
     if source == NO_SOURCE:
         return SourceKind.NONE
@@ -364,7 +375,7 @@ def _mark_scenario_override(parameter: BehaviourParameter, loaded: LoadedBehavio
         return parameter
     before = get_nested(loaded.base.data, loc)
     newly_set, overridden = SET_BY_SCENARIO
-    source = filled(newly_set) if before is None else filled(overridden, value=show(before))
+    source = lazy_format(newly_set) if before is None else lazy_format(overridden, value=show(before))
     return replace(parameter, source=source)
 
 

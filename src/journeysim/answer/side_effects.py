@@ -25,7 +25,7 @@ from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
 from journeysim.branch import compare_slots, compute_daily_staff_cost
 from journeysim.identity_key import Same
 from journeysim.journey import Journey
-from journeysim.language import _, plural
+from journeysim.language import _, translate_plural
 from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
 from journeysim.scenario import Option
 
@@ -50,7 +50,7 @@ class SideEffectDescriber(Scorecard):
             fewer = self.count_customers(self.baseline) - self.count_customers(option)
             if self.turns_customers_away(option) or not fewer >= MIN_CUSTOMER_CHANGE:
                 return booked
-            sentence = plural(
+            sentence = translate_plural(
                 "But {n} fewer customer comes {a_day}.", "But {n} fewer customers come {a_day}.", round(fewer)
             )
             return [sentence.format(n=f"{fewer:,.0f}", a_day=self.period_label), *booked]
@@ -172,7 +172,7 @@ class SideEffectDescriber(Scorecard):
         ):
             slots_before, slots_after = slots
             waits = [
-                plural("{n} day", "{n} days", round(days)).format(n=round(days))
+                translate_plural("{n} day", "{n} days", round(days)).format(n=round(days))
                 for days in (each.compute_lead_days() for each in slots)
             ]
             sentence = (

@@ -39,7 +39,7 @@ from journeysim.answer.remarks import SIGNIFICANCE_NOTE, UNADJUSTED_NOTE, descri
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
 from journeysim.journey import format_day_key
-from journeysim.language import _, marked, plural, spoken_language
+from journeysim.language import _, get_language, gettext_noop, translate_plural
 from journeysim.statistics import CONFIDENCE, Estimate
 from journeysim.units import WEEKDAYS
 
@@ -146,7 +146,7 @@ def _adapt_to_cost_period(
     order = get_display_order(columns)
     if comparer.cost_period != "week":
         return columns, order
-    weekly = replace(COST, heading=marked("staff cost\na week"), factor=comparer.days_per_period)
+    weekly = replace(COST, heading=gettext_noop("staff cost\na week"), factor=comparer.days_per_period)
     by_importance, from_left = (
         [weekly if column == COST else column for column in each] for each in (columns, order)
     )
@@ -279,11 +279,11 @@ def build_detail_tables(run: ComparedRun) -> list[DataTable]:
 
 
 _SCOPE_HEADINGS = {
-    "segment": marked("segment"),
-    "day": marked("day"),
-    CHANGED_DAYS: marked("day"),
-    "branch": marked("branch"),
-    "bank": marked("bank"),
+    "segment": gettext_noop("segment"),
+    "day": gettext_noop("day"),
+    CHANGED_DAYS: gettext_noop("day"),
+    "branch": gettext_noop("branch"),
+    "bank": gettext_noop("bank"),
 }
 """Headings of the names of parts."""
 
@@ -341,26 +341,26 @@ def _build_touchpoint_table(baseline: OptionResult) -> DataTable:
 
 # Tables of a market.
 
-_CUSTOMERS_COLUMN = MetricColumn("customers", marked("customers"))
+_CUSTOMERS_COLUMN = MetricColumn("customers", gettext_noop("customers"))
 _WORD_OF_MOUTH_COLUMNS = (
     build_column("told_good"), build_column("told_bad"), build_column("read_bad", only_if_seen=True),
     build_column("told_per_good_story"), build_column("told_per_bad_story"),
     build_column("rating_stars", only_if_seen=True),
 )  # fmt: skip
 _COMPLAINT_HEADINGS = {
-    "grumble": marked("grumbled"),
-    "complain": marked("complained"),
-    "media": marked("went\npublic"),
+    "grumble": gettext_noop("grumbled"),
+    "complain": gettext_noop("complained"),
+    "media": gettext_noop("went\npublic"),
 }
 _MONTH_COLUMNS = (
-    _CUSTOMERS_COLUMN, LOST, ACQUIRED, MetricColumn("joined", marked("added by\nthe option"), only_if_seen=True),
-    SATISFIED_CUSTOMERS, build_column("told_good", heading=marked("told good")),
-    build_column("told_bad", heading=marked("told bad")),
+    _CUSTOMERS_COLUMN, LOST, ACQUIRED, MetricColumn("joined", gettext_noop("added by\nthe option"), only_if_seen=True),
+    SATISFIED_CUSTOMERS, build_column("told_good", heading=gettext_noop("told good")),
+    build_column("told_bad", heading=gettext_noop("told bad")),
 )  # fmt: skip
 
 
 def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
-    horizon = plural("{n} month", "{n} months", months).format(n=months)
+    horizon = translate_plural("{n} month", "{n} months", months).format(n=months)
     tables = []
     segments = _collect_part_estimates(run, "segment", CUSTOMERS_END.metric)
     if len(segments) > 1:
@@ -446,8 +446,8 @@ def _build_word_of_mouth_table(options: Sequence[OptionResult], caption: str) ->
 def _build_bank_table(run: ComparedRun, caption: str) -> DataTable:
     people = sum(metrics["customers_end"].mean for metrics in run.baseline.by("bank").values())
     columns = (
-        MetricColumn("customers_end", marked("share at\nthe end %"), 100 / people if people else 1.0),
-        MetricColumn("gained", marked("gained")),
+        MetricColumn("customers_end", gettext_noop("share at\nthe end %"), 100 / people if people else 1.0),
+        MetricColumn("gained", gettext_noop("gained")),
         MetricColumn("lost", "lost"),
     )
     return _build_breakdown_table(
@@ -479,7 +479,7 @@ def _get_month_estimates(option: OptionResult, month: int) -> dict[str, Estimate
 
 def _format_part_heading(name: str) -> str:
     """Name of a part as a heading of at most two lines."""
-    if spoken_language() != "en":
+    if get_language() != "en":
         return format_part_name(name)
     first_word, _, rest = name.partition("_")
     return f"{first_word}\n{rest.replace('_', ' ')}" if rest else first_word

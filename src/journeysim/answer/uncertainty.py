@@ -15,7 +15,7 @@ import polars as pl
 
 from journeysim.compiled import two_sided_p
 from journeysim.errors import in_shell
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.market import HYPERCUBE_SIZE
 from journeysim.scenario import Scenario
 from journeysim.statistics import FEWEST_ALIKE, REAL_BELOW
@@ -62,32 +62,34 @@ NO_STAFF_PARAMETER = "nobody"
 
 PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
     "leaving": ParameterGuide(
-        marked("how many customers leave you in a year"), "behaviour.leaving.per_year", "0.05"
+        gettext_noop("how many customers leave you in a year"), "behaviour.leaving.per_year", "0.05"
     ),
     "for_service": ParameterGuide(
-        marked("how many of those who leave do so because of the service"),
+        gettext_noop("how many of those who leave do so because of the service"),
         "behaviour.leaving.for_service",
         "0.4",
     ),
-    "waiting": ParameterGuide(marked("whether it is waits or indifferent staff that drive customers away")),
+    "waiting": ParameterGuide(
+        gettext_noop("whether it is waits or indifferent staff that drive customers away")
+    ),
     "margin": ParameterGuide(
-        marked("what a customer brings in a year"), "segments.{segment}.margin_per_year", "500"
+        gettext_noop("what a customer brings in a year"), "segments.{segment}.margin_per_year", "500"
     ),
     "acquisition": ParameterGuide(
-        marked("how many times more it costs to win a customer than to keep one for a year"),
+        gettext_noop("how many times more it costs to win a customer than to keep one for a year"),
         "behaviour.money.acquisition",
         "6",
     ),
-    "served": ParameterGuide(marked("what it costs when somebody leaves without being served")),
-    "memory": ParameterGuide(marked("how long customers remember a visit")),
-    "perception": ParameterGuide(marked("how long a wait feels")),
-    "word_of_mouth": ParameterGuide(marked("how much people listen to each other")),
-    NO_STAFF_PARAMETER: ParameterGuide(marked("how customers feel about having nobody to talk to")),
-    "satisfaction": ParameterGuide(marked("how much longer satisfied customers stay")),
-    "recovery": ParameterGuide(marked("how much it helps to answer a complaint")),
-    "arrivals": ParameterGuide(marked("how many customers come"), command="journeysim fit"),
-    "service": ParameterGuide(marked("how long a service takes"), command="journeysim fit"),
-    "offer": ParameterGuide(marked("how much prices and distances matter to customers")),
+    "served": ParameterGuide(gettext_noop("what it costs when somebody leaves without being served")),
+    "memory": ParameterGuide(gettext_noop("how long customers remember a visit")),
+    "perception": ParameterGuide(gettext_noop("how long a wait feels")),
+    "word_of_mouth": ParameterGuide(gettext_noop("how much people listen to each other")),
+    NO_STAFF_PARAMETER: ParameterGuide(gettext_noop("how customers feel about having nobody to talk to")),
+    "satisfaction": ParameterGuide(gettext_noop("how much longer satisfied customers stay")),
+    "recovery": ParameterGuide(gettext_noop("how much it helps to answer a complaint")),
+    "arrivals": ParameterGuide(gettext_noop("how many customers come"), command="journeysim fit"),
+    "service": ParameterGuide(gettext_noop("how long a service takes"), command="journeysim fit"),
+    "offer": ParameterGuide(gettext_noop("how much prices and distances matter to customers")),
 }
 """By the names that the presets give them."""
 

@@ -31,7 +31,7 @@ from journeysim.answer.variant_verdict import VariantChoice, VariantVerdict, fin
 from journeysim.errors import nearest
 from journeysim.files import json_text
 from journeysim.journey import Journey
-from journeysim.language import _, speaking
+from journeysim.language import _, use_language
 from journeysim.running import (
     Execution,
     Progress,
@@ -115,7 +115,7 @@ class VariantComparison:
     @property
     def answer(self) -> str:
         """One sentence on whether the best option differs between the variants, in the map's language."""
-        with speaking(self.journey.spoken()):
+        with use_language(self.journey.spoken()):
             return self.write_answer()
 
     @property

@@ -17,7 +17,7 @@ import numpy as np
 from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.recommendation import recommend_option
 from journeysim.answer.results import MetricKey, group_values_by_option
-from journeysim.language import _, and_listed, translated
+from journeysim.language import _, join_with_and, translate_lazy
 from journeysim.statistics import holm, is_real, paired_difference
 
 VariantVerdict = Literal["same", "differs", "unclear", "no_choice"]
@@ -104,7 +104,9 @@ def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> 
     close = {name: choice.tied[0] for name, choice in choices.items() if choice.tied}
     if close:
         rival = next(iter(close.values()))
-        variants = translated(and_listed([name for name, choice in choices.items() if rival in choice.tied]))
+        variants = translate_lazy(
+            join_with_and([name for name, choice in choices.items() if rival in choice.tied])
+        )
         sentence = _(
             "Every variant recommends {option}, but under {variants} it is not clearly better than {rival}."
         )
@@ -124,7 +126,7 @@ def _format_choices(choices: Mapping[str, VariantChoice]) -> str:
         variants.setdefault((choice.option, choice.is_decided), []).append(name)
     return _("; ").join(
         (_("{option} under {variants}") if is_decided else _("possibly {option} under {variants}")).format(
-            option=option, variants=translated(and_listed(names))
+            option=option, variants=translate_lazy(join_with_and(names))
         )
         for (option, is_decided), names in variants.items()
     )

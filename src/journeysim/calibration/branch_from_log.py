@@ -64,7 +64,14 @@ from journeysim.journey import (
     read_document,
     use_recorded_days,
 )
-from journeysim.language import Language, filled, in_a_row, marked, said_in, speaking
+from journeysim.language import (
+    Language,
+    gettext_noop,
+    join_with_commas,
+    lazy_format,
+    render_message,
+    use_language,
+)
 from journeysim.scenario import to_yaml
 from journeysim.tables import DateOrder, QualityFinding, unescape_table, write_csv
 
@@ -106,8 +113,11 @@ class FittedMaps:
         if not (unreachable := [name for name in fit.places if name not in reachable]):
             return self.log.quality
         rows = int(fit.steps["place"].is_in(unreachable).sum())
-        rule = marked("an activity that no route in the map leads to")
-        return (*self.log.quality, QualityFinding(rule, rows, marked("left out"), in_a_row(unreachable)))
+        rule = gettext_noop("an activity that no route in the map leads to")
+        return (
+            *self.log.quality,
+            QualityFinding(rule, rows, gettext_noop("left out"), join_with_commas(unreachable)),
+        )
 
     @property
     def usual_day(self) -> Path:
@@ -186,7 +196,7 @@ def maps_from_log(
     language = choose_channel_wording(
         records.log, detect_map_language(records.log, out) if language is None else language
     )
-    say(said_in(language, filled("estimating from {:,} rows", records.rows.height)))
+    say(render_message(language, lazy_format("estimating from {:,} rows", records.rows.height)))
     fit = translate_fit_names(language, records.fit())
     if records.country:
         days = replace(fit.days, on_holidays=not is_closed_on_holidays(dates, records.country))
@@ -196,12 +206,12 @@ def maps_from_log(
         fit = replace(fit, presence=presence, told_by_services=False)
     verdict, trust = (None, tested) if isinstance(tested, str) else (tested, None)
     if fit.lines and tested is None:
-        say(said_in(language, filled("predicting the last days from those before")))
+        say(render_message(language, lazy_format("predicting the last days from those before")))
         replay = Replay(roster=roster, date_order=date_order, progress=progress)
         verdict = validate_on_holdout(fit, records, replay)
     if fit.lines and trust is None:
         trust = assess_trust(fit, verdict)
-    say(said_in(language, filled("writing the map")))
+    say(render_message(language, lazy_format("writing the map")))
     with TemporaryDirectory() as folder:
         fitted_path = write_map(
             Path(folder) / out.name,
@@ -240,8 +250,8 @@ def read_records_for_map(
     """Read and clean records of a branch, whose map tells its country and language; see `maps_from_log`."""
     # Until it is read, a log tells its language by the names of its columns alone.
     log_language = language or detect_language_from_names(out, read_headings(paths))
-    on_status(said_in(log_language, filled("reading and cleaning")))
-    with speaking(log_language):
+    on_status(render_message(log_language, lazy_format("reading and cleaning")))
+    with use_language(log_language):
         return read_records(
             paths, country=_infer_country(out, read_options.get("zone"), log_language), **read_options
         )
@@ -320,7 +330,7 @@ def _install_map(
             problem = (
                 "the new map would not run with what was typed into the old one, so the old one was kept"
             )
-        reason = filled("{path}: {problem}", path=first.path, problem=first.sentence)
+        reason = lazy_format("{path}: {problem}", path=first.path, problem=first.sentence)
         raise InputError.at(str(out), problem, reason) from None
     make_folder(get_generated_folder(out))
     if existing_text != _read_existing_map(out):

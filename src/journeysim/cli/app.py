@@ -15,7 +15,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from journeysim.cli.guard import EXIT_INVALID_INPUT, guard_command, print_stderr
 from journeysim.cli.help_texts import COMMAND_HELP, EXIT_CODES_HELP, GETTING_STARTED
-from journeysim.language import _, filled, marked, one_text, spoken_language, translated
+from journeysim.language import _, get_language, gettext_noop, join_messages, lazy_format, translate_lazy
 
 COMMAND_MODULES = {
     "new": "new_branch",
@@ -66,7 +66,7 @@ class _LocalisedGroup(TyperGroup):
         return super().parse_args(ctx, others if not others or set(others) & set(HELP_OPTIONS) else args)
 
     def get_help(self, ctx: Any) -> str:
-        return super().get_help(ctx) if spoken_language() == "en" else format_help(self, ctx)
+        return super().get_help(ctx) if get_language() == "en" else format_help(self, ctx)
 
 
 class _LocalisedCommand(TyperCommand):
@@ -83,7 +83,7 @@ class _LocalisedCommand(TyperCommand):
         return super().parse_args(ctx, args)
 
     def get_help(self, ctx: Any) -> str:
-        return super().get_help(ctx) if spoken_language() == "en" else format_help(self, ctx)
+        return super().get_help(ctx) if get_language() == "en" else format_help(self, ctx)
 
 
 def _strip_lang_option(args: list[str]) -> list[str]:
@@ -125,34 +125,34 @@ def build_app(command_name: str = "") -> typer.Typer:
 
 
 TYPER_MESSAGES = (
-    marked("Error: {}"),
-    marked("Usage: {}"),
-    marked("Try {} for help."),
-    marked("No such command {}. Did you mean {}?"),
-    marked("No such command {}."),
-    marked("No such option: {} (Possible options: {})"),
-    marked("No such option: {}"),
-    marked("Got unexpected extra argument(s) ({})"),
-    marked("Missing argument {}. Choose from:{}"),
-    marked("Missing argument {}."),
-    marked("Missing option {}. Choose from:{}"),
-    marked("Missing option {}."),
-    marked("Option {} requires an argument."),
-    marked("Option {} does not take a value."),
-    marked("Invalid value for {}: {}"),
-    marked("Input should be a valid integer, unable to parse string as an integer"),
-    marked("Input should be a valid number, unable to parse string as a number"),
-    marked("Input should be greater than or equal to {}"),
-    marked("Input should be less than or equal to {}"),
-    marked("Value error, {} is not one of {}."),
-    marked("{} [OPTIONS] {}"),
-    marked("COMMAND [ARGS]..."),
-    marked("Show this message and exit."),
-    marked("required"),
-    marked("default: {}"),
-    marked("{}<=x<={}"),
-    marked("x>={}"),
-    marked("Which column is which; repeatable. {}."),
+    gettext_noop("Error: {}"),
+    gettext_noop("Usage: {}"),
+    gettext_noop("Try {} for help."),
+    gettext_noop("No such command {}. Did you mean {}?"),
+    gettext_noop("No such command {}."),
+    gettext_noop("No such option: {} (Possible options: {})"),
+    gettext_noop("No such option: {}"),
+    gettext_noop("Got unexpected extra argument(s) ({})"),
+    gettext_noop("Missing argument {}. Choose from:{}"),
+    gettext_noop("Missing argument {}."),
+    gettext_noop("Missing option {}. Choose from:{}"),
+    gettext_noop("Missing option {}."),
+    gettext_noop("Option {} requires an argument."),
+    gettext_noop("Option {} does not take a value."),
+    gettext_noop("Invalid value for {}: {}"),
+    gettext_noop("Input should be a valid integer, unable to parse string as an integer"),
+    gettext_noop("Input should be a valid number, unable to parse string as a number"),
+    gettext_noop("Input should be greater than or equal to {}"),
+    gettext_noop("Input should be less than or equal to {}"),
+    gettext_noop("Value error, {} is not one of {}."),
+    gettext_noop("{} [OPTIONS] {}"),
+    gettext_noop("COMMAND [ARGS]..."),
+    gettext_noop("Show this message and exit."),
+    gettext_noop("required"),
+    gettext_noop("default: {}"),
+    gettext_noop("{}<=x<={}"),
+    gettext_noop("x>={}"),
+    gettext_noop("Which column is which; repeatable. {}."),
 )
 """What typer says by itself, in the order in which it is tried.
 
@@ -169,7 +169,7 @@ def parse_typer_message(text: str) -> str:
     for sentence in TYPER_MESSAGES:
         pattern = "(.*?)".join(map(re.escape, sentence.split("{}")))
         if match := re.fullmatch(pattern, text, re.DOTALL):
-            return filled(sentence, *map(parse_typer_message, match.groups()))
+            return lazy_format(sentence, *map(parse_typer_message, match.groups()))
     return text
 
 
@@ -183,7 +183,7 @@ def run_app(app: typer.Typer) -> None:
     # typer has no public name for errors of usage, of which a bad parameter is one.
     usage_error: Any = typer.BadParameter.__base__
     try:
-        sys.exit(app(prog_name="journeysim", standalone_mode=spoken_language() == "en"))
+        sys.exit(app(prog_name="journeysim", standalone_mode=get_language() == "en"))
     except usage_error as error:
         print_stderr(format_usage_error(error))
         sys.exit(EXIT_INVALID_INPUT)
@@ -196,7 +196,7 @@ def format_usage_error(error: _UsageError) -> str:
     *usage, message = printed.getvalue().rstrip().split("\n\n")
     lines = [line for part in usage for line in [*part.splitlines(), ""]]
     return translate_placeholders(
-        "\n".join(translated(parse_typer_message(line)) for line in [*lines, message])
+        "\n".join(translate_lazy(parse_typer_message(line)) for line in [*lines, message])
     )
 
 
@@ -219,7 +219,7 @@ def format_help(command: Any, context: Any) -> str:
 
     width = min(shutil.get_terminal_size().columns, _MAX_HELP_WIDTH)
     usage = " ".join([context.command_path, *command.collect_usage_pieces(context)])
-    lines = [translate_placeholders(translated(parse_typer_message(f"Usage: {usage}"))), ""]
+    lines = [translate_placeholders(translate_lazy(parse_typer_message(f"Usage: {usage}"))), ""]
     for text, is_verbatim in translate_paragraphs(command.help):
         lines += [
             f"  {line}" for line in (text.splitlines() if is_verbatim else wrap_text(text, "", width - 2))
@@ -269,10 +269,12 @@ def _translate_option_help(text: str, help_text: str) -> str:
     """The text beside the name of an option, with what typer adds in brackets."""
     added = text.removeprefix(help_text).strip().removeprefix("[").removesuffix("]")
     description, parts = (
-        filled(parse_typer_message(help_text)),
+        lazy_format(parse_typer_message(help_text)),
         [parse_typer_message(part) for part in added.split("; ") if part],
     )
-    return translated(filled("{}  [{}]", description, one_text(parts)) if parts else description)
+    return translate_lazy(
+        lazy_format("{}  [{}]", description, join_messages(parts)) if parts else description
+    )
 
 
 def _format_help_columns(entries: Iterable[tuple[str, str]], width: int) -> Iterator[str]:

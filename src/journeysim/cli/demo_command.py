@@ -13,7 +13,15 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from journeysim.cli.guard import print_stdout
-from journeysim.language import Language, _, filled, speaking, spoken_language, system_language, translated
+from journeysim.language import (
+    Language,
+    _,
+    detect_system_language,
+    get_language,
+    lazy_format,
+    translate_lazy,
+    use_language,
+)
 
 if TYPE_CHECKING:
     from journeysim.demo import Lesson, LessonPage, ProgressFactory
@@ -50,7 +58,7 @@ def demo(
         refuse_unwritable_file(file)
     is_for_anybody = what is None and lang is None
     if is_for_anybody and sys.stdout.isatty():
-        lang = system_language()
+        lang = detect_system_language()
     with contextlib.ExitStack() as bars:
 
         def start_progress(title: str, unit: str) -> Progress | None:
@@ -58,7 +66,7 @@ def demo(
             return bars.enter_context(progress_bar(title, unit=unit)).replications
 
         lessons = load_lessons(what or FIRST_LESSON, lang, start_progress)
-        with speaking(lessons[0].file.language):
+        with use_language(lessons[0].file.language):
             if what is not None:
                 warn_unused_variants(what)
             if file is not None:
@@ -89,12 +97,14 @@ def _write_page(
         html = document.render_html()
     _show_notes(page)
     write_whole(file, html.encode())
-    print_stdout(translated(filled("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6)))
+    print_stdout(
+        translate_lazy(lazy_format("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6))
+    )
 
 
 def _show_notes(page: LessonPage) -> None:
     for note in page.notes:
-        print_stdout(note.in_language(spoken_language()))
+        print_stdout(note.in_language(get_language()))
 
 
 def _open_page(
@@ -113,8 +123,8 @@ def _open_page(
         server = PageServer(html, DEFAULT_PORT, page.lunch_games)
     except OSError:
         server = PageServer(html, lunch_games=page.lunch_games)
-    opened = filled("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
-    print_stdout(translated(opened))
+    opened = lazy_format("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
+    print_stdout(translate_lazy(opened))
     # Some browsers do not return until they are closed, and the server must answer meanwhile.
     threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()
     with contextlib.suppress(KeyboardInterrupt), server:

@@ -33,15 +33,15 @@ from journeysim.language import (
     LANGUAGES,
     Language,
     _,
-    filled,
-    marked,
-    said_in,
-    speaking,
-    spoken_language,
-    system_language,
-    system_reason,
-    translations,
-    written_language,
+    describe_os_error,
+    detect_system_language,
+    find_declared_language,
+    get_language,
+    get_translations,
+    gettext_noop,
+    lazy_format,
+    render_message,
+    use_language,
 )
 
 if TYPE_CHECKING:
@@ -78,8 +78,8 @@ _ASCII_FALLBACKS = {
 }
 """Replacements for signs that an encoding lacks, where Unicode has none."""
 
-RESUME_HINT = marked("{}\ncontinue with: {}")
-RESTART_HINT = marked("{}\nstart again with: {}")
+RESUME_HINT = gettext_noop("{}\ncontinue with: {}")
+RESTART_HINT = gettext_noop("{}\nstart again with: {}")
 """What is said after why a command was stopped, with the same command."""
 
 P = ParamSpec("P")
@@ -112,7 +112,9 @@ def print_stdout(text: str) -> None:
         raise
     except OSError as error:
         _redirect_to_devnull(sys.stdout)
-        raise StoppedEarly(filled("the output cannot be written: {}", system_reason(error))) from error
+        raise StoppedEarly(
+            lazy_format("the output cannot be written: {}", describe_os_error(error))
+        ) from error
 
 
 def print_json(document: Any) -> None:
@@ -162,11 +164,11 @@ def format_command(*words: object) -> str:
 def check_not_example(path: Path) -> None:
     """Refuse to write into an example that ships."""
     if is_shipped(path):
-        hint = filled(
+        hint = lazy_format(
             "make a copy to write to: {}", format_command("new", "--example", path, f"my-{path.stem}")
         )
         raise InputError.at(
-            str(path), "--write needs a map of your own", filled("an example that ships"), hint
+            str(path), "--write needs a map of your own", lazy_format("an example that ships"), hint
         )
 
 
@@ -233,7 +235,7 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
 
     try:
         # Until a map says more, whatever is said is in the language of its errors.
-        with speaking(choose_error_language(sys.argv[1:])):
+        with use_language(choose_error_language(sys.argv[1:])):
             yield
     except (InputError, RouteError, RuleError) as error:
         _exit_with_error(EXIT_INVALID_INPUT, error)
@@ -242,18 +244,18 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
     except BrokenPipeError:
         sys.exit(EXIT_OK)
     except KeyboardInterrupt:
-        stop(marked("stopped"))
+        stop(gettext_noop("stopped"))
     except MemoryError:
         stop(OUT_OF_MEMORY)
     except UnicodeEncodeError as error:
-        problem = filled("names of files are in {} here", sys.getfilesystemencoding())
+        problem = lazy_format("names of files are in {} here", sys.getfilesystemencoding())
         hint = "give it another name, or set PYTHONUTF8=1"
         _exit_with_error(EXIT_INVALID_INPUT, InputError.at(error.object, problem, hint=hint))
     except OSError as error:
         # Nothing more can or will be printed.
         _redirect_to_devnull(sys.stdout)
-        reason = system_reason(error)
-        stop(filled("{}: {}", error.filename, reason) if error.filename else reason)
+        reason = describe_os_error(error)
+        stop(lazy_format("{}: {}", error.filename, reason) if error.filename else reason)
     except JourneySimError as error:
         _exit_with_error(EXIT_INTERNAL_ERROR, error)
     except Exception as error:  # noqa: BLE001 -- the last place to describe a fault of ours plainly
@@ -263,7 +265,7 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
 def _append_stop_hint(reason: str, stop_hint: str) -> str:
     arguments = sys.argv[1:]
     command = format_resume_command(arguments) if stop_hint == RESUME_HINT else format_command(*arguments)
-    return filled(stop_hint, filled(reason), command) if stop_hint else filled(reason)
+    return lazy_format(stop_hint, lazy_format(reason), command) if stop_hint else lazy_format(reason)
 
 
 def format_resume_command(arguments: list[str]) -> str:
@@ -280,7 +282,7 @@ def choose_language(journey: Journey, lang: Language | None, *, as_json: bool = 
     if as_json:
         return "en"
     is_unspecified = lang is None and "language" not in journey.model_fields_set
-    return journey.spoken(system_language() if is_unspecified and sys.stdout.isatty() else lang)
+    return journey.spoken(detect_system_language() if is_unspecified and sys.stdout.isatty() else lang)
 
 
 def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:
@@ -289,11 +291,11 @@ def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:
     As asked, else as one of the files says in a line that can be read, else the system's for a person.
     English where stderr lacks the letters of the other.
     """
-    default = system_language() if sys.stderr.isatty() else "en"
+    default = detect_system_language() if sys.stderr.isatty() else "en"
     candidates = (lang, *map(read_language_setting, files))
     language = next((language for language in candidates if language in LANGUAGES), default)
     try:
-        translations(language).gettext("Error: {}").encode(sys.stderr.encoding or "utf-8")
+        get_translations(language).gettext("Error: {}").encode(sys.stderr.encoding or "utf-8")
     except UnicodeEncodeError:
         return "en"
     return language
@@ -310,12 +312,13 @@ def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
         if (path / "records").is_dir():
             maps = sorted(path.glob("*.yaml"))
             return next(
-                filter(None, (written_language(map_.read_text("utf-8", "replace")) for map_ in maps)), None
+                filter(None, (find_declared_language(map_.read_text("utf-8", "replace")) for map_ in maps)),
+                None,
             )
         path = path / "scenario.yaml" if path.is_dir() else path
         if path.suffix in (".yaml", ".yml"):
             text = path.read_text(encoding="utf-8", errors="replace")
-            if language := written_language(text):
+            if language := find_declared_language(text):
                 return language
             other_file = re.search(r"""^(?:journey|extends):\s*["']?(.+\.ya?ml)\b""", text, re.MULTILINE)
             if other_file and max_files > 1:
@@ -327,7 +330,7 @@ def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
 
 def format_warnings(problems: Iterable[Problem]) -> str:
     """One line for each problem, beginning with ``warning``."""
-    warning, language = _("warning: {problem}"), spoken_language()
+    warning, language = _("warning: {problem}"), get_language()
     return "\n".join(warning.format(problem=problem.in_language(language)) for problem in problems)
 
 
@@ -351,7 +354,7 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
     if limit == resource.RLIM_INFINITY or limit >= _AMPLE_MEMORY_BYTES:
         return
     if limit < _MIN_MEMORY_BYTES:
-        problem = filled("{} MB of memory or more are required", _MIN_MEMORY_BYTES >> 20)
+        problem = lazy_format("{} MB of memory or more are required", _MIN_MEMORY_BYTES >> 20)
         raise InputError.at("ulimit -v", problem, f"{limit >> 20} MB", "raise this limit")
     import ctypes
 
@@ -360,7 +363,7 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     from journeysim.compiled import exit_on_abort
 
-    message = said_in(choose_error_language(sys.argv[1:]), _append_stop_hint(OUT_OF_MEMORY, stop_hint))
+    message = render_message(choose_error_language(sys.argv[1:]), _append_stop_hint(OUT_OF_MEMORY, stop_hint))
     exit_on_abort(f"{message}\n", EXIT_STOPPED_EARLY)
 
 
@@ -385,7 +388,7 @@ def _exit_with_error(code: int, error: JourneySimError | str) -> NoReturn:
     print_stderr(
         error.in_language(language)
         if isinstance(error, JourneySimError)
-        else said_in(language, filled(error))
+        else render_message(language, lazy_format(error))
     )
     sys.exit(code)
 
@@ -405,7 +408,7 @@ def _redirect_to_devnull(stream: TextIO) -> None:
 
 def _format_internal_error(error: Exception) -> str:
     command = format_command(*sys.argv[1:])
-    return filled(
+    return lazy_format(
         "this is a fault in journeysim, not in your input: {}\nPlease report it, with the command that led "
         "to it and with what this prints:\n  {}",
         f"{type(error).__name__}: {error}",

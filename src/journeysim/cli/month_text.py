@@ -31,14 +31,14 @@ from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, Trust, format_date_range
 from journeysim.language import (
     _,
-    and_listed,
-    filled,
-    in_a_row,
-    marked,
-    one_after_another,
-    plural,
-    spoken_language,
-    translated,
+    get_language,
+    gettext_noop,
+    join_sentences,
+    join_with_and,
+    join_with_commas,
+    lazy_format,
+    translate_lazy,
+    translate_plural,
 )
 from journeysim.units import duration_text
 
@@ -96,17 +96,17 @@ def build_month_summary(month: BankMonth) -> MonthSummary:
 _MAX_BRANCHES_DETAILED = 3
 """Branches that have a sentence each; the others share one."""
 _DECLINE_REASONS = {
-    CauseKind.PEOPLE: marked("a person gone"),
-    CauseKind.PACE: marked("somebody slower"),
-    CauseKind.CUSTOMERS: marked("more customers come"),
-    CauseKind.HOURS: marked("other hours"),
-    CauseKind.UNKNOWN: marked("reason unknown"),
+    CauseKind.PEOPLE: gettext_noop("a person gone"),
+    CauseKind.PACE: gettext_noop("somebody slower"),
+    CauseKind.CUSTOMERS: gettext_noop("more customers come"),
+    CauseKind.HOURS: gettext_noop("other hours"),
+    CauseKind.UNKNOWN: gettext_noop("reason unknown"),
 }
 _IMPROVEMENT_REASONS = {
     **_DECLINE_REASONS,
-    CauseKind.PEOPLE: marked("one more person"),
-    CauseKind.PACE: marked("somebody quicker"),
-    CauseKind.CUSTOMERS: marked("fewer customers come"),
+    CauseKind.PEOPLE: gettext_noop("one more person"),
+    CauseKind.PACE: gettext_noop("somebody quicker"),
+    CauseKind.CUSTOMERS: gettext_noop("fewer customers come"),
 }
 
 
@@ -135,13 +135,13 @@ def format_headline(month: BankMonth) -> str:
         return text.format(month=name, n=f"{sum(arrivals):,}")
     reported = month.flagged_branches
     if reported and reported[0].impact.lost_per_day > 0:
-        text = plural(
+        text = translate_plural(
             "{month}: {n} of {branches} branch got worse: {names}",
             "{month}: {n} of {branches} branches got worse: {names}",
             known,
         )
         return text.format(month=name, n=len(reported), branches=known, names=_format_branch_names(reported))
-    text = plural(
+    text = translate_plural(
         "{month}: its {branches} branch did not clearly get worse{better}",
         "{month}: none of {branches} branches clearly got worse{better}",
         known,
@@ -223,9 +223,9 @@ def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
     match cause.kind:
         case CauseKind.PEOPLE:
             n = round(abs(cause.size))
-            text = plural("one person fewer {since}{who}", "{n} people fewer {since}{who}", n)
+            text = translate_plural("one person fewer {since}{who}", "{n} people fewer {since}{who}", n)
             if cause.size > 0:
-                text = plural("one person more {since}{who}", "{n} people more {since}{who}", n)
+                text = translate_plural("one person more {since}{who}", "{n} people more {since}{who}", n)
             return text.format(n=n, since=since, who=who)
         case CauseKind.PACE:
             colleague = _("a new colleague") if cause.is_new else _("a colleague")
@@ -242,7 +242,7 @@ def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
             return text + _(" (from {branch}, closed then?)").format(branch=closed) if closed else text
         case CauseKind.HOURS:
             assert cause.hours is not None
-            return _("{since} {change}").format(since=since, change=translated(cause.hours.text))
+            return _("{since} {change}").format(since=since, change=translate_lazy(cause.hours.text))
     return _("the records do not say why; ask the branch")
 
 
@@ -257,7 +257,7 @@ def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
         if gap.moved_to:
             yield (
                 gap.branch,
-                filled(
+                lazy_format(
                     "no records since {}; if the branch is now called {}, write into bank.yaml: {}",
                     format_date_range(gap.since, gap.since),
                     gap.moved_to,
@@ -267,7 +267,9 @@ def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
         elif not gap.branch and gap.until is not None:
             yield (
                 "",
-                filled("no records for {}: is an export missing?", format_date_range(gap.since, gap.until)),
+                lazy_format(
+                    "no records for {}: is an export missing?", format_date_range(gap.since, gap.until)
+                ),
             )
 
 
@@ -284,18 +286,18 @@ def _get_daily_arrivals(month: BankMonth) -> dict[str, Mapping[date, int]]:
 
 def format_month_name(first: date) -> str:
     """A month with its year."""
-    return f"{first.year}年{first.month}月" if spoken_language() == "zh" else f"{first:%B %Y}"
+    return f"{first.year}年{first.month}月" if get_language() == "zh" else f"{first:%B %Y}"
 
 
 def format_day(day: date) -> str:
     """A day of a month that is known."""
-    return f"{day.month}月{day.day}日" if spoken_language() == "zh" else f"{day.day} {day:%B}"
+    return f"{day.month}月{day.day}日" if get_language() == "zh" else f"{day.day} {day:%B}"
 
 
 def _format_day_range(first: date, last: date) -> str:
     """From which day to which."""
     is_short = (first.year, first.month) == (last.year, last.month)
-    if spoken_language() == "zh":
+    if get_language() == "zh":
         return f"{format_day(first)}至{f'{last.day}日' if is_short else format_day(last)}"
     return f"from {first.day if is_short else format_day(first)} to {format_day(last)}"
 
@@ -329,16 +331,18 @@ def _format_outcome(outcome: ImplementedChange) -> str:
     elif len(outcome.options) > 1:
         sentences.append(_("They began together, so their effects cannot be told apart."))
         if len(forecasts) > 1:
-            sentences.append(_("Promised for each by itself: {}.").format(translated(and_listed(forecasts))))
+            sentences.append(
+                _("Promised for each by itself: {}.").format(translate_lazy(join_with_and(forecasts)))
+            )
     return _("{what}: {texts}").format(
-        what=title, texts=one_after_another([*sentences, *_describe_financial_effect(outcome, effect)])
+        what=title, texts=join_sentences([*sentences, *_describe_financial_effect(outcome, effect)])
     )
 
 
 def _format_outcome_title(outcome: ImplementedChange) -> str:
     """Which options, and in which branch."""
     return _("{options}, {branch}").format(
-        options=translated(and_listed(outcome.options)), branch=outcome.branch
+        options=translate_lazy(join_with_and(outcome.options)), branch=outcome.branch
     )
 
 
@@ -399,18 +403,18 @@ def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) ->
 
 def _describe_changes(month: BankMonth) -> Iterator[str]:
     """What changed in all branches, then in each."""
-    busy, quiet = marked("busy everywhere on {}"), marked("quiet everywhere on {}")
+    busy, quiet = gettext_noop("busy everywhere on {}"), gettext_noop("quiet everywhere on {}")
     days: dict[str, list[str]] = {}
     for day, by in month.unusual_days.items():
         days.setdefault(busy if by > 0 else quiet, []).append(
             f"{format_date_range(day, day)} ({format_signed(100 * by)}%)"
         )
-    yield from (translated(filled(text, and_listed(listed))) for text, listed in days.items())
+    yield from (translate_lazy(lazy_format(text, join_with_and(listed))) for text, listed in days.items())
     if month.bank_wide_change:
-        yield translated(filled("all branches: {}", format_dated_change(month.bank_wide_change)))
+        yield translate_lazy(lazy_format("all branches: {}", format_dated_change(month.bank_wide_change)))
     for branch in month.branches:
         for change in branch.changes:
-            yield translated(filled("{}: {}", branch.name, format_dated_change(change)))
+            yield translate_lazy(lazy_format("{}: {}", branch.name, format_dated_change(change)))
     reported = {
         finding.branch.name
         for finding in month.flagged_branches
@@ -429,7 +433,7 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
 
 def format_dated_change(change: ChangePoint) -> str:
     """What is other in a branch, and since when."""
-    return filled("since {} {}", format_date_range(change.since, change.since), change.text)
+    return lazy_format("since {} {}", format_date_range(change.since, change.since), change.text)
 
 
 def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
@@ -445,15 +449,17 @@ def _list_review_items(month: BankMonth) -> Iterator[str]:
     for branch in month.branches:
         if branch.merge is not None:
             issues += [(branch.name, text) for text in describe_edit_conflicts(branch.merge)]
-    yield from (translated(filled("{}: {}", name, text) if name else text) for name, text in issues)
+    yield from (translate_lazy(lazy_format("{}: {}", name, text) if name else text) for name, text in issues)
 
 
 def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
     """What people typed and the records now contradict, or a map of an earlier version has lost."""
     for path, typed, recorded in renewal.apart:
-        yield filled("{}: you typed {}, the records now say {}", path, typed, recorded)
+        yield lazy_format("{}: you typed {}, the records now say {}", path, typed, recorded)
     if not renewal.is_known and renewal.renewed:
-        yield filled("replaced; what was typed there must be typed again: {}", in_a_row(renewal.renewed))
+        yield lazy_format(
+            "replaced; what was typed there must be typed again: {}", join_with_commas(renewal.renewed)
+        )
 
 
 def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
@@ -469,7 +475,7 @@ def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
         where = _(", ").join(map_names)
         if len(map_names) > _MAX_MAPS_NAMED:
             where = _("{n} maps").format(n=len(map_names))
-        yield translated(filled("{}: {}", _(", ").join(shared_paths), where))
+        yield translate_lazy(lazy_format("{}: {}", _(", ").join(shared_paths), where))
 
 
 def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
@@ -478,12 +484,14 @@ def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
     refitted = sum(branch.merge is not None for branch in made)
     new = len(made) - refitted
     if refitted:
-        yield plural("{n} map, from the records", "{n} maps, from the records", refitted).format(n=refitted)
+        yield translate_plural("{n} map, from the records", "{n} maps, from the records", refitted).format(
+            n=refitted
+        )
     if new:
-        yield plural("{n} new map", "{n} new maps", new).format(n=new)
+        yield translate_plural("{n} new map", "{n} new maps", new).format(n=new)
     if days := [day for branch in branches for day in branch.arrivals]:
         branch_count = sum(bool(branch.arrivals) for branch in branches)
-        yield plural(
+        yield translate_plural(
             "{branches} branch, {customers} customers, {period}",
             "{branches} branches, {customers} customers, {period}",
             branch_count,
@@ -504,9 +512,9 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
         )
     for name, backtest in tested.items():
         if fits[name] is False:
-            yield translated(filled("{}: {}", name, backtest.sentence))
+            yield translate_lazy(lazy_format("{}: {}", name, backtest.sentence))
     if too_few := [name for name in tested if fits[name] is None]:
-        yield translated(filled("{}: these days are too few to tell", and_listed(too_few)))
+        yield translate_lazy(lazy_format("{}: these days are too few to tell", join_with_and(too_few)))
     yield from describe_trust_levels({branch.name: branch.trust for branch in branches})
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
@@ -515,7 +523,7 @@ def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Ite
     """Yield a line for each structure that maps cannot represent, with the branches that have it."""
     for kind, text in LIMITATION_TEXTS.items():
         if names := [name for name, kinds in limitations.items() if kind in kinds]:
-            yield translated(filled("{}: {}", and_listed(names), filled(text)))
+            yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))
 
 
 def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
@@ -523,13 +531,13 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
     rows: dict[str, Counter[str]] = {}
     for branch in branches:
         for finding in branch.quality:
-            rule = translated(filled("{}: {}", filled(finding.rule), filled(finding.done)))
+            rule = translate_lazy(lazy_format("{}: {}", lazy_format(finding.rule), lazy_format(finding.done)))
             rows.setdefault(rule, Counter())[branch.name] += finding.rows
     for rule, counts in sorted(rows.items(), key=lambda pair: -pair[1].total()):
         where = (
             _(", ").join(counts) if len(counts) <= _MAX_MAPS_NAMED else _("{n} maps").format(n=len(counts))
         )
-        text = plural("{rule} ({n} row; {where})", "{rule} ({n} rows; {where})", counts.total())
+        text = translate_plural("{rule} ({n} row; {where})", "{rule} ({n} rows; {where})", counts.total())
         yield text.format(rule=rule, n=f"{counts.total():,}", where=where)
 
 
@@ -538,7 +546,7 @@ def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
     for kind, text in TRUST_TEXTS.items():
         names = [name for name, level in trust.items() if level == kind]
         if names and kind != "what-ifs":
-            yield translated(filled("{}: {}", and_listed(names), filled(text)))
+            yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))
 
 
 def _format_percent(part: int, total: int) -> str:
@@ -546,11 +554,13 @@ def _format_percent(part: int, total: int) -> str:
 
 
 _COLUMN_FORMATTERS: Mapping[str, Callable[[BranchFigures], str]] = {
-    marked("customers"): lambda of: f"{of.customers:,}" if of.customers else "",
-    marked("mean wait,\nmin"): lambda of: f"{of.total_wait_min / of.served:.1f}" if of.served else "",
-    marked("served within\n{target}, %"): lambda of: _format_percent(of.within_target, of.with_known_outcome),
-    marked("gave up,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
-    marked("satisfied, by\nown ratings, %"): lambda of: _format_percent(of.satisfied, of.rated),
+    gettext_noop("customers"): lambda of: f"{of.customers:,}" if of.customers else "",
+    gettext_noop("mean wait,\nmin"): lambda of: f"{of.total_wait_min / of.served:.1f}" if of.served else "",
+    gettext_noop("served within\n{target}, %"): lambda of: _format_percent(
+        of.within_target, of.with_known_outcome
+    ),
+    gettext_noop("gave up,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
+    gettext_noop("satisfied, by\nown ratings, %"): lambda of: _format_percent(of.satisfied, of.rated),
 }
 """Headings, and how a number is written; empty where the records do not tell."""
 

@@ -19,13 +19,13 @@ from journeysim.examples import SHIPPED, shipped_file, shipped_names, with_named
 from journeysim.language import (
     Language,
     _,
-    filled,
-    marked,
-    said_in,
-    spoken_language,
+    get_language,
+    gettext_noop,
+    lazy_format,
+    render_message,
 )
 
-_EXAMPLE_FOLDERS = (marked("scenarios"), marked("journeys"), marked("lessons"))
+_EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext_noop("lessons"))
 """Folders of the examples."""
 
 
@@ -73,7 +73,7 @@ def new(
             "--market", "an example is copied as it is", "", "leave out --example or --market"
         )
     if folder is None:
-        where, problem = filled("FOLDER"), "the name of a new folder is required"
+        where, problem = lazy_format("FOLDER"), "the name of a new folder is required"
         raise InputError.at(where, problem, "", "for example my-branch")
     if folder.exists():
         problem = "a folder that does not exist yet is required"
@@ -94,7 +94,7 @@ def _format_example_list() -> str:
     from journeysim.cli.text_tables import format_labelled
 
     def is_foreign(file: Path) -> bool:
-        return spoken_language() != "en" and read_language_setting(file) != spoken_language()
+        return get_language() != "en" and read_language_setting(file) != get_language()
 
     lines: list[str] = []
     width = max(len(name) for kind in _EXAMPLE_FOLDERS for name in shipped_names(kind)) + 4
@@ -102,7 +102,7 @@ def _format_example_list() -> str:
         files = [SHIPPED / kind / f"{name}.yaml" for name in shipped_names(kind)]
         lines += ["", _(kind)] if lines else [_(kind)]
         for file in sorted(files, key=is_foreign):
-            translated = file.with_suffix(f".{spoken_language()}.yaml")
+            translated = file.with_suffix(f".{get_language()}.yaml")
             text = (translated if translated.exists() else file).read_text(encoding="utf-8")
             example = yaml.safe_load(text)
             description = example.get("description") or example[kind.removesuffix("s")]
@@ -132,4 +132,4 @@ def _copy_example(example: Path, folder: Path, lang: Language | None) -> None:
     first = translated if translated in copies else copies[0]
     command = format_command("demo" if first.parent.name == "lessons" else "run", first)
     listed = "\n".join(str(copy) for copy in copies if copy.suffix == ".yaml")
-    print_stdout(said_in(language, filled("{}\n\nTry it:  {}", listed, command)))
+    print_stdout(render_message(language, lazy_format("{}\n\nTry it:  {}", listed, command)))

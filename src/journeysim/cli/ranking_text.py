@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from journeysim.answer import amount, format_currency, format_signed
 from journeysim.cli.month_text import describe_limitations, describe_trust_levels
 from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
-from journeysim.language import _, and_listed, filled, marked, one_text, translated
+from journeysim.language import _, gettext_noop, join_messages, join_with_and, lazy_format, translate_lazy
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
 from journeysim.units import duration_text
@@ -44,7 +44,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
         option=ranking.option, branch=best.branch, n=f"{best_gain.mean:.0f}", target=target
     )
     if ranking.as_good:
-        branches = translated(and_listed(ranking.as_good))
+        branches = translate_lazy(join_with_and(ranking.as_good))
         yield _("It may do just as much in {branches}.").format(branches=branches)
 
 
@@ -64,12 +64,16 @@ def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iter
     yield sentence.format(option=option, n=f"{abs(total.mean):.0f}", low=low, high=high, target=target)
     gains = {branch.branch: branch.gains[option].mean for branch in ranking.branches}
     parts = [
-        filled(marked("{} gains {}") if gain > 0 else marked("{} loses {}"), branch, f"{abs(gain):.0f}")
+        lazy_format(
+            gettext_noop("{} gains {}") if gain > 0 else gettext_noop("{} loses {}"),
+            branch,
+            f"{abs(gain):.0f}",
+        )
         for branch, gain in gains.items()
         if round(gain)
     ]
     if parts:
-        yield translated(one_text(parts)) + _(".")
+        yield translate_lazy(join_messages(parts)) + _(".")
 
 
 def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Sequence[str]) -> str:
@@ -82,7 +86,7 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
         "{target}."
     ).format(
         sum=f"{amount(allocation.cost)} {money}".rstrip(),
-        branches=translated(and_listed([offer.branch for offer in allocation.bought])),
+        branches=translate_lazy(join_with_and([offer.branch for offer in allocation.bought])),
         n=f"{allocation.gain.mean:.0f}",
         low=f"{allocation.gain.low:.0f}",
         high=f"{allocation.gain.high:.0f}",
@@ -91,7 +95,7 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     sentences = [answer]
     if allocation.as_good:
         as_good = _("The last part of it may bring as much in {branches}.")
-        sentences.append(as_good.format(branches=translated(and_listed(allocation.as_good))))
+        sentences.append(as_good.format(branches=translate_lazy(join_with_and(allocation.as_good))))
     head = [
         _("In this order"),
         _("cost\na year") + (f"\n{money}" if money else ""),
@@ -127,7 +131,7 @@ def _format_page(
     """An answer with its table, and what it rests on."""
     trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]
     trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
-    omitted = [translated(filled("{}: {}", name, reason)) for name, reason in ranking.left_out]
+    omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]
     return "\n".join(
         [
             *wrap_text(ranking.question, ""),

@@ -30,12 +30,12 @@ from journeysim.errors import InputError, OpenQuestion
 from journeysim.language import (
     Language,
     _,
-    filled,
-    marked,
-    said_in,
-    speaking,
-    spoken_language,
-    translated,
+    get_language,
+    gettext_noop,
+    lazy_format,
+    render_message,
+    translate_lazy,
+    use_language,
 )
 
 if TYPE_CHECKING:
@@ -132,7 +132,7 @@ def fit(
     from journeysim.files import refuse_unwritable_file
 
     if not logs and not customers:
-        raise InputError.at(filled("LOG"), "a log, or --customers with a file, is required")
+        raise InputError.at(lazy_format("LOG"), "a log, or --customers with a file, is required")
     refuse_unwritable_file(out)
     if customers:
         behaviour = out.with_name("behaviour.yaml")
@@ -141,7 +141,7 @@ def fit(
         print_stdout(f"{text}\n" if logs else text)
     if not logs:
         return
-    last, language = parse_date_argument("--until", until), spoken_language()
+    last, language = parse_date_argument("--until", until), get_language()
     # A person at a Chinese terminal gets a Chinese map of any records, unless it is made again.
     map_language = lang or (language if language == "zh" and not out.is_file() else None)
 
@@ -157,13 +157,13 @@ def fit(
                 language=map_language,
                 by_speed=by_speed,
                 may_ask=is_interactive(),
-                say=lambda text: watchers.begin(partial(translated, text)),
+                say=lambda text: watchers.begin(partial(translate_lazy, text)),
                 progress=watchers.replications,
                 **options,
             )
 
     maps = LogCommandOptions(tuple(column or ()), date_order, place).read(make_maps)
-    with speaking(maps.language):
+    with use_language(maps.language):
         print_stdout(format_fit(maps))
         if maps.log.doubt is not None:
             print_notes([maps.log.doubt.sentence])
@@ -183,24 +183,24 @@ def _fit_bank(
     from journeysim.cli.terminal import show_stages
 
     if len(folders) > 1:
-        raise InputError.at(filled("LOG"), "one folder of a bank, or files, are required")
+        raise InputError.at(lazy_format("LOG"), "one folder of a bank, or files, are required")
 
     def make_month(**options: Any) -> BankMonth:
         del options["place"]
-        with show_stages(folders[0].name, marked("branches")) as watchers:
+        with show_stages(folders[0].name, gettext_noop("branches")) as watchers:
             assert watchers.replications is not None
             return review_bank_month(
                 folders[0],
                 zone=zone,
                 language=lang,
-                on_status=lambda text: watchers.begin(partial(translated, text)),
+                on_status=lambda text: watchers.begin(partial(translate_lazy, text)),
                 progress=watchers.replications,
                 **options,
             )
 
     month = LogCommandOptions(tuple(column or ()), date_order, None).read(make_month)
     save_month_summary(month, lambda: build_month_summary(month))
-    with speaking(lang or guess_language(folders, None)):
+    with use_language(lang or guess_language(folders, None)):
         print_stdout(format_month(build_month_summary(month)))
 
 
@@ -257,7 +257,7 @@ def validate(
     if write:
         check_not_example(journey)
     branch = load_journey(journey)
-    with speaking(choose_language(branch, lang)), progress_bar(branch.name) as watchers:
+    with use_language(choose_language(branch, lang)), progress_bar(branch.name) as watchers:
         predict = partial(
             predict_days,
             branch,
@@ -274,7 +274,7 @@ def validate(
     verdict = build_verdict(test)
     history = kept_verdicts(verdict, folder / f"{journey.stem}-validation.json")
     picture = folder / f"{journey.stem}-validation.svg"
-    with speaking(choose_language(branch, lang, as_json=json_)):
+    with use_language(choose_language(branch, lang, as_json=json_)):
         if isinstance(verdict, CaseVerdict):
             text, figure = format_case_validation(verdict, branch.limitations), plot_case_backtest(verdict)
         else:
@@ -286,9 +286,9 @@ def validate(
             return
         print_stdout(text)
         if trust:
-            print_stdout(f"\n{translated(trust)}")
+            print_stdout(f"\n{translate_lazy(trust)}")
         months = _("Months so far, and by how much the map was off:")
-        print_stdout(f"\n{months}\n{translated(months_line(history))}")
+        print_stdout(f"\n{months}\n{translate_lazy(months_line(history))}")
         print_stdout(_("Figure: {}").format(picture))
 
 
@@ -298,13 +298,13 @@ def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) ->
 
     if verdict.test.seen:
         # Days from which a map was made tell nothing of others.
-        return filled("Nothing is written: the map was made from these days.") if write else ""
+        return lazy_format("Nothing is written: the map was made from these days.") if write else ""
     if write:
         write_trust(Path(branch.file), verdict.trust)
-        return filled("Written to {}: answers that rest on it will say so.", branch.file)
+        return lazy_format("Written to {}: answers that rest on it will say so.", branch.file)
     if verdict.trust == (branch.trust or "what-ifs"):
         return ""
-    return filled("Add --write, and answers that rest on this map will say so.")
+    return lazy_format("Add --write, and answers that rest on this map will say so.")
 
 
 @dataclass(frozen=True)
@@ -359,7 +359,7 @@ def _add_command_hint(question: OpenQuestion) -> InputError:
     """The same problems with a command to copy, for the likeliest answer."""
     *others, last = question.problems
     command = format_command(*sys.argv[1:], *question.answers[0])
-    hint = filled("{}, such as {}", last.hint, command) if last.hint else command
+    hint = lazy_format("{}, such as {}", last.hint, command) if last.hint else command
     return InputError([*others, replace(last, hint=hint)])
 
 
@@ -370,15 +370,15 @@ def _prompt_for_answer(question: OpenQuestion) -> Sequence[str]:
         print_stderr(replace(problem, hint="").in_language(language))
     options = [" ".join(answer) for answer in question.answers]
     for number, sentence in enumerate(getattr(question, "sentences", options), 1):
-        print_stderr(f"  {number}  {said_in(language, sentence)}")
-    print_stderr(said_in(language, filled("Which is right? [1]")))
+        print_stderr(f"  {number}  {render_message(language, sentence)}")
+    print_stderr(render_message(language, lazy_format("Which is right? [1]")))
     while True:
         text = sys.stdin.readline()
         if not text:
             raise _add_command_hint(question)
         if text.strip() in ("", *map(str, range(1, len(question.answers) + 1))):
             return question.answers[int(text.strip() or 1) - 1]
-        print_stderr(said_in(language, filled("  a number from 1 to {}", len(question.answers))))
+        print_stderr(render_message(language, lazy_format("  a number from 1 to {}", len(question.answers))))
 
 
 def parse_column_options(settings: Sequence[str]) -> dict[str, str]:

@@ -26,7 +26,16 @@ from journeysim.cli.guard import format_command
 from journeysim.cli.month_text import describe_edit_conflicts, format_dated_change
 from journeysim.cli.text_tables import TextTable, truncate, wrap_text
 from journeysim.journey import LIMITATION_TEXTS, TRUST_TEXTS, Limitation, describe_day_term, format_date_range
-from journeysim.language import _, and_listed, filled, in_a_row, marked, one_text, says, translated
+from journeysim.language import (
+    _,
+    contains_message,
+    gettext_noop,
+    join_messages,
+    join_with_and,
+    join_with_commas,
+    lazy_format,
+    translate_lazy,
+)
 from journeysim.statistics import Estimate
 from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_NOTE, QualityFinding
 from journeysim.units import FloatArray
@@ -38,7 +47,7 @@ _STAFF_EFFECT_THRESHOLD = 0.1
 def format_fit(maps: FittedMaps) -> str:
     """How far the map can be trusted, the quality of the records, what was found, and what to do next."""
     lines = [
-        *wrap_text(translated(_describe_source_data(maps)), "  "),
+        *wrap_text(translate_lazy(_describe_source_data(maps)), "  "),
         *_format_section(_("How far to trust it"), _describe_trust(maps)),
         *_format_section(_("What changed"), _describe_changes(maps)),
         *_format_section(_("Your map"), _describe_refit(maps.renewal, maps.before)),
@@ -56,7 +65,7 @@ def format_fit(maps: FittedMaps) -> str:
 
 def _format_section(heading: str, texts: Iterable[str]) -> list[str]:
     """Texts below their heading; nothing without any."""
-    lines = [line for text in texts for line in wrap_text(f"  {translated(text)}", "    ")]
+    lines = [line for text in texts for line in wrap_text(f"  {translate_lazy(text)}", "    ")]
     return ["", heading, *lines] if lines else []
 
 
@@ -65,16 +74,16 @@ def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[s
     if renewal is None:
         return
     if renewal.kept:
-        yield filled("kept as it was typed by hand: {}", in_a_row(renewal.kept))
+        yield lazy_format("kept as it was typed by hand: {}", join_with_commas(renewal.kept))
     if renewal.left_out:
-        yield filled("left out, as somebody had deleted it: {}", in_a_row(renewal.left_out))
+        yield lazy_format("left out, as somebody had deleted it: {}", join_with_commas(renewal.left_out))
     yield from describe_edit_conflicts(renewal)
     if renewal.gone:
-        yield filled("no longer in the records: {}", in_a_row(renewal.gone))
+        yield lazy_format("no longer in the records: {}", join_with_commas(renewal.gone))
     if renewal.is_known and renewal.renewed:
         sections = dict.fromkeys(path.partition(".")[0] for path in renewal.renewed)
-        yield filled("renewed from the records: {}", in_a_row(sections))
-    yield filled("the map before: {}", before)
+        yield lazy_format("renewed from the records: {}", join_with_commas(sections))
+    yield lazy_format("the map before: {}", before)
 
 
 def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
@@ -85,16 +94,16 @@ def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
     lines = ["", _("Data quality (rows, what is wrong with them, what was done)")]
     for finding in quality:
         indent = " " * (width + 4)
-        fault = translated(filled("{}: {}", filled(finding.rule), filled(finding.done)))
+        fault = translate_lazy(lazy_format("{}: {}", lazy_format(finding.rule), lazy_format(finding.done)))
         lines += wrap_text(f"  {finding.rows:>{width},}  {fault}", indent)
         if finding.example:
-            lines.append(truncate(f"{indent}{translated(finding.example)}", 100))
+            lines.append(truncate(f"{indent}{translate_lazy(finding.example)}", 100))
     return lines
 
 
 def _describe_source_data(maps: FittedMaps) -> str:
     fit = maps.fit
-    return filled(
+    return lazy_format(
         "{} is a map of your branch, made from {:,} customers on {} usual days, {}.",
         maps.path,
         fit.customers,
@@ -108,9 +117,9 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
     for change in maps.log.changes:
         since = format_dated_change(change)
         if change.since == maps.since:
-            yield filled("{}: the map uses only the days since then", since)
+            yield lazy_format("{}: the map uses only the days since then", since)
         elif maps.since is None or change.since > maps.since:
-            yield filled("{}: too few days for a map of their own", since)
+            yield lazy_format("{}: too few days for a map of their own", since)
         else:
             yield since
 
@@ -118,13 +127,13 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
 def _describe_trust(maps: FittedMaps) -> Iterator[str]:
     """Say how far to trust the map, and how well its last days were predicted from those before."""
     for kind, evidence in maps.fit.limitations.items():
-        yield filled("{} ({})", filled(LIMITATION_TEXTS[kind]), evidence)
+        yield lazy_format("{} ({})", lazy_format(LIMITATION_TEXTS[kind]), evidence)
     if maps.trust is None:
-        yield filled("it has no waits: the records do not say when anybody began to wait")
+        yield lazy_format("it has no waits: the records do not say when anybody began to wait")
         return
-    verdict = filled(TRUST_TEXTS[maps.trust])
+    verdict = lazy_format(TRUST_TEXTS[maps.trust])
     yield (
-        filled("apart from that, {}", verdict)
+        lazy_format("apart from that, {}", verdict)
         if maps.fit.limitations and maps.trust == "what-ifs"
         else verdict
     )
@@ -133,61 +142,67 @@ def _describe_trust(maps: FittedMaps) -> Iterator[str]:
     elif maps.again is not None:
         days = len(maps.again.test.dates)
         sentence = (
-            marked("its last day, predicted from those before, has a {1}")
+            gettext_noop("its last day, predicted from those before, has a {1}")
             if days == 1
-            else marked("its last {} days, predicted from those before, have a {}")
+            else gettext_noop("its last {} days, predicted from those before, have a {}")
         )
-        yield filled(sentence, days, _compare_waits(maps.again))
+        yield lazy_format(sentence, days, _compare_waits(maps.again))
 
 
 def _compare_waits(verdict: Verdict) -> str:
     """Mean wait and share who gave up, simulated beside recorded."""
     recorded, simulated = map(verdict.wait_text, (verdict.wait.observed, verdict.wait.simulated))
     if verdict.test.of_displays:
-        return filled("mean of {} people waiting in a line, recorded {}", simulated, recorded)
-    waits = filled("mean wait of {}, recorded {}", simulated, recorded)
+        return lazy_format("mean of {} people waiting in a line, recorded {}", simulated, recorded)
+    waits = lazy_format("mean wait of {}, recorded {}", simulated, recorded)
     if not verdict.test.gives_up:
         return waits
     gave_up = verdict.gave_up
-    return filled("{}; {:.1%} give up, recorded {:.1%}", waits, gave_up.simulated, gave_up.observed)
+    return lazy_format("{}; {:.1%} give up, recorded {:.1%}", waits, gave_up.simulated, gave_up.observed)
 
 
 def _describe_findings(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
     per_day, needs, lines = fit.customers / len(fit.dates), len(fit.start), len(fit.lines)
-    needs_text = filled(marked("{} need") if needs == 1 else marked("{} needs"), needs)
-    arrivals = filled("{:,.0f} customers a day, {}", per_day, needs_text)
+    needs_text = lazy_format(gettext_noop("{} need") if needs == 1 else gettext_noop("{} needs"), needs)
+    arrivals = lazy_format("{:,.0f} customers a day, {}", per_day, needs_text)
     if lines == 1:
-        yield filled("{} in 1 line", arrivals)
+        yield lazy_format("{} in 1 line", arrivals)
     else:
-        yield filled("{} in {} lines", arrivals, lines) if lines else arrivals
+        yield lazy_format("{} in {} lines", arrivals, lines) if lines else arrivals
     for kind in fit.days.others:
-        days = and_listed([describe_day_term(term) for term in kind.terms])
-        yield filled("on {} {:.1f} times as many customers come", days, kind.factor.value)
+        days = join_with_and([describe_day_term(term) for term in kind.terms])
+        yield lazy_format("on {} {:.1f} times as many customers come", days, kind.factor.value)
     if fit.outcomes:
-        counts = in_a_row([filled("{} ({:,})", name, count) for name, count in fit.outcomes.items()])
-        yield filled("case outcomes: {}; add the kind and value of each under outcomes in the map", counts)
+        counts = join_with_commas(
+            [lazy_format("{} ({:,})", name, count) for name, count in fit.outcomes.items()]
+        )
+        yield lazy_format(
+            "case outcomes: {}; add the kind and value of each under outcomes in the map", counts
+        )
     if fit.days.outside:
-        yield filled("{:,} more came outside the hours of the map: left out", fit.days.outside)
+        yield lazy_format("{:,} more came outside the hours of the map: left out", fit.days.outside)
     if len(fit.groups) > 1:
         several = [group for group, lines in fit.groups.items() if len(lines) > 1]
-        groups = filled("{} groups of staff by what they serve", len(fit.groups))
+        groups = lazy_format("{} groups of staff by what they serve", len(fit.groups))
         by_wait = several and fit.longest_wait.issuperset(several)
-        yield filled("{}; they take whoever has waited longest", groups) if by_wait else groups
+        yield lazy_format("{}; they take whoever has waited longest", groups) if by_wait else groups
     if fit.gave_up[""].value > 0:
-        yield filled("{:.1%} gave up waiting", fit.gave_up[""].value)
+        yield lazy_format("{:.1%} gave up waiting", fit.gave_up[""].value)
     if fit.lines and fit.servers is not None:
         yield _describe_speed_differences(fit.servers)
         if fit.servers.slower and not fit.time_factor:
             slower = len(fit.servers.slower)
             sentence = (
-                marked("{} of them clearly takes longer: --by-speed gives that person a group")
+                gettext_noop("{} of them clearly takes longer: --by-speed gives that person a group")
                 if slower == 1
-                else marked("{} of them clearly take longer: --by-speed gives them a group of their own")
+                else gettext_noop(
+                    "{} of them clearly take longer: --by-speed gives them a group of their own"
+                )
             )
-            yield filled(sentence, slower)
+            yield lazy_format(sentence, slower)
     if fit.lines and fit.told_by_services:
-        yield filled(
+        yield lazy_format(
             "people on duty: those who served while somebody waited, and at other times the usual "
             "number for that hour"
         )
@@ -200,15 +215,15 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
     if not ratings.shares:
         alike = _("Ratings: {:,} of {:,} served customers rated, all alike: they tell nothing.")
         return ["", *wrap_text(alike.format(ratings.rated, ratings.served), "  ")]
-    counts = filled(
+    counts = lazy_format(
         "Ratings: {:,} of {:,} served customers rated; {} counted as satisfied.",
         ratings.rated,
         ratings.served,
-        and_listed(ratings.satisfied),
+        join_with_and(ratings.satisfied),
     )
     rows = [
         [
-            translated(_label_rating_group(shares)),
+            translate_lazy(_label_rating_group(shares)),
             f"{shares.recorded.n:,}",
             f"{shares.recorded.value:.0%}",
             f"{shares.simulated:.0%}",
@@ -216,31 +231,31 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
         for shares in ratings.shares
     ]
     head = ["", _("rated"), _("satisfied"), _("in the map")]
-    return ["", *wrap_text(translated(counts), "  "), *TextTable("", head, rows).format_lines()]
+    return ["", *wrap_text(translate_lazy(counts), "  "), *TextTable("", head, rows).format_lines()]
 
 
 def _label_rating_group(shares: SatisfiedShare) -> str:
     """Whose ratings are compared."""
     if shares.wait_min is None:
-        return shares.touchpoint or filled("all")
+        return shares.touchpoint or lazy_format("all")
     since, until = shares.wait_min
     if until == math.inf:
-        return filled("waited {:.0f} min or more", since)
-    return filled("waited {:.0f} to {:.0f} min", since, until)
+        return lazy_format("waited {:.0f} min or more", since)
+    return lazy_format("waited {:.0f} to {:.0f} min", since, until)
 
 
 def _describe_speed_differences(servers: ServerSpeeds) -> str:
     """How much longer the slowest take than the quickest, and whether it matters for the wait."""
     if round(servers.slowest_over_quickest, 2) == 0:
-        return filled("{} people who seem to serve equally fast", servers.people)
-    difference = filled(
+        return lazy_format("{} people who seem to serve equally fast", servers.people)
+    difference = lazy_format(
         "of {} people, the slowest take {:.0%} longer than the quickest",
         servers.people,
         servers.slowest_over_quickest,
     )
     if servers.wait_by_day < _STAFF_EFFECT_THRESHOLD:
-        return filled("{}; for the wait it hardly matters who is on duty", difference)
-    return filled(
+        return lazy_format("{}; for the wait it hardly matters who is on duty", difference)
+    return lazy_format(
         "{}; depending on who is on duty, the wait differs by about {:.0%} from day to day",
         difference,
         servers.wait_by_day,
@@ -251,26 +266,26 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
     fit = maps.fit
 
     def is_read_as(sentence: str) -> bool:
-        return any(says(line, sentence) for line in maps.log.reading)
+        return any(contains_message(line, sentence) for line in maps.log.reading)
 
     if is_read_as(UTC_NOTE):
-        yield filled(
+        yield lazy_format(
             "the branch keeps UTC time, as its records do: if not, name its zone, as in --zone Europe/Berlin"
         )
-    yield filled("customers who are inside at closing time are served")
+    yield lazy_format("customers who are inside at closing time are served")
     if is_read_as(START_FROM_SERVER_NOTE) or is_read_as(START_FROM_FIFO_NOTE):
-        yield filled(
+        yield lazy_format(
             "people are served in the order in which they come: the records do not say when anybody "
             "was called"
         )
     if not fit.lines:
-        yield filled("nobody waits for staff: the records do not say when a step was ready")
+        yield lazy_format("nobody waits for staff: the records do not say when a step was ready")
     elif not fit.gave_up[""].value > 0:
-        yield filled(
+        yield lazy_format(
             "nobody gives up waiting: the records name nobody who did; if some do, waits come out too long"
         )
     elif not fit.patience:
-        yield filled("nobody gives up waiting: too few did to say after how long")
+        yield lazy_format("nobody gives up waiting: too few did to say after how long")
     returns = [
         route_back
         for place in fit.places.values()
@@ -278,21 +293,21 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
         for route_back in path.returns
     ]
     if pooled := [route_back.count for route_back in returns if route_back.is_pooled]:
-        yield filled(
+        yield lazy_format(
             "rare routes to a later day share one delay per touchpoint: {} routes with {:,} visits in all",
             len(pooled),
             sum(pooled),
         )
     if untimed := [name for name, place in fit.places.items() if not place.has_service_times]:
-        yield filled(
-            "services at {} take as long as elsewhere: the records have no times", and_listed(untimed)
+        yield lazy_format(
+            "services at {} take as long as elsewhere: the records have no times", join_with_and(untimed)
         )
     if any(place.route.cut_short for place in fit.places.values()):
-        yield filled("cases end where the records end, which is too early for many: export more months")
+        yield lazy_format("cases end where the records end, which is too early for many: export more months")
     if fit.days.pooled:
-        yield filled("weekdays with the same hours are alike: there are too few days to tell")
+        yield lazy_format("weekdays with the same hours are alike: there are too few days to tell")
     if fit.days.day_cv is None:
-        yield filled("days differ by chance alone: there are too few to tell")
+        yield lazy_format("days differ by chance alone: there are too few to tell")
 
 
 def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
@@ -323,7 +338,7 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
         return [name, observed, simulated, _format_relative_error(verdict.off_by(number)), before]
 
     measures = [
-        format_row(translated(verdict.names[number]), number, document[key])
+        format_row(translate_lazy(verdict.names[number]), number, document[key])
         for key, number in verdict.measures.items()
     ]
     first = len(verdict.names) - len(test.activities)
@@ -342,14 +357,14 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
 
 def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts: Sequence[str]) -> str:
     """The verdict, the numbers behind it, and at the end what was left out."""
-    limits = [filled("Limitation: {}.", filled(LIMITATION_TEXTS[kind])) for kind in limitations]
+    limits = [lazy_format("Limitation: {}.", lazy_format(LIMITATION_TEXTS[kind])) for kind in limitations]
     first = [
         line
         for text in (verdict.sentence, *limits, verdict.advice)
-        for line in wrap_text(translated(text), "")
+        for line in wrap_text(translate_lazy(text), "")
     ]
-    omitted = [translated(filled("Left out: {}.", note)) for note in verdict.test.notes]
-    omitted += [line for note in verdict.test.roster_notes for line in wrap_text(translated(note), "  ")]
+    omitted = [translate_lazy(lazy_format("Left out: {}.", note)) for note in verdict.test.notes]
+    omitted += [line for note in verdict.test.roster_notes for line in wrap_text(translate_lazy(note), "  ")]
     return "\n\n".join("\n".join(part) for part in [first, *parts, omitted] if part)
 
 
@@ -371,15 +386,17 @@ def _format_accuracy(verdict: Verdict) -> list[str]:
         len(test.dates), test.dates[0], test.dates[-1], test.came.sum()
     )
     table = TextTable(title, (*head, _("formula's\nerror"), _("last month's\nerror")), rows)
-    level = filled(
+    level = lazy_format(
         "With services as long as on these days ({:+.0%}): {}.",
         test.service_level - 1,
-        one_text(rescaled, "{}, {}"),
+        join_messages(rescaled, "{}, {}"),
     )
-    lines = [*table.format_lines(), *wrap_text(translated(level), "")]
+    lines = [*table.format_lines(), *wrap_text(translate_lazy(level), "")]
     if test.usual is not None:
-        changes = and_listed(test.usual.told or [filled("nothing that matters for waits")])
-        lines += wrap_text(translated(filled("Different from the usual day of the map: {}.", changes)), "")
+        changes = join_with_and(test.usual.told or [lazy_format("nothing that matters for waits")])
+        lines += wrap_text(
+            translate_lazy(lazy_format("Different from the usual day of the map: {}.", changes)), ""
+        )
     return lines
 
 
@@ -443,11 +460,11 @@ def _describe_worst_hours(verdict: Verdict) -> list[str]:
     if not verdict.worst_hours:
         return []
     sentence = (
-        marked("{} o'clock makes up {:.0%} of the error in waits.")
+        gettext_noop("{} o'clock makes up {:.0%} of the error in waits.")
         if len(verdict.worst_hours) == 1
-        else marked("{} o'clock make up {:.0%} of the error in waits.")
+        else gettext_noop("{} o'clock make up {:.0%} of the error in waits.")
     )
-    return [translated(filled(sentence, and_listed(verdict.hours_text), verdict.worst_share))]
+    return [translate_lazy(lazy_format(sentence, join_with_and(verdict.hours_text), verdict.worst_share))]
 
 
 def _choose_wait_format(verdict: Verdict) -> tuple[str, Callable[[float], str]]:

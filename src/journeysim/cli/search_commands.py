@@ -34,7 +34,7 @@ from journeysim.cli.guard import (
     print_stdout,
 )
 from journeysim.errors import InputError, Problem, read_all
-from journeysim.language import _, filled, marked, speaking, spoken_language, translated
+from journeysim.language import _, get_language, gettext_noop, lazy_format, translate_lazy, use_language
 
 if TYPE_CHECKING:
     from journeysim.search import Illness, Sensitivity, ShiftRule, Staffing
@@ -109,7 +109,7 @@ def golden(
         return
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         if budget is not None:
             from journeysim.search import budget_document, spend
 
@@ -181,7 +181,7 @@ def select(
 
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, lang=lang)
-    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             metric = metric or usual_metric(loaded)
             lead = usual_lead(loaded, metric) if lead is None else lead
@@ -266,7 +266,7 @@ def sensitivity(
         finished = None if set_ or months is not None or seed is not None or is_earlier else run
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             result = search(
                 loaded,
@@ -304,7 +304,7 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     # Only what is beyond chance gets a bar, unless nothing is.
     significant = result.table.filter(is_significant.any().over("parameter"))
     table = significant if significant.height else result.table
-    texts = {end.text: translated(end.text) for swing in result.swings for end in swing.ends}
+    texts = {end.text: translate_lazy(end.text) for swing in result.swings for end in swing.ends}
     table = table.with_columns(pl.col("value").replace(texts))
     currency = result.scenario.baseline_option.journey.currency
     figure = tornado(table, result.metric, currency=currency, title=format_sensitivity_question(result))
@@ -412,7 +412,9 @@ def staff(
     longest = max(rule.lengths_min) / 60
     if hours_a_week is not None and hours_a_week < longest:
         problem = "at least as many hours as in the longest shift are required"
-        raise InputError.at("--hours-a-week", problem, f"{hours_a_week:g}", filled("{:g} or more", longest))
+        raise InputError.at(
+            "--hours-a-week", problem, f"{hours_a_week:g}", lazy_format("{:g} or more", longest)
+        )
     execution = make_execution(
         out, replications=replications, seed=seed, jobs=jobs, cluster=cluster, resume=resume
     )
@@ -421,7 +423,7 @@ def staff(
     if (week or absence or journey.people) and journey.arrivals.recorded is not None:
         # The recorded days are over.
         loaded = load_scenario(scenario, changes=set_ or (), seed=seed, on_recorded_days=False)
-    with speaking(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             first = week.date() if week else None
             staffing = search(
@@ -448,7 +450,7 @@ def staff(
                 staffing.journey,
                 first,
                 page,
-                spoken_language(),
+                get_language(),
                 before=previous,
                 notes=list_roster_warnings(staffing),
             )
@@ -492,9 +494,9 @@ def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
 def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
     """Problems that say what to write in place of former options, for those that have a value."""
     hints = {
-        "group": marked("leave it out, all groups are searched together"),
-        "slot": marked("leave it out, shifts begin at any half hour"),
-        "shift-hours": marked("--shifts lists their lengths, such as 4h,6h,8h"),
+        "group": gettext_noop("leave it out, all groups are searched together"),
+        "slot": gettext_noop("leave it out, shifts begin at any half hour"),
+        "shift-hours": gettext_noop("--shifts lists their lengths, such as 4h,6h,8h"),
     }
     return [
         Problem(f"--{name}", 0, 0, "", "no longer an option", value, hints[name])

@@ -27,7 +27,7 @@ from journeysim.answer import (
 )
 from journeysim.cli.guard import format_report_hint
 from journeysim.cli.text_tables import TextTable, format_labelled, format_small_sample_warning, wrap_text
-from journeysim.language import _, filled, one_after_another, plural, spoken_language, translated
+from journeysim.language import _, get_language, join_sentences, lazy_format, translate_lazy, translate_plural
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Scenario
 from journeysim.search import (
@@ -91,7 +91,7 @@ def _describe_saved_folders(folders: Iterable[Path | None]) -> list[str]:
 
 def _format_run_count(scenario: Scenario) -> str:
     count = scenario.replications
-    return plural("{runs} run of {span}", "{runs} runs of {span}", max(count, 2)).format(
+    return translate_plural("{runs} run of {span}", "{runs} runs of {span}", max(count, 2)).format(
         runs=count, span=format_horizon(scenario)
     )
 
@@ -101,8 +101,8 @@ def format_horizon(scenario: Scenario) -> str:
     option = scenario.baseline_option
     if option.market is not None:
         months = option.market.months
-        return plural("{n} month", "{n} months", months).format(n=months)
-    return plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
+        return translate_plural("{n} month", "{n} months", months).format(n=months)
+    return translate_plural("{n} day", "{n} days", len(option.days)).format(n=len(option.days))
 
 
 def format_golden(result: Golden) -> str:
@@ -331,7 +331,7 @@ def format_selection(result: Selected) -> str:
         if result.rule.smallest
         else _("Which of {n} options has the largest {what}?")
     )
-    what = METRICS[result.metric].phrases[spoken_language()].removeprefix("the ")
+    what = METRICS[result.metric].phrases[get_language()].removeprefix("the ")
     question = question.format(n=len(rows), what=what)
     return format_page(result.scenario.name, question, _describe_choice(result, column), table, 0, notes)
 
@@ -368,7 +368,7 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
         ),
     ):
         if names := [candidate.name for candidate in result.candidates if candidate.excluded is reason]:
-            text = one_after_another([text, sentence.format(names=format_name_preview(names))])
+            text = join_sentences([text, sentence.format(names=format_name_preview(names))])
     return text
 
 
@@ -382,7 +382,7 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
     rows = [
         [
             swing.title,
-            translated(swing.middle),
+            translate_lazy(swing.middle),
             *_format_endpoint(swing.low, column),
             *_format_endpoint(swing.high, column),
         ]
@@ -423,7 +423,7 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
 
 def format_sensitivity_question(result: Sensitivity) -> str:
     """What was asked: what a metric depends on, or what the effect of an option on it does."""
-    what = METRICS[result.metric].phrases[spoken_language()]
+    what = METRICS[result.metric].phrases[get_language()]
     if result.option:
         return _("What does the effect of {option} on {what} depend on?").format(
             option=result.option, what=what
@@ -480,7 +480,7 @@ def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
     """What a number is at one end, and what that changes."""
     if end is None:
         return MISSING_CELL, MISSING_CELL
-    value = translated(end.text)
+    value = translate_lazy(end.text)
     if not sign_of(end.change):
         return value, _("same")
     return value, format_signed(end.change.difference * column.factor, column.decimals)
@@ -499,7 +499,7 @@ def format_sensitivity_tables(result: Sensitivity) -> str:
         parts.append(wrap_text(nothing.format(numbers=_(", ").join(no_effect)), ""))
     if result.left_out:
         reasons = [
-            _("{part}: {option}").format(part=what.title, option=translated(filled(what.reason)))
+            _("{part}: {option}").format(part=what.title, option=translate_lazy(lazy_format(what.reason)))
             for what in result.left_out
         ]
         parts.append([_("Not tried:"), *(f"  {reason}" for reason in reasons)])
@@ -554,7 +554,7 @@ def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> 
     rows = [
         [
             swing.title,
-            translated(swing.middle),
+            translate_lazy(swing.middle),
             _format_range(swing),
             *(_format_change(end, column) for end in (swing.low, swing.high)),
         ]
@@ -567,7 +567,7 @@ def _format_range(swing: Swing) -> str:
     """Both ends of a range, marked where it was cut."""
     ends = (swing.low, swing.high)
     return " .. ".join(
-        MISSING_CELL if end is None else translated(end.text) + "!" * end.clipped for end in ends
+        MISSING_CELL if end is None else translate_lazy(end.text) + "!" * end.clipped for end in ends
     )
 
 
@@ -609,7 +609,7 @@ def format_budget(result: Spending) -> str:
         _("cost\na year") + money,
         _("{unit},\nwith all above").format(unit=result.unit),
     )
-    tried = plural(
+    tried = translate_plural(
         "{n} combination of changes, {runs} runs each",
         "{n} combinations of changes, {runs} runs each",
         result.tried,

@@ -14,7 +14,7 @@ from journeysim.cli.guard import format_report_hint
 from journeysim.cli.search_texts import format_horizon
 from journeysim.cli.text_tables import TextTable, format_labelled
 from journeysim.journey import describe_violations, format_date_range, format_day_key, format_span
-from journeysim.language import _, one_after_another
+from journeysim.language import _, join_sentences
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
 from journeysim.search.staffing import RosterPlan
@@ -27,8 +27,8 @@ ROSTER_PAGE = "week.html"
 def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
     """What to do, in a few sentences; see `format_staffing`."""
     if staffing.plan.works:
-        return one_after_another([*_describe_named_roster(staffing), *list_roster_warnings(staffing)])
-    answer = one_after_another([_describe_cost(staffing), *list_roster_warnings(staffing)])
+        return join_sentences([*_describe_named_roster(staffing), *list_roster_warnings(staffing)])
+    answer = join_sentences([_describe_cost(staffing), *list_roster_warnings(staffing)])
     return answer if scenario is None or staffing.by_date else for_a_year(answer, scenario)
 
 

@@ -32,15 +32,15 @@ from journeysim.journey import (
 from journeysim.language import (
     Language,
     _,
-    filled,
-    language_of_records,
-    marked,
-    one_text,
-    speaking,
-    spoken_language,
-    system_language,
-    system_reason,
-    translated,
+    describe_os_error,
+    detect_records_language,
+    detect_system_language,
+    get_language,
+    gettext_noop,
+    join_messages,
+    lazy_format,
+    translate_lazy,
+    use_language,
 )
 from journeysim.scenario import to_yaml
 from journeysim.tables import (
@@ -53,7 +53,7 @@ from journeysim.tables import (
 )
 from journeysim.units import show_end, show_time
 
-_MAP_TEMPLATE = marked("""\
+_MAP_TEMPLATE = gettext_noop("""\
 # Your branch. Change what is not so; every number here is a guess until you do.
 #   journeysim check branch.yaml      says what is wrong, and where
 #   journeysim run what-if.yaml       answers
@@ -98,20 +98,20 @@ touchpoints:                     # how long it takes: the mean, and how much it 
   advice: {{stage: Advise, queue: advice_line, service: {{gamma: {{mean: {advice_min} min, cv: 0.5}}}}}}
 """)
 
-RATES_TEMPLATE = marked("""\
+RATES_TEMPLATE = gettext_noop("""\
   per_hour:                      # customers an hour, from each time on: {customers} a day
 {rates}
   # From the ticket machine instead of per_hour:   counts: {{file: tickets.xlsx}}""")
 
-COUNTS_TEMPLATE = marked("  counts: {{{file}}}     # other dates: the mean of their weekday")
+COUNTS_TEMPLATE = gettext_noop("  counts: {{{file}}}     # other dates: the mean of their weekday")
 
-_MARGIN_TEMPLATE = marked("\n    margin_per_year: {amount}         # what a customer brings in a year")
+_MARGIN_TEMPLATE = gettext_noop("\n    margin_per_year: {amount}         # what a customer brings in a year")
 
-_ASSUMED_TEMPLATE = marked(
+_ASSUMED_TEMPLATE = gettext_noop(
     "\nassumed: [margin_per_year, arrivals, service]    # take out what you have measured"
 )
 
-_WHAT_IF_TEMPLATE = marked("""\
+_WHAT_IF_TEMPLATE = gettext_noop("""\
 scenario: Who helps {when}?
 journey: branch.yaml
 {market}target_wait: 10 min
@@ -126,7 +126,7 @@ options:                         # each is compared with the first
       staff.counter.count: +1
 """)
 
-_MARKET_TEMPLATE = marked("""\
+_MARKET_TEMPLATE = gettext_noop("""\
 market:                          # who stays, and what that is worth
   customers: {customers}
   months: 12
@@ -140,7 +140,7 @@ _BREAK_THRESHOLD_MIN, _MAX_SHIFT_MIN = 360, 720
 _NOON_MIN = 720
 DEFAULT_ANNUAL_MARGIN: dict[Language, int] = {"en": 300, "zh": 900}
 """What a private customer brings a bank in a year, in EUR and in CNY: an assumption."""
-_FULL_DAY = marked("full day")
+_FULL_DAY = gettext_noop("full day")
 
 
 @dataclass(frozen=True)
@@ -178,7 +178,7 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
     market : whether to ask about all customers of the branch as well.
     """
     sheets = None if table is None else _read_count_sheets(table)
-    with speaking(lang or _choose_default_language(sheets or {})):
+    with use_language(lang or _choose_default_language(sheets or {})):
         branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets or {})
         customers = _ask_customers(branch.daily_arrivals) if market else None
         make_folder(folder)
@@ -202,9 +202,9 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
 def _choose_default_language(sheets: Mapping[str, Sheet]) -> Language:
     """Chinese for a Chinese table, or where a person is asked at a Chinese terminal; English for scripts."""
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row)
-    if language_of_records(cell for cell in cells if isinstance(cell, str)) == "zh":
+    if detect_records_language(cell for cell in cells if isinstance(cell, str)) == "zh":
         return "zh"
-    return system_language() if _is_interactive() else "en"
+    return detect_system_language() if _is_interactive() else "en"
 
 
 def _find_midday_span(span: Span) -> Span:
@@ -230,7 +230,7 @@ def _split_into_shifts(span: Span) -> dict[str, Span]:
     """One shift, or two or three that follow one another where a day is too long for one."""
     start, end = span
     number = 1 if end - start <= _MAX_SHIFT_MIN else 2 if end - start <= 1.5 * _MAX_SHIFT_MIN else 3
-    early, late, night = marked("early"), marked("late"), marked("night")
+    early, late, night = gettext_noop("early"), gettext_noop("late"), gettext_noop("night")
     names = (night, early, late) if start == 0 else (early, late, night)
     edges = [start + round((end - start) * part / number / 30) * 30 for part in range(number)]
     return dict(zip((_FULL_DAY,) if number == 1 else names, pairwise([*edges, end]), strict=False))
@@ -257,7 +257,7 @@ def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None)
     margin, assumed = "", ""
     if customers is not None:
         margin = _(_MARGIN_TEMPLATE).format(
-            amount=customers.margin_per_year or DEFAULT_ANNUAL_MARGIN[spoken_language()]
+            amount=customers.margin_per_year or DEFAULT_ANNUAL_MARGIN[get_language()]
         )
         if customers.margin_per_year is None:
             assumed = _(_ASSUMED_TEMPLATE)
@@ -334,7 +334,7 @@ def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
 
     Answers may also come from a file or another program: then the question is not printed.
     """
-    prompt = f"{translated(filled(question))} [{default}]: " if _is_interactive() else ""
+    prompt = f"{translate_lazy(lazy_format(question))} [{default}]: " if _is_interactive() else ""
     while True:
         try:
             answer = input(prompt).strip()
@@ -343,8 +343,8 @@ def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
             break
         except PydanticCustomError as error:
             problem, hint = ((error.context or {}).get(key, "") for key in ("problem", "hint"))
-            invalid = Problem("", 0, 0, "", problem, answer, hint or filled("for example {}", default))
-            print(f"  {invalid.in_language(spoken_language())}")
+            invalid = Problem("", 0, 0, "", problem, answer, hint or lazy_format("for example {}", default))
+            print(f"  {invalid.in_language(get_language())}")
     return parse(default)
 
 
@@ -371,8 +371,8 @@ _PERIOD_PATTERNS = {
 }
 """Words for the time in which something is counted."""
 _WRONG_PERIOD_MESSAGES = {
-    "day": marked("a number for a day is required"),
-    "year": marked("a number for a year is required"),
+    "day": gettext_noop("a number for a day is required"),
+    "year": gettext_noop("a number for a year is required"),
 }
 
 
@@ -404,7 +404,7 @@ def _extract_number(text: str, period: str = "") -> float:
 def _parse_count(text: str, period: str = "") -> int:
     number = _extract_number(text, period)
     if not (number.is_integer() and 1 <= number <= _MAX_ANSWER):
-        raise make_value_error(filled("a whole number from 1 to {} is required", _MAX_ANSWER))
+        raise make_value_error(lazy_format("a whole number from 1 to {} is required", _MAX_ANSWER))
     return int(number)
 
 
@@ -430,16 +430,18 @@ def _parse_churn_rate(text: str) -> float | None:
 def _ask_customers(daily_arrivals: float) -> CustomerBase:
     """Ask the three questions on which the worth of a change depends most."""
     default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
-    prefix = _APPROXIMATE_PREFIX[spoken_language()]
+    prefix = _APPROXIMATE_PREFIX[get_language()]
     return CustomerBase(
-        _ask(marked("Customers of the branch, whether they come or not"), str(default), _parse_count),
+        _ask(gettext_noop("Customers of the branch, whether they come or not"), str(default), _parse_count),
         _ask(
-            marked("What one brings in a year, EUR"),
-            f"{prefix}{DEFAULT_ANNUAL_MARGIN[spoken_language()]}",
+            gettext_noop("What one brings in a year, EUR"),
+            f"{prefix}{DEFAULT_ANNUAL_MARGIN[get_language()]}",
             _parse_margin,
         ),
         _ask(
-            marked("Customers who leave the bank in a year"), f"{prefix}{_DEFAULT_CHURN}", _parse_churn_rate
+            gettext_noop("Customers who leave the bank in a year"),
+            f"{prefix}{_DEFAULT_CHURN}",
+            _parse_churn_rate,
         ),
     )
 
@@ -447,16 +449,16 @@ def _ask_customers(daily_arrivals: float) -> CustomerBase:
 def _ask_counter_staff(per_hour: float) -> int:
     """People at the counter; usually as many as are busy in the fullest hour."""
     offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
-    return _ask(marked("People at the counter"), str(max(1, math.ceil(offered_load))), _parse_count)
+    return _ask(gettext_noop("People at the counter"), str(max(1, math.ceil(offered_load))), _parse_count)
 
 
 def _ask_branch() -> StarterBranch:
     """Ask three questions about a branch."""
-    spans = _ask(marked("Open from and to, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
-    customers = _ask(marked("Customers on a usual day"), "120", lambda text: _parse_count(text, "day"))
+    spans = _ask(gettext_noop("Open from and to, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
+    customers = _ask(gettext_noop("Customers on a usual day"), "120", lambda text: _parse_count(text, "day"))
     # Minutes of opening time, without a pause at noon.
     minutes = [minute for start, end in spans for minute in range(start, end)]
-    shape = _ARRIVAL_PROFILES[spoken_language()]
+    shape = _ARRIVAL_PROFILES[get_language()]
     part = len(minutes) / len(shape)
     # Parts begin at whole half hours from opening on; on a short day several begin together.
     starts = [round(number * part / 30) * 30 for number in range(len(shape))]
@@ -475,7 +477,7 @@ def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
     try:
         return read_sheets(table)
     except OSError as error:
-        raise InputError.at(str(table), system_reason(error)) from None
+        raise InputError.at(str(table), describe_os_error(error)) from None
     except DataFileError as fault:
         raise InputError.at(str(table), *fault.parts) from None
 
@@ -487,8 +489,8 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Start
     except DataFileError as fault:
         problem, value, hint = fault.parts
         if isinstance(fault, NoCountsError):
-            log = filled("if the file is a log of single tickets, use {}", format_command("fit", table))
-            hint = one_text([filled(hint), log])
+            log = lazy_format("if the file is a log of single tickets, use {}", format_command("fit", table))
+            hint = join_messages([lazy_format(hint), log])
         raise InputError.at(str(table), problem, value, hint) from None
     print_notes(grid.notes)
     by_weekday: dict[int, list[Mapping[int, float]]] = {}

@@ -27,10 +27,10 @@ from journeysim.journey import get_nested, read_document
 from journeysim.language import (
     Language,
     _,
-    filled,
-    marked,
-    speaking,
-    translated,
+    gettext_noop,
+    lazy_format,
+    translate_lazy,
+    use_language,
 )
 from journeysim.running import (
     Execution,
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from rich.console import Console, RenderableType
 
 
-VARIANTS_NOT_USED = marked(
+VARIANTS_NOT_USED = gettext_noop(
     "this command uses the scenario without its variants: only journeysim run on one map compares them"
 )
 
@@ -69,7 +69,7 @@ def progress_bar(
     title: str,
     within_s: float | None = None,
     console: Console | None = None,
-    unit: str = marked("replications"),
+    unit: str = gettext_noop("replications"),
     interim: InterimAnswer | None = None,
 ) -> Iterator[Watchers]:
     """Show a bar while the block runs.
@@ -119,8 +119,8 @@ def progress_bar(
             remaining_s = pace.estimate_seconds(done, total, now)
             if remaining_s is not None and within_s is not None:
                 remaining_s = min(remaining_s, max(0.0, started + within_s - now))
-            count = filled("{}/{} {}", done, total, filled(unit))
-            state = translated(filled("{}{}", count, format_time_left(remaining_s)))
+            count = lazy_format("{}/{} {}", done, total, lazy_format(unit))
+            state = translate_lazy(lazy_format("{}{}", count, format_time_left(remaining_s)))
             bar.update(task, completed=done, total=total, state=state, refresh=True)
 
         yield Watchers(update_progress, answer=show_interim if interim is not None else None)
@@ -128,7 +128,7 @@ def progress_bar(
 
 @contextlib.contextmanager
 def show_stages(
-    title: str, unit: str = marked("replications"), language: Language | None = None
+    title: str, unit: str = gettext_noop("replications"), language: Language | None = None
 ) -> Iterator[Watchers]:
     """Show a line on stderr and a progress bar of its own for each stage of the block.
 
@@ -148,7 +148,7 @@ def show_stages(
 
     def update_progress(done: int, total: int) -> None:
         if current.replications:
-            with speaking(language):
+            with use_language(language):
                 current.replications(done, total)
 
     def show_interim(text: str) -> None:
@@ -181,10 +181,10 @@ def read_scenario(
         raise InputError.at(str(path), "a question about one branch is required", "", hint)
     horizon = [] if months is None else [f"market.months={months}"]
     scenario = load_scenario(path, changes=(*(changes or ()), *horizon), replications=replications, seed=seed)
-    with speaking(choose_language(scenario.baseline_option.journey, lang)):
+    with use_language(choose_language(scenario.baseline_option.journey, lang)):
         if is_shipped(path):
             copy = format_command("new", "--example", path, _("my-{name}").format(name=path.stem))
-            note = filled("{} is an example that ships with journeysim; to edit a copy: {}", path, copy)
+            note = lazy_format("{} is an example that ships with journeysim; to edit a copy: {}", path, copy)
             print_notes([note])
         if scenario.warnings:
             print_stderr(format_warnings(scenario.warnings))
@@ -205,16 +205,16 @@ def choose_run_folder(folder: Path, lang: Language | None) -> Path:
     if (index := read_variant_index(folder)) is None:
         return folder
     name, first = next(iter(list_variant_folders(folder, index).items()))
-    with speaking(guess_language([first / "scenario.yaml"], lang)):
-        note = marked("this command uses the first variant, {}; for another, name its folder inside {}")
-        print_notes([filled(note, name, folder)])
+    with use_language(guess_language([first / "scenario.yaml"], lang)):
+        note = gettext_noop("this command uses the first variant, {}; for another, name its folder inside {}")
+        print_notes([lazy_format(note, name, folder)])
     return first
 
 
 def print_notes(notes: Iterable[str]) -> None:
     """Print notes to stderr, each once."""
     for note in dict.fromkeys(notes):
-        print_stderr(translated(filled("note: {}", filled(note))))
+        print_stderr(translate_lazy(lazy_format("note: {}", lazy_format(note))))
 
 
 def make_execution(out: Path, **options: Any) -> Execution:

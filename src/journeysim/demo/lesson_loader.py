@@ -31,7 +31,7 @@ from journeysim.journey import (
     read_leniently,
     sort_problems,
 )
-from journeysim.language import LANGUAGES, Language, filled, marked
+from journeysim.language import LANGUAGES, Language, gettext_noop, lazy_format
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
 from journeysim.units import MINUTES_PER_DAY, show_time
@@ -258,27 +258,35 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
     kind, _, rest = placeholder.partition(":")
     name, _, side = rest.partition(":")
     if kind == "of_100" and key == "year":
-        return None if rest in BASE_REASONS else (marked("no reason to leave"), nearest(rest, BASE_REASONS))
+        return (
+            None
+            if rest in BASE_REASONS
+            else (gettext_noop("no reason to leave"), nearest(rest, BASE_REASONS))
+        )
     is_median, comparison = kind == "median", f"{{{kind}:{name}}}"
     sides = f"{{median:{name}:today}}", f"{{median:{name}:changed}}"
     faults = (
         (
             kind not in ("ratio", "difference", "median"),
-            marked("unknown placeholder"),
-            filled("for example {}", f"{{difference:{known[0]}}}"),
+            gettext_noop("unknown placeholder"),
+            lazy_format("for example {}", f"{{difference:{known[0]}}}"),
         ),
-        (name not in known, marked("nothing that is counted"), nearest(name, known)),
+        (name not in known, gettext_noop("nothing that is counted"), nearest(name, known)),
         (
             is_median and key == "year",
-            marked("a year has no median"),
-            filled("write {}", f"{{difference:{name}}}"),
+            gettext_noop("a year has no median"),
+            lazy_format("write {}", f"{{difference:{name}}}"),
         ),
         (
             is_median and side not in _SIDES,
-            marked("today or changed is missing"),
-            filled("write {} or {}", *sides),
+            gettext_noop("today or changed is missing"),
+            lazy_format("write {} or {}", *sides),
         ),
-        (side and not is_median, filled("{} compares both branches", kind), filled("write {}", comparison)),
+        (
+            side and not is_median,
+            lazy_format("{} compares both branches", kind),
+            lazy_format("write {}", comparison),
+        ),
     )
     return next(((problem, hint) for is_wrong, problem, hint in faults if is_wrong), None)
 
@@ -290,7 +298,7 @@ def _check_metric_names(document: Document) -> Iterator[Problem]:
         if name not in known:
             hint = nearest(name, known)
             yield make_problem(
-                document, ("expect", name), marked("nothing that is counted"), name, hint, key=True
+                document, ("expect", name), gettext_noop("nothing that is counted"), name, hint, key=True
             )
     if "year" in document.data and "market" not in document.data:
         hint = "for example market: {customers: 12000}"

@@ -20,7 +20,7 @@ from journeysim.demo.playback import REPLICATION, UNSERVED_OUTCOMES, PlaybackDay
 from journeysim.demo.year_projection import count_initial_customers, load_saved_year, save_year
 from journeysim.errors import InputError
 from journeysim.journey import Journey, StepFunction, get_step_value, join_path
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.running import Progress
 from journeysim.scenario import Option, compute_run_id
 from journeysim.statistics import paired_difference
@@ -260,7 +260,7 @@ class LunchGame:
         typical = simulate_lunch_plans(journeys, day, group)
         abandoned = dict(zip(self.plans, typical.abandonments.mean(axis=1).tolist(), strict=True))
         if not any(abandoned.values()):
-            raise _make_unplayable_error(filled("nobody gives up there, no matter who eats when"))
+            raise _make_unplayable_error(lazy_format("nobody gives up there, no matter who eats when"))
         # So few days do not tell apart what differs by a customer a day: then the one that shares it is best.
         self._best = min(self.plans, key=lambda plan: abandoned[plan] + max(map(int, plan)))
         two = find_contrasting_days(journeys, day, group)
@@ -393,10 +393,10 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
         opens <= LUNCH_START_MIN and shuts >= LUNCH_END_MIN for opens, shuts in hours.spans
     ):
         raise _make_unplayable_error(
-            filled("it is not open from {} to {}", show_time(LUNCH_START_MIN), show_time(LUNCH_END_MIN))
+            lazy_format("it is not open from {} to {}", show_time(LUNCH_START_MIN), show_time(LUNCH_END_MIN))
         )
     if list_warm_up_days(journey, day) or journey.arrivals.population is not None:
-        raise _make_unplayable_error(filled("customers have to be finished on the day they come"))
+        raise _make_unplayable_error(lazy_format("customers have to be finished on the day they come"))
     breaks = [
         join_path("staff", name, "shifts", key, "break")
         for name, group in journey.staff.items()
@@ -416,9 +416,9 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
         default=_LunchStaff("", 0, {}),
     )
     if largest.people not in _STAFF_COUNT_RANGE:
-        who = filled("{}: {}", largest.group, largest.people) if largest.group else filled("nobody")
+        who = lazy_format("{}: {}", largest.group, largest.people) if largest.group else lazy_format("nobody")
         raise _make_unplayable_error(
-            filled("it takes 3 to 6 people who serve the same line all lunchtime, found {}", who)
+            lazy_format("it takes 3 to 6 people who serve the same line all lunchtime, found {}", who)
         )
     return largest
 
@@ -434,4 +434,4 @@ def _build_lunch_staff(journey: Journey, group: str, day: date) -> _LunchStaff:
 
 
 def _make_unplayable_error(reason: str) -> UnplayableGameError:
-    return UnplayableGameError.at("", filled('"Who eats at noon?" cannot be played there: {}', reason))
+    return UnplayableGameError.at("", lazy_format('"Who eats at noon?" cannot be played there: {}', reason))

@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 from journeysim.demo.lunch import LunchGame
-from journeysim.language import LANGUAGES, filled, said_in
+from journeysim.language import LANGUAGES, lazy_format, render_message
 
 LOOPBACK = "127.0.0.1"
 DEFAULT_PORT = 8765
@@ -96,11 +96,11 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
 
     def _explain_refusal(self) -> str:
         """Say how to open the page, in every language, since the reader's is unknown."""
-        sentence = filled(
+        sentence = lazy_format(
             "This page opens only on the computer that runs it: type {} into the browser's address bar.",
             self.server.address,
         )
-        return "\n".join(said_in(language, sentence) for language in LANGUAGES)
+        return "\n".join(render_message(language, sentence) for language in LANGUAGES)
 
     def _is_same_origin(self) -> bool:
         """Whether a person opened the page here, or the page itself asks."""

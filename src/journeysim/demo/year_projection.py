@@ -27,7 +27,7 @@ from journeysim.demo.lesson_loader import (
 )
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_whole
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.running import Progress
 from journeysim.scenario import Scenario, compute_run_id
@@ -35,7 +35,7 @@ from journeysim.scenario import Scenario, compute_run_id
 SAVED_YEARS_FILE = Path("data") / "years.json"
 """File beside the lessons that keeps their years; whatever has become another year is simulated anew."""
 
-PRESETS = (marked("Rules of thumb"), marked("Evidence"))
+PRESETS = (gettext_noop("Rules of thumb"), gettext_noop("Evidence"))
 """Names of the behaviours that ship."""
 RESEARCH_PRESET = "evidence"
 """The behaviour by published research."""

@@ -8,7 +8,7 @@ from datetime import date
 from statistics import fmean
 
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, plural
+from journeysim.language import _, translate_plural
 from journeysim.tables import CountGrid
 from journeysim.units import WEEKDAYS, show_time
 
@@ -56,7 +56,7 @@ def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
         if factor:
             low, high = f"{min(factor):.2f}", f"{max(factor):.2f}"
             span = f", {_('{low} to {high}').format(low=low, high=high)}" if len(factor) > 1 else ""
-            days_text = plural("{n} day", "{n} days", len(factor)).format(n=len(factor))
+            days_text = translate_plural("{n} day", "{n} days", len(factor)).format(n=len(factor))
             lines.append(f"    {name}: {fmean(factor):.2f}  # {days_text}{span}")
     ordinary_days = [day for day in ratios if not named[day]]
     degrees_of_freedom = len(ordinary_days) - len({day.weekday() for day in ordinary_days})

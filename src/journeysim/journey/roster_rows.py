@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from journeysim.errors import nearest
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
-from journeysim.language import filled, in_a_row
+from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables import DataFileError, match_team_groups, normalise_name
 
 
@@ -71,7 +71,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     excluded = {team for team in named if team not in own and team not in unmatched}
     warnings = [
         (
-            filled(
+            lazy_format(
                 "the rows of the team {} belong to {}, so they are not counted here",
                 team,
                 groups_by_team[team][0],
@@ -83,15 +83,15 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     ]
     if unmatched and own and len(readers) > 1:
         excluded |= {*unmatched}
-        problem = filled(
+        problem = lazy_format(
             "rows of these teams are in no staff group; to count them here, list all its teams under team"
         )
-        warnings.append((problem, in_a_row(unmatched)))
+        warnings.append((problem, join_with_commas(unmatched)))
     elif unmatched:
-        problem = filled(
+        problem = lazy_format(
             "rows of these teams are all counted as {}; to choose teams, list them under team", group_name
         )
-        warnings.append((problem, in_a_row(unmatched)))
+        warnings.append((problem, join_with_commas(unmatched)))
     return TeamAssignment(own, frozenset(excluded), tuple(warnings))
 
 

@@ -2,16 +2,16 @@
 
 English sentences stand in the source, whole and marked; the ``.po`` files in ``zh/`` hold their translations.
 Which language is spoken is context: a command, the report, the workbook, a notebook and each public figure
-enter it once, with `speaking`. New threads and processes begin in English; a generator speaks as its reader.
+enter it once, with `use_language`. New threads and processes begin in English; a generator speaks as its reader.
 
-A sentence is marked by `_`, which translates it, or by `marked` where it waits in a constant until it is
+A sentence is marked by `_`, which translates it, or by `gettext_noop` where it waits in a constant until it is
 said::
 
     with speaking("zh"):
         _("{name}: {share} are served within {target}.").format(name=option, share="94%", target="10 min")
 
 Errors are made before it is known who reads them. Their texts need no mark, but what is put into them goes
-through `filled`, so that the whole can still be said in another language::
+through `lazy_format`, so that the whole can still be said in another language::
 
     raise InputError.at(file, filled("a number above {} is required", least), found, "leave it out")
 """
@@ -38,8 +38,8 @@ LANGUAGES: tuple[Language, ...] = get_args(Language)
 class Catalogue(NullTranslations):
     """The translations into a language that has one form for any number of things."""
 
-    waiting = ""
-    """How customers wait; see `LanguageOfMap`."""
+    waiting_style = ""
+    """How customers wait; see `MapLanguage`."""
 
     def __init__(self, by_sentence: dict[str, str]) -> None:
         super().__init__()
@@ -47,14 +47,14 @@ class Catalogue(NullTranslations):
 
     def gettext(self, message: str) -> str:
         """Return the translation; a sentence that has none stays English."""
-        return _in_words_of(self.waiting, self.sentences.get(message) or message)
+        return _apply_waiting_vocabulary(self.waiting_style, self.sentences.get(message) or message)
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
         """Return the translation of a sentence whose English depends on a number."""
         return self.gettext(msgid1) if msgid1 in self.sentences else super().ngettext(msgid1, msgid2, n)
 
 
-def sentences(text: str) -> dict[str, str]:
+def parse_po(text: str) -> dict[str, str]:
     """Read a ``.po`` file: translations by their English sentence, of a pair by the singular one."""
     by_sentence: dict[str, str] = {}
     english = field = ""
@@ -72,77 +72,79 @@ def sentences(text: str) -> dict[str, str]:
     return by_sentence
 
 
-def translations(language: str) -> NullTranslations:
+def get_translations(language: str) -> NullTranslations:
     """Return what translates marked sentences: its ``gettext``, and ``ngettext`` where a number decides."""
-    return _catalogue(str(language), language.waiting if isinstance(language, LanguageOfMap) else "")
+    return _build_translations(
+        str(language), language.waiting_style if isinstance(language, MapLanguage) else ""
+    )
 
 
-_SPOKEN: ContextVar[str] = ContextVar("spoken", default="en")
+_CURRENT_LANGUAGE: ContextVar[str] = ContextVar("spoken", default="en")
 
 
 @contextmanager
-def speaking(language: str | None) -> Iterator[None]:
+def use_language(language: str | None) -> Iterator[None]:
     """Speak a language while the block runs, and the former one after it; None: go on in the former one."""
-    former = _SPOKEN.set(language or _SPOKEN.get())
+    token = _CURRENT_LANGUAGE.set(language or _CURRENT_LANGUAGE.get())
     try:
         yield
     finally:
-        _SPOKEN.reset(former)
+        _CURRENT_LANGUAGE.reset(token)
 
 
-def spoken_language() -> Language:
-    """Return the language that is spoken now; see `speaking`."""
-    return cast(Language, _SPOKEN.get())
+def get_language() -> Language:
+    """Return the language that is spoken now; see `use_language`."""
+    return cast(Language, _CURRENT_LANGUAGE.get())
 
 
 def _(sentence: str) -> str:
     """Translate a marked sentence into the language that is spoken."""
-    return translations(_SPOKEN.get()).gettext(sentence)
+    return get_translations(_CURRENT_LANGUAGE.get()).gettext(sentence)
 
 
-def plural(one: str, several: str, n: int) -> str:
+def translate_plural(one: str, several: str, n: int) -> str:
     """Translate a sentence whose English depends on a number into the language that is spoken."""
-    return translations(_SPOKEN.get()).ngettext(one, several, n)
+    return get_translations(_CURRENT_LANGUAGE.get()).ngettext(one, several, n)
 
 
-def translated(text: str) -> str:
-    """Translate a `filled` sentence into the language that is spoken; any other text stays as it is."""
-    return said_in(_SPOKEN.get(), text)
+def translate_lazy(text: str) -> str:
+    """Translate a `lazy_format` sentence into the language that is spoken; any other text stays as it is."""
+    return render_message(_CURRENT_LANGUAGE.get(), text)
 
 
 @functools.cache
-def _catalogue(language: str, waiting: str) -> NullTranslations:
+def _build_translations(language: str, waiting_style: str) -> NullTranslations:
     if language == "en":
         return NullTranslations()
     catalogue = copy.copy(_read_catalogue(language))
-    catalogue.waiting = waiting
+    catalogue.waiting_style = waiting_style
     return catalogue
 
 
 @functools.cache
 def _read_catalogue(language: str) -> Catalogue:
-    return Catalogue(sentences(catalogue_text(language)))
+    return Catalogue(parse_po(read_catalogue_text(language)))
 
 
-def catalogue_text(language: str) -> str:
+def read_catalogue_text(language: str) -> str:
     """The ``.po`` files of a language, one after the other."""
     files = sorted((Path(__file__).parent / language).glob("*.po"))
     return "\n".join(path.read_text(encoding="utf-8") for path in files)
 
 
-class LanguageOfMap(str):
+class MapLanguage(str):
     """A language in the words for how a map's customers wait.
 
     Attributes
     ----------
-    waiting : with a ``ticket``, on the ``phone``, or "".
+    waiting_style : with a ``ticket``, on the ``phone``, or "".
     """
 
-    __slots__ = ("waiting",)
-    waiting: str
+    __slots__ = ("waiting_style",)
+    waiting_style: str
 
 
-_WORDS_OF_WAITING = {
+_WAITING_VOCABULARY = {
     "ticket": {"中途离开": "弃号", "中途\n离开": "弃号\n"},
     "phone": {
         "中途离开": "排队中放弃",
@@ -158,21 +160,25 @@ _WORDS_OF_WAITING = {
 """English says "gave up" and "served" of all of them."""
 
 
-def _in_words_of(waiting: str, text: str) -> str:
-    for usual, own in _WORDS_OF_WAITING.get(waiting, {}).items():
-        text = text.replace(usual, own)
+def _apply_waiting_vocabulary(waiting_style: str, text: str) -> str:
+    for default_term, replacement in _WAITING_VOCABULARY.get(waiting_style, {}).items():
+        text = text.replace(default_term, replacement)
     return text
 
 
-class ByLanguage(dict[str, str]):
+class LocalisedText(dict[str, str]):
     """Texts in all languages beside each other, in the words for how a map's customers wait."""
 
     def __getitem__(self, language: str) -> str:
         text = super().__getitem__(language)
-        return _in_words_of(language.waiting, text) if isinstance(language, LanguageOfMap) else text
+        return (
+            _apply_waiting_vocabulary(language.waiting_style, text)
+            if isinstance(language, MapLanguage)
+            else text
+        )
 
 
-def system_language() -> Language:
+def detect_system_language() -> Language:
     """Language of the system: that of ``LANG`` and its like, on Windows the user's; English for any other."""
     if sys.platform == "win32":
         import ctypes
@@ -184,13 +190,13 @@ def system_language() -> Language:
     return next((language for language in LANGUAGES if name.startswith(language)), "en")
 
 
-def written_language(text: str) -> str | None:
+def find_declared_language(text: str) -> str | None:
     """What a YAML text says after ``language:``, even if nothing else of it can be read; None: nothing."""
     line = re.search(r"""^[\s{]*language[:\uff1a]\s*["']?(\w+)""", text, re.MULTILINE)
     return line and line[1]
 
 
-def language_of_records(*names: Iterable[str]) -> Language:
+def detect_records_language(*names: Iterable[str]) -> Language:
     """Language in which a bank keeps its records: Chinese where most names of one kind are.
 
     Parameters
@@ -208,97 +214,97 @@ _CHINESE, _JAPANESE_OR_KOREAN = re.compile("[\u4e00-\u9fff]"), re.compile("[\u30
 """Japanese has Chinese characters, too."""
 
 
-class Filled(str):
+class LazyMessage(str):
     """A sentence with what is filled in, which can still be said in another language."""
 
-    __slots__ = ("by_name", "sentence", "values")
-    sentence: str
-    values: tuple[object, ...]
-    by_name: dict[str, object]
+    __slots__ = ("args", "kwargs", "template")
+    template: str
+    args: tuple[object, ...]
+    kwargs: dict[str, object]
 
 
-def filled(sentence: str, *values: object, **by_name: object) -> str:
-    """Fill in a marked sentence whose language is not known yet; see `said_in`.
+def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
+    """Fill in a marked sentence whose language is not known yet; see `render_message`.
 
-    A value is said in the language of the sentence if it is `filled` itself. Any other stays as it is: names
+    A value is said in the language of the sentence if it is `lazy_format` itself. Any other stays as it is: names
     and what people wrote are nobody's sentences.
     """
-    if isinstance(sentence, Filled):
+    if isinstance(sentence, LazyMessage):
         return sentence
-    text = Filled(sentence.format(*values, **by_name) if values or by_name else sentence)
-    text.sentence, text.values, text.by_name = sentence, values, by_name
+    text = LazyMessage(sentence.format(*args, **kwargs) if args or kwargs else sentence)
+    text.template, text.args, text.kwargs = sentence, args, kwargs
     return text
 
 
-def says(text: str, sentence: str) -> bool:
-    """Whether a text is a marked sentence that was `filled`, or has it filled in."""
-    if not isinstance(text, Filled):
+def contains_message(text: str, sentence: str) -> bool:
+    """Whether a text is a marked sentence that was `lazy_format`, or has it filled in."""
+    if not isinstance(text, LazyMessage):
         return False
-    values = (*text.values, *text.by_name.values())
-    return text.sentence == sentence or any(
-        isinstance(value, str) and says(value, sentence) for value in values
+    values = (*text.args, *text.kwargs.values())
+    return text.template == sentence or any(
+        isinstance(value, str) and contains_message(value, sentence) for value in values
     )
 
 
-def marked(sentence: str) -> str:
+def gettext_noop(sentence: str) -> str:
     """Return the sentence as it is, for a constant that is translated where it is shown."""
     return sentence
 
 
-def one_text(texts: Iterable[str], two: str = marked("{}; {}")) -> str:
-    """Several texts as one; ``two`` is the marked sentence that joins two of them."""
+def join_messages(texts: Iterable[str], joiner: str = gettext_noop("{}; {}")) -> str:
+    """Several texts as one; ``joiner`` is the marked sentence that joins two of them."""
     parts = tuple(texts)
-    return functools.reduce(functools.partial(filled, two), parts) if parts else ""
+    return functools.reduce(functools.partial(lazy_format, joiner), parts) if parts else ""
 
 
-def and_listed(names: Sequence[str]) -> str:
+def join_with_and(names: Sequence[str]) -> str:
     """Names with commas, and "and" before the last, in the language in which the sentence is said."""
     *others, last = names or [""]
-    return filled("{} and {}", in_a_row(others), last) if others else last
+    return lazy_format("{} and {}", join_with_commas(others), last) if others else last
 
 
-def in_a_row(names: Iterable[str]) -> str:
+def join_with_commas(names: Iterable[str]) -> str:
     """Names with commas between them; empty without any."""
-    return one_text(names, _COMMA)
+    return join_messages(names, _COMMA)
 
 
-def one_after_another(sentences: Iterable[str]) -> str:
+def join_sentences(sentences: Iterable[str]) -> str:
     """Whole sentences of the language that is spoken: Chinese ones have no blank between them."""
-    return ("" if spoken_language() == "zh" else " ").join(sentences)
+    return ("" if get_language() == "zh" else " ").join(sentences)
 
 
-def said_in(language: str, text: str) -> str:
-    """Translate a sentence that was `filled`; any other text stays as it is."""
-    if not isinstance(text, Filled):
+def render_message(language: str, text: str) -> str:
+    """Translate a sentence that was `lazy_format`; any other text stays as it is."""
+    if not isinstance(text, LazyMessage):
         return text
-    sentence = translations(language).gettext(text.sentence)
-    if not (text.values or text.by_name):
+    sentence = get_translations(language).gettext(text.template)
+    if not (text.args or text.kwargs):
         return sentence
 
-    def translated(value: object) -> object:
-        return said_in(language, value) if isinstance(value, str) else value
+    def render(value: object) -> object:
+        return render_message(language, value) if isinstance(value, str) else value
 
-    by_name = {name: translated(value) for name, value in text.by_name.items()}
-    return sentence.format(*map(translated, text.values), **by_name)
+    kwargs = {name: render(value) for name, value in text.kwargs.items()}
+    return sentence.format(*map(render, text.args), **kwargs)
 
 
-_COMMA = marked("{0}, {1}")
+_COMMA = gettext_noop("{0}, {1}")
 """Between names; other commas part sentences."""
 
 
-def in_every_language(sentence: str) -> list[str]:
+def list_translations(sentence: str) -> list[str]:
     """A marked word in all languages, such as a name that may stand in a map."""
-    return [translations(language).gettext(sentence) for language in LANGUAGES]
+    return [get_translations(language).gettext(sentence) for language in LANGUAGES]
 
 
-def system_reason(error: OSError) -> str:
+def describe_os_error(error: OSError) -> str:
     """Why the system refused something, in its own words, of which the usual ones are translated."""
-    return filled(error.strerror or str(error))
+    return lazy_format(error.strerror or str(error))
 
 
-_USUAL_REASONS = (
-    marked("No such file or directory"), marked("Permission denied"), marked("No space left on device"),
-    marked("Read-only file system"), marked("Is a directory"), marked("Not a directory"),
-    marked("File exists"), marked("File name too long"), marked("Input/output error"),
+_COMMON_OS_ERRORS = (
+    gettext_noop("No such file or directory"), gettext_noop("Permission denied"), gettext_noop("No space left on device"),
+    gettext_noop("Read-only file system"), gettext_noop("Is a directory"), gettext_noop("Not a directory"),
+    gettext_noop("File exists"), gettext_noop("File name too long"), gettext_noop("Input/output error"),
 )  # fmt: skip
-"""What `system_reason` mostly finds; here to be translated."""
+"""What `describe_os_error` mostly finds; here to be translated."""

@@ -14,7 +14,7 @@ from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run
 from journeysim.errors import nearest
-from journeysim.language import Language, _, marked, speaking
+from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
@@ -44,7 +44,7 @@ def reputation_by_month(
     run: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = marked("Reputation of our bank"),
+    title: str = gettext_noop("Reputation of our bank"),
     language: Language | None = None,
 ) -> Figure:
     """Our bank's reputation at the end of each month, with a line for each option.
@@ -71,7 +71,7 @@ def reputation_by_month(
     is_difference = "difference" in table.columns
     curves = select_curves(table, "heard_mean")
     with (
-        speaking(choose_language(run, language)),
+        use_language(choose_language(run, language)),
         _open_curve_axes(ax, _(title), list(curves)) as (figure, axes),
     ):
         draw_curves(axes, curves)
@@ -86,7 +86,7 @@ def retention_curve(
     *,
     segment: str | None = None,
     ax: AxesLike | None = None,
-    title: str = marked("Retention of the initial customers"),
+    title: str = gettext_noop("Retention of the initial customers"),
     language: Language | None = None,
 ) -> Figure:
     """Share of the initial customers who are still with us after each month, by option and segment.
@@ -115,7 +115,7 @@ def retention_curve(
         raise ValueError(
             f"segment: no segment has this name, found {segment}, hint: {nearest(segment, segments)}"
         )
-    with speaking(choose_language(run, language)):
+    with use_language(choose_language(run, language)):
         shown = [segment] if segment else list(curves)[: 1 if len(segments) == 1 else None]
         groups = {name or _("all customers"): curves[name] for name in shown}
         first = next(iter(groups.values()))

@@ -12,7 +12,7 @@ from matplotlib.ticker import FuncFormatter, MultipleLocator
 
 from journeysim.answer import Run
 from journeysim.calibration import CUSTOMERS, GAVE_UP, WAIT_S, CaseVerdict, Verdict, by_row, over_days
-from journeysim.language import Language, _, speaking, translated
+from journeysim.language import Language, _, translate_lazy, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
@@ -124,7 +124,7 @@ def waits_by_hour(
         mean=pl.col("wait").mean(), p90=pl.col("wait").quantile(0.9, "linear")
     )
     with (
-        speaking(language),
+        use_language(language),
         open_figure(title or _format_wait_title(touchpoint, _("Wait by hour")), 3.0, ax) as figure,
     ):
         (axes,) = create_panels(figure, 1)
@@ -428,7 +428,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
         measures.append((GAVE_UP, _("gave up, %"), 100.0))
     by_hour, by_need = ([sums.sum(axis=axis) for sums in (test.observed, test.simulated)] for axis in (3, 2))
     many_needs = len(test.needs) > 1
-    with open_figure(translated(verdict.sentence), 2.3 * len(measures)) as figure:
+    with open_figure(translate_lazy(verdict.sentence), 2.3 * len(measures)) as figure:
         grid = figure.subplots(
             len(measures),
             1 + many_needs,
@@ -461,7 +461,7 @@ def plot_case_backtest(verdict: CaseVerdict) -> Figure:
     test = verdict.test
     first = len(verdict.names) - len(test.activities)
     observed, simulated = (sums[:, :, first:] for sums in (test.observed, test.simulated))
-    with open_figure(translated(verdict.sentence), 2.8) as figure:
+    with open_figure(translate_lazy(verdict.sentence), 2.8) as figure:
         axes = figure.subplots(squeeze=False)[0][0]
         shown = _draw_backtest_panel(axes, 1, 1.0, observed, simulated, line="none")
         axes.set_xticks(shown, [wrap_label(test.activities[row], 14, lines=3) for row in shown])

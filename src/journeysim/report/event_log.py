@@ -13,7 +13,7 @@ import polars as pl
 from journeysim.answer import Run
 from journeysim.errors import InputError, Problem, nearest
 from journeysim.journey import Journey
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import OURS
 from journeysim.running import RunFolder, add_server_column
 from journeysim.scenario import Option
@@ -176,7 +176,7 @@ def find_option(run: Run, name: str | None) -> Option:
 def check_replication(run: Run, replication: int) -> int:
     """Return the number from 0 of a replication counted from 1; an InputError where the run has none."""
     if not 1 <= replication <= run.scenario.replications:
-        problem = filled("a replication from 1 to {} is required", run.scenario.replications)
+        problem = lazy_format("a replication from 1 to {} is required", run.scenario.replications)
         raise InputError([Problem(_get_run_location(run), 0, 0, "--replication", problem, str(replication))])
     return replication - 1
 

@@ -21,7 +21,7 @@ from journeysim.branch import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, nearest
 from journeysim.files import make_folder, written_aside
 from journeysim.journey import Journey
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.report.event_log import (
     ExportedLog,
     ExportedStep,
@@ -131,8 +131,8 @@ def export(
         return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
-        problem = filled("the format {} holds a single variant", to)
-        raise InputError.at("--format", problem, "", filled("export one variant, such as {}", first))
+        problem = lazy_format("the format {} holds a single variant", to)
+        raise InputError.at("--format", problem, "", lazy_format("export one variant, such as {}", first))
     if to == "mermaid":
         text = format_mermaid_journey(run, find_option(run, option))
         return _write_atomically(file, lambda temporary: temporary.write_text(text, encoding="utf-8"))
@@ -167,9 +167,9 @@ def check_export_options(to: str, **values: object) -> None:
 
 
 def _make_unused_option_problem(to: str, name: str, value: object) -> Problem:
-    hint = filled("leave it out; formats that use it: {}", ", ".join(_FORMATS_BY_PARAMETER[name]))
+    hint = lazy_format("leave it out; formats that use it: {}", ", ".join(_FORMATS_BY_PARAMETER[name]))
     text = "" if value is True else str(value)
-    return Problem("", 0, 0, f"--{name}", filled("the format {} does not use it", to), text, hint)
+    return Problem("", 0, 0, f"--{name}", lazy_format("the format {} does not use it", to), text, hint)
 
 
 def _write_atomically(file: Path, write: Callable[[Path], object]) -> Path:
@@ -200,10 +200,10 @@ def describe_excel_row_limit(path: Path) -> str:
         rows = sum(part.count(b"\n") for part in iter(partial(stream.read, 1 << 20), b""))
     if rows <= _MAX_EXCEL_ROWS:
         return ""
-    advice = marked(
+    advice = gettext_noop(
         "Excel opens only the first {:,} of these {:,} rows: export a run with fewer replications"
     )
-    return filled(advice, _MAX_EXCEL_ROWS, rows)
+    return lazy_format(advice, _MAX_EXCEL_ROWS, rows)
 
 
 def _get_excel_csv_options() -> dict[str, Any]:

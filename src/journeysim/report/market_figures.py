@@ -11,7 +11,7 @@ from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run, format_part_name
-from journeysim.language import Language, _, marked, speaking
+from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.market import format_flow_name
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
@@ -43,7 +43,7 @@ def told_by_month(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = marked("What people are told about the bank"),
+    title: str = gettext_noop("What people are told about the bank"),
     language: Language | None = None,
 ) -> Figure:
     """People told good and bad things about our bank each month, a line for each option.
@@ -68,7 +68,7 @@ def told_by_month(
     people = select_estimates(
         summary, "all", ("told_good", "told_bad"), monthly=True, missing_reason=_NO_MARKET
     )
-    with speaking(language):
+    with use_language(language):
         labels = {"told_good": _("good"), "told_bad": _("bad")}
         parts = {label: people.filter(pl.col("metric") == metric) for metric, label in labels.items()}
         return _plot_monthly_panels(people, parts, 2, 2.9, _(title), _("people told a month"), ax, lowest=0.0)
@@ -78,7 +78,7 @@ def customers_by_rung(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = marked("Customers by rung of loyalty"),
+    title: str = gettext_noop("Customers by rung of loyalty"),
     language: Language | None = None,
 ) -> Figure:
     """Customers on each rung of loyalty at the end of each month, a line for each option.
@@ -102,7 +102,7 @@ def customers_by_rung(
     language = choose_language(summary, language)
     customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=_NO_MARKET)
     tiers = list_unique_names(customers, "name")
-    with speaking(language):
+    with use_language(language):
         parts = {format_part_name(tier): customers.filter(pl.col("name") == tier) for tier in tiers}
         return _plot_monthly_panels(
             customers, parts, 3, 1.75 * ceil(len(tiers) / 3) + 0.5, _(title), _("customers"), ax
@@ -145,7 +145,7 @@ def churn_by_reason(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = marked("Customers lost, by reason"),
+    title: str = gettext_noop("Customers lost, by reason"),
     language: Language | None = None,
 ) -> Figure:
     """Customers lost over the horizon by reason, a dot for each option.
@@ -178,7 +178,7 @@ def churn_by_reason(
     reasons = [str(name) for name in first_option_rows["name"]]
     styles = make_dot_styles(len(options))
     with (
-        speaking(language),
+        use_language(language),
         open_figure(_(title), 0.8 + len(reasons) * max(0.32, 0.14 * len(options)), ax) as figure,
     ):
         (axes,) = create_panels(figure, 1)

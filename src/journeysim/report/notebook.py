@@ -31,7 +31,7 @@ from journeysim.answer import (
     select_headline_columns,
 )
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
-from journeysim.language import _, one_after_another, speaking
+from journeysim.language import _, join_sentences, use_language
 from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
 from journeysim.units import A_MONDAY, WEEKDAYS, show_time
@@ -119,9 +119,9 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 def _render_answer(run: Run) -> list[str]:
     """Return the answer as the terminal shows it, then what else there is to say about each option."""
-    with speaking(run.scenario.baseline_option.journey.spoken()):
+    with use_language(run.scenario.baseline_option.journey.spoken()):
         advice, table = recommend_option(run, "page"), build_headline_table(run)
-        sentences, lines = one_after_another(advice.sentences), "\n".join(advice.lines)
+        sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
         return [
             _render_paragraph(sentences),
             f"<pre>{escape(lines)}</pre>" if lines else "",

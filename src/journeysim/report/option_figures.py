@@ -25,7 +25,7 @@ from journeysim.answer import (
     choose_money_unit,
     group_values_by_option,
 )
-from journeysim.language import Language, _, marked, speaking, spoken_language
+from journeysim.language import Language, _, get_language, gettext_noop, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_currency, choose_language, explain_missing
@@ -68,7 +68,7 @@ def option_differences(
     currency: str = "",
     largest_amount: float = 0.0,
     ax: AxesLike | None = None,
-    title: str = marked("Difference from the baseline"),
+    title: str = gettext_noop("Difference from the baseline"),
     language: Language | None = None,
 ) -> Figure:
     """Difference of each option from the baseline with its 95% interval, a panel for each metric.
@@ -124,7 +124,7 @@ def option_differences(
     rows = ceil(len(shown) / 3)
     lines = sum(name.count("\n") for name in names)
     with (
-        speaking(language),
+        use_language(language),
         open_figure(_(title), rows * (0.75 + 0.26 * len(options) + 0.12 * lines) + 0.4, ax) as figure,
     ):
         grid = create_panels(figure, len(shown), 3, share_x=False)
@@ -251,7 +251,7 @@ def tornado(
         metric, table = metric or table.metric, table.table
     if metric is None or not hasattr(table, "columns"):
         raise TypeError("tornado: the result of search.sensitivity, or its table and a metric, is required")
-    with speaking(language):
+    with use_language(language):
         table = require_table(table, "table", ("parameter", "end", "value", "difference", "low", "high"))
         unknown = [end for end in table["end"].unique().to_list() if end not in ("low", "high")]
         if unknown:
@@ -369,7 +369,7 @@ def build_metric_label(metric: str, currency: str = "", largest: float = 0.0) ->
         is_share = metric.endswith("_fraction")
         label = metric.removesuffix("_fraction").replace("_", " ")
         return MetricLabel(label, "%", 100.0) if is_share else MetricLabel(label)
-    label = entry.labels[spoken_language()]
+    label = entry.labels[get_language()]
     if entry.is_money:
         factor, unit = choose_money_unit(largest, currency)
         return MetricLabel(label, unit, factor)
@@ -382,7 +382,7 @@ def is_yearly_money(metric: str) -> bool:
     return metric in METRICS and METRICS[metric].unit == "money"
 
 
-DOT_NOTE = marked("Each dot is one simulation, filled where the change is better than the baseline")
+DOT_NOTE = gettext_noop("Each dot is one simulation, filled where the change is better than the baseline")
 """How to read the dots."""
 
 _ROW_IN, _DOTS_IN, _PLOT_IN = 0.52, 0.42, 3.9

@@ -30,7 +30,7 @@ from journeysim.answer import (
 )
 from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_whole
-from journeysim.language import Language, _, speaking, spoken_language
+from journeysim.language import Language, _, get_language, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.first_page import (
     INTERVAL_CHART_SIZE,
@@ -75,9 +75,9 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     language : of the page; None: the map's.
     """
     if isinstance(run, VariantComparison):
-        with speaking(run.journey.spoken(language)):
+        with use_language(run.journey.spoken(language)):
             return render_variant_page(run)
-    with speaking(run.scenario.baseline_option.journey.spoken(language)):
+    with use_language(run.scenario.baseline_option.journey.spoken(language)):
         return _render_run_report(run)
 
 
@@ -105,7 +105,7 @@ def _render_run_report(run: Run) -> str:
     scenario_yaml = to_yaml(dict(scenario.resolved))
     page = load_template("report.html.j2").render(
         _=_,
-        language=spoken_language(),
+        language=get_language(),
         first_page=build_first_page(run),
         title=scenario.name,
         question=" ".join(question.split()),
@@ -188,7 +188,7 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
         if len(others) >= MIN_OPTIONS_FOR_OVERVIEW and any(
             comparison.difference.difference for comparison in comparisons.values()
         ):
-            subject = METRICS[metric].phrases[spoken_language()]
+            subject = METRICS[metric].phrases[get_language()]
             sentence = _("{metric}, of {n} options: {counts}.")
             counts = _format_effect_counts(comparisons, run.scenario.baseline)
             sentences.append(
@@ -251,9 +251,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
     """
     month = load_month_summary(bank)
     effects = _build_effects_table(month.effects) if len(month.effects) >= _MIN_EFFECTS_FOR_TABLE else None
-    page = load_template("month.html.j2").render(
-        _=_, language=spoken_language(), month=month, effects=effects
-    )
+    page = load_template("month.html.j2").render(_=_, language=get_language(), month=month, effects=effects)
     write_whole(path, f"{page}\n".encode(errors="replace"))
     return path
 

@@ -33,7 +33,7 @@ from journeysim.answer import (
 from journeysim.errors import Problem, whole
 from journeysim.experience import ExperienceRules
 from journeysim.journey import get_nested
-from journeysim.language import _, marked, spoken_language, translated
+from journeysim.language import _, get_language, gettext_noop, translate_lazy
 from journeysim.market import BehaviourParameter
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
 
@@ -70,11 +70,11 @@ def _get_wait_change_min(option: OptionResult) -> float:
     return 0.0 if math.isnan(change_min) else change_min
 
 
-LISTED_OPTIONS_NOTE = marked(
+LISTED_OPTIONS_NOTE = gettext_noop(
     "This lists {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
     "in the run's folder have all options."
 )
-SHOWN_OPTIONS_NOTE = marked(
+SHOWN_OPTIONS_NOTE = gettext_noop(
     "This shows {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
     "have all options."
 )
@@ -89,7 +89,7 @@ def describe_omitted_options(run: Run, shown: Sequence[OptionResult], sentence: 
 
 def join_page_sentences(sentences: Iterable[str]) -> str:
     """Sentences as one text; Chinese puts no spaces between them."""
-    return ("" if spoken_language() == "zh" else " ").join(filter(None, sentences))
+    return ("" if get_language() == "zh" else " ").join(filter(None, sentences))
 
 
 MAX_COLUMNS = 6
@@ -234,7 +234,7 @@ def _format_period(period: Mapping[str, Any]) -> str:
     return " ".join(_(_PERIOD_LABELS[word]).format(day=day) for word, day in period.items())
 
 
-_PERIOD_LABELS = {"from": marked("from {day}"), "until": marked("until {day}")}
+_PERIOD_LABELS = {"from": gettext_noop("from {day}"), "until": gettext_noop("until {day}")}
 
 
 _FEW_REPLICATIONS_THRESHOLD = 10
@@ -261,7 +261,7 @@ def collect_report_caveats(
         _("The horizon"): [*_describe_horizon_limits(run)],
         _("Compared with records"): [*_describe_log_agreement(run)],
         _("What looks doubtful in the input"): [*_describe_input_warnings(run.scenario.warnings)],
-        _("About this run"): [_to_sentence(translated(note)) for note in run.notes],
+        _("About this run"): [_to_sentence(translate_lazy(note)) for note in run.notes],
     }
     return {subject: sentences for subject, sentences in remarks.items() if sentences}
 
@@ -410,7 +410,7 @@ def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
     for (path, problem), repeated in list(by_problem.items())[:_MAX_WARNINGS]:
         # Without file and line: the reader of a report does not have the file.
         text = Problem("", 0, 0, path, problem, repeated[0].found, repeated[0].hint).in_language(
-            spoken_language()
+            get_language()
         )
         if len(repeated) > 1:
             text += _(" ({n} times, in different options)").format(n=len(repeated))

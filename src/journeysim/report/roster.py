@@ -33,7 +33,7 @@ from journeysim.journey import (
     list_daily_work,
     parse_day_terms,
 )
-from journeysim.language import Language, _, speaking, spoken_language
+from journeysim.language import Language, _, get_language, use_language
 from journeysim.report.page_sections import load_template
 from journeysim.report.sheet import measure_display_width
 from journeysim.scenario import Option
@@ -260,7 +260,7 @@ def write_weekly_roster(
         The file cannot be written.
     """
     path = Path(path)
-    with speaking(journey.spoken(language)):
+    with use_language(journey.spoken(language)):
         week = build_roster_week(journey, day)
         if path.suffix == ".xlsx":
             content = _build_workbook(week)
@@ -307,10 +307,10 @@ def render_weekly_roster(
     hours = [week.journey.hours_on(day) for day in dates]
     return load_template("wall.html.j2").render(
         _=_,
-        language=spoken_language(),
+        language=get_language(),
         name=week.journey.name,
         when=_("Week of {day} {month} {year}").format(
-            day=first.day, month=f"{first:%B}" if spoken_language() == "en" else first.month, year=first.year
+            day=first.day, month=f"{first:%B}" if get_language() == "en" else first.month, year=first.year
         ),
         days=[(_format_day(day), holidays.get(day, "")) for day in dates],
         people=[

@@ -35,7 +35,7 @@ from matplotlib.ticker import Formatter
 from journeysim.answer import Run
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_whole
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.run_inputs import select_table
 from journeysim.tables import to_polars
@@ -154,20 +154,20 @@ def describe_missing_fonts(text: str) -> str:
         return ""
     letters = "".join(missing[:8])
     if any(unicodedata.east_asian_width(letter) in "WF" for letter in missing):
-        return filled(
+        return lazy_format(
             "no installed font has {}, so boxes are drawn instead: install Noto Sans CJK (Debian and "
             "Ubuntu have fonts-noto-cjk, others noto-sans-cjk)",
             letters,
         )
     script = unicodedata.name(missing[0], "").partition(" ")[0].title()
     if f"Noto Sans {script}" in _FONTS:
-        return filled(
+        return lazy_format(
             "no installed font has {}, so boxes are drawn instead: install Noto Sans {} (Debian and Ubuntu "
             "have fonts-noto-core)",
             letters,
             script,
         )
-    return filled(
+    return lazy_format(
         "none of the fonts used ({}) has {}, so boxes are drawn instead", ", ".join(families), letters
     )
 
@@ -182,8 +182,8 @@ def get_image_format(path: Path) -> str:
     """
     kind = path.suffix.lower().lstrip(".")
     if kind not in _REPRODUCIBLE_METADATA:
-        hint = filled("for example {}.svg", path.stem or "picture")
-        problem = filled(
+        hint = lazy_format("for example {}.svg", path.stem or "picture")
+        problem = lazy_format(
             "a name that ends in {} is required", ", ".join(f".{ending}" for ending in _REPRODUCIBLE_METADATA)
         )
         raise InputError.at(str(path), problem, path.suffix, hint)

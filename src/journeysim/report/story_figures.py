@@ -16,7 +16,7 @@ from matplotlib.lines import Line2D
 
 from journeysim.answer import Run
 from journeysim.errors import nearest
-from journeysim.language import Language, _, speaking
+from journeysim.language import Language, _, use_language
 from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
 from journeysim.report.caller_axes import AxesLike, get_target_axes
 from journeysim.report.curve_figures import draw_curves, format_percent, select_curves
@@ -98,7 +98,7 @@ def story_spread(
     shown = _choose_months(exposures, market.months, months)
     rows, columns = ceil(len(shown) / _COLUMNS), min(len(shown), _COLUMNS)
     with (
-        speaking(choose_language(run, language)),
+        use_language(choose_language(run, language)),
         open_figure(title or _format_title(story, chosen.name), 2.45 * rows + 2.6, ax) as figure,
     ):
         has_effect = chosen.name != run.scenario.baseline

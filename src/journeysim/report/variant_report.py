@@ -10,7 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 
 from journeysim.answer import VariantComparison, recommend_option
-from journeysim.language import _, one_after_another, spoken_language
+from journeysim.language import _, get_language, join_sentences
 from journeysim.metric_table import METRICS
 from journeysim.report.page_sections import fit_table_to_page, load_template, typeset_minus_signs
 
@@ -28,12 +28,12 @@ def render_variant_page(comparison: VariantComparison) -> str:
                 "name": name,
                 "rows": options,
                 "description": _describe_variant(comparison.changes.get(name, {})),
-                "answer": typeset_minus_signs(one_after_another(recommend_option(run, "page").sentences)),
+                "answer": typeset_minus_signs(join_sentences(recommend_option(run, "page").sentences)),
             }
         )
     page = load_template("variants.html.j2").render(
         _=_,
-        language=spoken_language(),
+        language=get_language(),
         title=comparison.name,
         question=" ".join(comparison.description.split()),
         answer=comparison.write_answer(),
@@ -65,11 +65,11 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.set_column(1, 1, 110, wrapped)
     lines = [(comparison.name, comparison.description), (_("Answer"), comparison.write_answer())]
     lines += [
-        (name, one_after_another(recommend_option(run, "page").sentences))
+        (name, join_sentences(recommend_option(run, "page").sentences))
         for name, run in comparison.runs.items()
     ]
     lines += [(_("Notes"), note) for note in comparison.write_notes()]
-    lines.append((_("Based on"), one_after_another(comparison.write_basis())))
+    lines.append((_("Based on"), join_sentences(comparison.write_basis())))
     for number, line in enumerate(lines):
         sheet.write_row(number, 0, line)
 
@@ -83,7 +83,7 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.write_row(0, 0, head, bold)
     shares, numbers = (book.add_format({"num_format": text}) for text in ("0.0%", "#,##0.0"))
     for number, (variant, option, metric, *values) in enumerate(comparison.table.iter_rows(), start=1):
-        sheet.write_row(number, 0, (variant, option, METRICS[metric].phrases[spoken_language()]))
+        sheet.write_row(number, 0, (variant, option, METRICS[metric].phrases[get_language()]))
         sheet.write_row(number, 3, values, shares if metric.endswith("_fraction") else numbers)
     sheet.autofilter(0, 0, comparison.table.height, len(head) - 1)
     sheet.freeze_panes(1, 0)

@@ -18,7 +18,7 @@ from matplotlib.path import Path
 
 from journeysim.answer import Run
 from journeysim.journey import Journey
-from journeysim.language import Language, _, marked, speaking
+from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.drawing.planned import compute_planned_flows, group_into_chains
 from journeysim.report.run_inputs import choose_language
@@ -53,7 +53,7 @@ def emotion_curve(
     journey: Journey | None = None,
     *,
     ax: AxesLike | None = None,
-    title: str = marked("How the journey feels"),
+    title: str = gettext_noop("How the journey feels"),
     language: Language | None = None,
 ) -> Figure:
     """The emotion curve: mean scores of touchpoints, joined where customers go straight on.
@@ -91,7 +91,7 @@ def emotion_curve(
     ]
     upright = len(points) > 7
     _plan, routes = compute_planned_flows(journey)
-    with speaking(language), open_figure(_(title), 3.9 if upright else 3.2, ax) as figure:
+    with use_language(language), open_figure(_(title), 3.9 if upright else 3.2, ax) as figure:
         (axes,) = create_panels(figure, 1)
         for option, style, offset in zip(
             options, styles, compute_dodge_offsets(len(options), 0.4), strict=True

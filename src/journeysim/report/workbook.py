@@ -37,7 +37,7 @@ from journeysim.answer import (
     recommend_option,
 )
 from journeysim.files import write_whole
-from journeysim.language import Language, _, marked, speaking, spoken_language
+from journeysim.language import Language, _, get_language, gettext_noop, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.option_figures import plot_option_gains
 from journeysim.report.roster import build_wall_roster
@@ -94,7 +94,7 @@ def write_workbook(run: Run | VariantComparison, path: str | Path, language: Lan
     else:
         title, journey = run.scenario.name, run.scenario.baseline_option.journey
         fill = partial(_fill_workbook, run=run)
-    with speaking(journey.spoken(language)), Workbook(content, as_text) as book:
+    with use_language(journey.spoken(language)), Workbook(content, as_text) as book:
         book.set_properties({"title": title, "created": datetime(2000, 1, 1, tzinfo=UTC)})
         fill(book)
     write_whole(path, content.getvalue())
@@ -105,19 +105,19 @@ def _fill_workbook(book: Workbook, run: Run) -> None:
     sheets = _SheetWriter(book, run)
     sheets.write_answer()
     sheets.write_options()
-    sheets.write_breakdown(marked("Places"), "touchpoint", TOUCHPOINT_COLUMNS)
-    sheets.write_breakdown(marked("Customers"), "segment", SEGMENT_COLUMNS)
-    sheets.write_breakdown(marked("Staff"), "staff", STAFF_COLUMNS)
+    sheets.write_breakdown(gettext_noop("Places"), "touchpoint", TOUCHPOINT_COLUMNS)
+    sheets.write_breakdown(gettext_noop("Customers"), "segment", SEGMENT_COLUMNS)
+    sheets.write_breakdown(gettext_noop("Staff"), "staff", STAFF_COLUMNS)
     sheets.write_months()
     sheets.write_inputs()
     sheets.write_roster()
 
 
 _MONTHLY_HEADINGS = {
-    "visits": marked("Visits"),
-    "customers": marked("Customers"),
-    "share": marked("Share"),
-    "retained": marked("Retained"),
+    "visits": gettext_noop("Visits"),
+    "customers": gettext_noop("Customers"),
+    "share": gettext_noop("Share"),
+    "retained": gettext_noop("Retained"),
 }
 """Metrics that exist for months only, with their headings; further ones have English names alone."""
 
@@ -237,7 +237,7 @@ class _SheetWriter:
         formats = []
         for option in self.run.on_equal_terms.options:
             for metric, estimate in option.metrics.items():
-                name = metric if spoken_language() == "en" else METRICS[metric].phrases[spoken_language()]
+                name = metric if get_language() == "en" else METRICS[metric].phrases[get_language()]
                 difference = self._build_difference_cells(option.versus_baseline.get(metric))
                 rows.append([option.name, name, estimate.mean, estimate.low, estimate.high, *difference])
                 formats.append(_choose_number_style(metric))
@@ -266,7 +266,7 @@ class _SheetWriter:
             [*names, *(metrics[column.metric].mean if column.metric in metrics else None for column in shown)]
             for names, metrics in metrics_by_names.items()
         ]
-        gap = "" if spoken_language() == "zh" else " "
+        gap = "" if get_language() == "zh" else " "
         headings = [gap.join(column.heading_in().replace("%", "").split()).capitalize() for column in shown]
         formats = ["plain", "plain", *(_choose_number_style(column.metric) for column in shown)]
         title = _(title)
@@ -278,7 +278,7 @@ class _SheetWriter:
         metrics = [
             metric
             for metric in dict.fromkeys(key.metric for key in keys)
-            if spoken_language() == "en" or metric in METRICS or metric in _MONTHLY_HEADINGS
+            if get_language() == "en" or metric in METRICS or metric in _MONTHLY_HEADINGS
         ]
         if not metrics:
             return
@@ -291,8 +291,8 @@ class _SheetWriter:
                 means = [None if estimate is None else estimate.mean for estimate in estimates]
                 rows.append([option.name, month, *means])
         headings = [
-            METRICS[metric].phrases[spoken_language()]
-            if metric in METRICS and spoken_language() != "en"
+            METRICS[metric].phrases[get_language()]
+            if metric in METRICS and get_language() != "en"
             else _(metric.replace("_", " ").capitalize())
             for metric in metrics
         ]

@@ -18,7 +18,7 @@ from concurrent.futures import Executor
 from typing import Any
 
 from journeysim.errors import InputError, Problem
-from journeysim.language import filled, one_text
+from journeysim.language import join_messages, lazy_format
 from journeysim.scenario import RESULTS
 
 Client = Any
@@ -84,13 +84,15 @@ class Cluster:
         except (OSError, RuntimeError):
             present = None
         if present is None:
-            raise WorkersLostError(filled("the scheduler at {} was lost", self._address))
+            raise WorkersLostError(lazy_format("the scheduler at {} was lost", self._address))
         gone = [worker for worker in self._workers if worker not in present]
         if gone:
-            lost = filled("worker {} was", gone[0])
+            lost = lazy_format("worker {} was", gone[0])
             if len(gone) > 1:
-                lost = filled("workers {} were", ", ".join(gone))
-            raise WorkersLostError(filled("{} lost (killed, out of memory, or its machine is gone)", lost))
+                lost = lazy_format("workers {} were", ", ".join(gone))
+            raise WorkersLostError(
+                lazy_format("{} lost (killed, out of memory, or its machine is gone)", lost)
+            )
         self._last_checked = time.monotonic()
         if not stalled:
             self._stalled_since = None
@@ -214,14 +216,14 @@ def _wait_for_workers(client: Client, address: str) -> Mapping[str, int]:
     except TimeoutError:
         if paused := list(client.nthreads()):  # only running workers were waited for
             raise _make_cluster_error(_describe_paused(paused), "") from None
-        hint = filled("start one or more with: dask worker {} --nthreads 1", address)
+        hint = lazy_format("start one or more with: dask worker {} --nthreads 1", address)
         raise _make_cluster_error("the scheduler has no workers", address, hint) from None
     workers: Mapping[str, int] = client.nthreads()
     return workers
 
 
 def _describe_paused(workers: list[str]) -> str:
-    return filled(
+    return lazy_format(
         "Dask paused {} for lack of memory; restart the workers with a higher --memory-limit",
         ", ".join(workers[:_MAX_LISTED_WORKERS]),
     )
@@ -234,18 +236,18 @@ def _check_versions(client: Client) -> None:
     results = client.run(get_results_version, on_error="return")
     differences = []
     if other := _describe_version_differences(_select_relevant_versions(machines["scheduler"]), ours):
-        differences.append(filled("the scheduler: {}", other))
+        differences.append(lazy_format("the scheduler: {}", other))
     for worker, versions in sorted(machines["workers"].items()):
         other = _describe_version_differences(_select_relevant_versions(versions), ours)
         if not other and results.get(worker) != RESULTS:
             number = results.get(worker)
-            theirs = number if isinstance(number, int) else filled("unknown")
-            other = filled("{} {} there, {} here", "RESULTS", theirs, RESULTS)
+            theirs = number if isinstance(number, int) else lazy_format("unknown")
+            other = lazy_format("{} {} there, {} here", "RESULTS", theirs, RESULTS)
         if other:
-            differences.append(filled("worker {}: {}", worker, other))
+            differences.append(lazy_format("worker {}: {}", worker, other))
     if differences:
         rest = len(differences) - _MAX_LISTED_WORKERS
-        more = [filled("and {} more", rest)] if rest > 0 else []
+        more = [lazy_format("and {} more", rest)] if rest > 0 else []
         raise InputError(
             _make_cluster_problem(
                 "the same versions are required on all machines",
@@ -266,10 +268,10 @@ def _select_relevant_versions(versions: Any) -> dict[str, str | None]:
 def _describe_version_differences(theirs: Mapping[str, str | None], ours: Mapping[str, str | None]) -> str:
     different = [name for name in ours if theirs[name] != ours[name]]
     texts = [
-        filled("{} {} there, {} here", name, theirs[name] or filled("missing"), ours[name])
+        lazy_format("{} {} there, {} here", name, theirs[name] or lazy_format("missing"), ours[name])
         for name in different
     ]
-    return one_text(texts) if texts else ""
+    return join_messages(texts) if texts else ""
 
 
 def _make_cluster_error(problem: str, found: str, hint: str = "") -> InputError:

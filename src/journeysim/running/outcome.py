@@ -15,7 +15,7 @@ import polars as pl
 from journeysim.branch import cast_names_to_text, plan_day, visits_from_steps
 from journeysim.errors import JourneySimError
 from journeysim.journey import Journey
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import Network, Timeline, list_person_ids
 from journeysim.running.recorded_parts import compute_pseudovalues, is_leave_one_out_row
 from journeysim.running.stopping import StopResult
@@ -280,7 +280,7 @@ def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[
     # More days do not help where nobody ever comes.
     visits = len(scenario.baseline_option.days) * min(filter(None, visits_per_day), default=math.inf)
     if visits < FEW_VISITS_THRESHOLD:
-        yield filled(
+        yield lazy_format(
             "with {:.0f} visits in a replication, the 95% intervals of waits contain the truth about 9 "
             "times in 10, not 19 in 20: put more days into each replication, such as days: {}",
             visits,

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from html import escape
 from typing import Any, Protocol
 
-from journeysim.language import filled, speaking
+from journeysim.language import lazy_format, use_language
 
 Progress = Callable[[int, int], None]
 """Called with what is done and all there is."""
@@ -48,13 +48,13 @@ class Watchers:
     def begin(self, words: Callable[[], str]) -> None:
         """Say what a search is about to do; ``words`` are put together in the language of who is told."""
         if self.stage:
-            with speaking(self.language):
+            with use_language(self.language):
                 self.stage(words())
 
     def best(self, words: Callable[[], str]) -> None:
         """Say the best answer so far; see `begin`."""
         if self.answer:
-            with speaking(self.language):
+            with use_language(self.language):
                 self.answer(words())
 
 
@@ -203,10 +203,10 @@ def format_time_left(seconds: float | None) -> str:
     if seconds is None or seconds < 0.5:
         return ""
     if seconds < 1.5 * _MINUTE:
-        return filled(", about {} s left", max(1, round(seconds)))
+        return lazy_format(", about {} s left", max(1, round(seconds)))
     if seconds < 1.5 * _HOUR:
-        return filled(", about {} min left", round(seconds / _MINUTE))
-    return filled(", about {:.1f} h left", seconds / _HOUR)
+        return lazy_format(", about {} min left", round(seconds / _MINUTE))
+    return lazy_format(", about {:.1f} h left", seconds / _HOUR)
 
 
 def _detect_display() -> ProgressDisplay | None:

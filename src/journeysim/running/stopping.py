@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.language import _, plural
+from journeysim.language import _, translate_plural
 from journeysim.running.recorded_parts import compute_pseudovalue_deviations, is_leave_one_out_row
 from journeysim.running.store import Chunk, count_complete_replications
 from journeysim.scenario import StopRule
@@ -64,7 +64,7 @@ class StopResult:
     def lines(self) -> list[str]:
         """Say where it stopped and why, then what may surprise."""
         wide = [precision for precision in self.precisions if not precision.reached]
-        count = plural("{n} replication", "{n} replications", self.replications)
+        count = translate_plural("{n} replication", "{n} replications", self.replications)
         count = count.format(n=self.replications)
         shown = self.precisions if self.reason == "reached" else wide
         sentence = {

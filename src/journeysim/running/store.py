@@ -45,7 +45,7 @@ from journeysim.files import (
     write_whole,
 )
 from journeysim.journey import Document, read_document
-from journeysim.language import filled, marked, one_text
+from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.scenario import (
     KEYS_EXCLUDED_FROM_ID,
     RESULTS,
@@ -56,8 +56,8 @@ from journeysim.scenario import (
     format_saved_scenario,
 )
 
-_DAMAGED_MESSAGE = marked("a damaged file of a run")
-RESUME_ADVICE = marked("repeat the command that began the run, with --resume")
+_DAMAGED_MESSAGE = gettext_noop("a damaged file of a run")
+RESUME_ADVICE = gettext_noop("repeat the command that began the run, with --resume")
 SELECTION_FILE = "files/selection.txt"
 """A file beside the replications by which `select` chose, which `run` cannot go on with."""
 FORMAT = 3
@@ -170,7 +170,7 @@ class RunFolder:
             )
             if isinstance(lock, SoftFileLock):
                 # There the file alone is the lock, also one that a run on another drive left behind.
-                hint = filled(
+                hint = lazy_format(
                     "this drive knows no locks: if nothing is running, delete {}", self.path / "lock"
                 )
             raise self.refusal(problem, hint) from None
@@ -222,7 +222,7 @@ class RunFolder:
         for name, number, ours in (("format", header.format, FORMAT), ("RESULTS", header.results, RESULTS)):
             if number > ours:
                 problem = "a newer version of journeysim made this run"
-                numbers = filled("{} {}, this version reads up to {}", name, number, ours)
+                numbers = lazy_format("{} {}, this version reads up to {}", name, number, ours)
                 raise InputError.at(str(path), problem, numbers, "update journeysim")
         return header
 
@@ -298,7 +298,7 @@ class RunFolder:
                 try:
                     read_chunk(path)
                 except DamagedRunError:
-                    notes.append(filled("{} cannot be read: its replications are simulated again", path))
+                    notes.append(lazy_format("{} cannot be read: its replications are simulated again", path))
                     # The mark that the chunk is done; steps without it go by themselves.
                     delete(self.chunks / f"metrics-{chunk.label}.parquet")
                     break
@@ -501,7 +501,7 @@ def _locate_run_folder(out: Path, name: str, identity: str) -> Path:
     return former if former.exists() else out / format_folder_name(name, identity)
 
 
-EARLIER_VERSION_NOTE = marked(
+EARLIER_VERSION_NOTE = gettext_noop(
     "an earlier version began this run in {}. Its results cannot be continued, so everything is simulated "
     "again; {} shows them"
 )
@@ -528,7 +528,7 @@ def describe_earlier_version_runs(
             and folder.committed()
             and _has_same_scenario(folder, scenario)
         ):
-            yield filled(EARLIER_VERSION_NOTE, path, in_shell(["journeysim", "run", str(path)]))
+            yield lazy_format(EARLIER_VERSION_NOTE, path, in_shell(["journeysim", "run", str(path)]))
 
 
 def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
@@ -565,12 +565,12 @@ def _add_folder_to_errors(folder: RunFolder) -> Iterator[None]:
         yield
     except (StoppedEarly, MemoryError) as error:
         if isinstance(error, MemoryError):
-            reason = filled(OUT_OF_MEMORY)
+            reason = lazy_format(OUT_OF_MEMORY)
         elif error.kept_in is None:
-            reason = filled(error.args[0])
+            reason = lazy_format(error.args[0])
         else:
             raise
-        message = filled("{}; what had finished is kept in {}", reason, folder.path)
+        message = lazy_format("{}; what had finished is kept in {}", reason, folder.path)
         raise StoppedEarly(message, folder.path) from error
 
 
@@ -618,31 +618,33 @@ def _find_scenario_differences(saved: Document, scenario: Scenario) -> list[tupl
 
 def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader, scenario: Scenario) -> None:
     if existing.results != requested.results:
-        numbers = filled("RESULTS {}, now {}", existing.results, requested.results)
-        problem = filled("another version made these numbers, so nothing can be added to them: {}", numbers)
+        numbers = lazy_format("RESULTS {}, now {}", existing.results, requested.results)
+        problem = lazy_format(
+            "another version made these numbers, so nothing can be added to them: {}", numbers
+        )
         shown = in_shell(["journeysim", "run", str(folder.path)])
         raise folder.refusal(
             problem,
-            filled("{} shows what is there; with another --out, everything is simulated again", shown),
+            lazy_format("{} shows what is there; with another --out, everything is simulated again", shown),
         )
     if existing.id != requested.id:
         document = _read_saved_scenario(folder)
         texts = [
-            filled("{}: {} there, {} here", path, _format_value(before), _format_value(now))
+            lazy_format("{}: {} there, {} here", path, _format_value(before), _format_value(now))
             for path, before, now in (_find_scenario_differences(document, scenario) if document else ())
         ]
         rest = len(texts) - _MAX_LISTED_DIFFERENCES
-        more = [filled("and {} more", rest)] if rest > 0 else []
+        more = [lazy_format("and {} more", rest)] if rest > 0 else []
         if not texts and folder.data_files() == scenario.files:
             # What is wanted was read from this folder.
             raise folder.refusal("files of this run were changed or damaged since it began", RESUME_ADVICE)
-        difference = one_text(
-            [*texts[:_MAX_LISTED_DIFFERENCES], *more] or [filled("the content of a data file")]
+        difference = join_messages(
+            [*texts[:_MAX_LISTED_DIFFERENCES], *more] or [lazy_format("the content of a data file")]
         )
-        problem = filled("there is another run here, which differs in {}", difference)
+        problem = lazy_format("there is another run here, which differs in {}", difference)
         raise folder.refusal(problem, "choose another --out")
     if existing.engine != requested.engine:
-        problem = filled("the run was begun with engine {}, now {}", existing.engine, requested.engine)
+        problem = lazy_format("the run was begun with engine {}, now {}", existing.engine, requested.engine)
         raise folder.refusal(problem, "choose another --out")
     if requested.steps and not existing.steps:
         raise folder.refusal(
@@ -652,14 +654,16 @@ def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader
 
 def _describe_version_changes(existing: RunHeader, requested: RunHeader) -> tuple[str, ...]:
     changed = [
-        filled("{} was {}, and is now {}", name, existing.versions.get(name, filled("unknown")), version)
+        lazy_format(
+            "{} was {}, and is now {}", name, existing.versions.get(name, lazy_format("unknown")), version
+        )
         for name, version in requested.versions.items()
         if existing.versions.get(name) != version
     ]
     if not changed:
         return ()
-    note = marked("the run was begun with other versions: {}; numbers agree to about 1e-9")
-    return (filled(note, one_text(changed)),)
+    note = gettext_noop("the run was begun with other versions: {}; numbers agree to about 1e-9")
+    return (lazy_format(note, join_messages(changed)),)
 
 
 @functools.cache
@@ -675,4 +679,4 @@ def get_package_versions(engine: str) -> Mapping[str, str]:
 
 
 def _format_value(value: object) -> str:
-    return filled("nothing") if value is None else show(value)
+    return lazy_format("nothing") if value is None else show(value)

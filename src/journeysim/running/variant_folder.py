@@ -24,7 +24,7 @@ from pydantic import TypeAdapter
 
 from journeysim.errors import InputError, StoppedEarly, in_shell
 from journeysim.files import make_folder, refuse_unwritable_folder, write_json, write_whole
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
 
@@ -97,7 +97,7 @@ def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
     folders = {name: folder / variant.folder for name, variant in index.variants.items()}
     if not all(RunFolder(path).result_path.exists() for path in folders.values()):
         command = in_shell(["journeysim", "run", str(folder), "--resume"])
-        raise saved.refusal("the run is unfinished", filled("{} continues it", command))
+        raise saved.refusal("the run is unfinished", lazy_format("{} continues it", command))
     return folders
 
 

@@ -17,7 +17,7 @@ from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
 from journeysim.identity_key import Same
 from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
-from journeysim.language import _, and_listed, filled, marked, says, translated
+from journeysim.language import _, contains_message, gettext_noop, join_with_and, lazy_format, translate_lazy
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import (
     DESCRIPTIVE,
@@ -46,12 +46,12 @@ class InertKey:
 
     path: Loc
     requirement: Requirement  # the one that the option does not meet
-    hint: str  # how to ask what was probably meant; pass it to `translated`
+    hint: str  # how to ask what was probably meant; pass it to `translate_lazy`
 
     @property
     def reason(self) -> str:
-        """A clause that names the key and says why it is inert; pass it to `translated`."""
-        return filled(self.requirement.reason, key=format_loc(self.path))
+        """A clause that names the key and says why it is inert; pass it to `translate_lazy`."""
+        return lazy_format(self.requirement.reason, key=format_loc(self.path))
 
 
 @dataclass(frozen=True)
@@ -68,13 +68,13 @@ class OptionEffect:
 
     @property
     def reason(self) -> str:
-        """A clause on why an inert option has no effect; pass it to `translated`."""
-        return self.inert[0].reason if self.inert else filled("it simulates the same as the baseline")
+        """A clause on why an inert option has no effect; pass it to `translate_lazy`."""
+        return self.inert[0].reason if self.inert else lazy_format("it simulates the same as the baseline")
 
     @property
     def hint(self) -> str:
-        """How to ask what an inert option probably meant; pass it to `translated`."""
-        return self.inert[0].hint if self.inert else filled("under set, write what the option changes")
+        """How to ask what an inert option probably meant; pass it to `translate_lazy`."""
+        return self.inert[0].hint if self.inert else lazy_format("under set, write what the option changes")
 
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
@@ -103,7 +103,9 @@ def allow_custom_spread(scenario: Scenario) -> Scenario:
     return replace(
         scenario,
         options=tuple(replace(option, has_custom_spread=True) for option in scenario.options),
-        warnings=tuple(each for each in scenario.warnings if not says(each.problem, NO_STORIES_REASON)),
+        warnings=tuple(
+            each for each in scenario.warnings if not contains_message(each.problem, NO_STORIES_REASON)
+        ),
         variants=tuple(
             replace(each, scenario=allow_custom_spread(each.scenario)) for each in scenario.variants
         ),
@@ -228,19 +230,19 @@ def warn_of_inert_changes(
         if patches and patches[0].loc[0] == "grid":
             for patch, key in written:
                 warning = _build_key_warning(
-                    scenario, ("grid", patch.path), filled(_NO_EFFECT_MESSAGE, key.reason), key.hint
+                    scenario, ("grid", patch.path), lazy_format(_NO_EFFECT_MESSAGE, key.reason), key.hint
                 )
                 in_grid.setdefault(patch.path, warning)
             useful_in_grid |= {
                 each.path for each in patches if any(_covers_path(each, at) for at in effect.effective)
             }
             continue
-        problem = filled("option {} cannot affect the simulation", option.name)
+        problem = lazy_format("option {} cannot affect the simulation", option.name)
         for patch, key in written:
             text = (
-                filled("{}: {}", problem, key.reason)
+                lazy_format("{}: {}", problem, key.reason)
                 if effect.is_inert
-                else filled(_NO_EFFECT_MESSAGE, key.reason)
+                else lazy_format(_NO_EFFECT_MESSAGE, key.reason)
             )
             yield _build_key_warning(scenario, patch.loc, text, key.hint)
         # A grid may include today's value for reference; a period outside the horizon has its own warning.
@@ -250,12 +252,12 @@ def warn_of_inert_changes(
             or _is_cost_event(option, patches)
         )
         if effect.is_inert and not written and not is_intended:
-            text = filled("{}: {}", problem, effect.reason)
+            text = lazy_format("{}: {}", problem, effect.reason)
             yield _build_key_warning(scenario, ("options", option.name), text, _choose_hint(effect, patches))
     yield from (warning for path, warning in in_grid.items() if path not in useful_in_grid)
 
 
-_NO_EFFECT_MESSAGE = marked("no effect: {}")
+_NO_EFFECT_MESSAGE = gettext_noop("no effect: {}")
 
 
 def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
@@ -269,8 +271,12 @@ def _build_key_warning(scenario: Document, loc: Loc, problem: str, hint: str) ->
 
 def _choose_hint(effect: OptionEffect, patches: Sequence[Patch]) -> str:
     if any(patch.parts[-1:] == ["recorded"] for patch in patches):
-        return filled("all options take the usual day if one does: move remove to the top of the scenario")
-    return filled("set a value other than the baseline's") if patches and not effect.inert else effect.hint
+        return lazy_format(
+            "all options take the usual day if one does: move remove to the top of the scenario"
+        )
+    return (
+        lazy_format("set a value other than the baseline's") if patches and not effect.inert else effect.hint
+    )
 
 
 def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterator[Problem]:
@@ -281,7 +287,7 @@ def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterat
             if (requirement := find_unmet_requirement(change)) is not None:
                 key = InertKey(change.path, requirement, requirement.hint(change))
                 yield _build_key_warning(
-                    scenario, change.path, filled(_NO_EFFECT_MESSAGE, key.reason), key.hint
+                    scenario, change.path, lazy_format(_NO_EFFECT_MESSAGE, key.reason), key.hint
                 )
 
 
@@ -325,8 +331,8 @@ def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
     if not names:
         return
     if len(names) > _MAX_LISTED_NAMES + 1:
-        names[_MAX_LISTED_NAMES:] = [filled("{} other options", len(names) - _MAX_LISTED_NAMES)]
+        names[_MAX_LISTED_NAMES:] = [lazy_format("{} other options", len(names) - _MAX_LISTED_NAMES)]
     yield _(
         "{options}: changes under behaviour apply to the customers of all banks, rivals included. To change "
         "our bank alone, use market.programmes."
-    ).format(options=translated(and_listed(names)))
+    ).format(options=translate_lazy(join_with_and(names)))

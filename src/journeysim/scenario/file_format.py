@@ -28,7 +28,7 @@ from journeysim.journey import (
     parse_duration,
     union_tag,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import (
     HYPERCUBE_SIZE,
     PRESETS,
@@ -146,7 +146,7 @@ class VariantFile(StrictModel):
 
 def _check_variant_count(variants: dict[str, Any]) -> dict[str, Any]:
     if not 2 <= len(variants) <= _MAX_VARIANTS:
-        problem = filled("from 2 to {} variants are required", _MAX_VARIANTS)
+        problem = lazy_format("from 2 to {} variants are required", _MAX_VARIANTS)
         raise make_value_error(
             problem, "a variant without changes, such as Usual: {}, is the scenario as it is"
         )

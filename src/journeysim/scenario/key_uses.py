@@ -13,7 +13,7 @@ from typing import Any
 
 from journeysim.experience import SELF_SERVICE_CHANNELS
 from journeysim.journey import Journey, Loc
-from journeysim.language import filled, marked, one_text
+from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, Network, compute_annual_hazard
 from journeysim.market.customers.satisfaction import is_resolving_complaints
 from journeysim.market.dynamics.programmes import is_active
@@ -55,15 +55,15 @@ class Requirement:
 
 
 def _make_hint(text: str) -> Callable[[KeyChange], str]:
-    return lambda _: filled(text)
+    return lambda _: lazy_format(text)
 
 
 def _is_never_met(_: KeyChange) -> bool:
     return False
 
 
-_ADD_MARKET_HINT = marked("give the scenario a market, for example {customers: 12000}")
-_CALIBRATION_REASON = marked("{key} calibrates the baseline and is not read in other options")
+_ADD_MARKET_HINT = gettext_noop("give the scenario a market, for example {customers: 12000}")
+_CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is not read in other options")
 
 
 def _suggest_programme(change: KeyChange) -> str:
@@ -74,8 +74,8 @@ def _suggest_programme(change: KeyChange) -> str:
     factor = max(compute_annual_hazard(after) - involuntary, 0.0) / voluntary if voluntary > 0 else 1.0
     # A value that restates the preset's gives no direction.
     example = f"market.programmes.Retention: {{churn: {0.8 if factor == 1 else round(factor, 2):g}}}"
-    hint = filled("to change our churn, write a factor on voluntary churn instead, such as {}", example)
-    return hint if change.markets else one_text([hint, filled(_ADD_MARKET_HINT)])
+    hint = lazy_format("to change our churn, write a factor on voluntary churn instead, such as {}", example)
+    return hint if change.markets else join_messages([hint, lazy_format(_ADD_MARKET_HINT)])
 
 
 def _changes_prices(change: KeyChange) -> bool:
@@ -134,32 +134,32 @@ def _does_rival_open(change: KeyChange) -> bool:
 
 DESCRIPTIVE = Requirement(
     _is_never_met,
-    marked("{key} only labels or describes and is not simulated"),
+    gettext_noop("{key} only labels or describes and is not simulated"),
     _make_hint(
-        marked("to describe an option, use its description; to change the branch, set staff or hours")
+        gettext_noop("to describe an option, use its description; to change the branch, set staff or hours")
     ),
 )
 _OBSERVED = Requirement(
     _is_never_met,
-    marked("{key} records what was observed and is only shown beside the results"),
-    _make_hint(marked("change what causes it, such as staff.NAME.count or touchpoints.NAME.service")),
+    gettext_noop("{key} records what was observed and is only shown beside the results"),
+    _make_hint(gettext_noop("change what causes it, such as staff.NAME.count or touchpoints.NAME.service")),
 )
 _ROSTER_RULE = Requirement(
     _is_never_met,
-    marked("{key} is only used to check and plan rosters"),
-    _make_hint(marked("change staff.NAME.shifts, or plan shifts with journeysim staff")),
+    gettext_noop("{key} is only used to check and plan rosters"),
+    _make_hint(gettext_noop("change staff.NAME.shifts, or plan shifts with journeysim staff")),
 )
 _CHURN_RATE = Requirement(_is_never_met, _CALIBRATION_REASON, _suggest_programme)
 _CALIBRATION = Requirement(
     _is_never_met,
     _CALIBRATION_REASON,
-    _make_hint(marked("if it is so today, move it to the scenario's own set, for all options")),
+    _make_hint(gettext_noop("if it is so today, move it to the scenario's own set, for all options")),
 )
 _SURVEY = Requirement(
     _is_never_met,
     _CALIBRATION_REASON,
     _make_hint(
-        marked(
+        gettext_noop(
             "satisfaction is a result: change what causes it, such as staff.NAME.attentive; today's survey "
             "belongs in the scenario's own set"
         )
@@ -167,42 +167,42 @@ _SURVEY = Requirement(
 )
 _TIERS = Requirement(
     _is_never_met,
-    marked("{key} only sorts customers into loyalty tiers for the tables"),
-    _make_hint(marked("to change who leaves, use market.programmes")),
+    gettext_noop("{key} only sorts customers into loyalty tiers for the tables"),
+    _make_hint(gettext_noop("to change who leaves, use market.programmes")),
 )
 _SHARED = Requirement(
     _is_never_met,
-    marked("{key} is the same in every option"),
-    _make_hint(marked("compare its values under variants")),
+    gettext_noop("{key} is the same in every option"),
+    _make_hint(gettext_noop("compare its values under variants")),
 )
 _MARKET = Requirement(
     lambda change: bool(change.markets),
-    marked("{key} is only used with a market"),
+    gettext_noop("{key} is only used with a market"),
     _make_hint(_ADD_MARKET_HINT),
 )
 _NO_MARKET = Requirement(
     lambda change: not change.markets,
-    marked("{key} is not used with a market"),
-    _make_hint(marked("ask this in a scenario without a market")),
+    gettext_noop("{key} is not used with a market"),
+    _make_hint(gettext_noop("ask this in a scenario without a market")),
 )
 _RATES = Requirement(
     lambda change: any(
         each.arrivals.per_hour is not None or each.arrivals.counts for each in change.iter_journeys()
     ),
-    marked("{key} only applies to arrivals by rates"),
-    _make_hint(marked("give the map arrivals.per_hour")),
+    gettext_noop("{key} only applies to arrivals by rates"),
+    _make_hint(gettext_noop("give the map arrivals.per_hour")),
 )
 _PRIORITY_QUEUE = Requirement(
     lambda change: any(
         queue.discipline == "priority" for each in change.iter_journeys() for queue in each.queues.values()
     ),
-    marked("{key} is only used by queues that go by priority, and there is none"),
-    _make_hint(marked("also set queues.NAME.discipline: priority")),
+    gettext_noop("{key} is only used by queues that go by priority, and there is none"),
+    _make_hint(gettext_noop("also set queues.NAME.discipline: priority")),
 )
 _SELF_SERVICE = Requirement(
     lambda change: (change.before in SELF_SERVICE_CHANNELS) != (change.after in SELF_SERVICE_CHANNELS),
-    marked("{key} only labels a touchpoint, unless it changes to or from self-service or app"),
-    _make_hint(marked("change the touchpoint's service or queue as well")),
+    gettext_noop("{key} only labels a touchpoint, unless it changes to or from self-service or app"),
+    _make_hint(gettext_noop("change the touchpoint's service or queue as well")),
 )
 _QUEUE_CONDITION = Requirement(
     lambda change: any(
@@ -210,35 +210,37 @@ _QUEUE_CONDITION = Requirement(
         for each in change.iter_journeys()
         for queue in each.queues.values()
     ),
-    marked("{key} only applies to queues with this condition, and there is none"),
-    _make_hint(marked("add the condition to queues.NAME.conditions")),
+    gettext_noop("{key} only applies to queues with this condition, and there is none"),
+    _make_hint(gettext_noop("add the condition to queues.NAME.conditions")),
 )
 _CLOSURE = Requirement(
     lambda change: change.is_map_changed,
-    marked("{key} only applies where an option changes hours or closes something"),
-    _make_hint(marked("change hours in the same option")),
+    gettext_noop("{key} only applies where an option changes hours or closes something"),
+    _make_hint(gettext_noop("change hours in the same option")),
 )
 _PRICE_CHANGE = Requirement(
     _changes_prices,
-    marked("{key} only applies where an option changes prices"),
-    _make_hint(marked("change segments.NAME.margin_per_year in the same option")),
+    gettext_noop("{key} only applies where an option changes prices"),
+    _make_hint(gettext_noop("change segments.NAME.margin_per_year in the same option")),
 )
 _RECOVERY = Requirement(
     lambda change: change.path[-1] == change.option.behaviour.complaints.recovery,
-    marked("{key} belongs to a kind of complaint recovery that the option does not use"),
-    _make_hint(marked("set behaviour.complaints.recovery to this kind")),
+    gettext_noop("{key} belongs to a kind of complaint recovery that the option does not use"),
+    _make_hint(gettext_noop("set behaviour.complaints.recovery to this kind")),
 )
 _NEW_RECOVERY = Requirement(
     lambda change: (
         is_resolving_complaints(change.option.behaviour.complaints)
         and not is_resolving_complaints(change.baseline.behaviour.complaints)
     ),
-    marked("{key} only applies where an option resolves complaints and the baseline does not"),
-    _make_hint(marked("set behaviour.complaints.recovery: fast in the option and none in the baseline")),
+    gettext_noop("{key} only applies where an option resolves complaints and the baseline does not"),
+    _make_hint(
+        gettext_noop("set behaviour.complaints.recovery: fast in the option and none in the baseline")
+    ),
 )
-NO_STORIES_REASON = marked("{key} needs word of mouth, and the model is none")
+NO_STORIES_REASON = gettext_noop("{key} needs word of mouth, and the model is none")
 _CHOOSE_MODEL_HINT = _make_hint(
-    marked("choose another market.word_of_mouth.model, or run it with a custom spread rule")
+    gettext_noop("choose another market.word_of_mouth.model, or run it with a custom spread rule")
 )
 _STORIES = Requirement(
     lambda change: _spreads_stories(change) or bool(_list_simulated_events(change)),
@@ -248,16 +250,16 @@ _STORIES = Requirement(
 _WORD_OF_MOUTH = Requirement(_spreads_stories, NO_STORIES_REASON, _CHOOSE_MODEL_HINT)
 _RELAY = Requirement(
     _relays_stories,
-    marked("{key} is not used by the threshold model"),
-    _make_hint(marked("compare values of market.word_of_mouth.threshold.retold under variants")),
+    gettext_noop("{key} is not used by the threshold model"),
+    _make_hint(gettext_noop("compare values of market.word_of_mouth.threshold.retold under variants")),
 )
 _MIXED_TIES = Requirement(
     _has_both_kinds_of_ties,
-    marked("{key} only applies to a network with both strong and weak ties"),
-    _make_hint(marked("give market.network a weak_share, or a file of ties with a strength")),
+    gettext_noop("{key} only applies to a network with both strong and weak ties"),
+    _make_hint(gettext_noop("give market.network a weak_share, or a file of ties with a strength")),
 )
-_OUTSIDE_REASON = marked("{key} lies outside the simulated months")
-_MOVE_DATE_HINT = _make_hint(marked("change its dates, first_day or market.months"))
+_OUTSIDE_REASON = gettext_noop("{key} lies outside the simulated months")
+_MOVE_DATE_HINT = _make_hint(gettext_noop("change its dates, first_day or market.months"))
 _PROGRAMME = (
     Requirement(
         _make_programme_check(
@@ -272,8 +274,8 @@ _PROGRAMME = (
         _make_programme_check(
             lambda each, market: each.stars is None or market.word_of_mouth.reviews is not None
         ),
-        marked("{key} changes reviews, and the market has none"),
-        _make_hint(marked("add market.word_of_mouth.reviews")),
+        gettext_noop("{key} changes reviews, and the market has none"),
+        _make_hint(gettext_noop("add market.word_of_mouth.reviews")),
     ),
     Requirement(
         lambda change: (
@@ -288,8 +290,8 @@ _EVENT = Requirement(
 )
 _OPEN_RIVAL = Requirement(
     _does_rival_open,
-    marked("{key} belongs to a bank that never opens"),
-    _make_hint(marked("give the bank a date under opens")),
+    gettext_noop("{key} belongs to a bank that never opens"),
+    _make_hint(gettext_noop("give the bank a date under opens")),
 )
 
 _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (

@@ -17,7 +17,7 @@ from journeysim.journey import (
     join_path,
     make_problem,
 )
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import (
     OURS,
     Behaviour,
@@ -46,7 +46,7 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
             yield make_problem(
                 scenario,
                 ("options", option.name, "since"),
-                filled(
+                lazy_format(
                     "this has been in place since {}, so today already has it and would get it twice",
                     option.since,
                 ),
@@ -90,8 +90,8 @@ def _check_demand_change(
         )
         if ratio.max() > 1.01:
             fewer, more = (market.segments[place] for place in (ratio.argmin(), ratio.argmax()))
-            problem = filled("{} customers stay away, and {} customers come more often", fewer, more)
-            hint = filled(
+            problem = lazy_format("{} customers stay away, and {} customers come more often", fewer, more)
+            hint = lazy_format(
                 "to treat {fewer} customers as {more} ones, change segments.{fewer} and not its share",
                 fewer=fewer,
                 more=more,
@@ -103,9 +103,9 @@ def _check_demand_change(
         yield make_problem(
             scenario,
             loc,
-            filled("the same {:,} customers come more often, which earns nothing more", ours),
-            filled("{:.0%} more visits", total_ratio - 1),
-            filled("if new people come, write new_customers: {} instead of more arrivals", new)
+            lazy_format("the same {:,} customers come more often, which earns nothing more", ours),
+            lazy_format("{:.0%} more visits", total_ratio - 1),
+            lazy_format("if new people come, write new_customers: {} instead of more arrivals", new)
             if new and not option.passes
             else "",
             key=True,
@@ -136,16 +136,16 @@ def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviou
     max_share = 1 / (2 - min((rules.died + rules.moved) / max(compute_annual_hazard(rules), 1e-12), 1.0))
     for bank in market.banks:
         if max_share < bank.share < 1:
-            bank_label = filled("rival {}", bank.name) if bank.name else filled("our own bank")
-            problem = filled(
+            bank_label = lazy_format("rival {}", bank.name) if bank.name else lazy_format("our own bank")
+            problem = lazy_format(
                 "{} loses customers on the baseline, because more people leave it than leave the other banks",
                 bank_label,
             )
             yield _build_warning(
                 scenario,
                 problem,
-                filled("share {:.3g}", bank.share),
-                filled("shares up to {:.2f} can last", max_share),
+                lazy_format("share {:.3g}", bank.share),
+                lazy_format("shares up to {:.2f} can last", max_share),
             )
 
 
@@ -163,7 +163,7 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
             yield _build_warning(
                 scenario,
                 problem,
-                filled(
+                lazy_format(
                     "{:,} customers, {:,.0f} visits a year: {} each", branch.customers, visits_per_year, each
                 ),
                 "customers are all who bank here, not those of a day",
@@ -180,16 +180,16 @@ def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
         return
     for bank in market.banks:
         if bank.share >= _DOMINANT_SHARE:
-            bank_label = filled("rival {} has", bank.name) if bank.name else filled("we have")
-            problem = filled(
+            bank_label = lazy_format("rival {} has", bank.name) if bank.name else lazy_format("we have")
+            problem = lazy_format(
                 "nobody can say how many customers a new bank wins where {} about half of the people or more",
                 bank_label,
             )
             yield _build_warning(
                 scenario,
                 problem,
-                filled("share {:.3g}", bank.share),
-                filled("shares below {:g}", _DOMINANT_SHARE),
+                lazy_format("share {:.3g}", bank.share),
+                lazy_format("shares below {:g}", _DOMINANT_SHARE),
             )
 
 
@@ -216,7 +216,7 @@ def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> It
             scenario,
             ("options", option.name),
             problem,
-            hint=filled("say how many come, such as {}", prefix + example),
+            hint=lazy_format("say how many come, such as {}", prefix + example),
             key=True,
         )
 
@@ -250,15 +250,15 @@ def _find_assumed_demand(
         if arrivals.per_hour is not None and not any(holds(key, day) for key in new_day_keys)
     }
     for problem, weekdays in (
-        (marked("it stays closed on {}, because the map has no customers then"), still_closed),
+        (gettext_noop("it stays closed on {}, because the map has no customers then"), still_closed),
         (
-            marked("the map does not say how many come on {}: it takes as many as on other days"),
+            gettext_noop("the map does not say how many come on {}: it takes as many as on other days"),
             assumed_days,
         ),
     ):
         if weekdays:
             example = f"arrivals.day_of_week: {{{WEEKDAYS[min(weekdays)]}: 0.5}}"
-            yield filled(problem, describe_weekdays(sorted(weekdays))), example
+            yield lazy_format(problem, describe_weekdays(sorted(weekdays))), example
     yield from _find_assumed_rates(baseline_map, journey, weeks).values()
 
 
@@ -284,13 +284,15 @@ def _find_assumed_rates(
             until = min([end, *(time for time in times if time > start)])
             texts = {"start": show_time(start), "end": show_end(until)}
             if rate:
-                problem = marked(
+                problem = gettext_noop(
                     "the map does not say how many come from {start} to {end}: it takes {rate} an hour"
                 )
                 texts["rate"] = f"{rate:.3g}"
             else:
-                problem = marked("the map does not say how many come from {start} to {end}: it takes nobody")
-            assumed[start] = filled(problem, **texts), _format_rate_example(journey, day, start, until)
+                problem = gettext_noop(
+                    "the map does not say how many come from {start} to {end}: it takes nobody"
+                )
+            assumed[start] = lazy_format(problem, **texts), _format_rate_example(journey, day, start, until)
     return assumed
 
 

@@ -11,7 +11,7 @@ import numpy as np
 
 from journeysim.errors import Problem, nearest
 from journeysim.journey import Document, Journey, Loc, make_problem
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import (
     OUR_BANK_NAME,
     EdgeList,
@@ -90,24 +90,24 @@ class MarketNetwork:
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)
                 min_customers = max(min_customers, math.ceil(nodes.size / shares[name] * self._our_share))
-        hint = filled("set market.customers to {} or more", min_customers)
+        hint = lazy_format("set market.customers to {} or more", min_customers)
         if self._has_branches:
-            hint = filled("give the branches {} customers or more in all", min_customers)
+            hint = lazy_format("give the branches {} customers or more in all", min_customers)
         for name in crowded:
-            found = filled(
+            found = lazy_format(
                 "{} nodes, {} customers", self.edges.banks[name].size, round(shares[name] * self.people)
             )
             yield self._build_problem(
-                filled("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
+                lazy_format("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
             )
         if not crowded and self.edges.size > self.people:
-            problem = filled("a network of at most {} people is required", self.people)
-            yield self._build_problem(problem, filled("{} people", self.edges.size), hint)
+            problem = lazy_format("a network of at most {} people is required", self.people)
+            yield self._build_problem(problem, lazy_format("{} people", self.edges.size), hint)
 
     def _check_coverage(self) -> Iterator[Problem]:
         nodes = self.edges.size
         if nodes < _MIN_COVERAGE * self.people:
-            problem = filled(
+            problem = lazy_format(
                 "the network covers only {:,} of the {:,} people in the market ({:.0%}); "
                 "the others have no ties",
                 nodes,
@@ -115,9 +115,9 @@ class MarketNetwork:
                 nodes / self.people,
             )
             if self.edges.banks or self._has_branches:
-                hint = filled("the market includes the rivals' customers: add them to the network")
+                hint = lazy_format("the market includes the rivals' customers: add them to the network")
             else:
-                hint = filled(
+                hint = lazy_format(
                     "the market includes the rivals' customers: add them to the network, or set "
                     "market.customers to {}",
                     _count_customers(nodes, self._our_share),
@@ -202,9 +202,11 @@ def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNet
     """Warn where the counts from the nodes replace numbers that the scenario states."""
     problem = "the network names the bank of every node, so its counts replace those of the scenario"
     if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
-        found = filled("{} nodes, {} customers", counted.customers, market.customers)
+        found = lazy_format("{} nodes, {} customers", counted.customers, market.customers)
         yield counted._build_problem(problem, found, "leave customers out")
     for name, share in stated.shares.items() if market.rivals else ():
         if abs(share - counted.shares.get(name, 0)) > _SHARE_TOLERANCE:
-            found = filled("{} has {:.0%} of the nodes, not {:.0%}", name, counted.shares.get(name, 0), share)
+            found = lazy_format(
+                "{} has {:.0%} of the nodes, not {:.0%}", name, counted.shares.get(name, 0), share
+            )
             yield counted._build_problem(problem, found)

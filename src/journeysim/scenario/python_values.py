@@ -10,7 +10,7 @@ from typing import Any
 
 from journeysim.errors import InputError, show
 from journeysim.journey import MAX_COUNT, Document, FilePosition, Journey, Patch, to_plain_data
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import attach_networks
 from journeysim.tables import normalise_text
 
@@ -41,7 +41,7 @@ def convert_value(value: Any) -> Any:
 def _list_values(values: Iterable[Any]) -> list[Any]:
     listed = list(islice(values, MAX_COUNT + 1))
     if len(listed) > MAX_COUNT:
-        raise InputError.at(type(values).__name__, filled("at most {} values are allowed", MAX_COUNT))
+        raise InputError.at(type(values).__name__, lazy_format("at most {} values are allowed", MAX_COUNT))
     if not isinstance(values, set | frozenset):
         return listed
     # The order of a set depends on hashes, and that of the options must not.

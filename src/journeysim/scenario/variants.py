@@ -23,7 +23,7 @@ from journeysim.journey import (
     read_removals,
     sort_problems,
 )
-from journeysim.language import and_listed, filled
+from journeysim.language import join_with_and, lazy_format
 from journeysim.scenario.resolved import FILES_FOLDER, DataFileCollector
 from journeysim.scenario.scenario import Scenario, Variant
 
@@ -91,7 +91,8 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
         problem
         if len(variants) == count
         else replace(
-            problem, problem=filled("{} (in variant {})", filled(problem.problem), and_listed(variants))
+            problem,
+            problem=lazy_format("{} (in variant {})", lazy_format(problem.problem), join_with_and(variants)),
         )
         for problem, variants in names.items()
     ]

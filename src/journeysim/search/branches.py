@@ -25,7 +25,7 @@ from journeysim.journey import (
     read_document,
     split_path,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.running import Execution, open_pool
 from journeysim.scenario import VARIANTS_IGNORED_WARNING, Scenario, scenario_from_document
 from journeysim.search.budget import check_baseline, check_budget
@@ -207,7 +207,7 @@ def rank_branches(
     left_out = [
         (
             entry.branch,
-            filled(
+            lazy_format(
                 "closed? It has no records after {}",
                 format_date_range(entry.closed_after, entry.closed_after),
             ),

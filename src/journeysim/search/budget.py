@@ -37,7 +37,15 @@ from journeysim.journey import (
     overlaps_any,
     split_path,
 )
-from journeysim.language import Language, _, filled, marked, one_after_another, plural, speaking
+from journeysim.language import (
+    Language,
+    _,
+    gettext_noop,
+    join_sentences,
+    lazy_format,
+    translate_plural,
+    use_language,
+)
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
@@ -73,7 +81,10 @@ _MAX_EXTRA_SHIFTS = 4
 _MIN_GAIN_SHARE = 0.001
 """Share of all customers whom a change must bring into time to be worth a line."""
 _PROGRAMMES_PATH = "market.programmes"
-_GAIN_UNITS = {"worth_3_years": marked("worth over 3 years"), "customers_end": marked("customers")}
+_GAIN_UNITS = {
+    "worth_3_years": gettext_noop("worth over 3 years"),
+    "customers_end": gettext_noop("customers"),
+}
 _WAIT_REDUCING_KINDS = (ParameterKind.SERVICE, ParameterKind.FAILS)
 """Improvements whose effect is sure enough to spend money on: they shorten waits."""
 
@@ -172,7 +183,7 @@ class Spending:
     @property
     def currency(self) -> str:
         """Of all amounts; may be empty."""
-        with speaking(self.language):
+        with use_language(self.language):
             return format_currency(self.scenario.baseline_option.journey.currency)
 
     @property
@@ -188,8 +199,8 @@ class Spending:
     @property
     def unit(self) -> str:
         """What the gains of the steps are."""
-        with speaking(self.language):
-            return _(_GAIN_UNITS.get(self.metric, marked("in time a year")))
+        with use_language(self.language):
+            return _(_GAIN_UNITS.get(self.metric, gettext_noop("in time a year")))
 
 
 def spend(
@@ -244,7 +255,7 @@ def spend(
         *check_replications(min_replications),
     ]:
         raise InputError(problems)
-    with speaking(language), execution.workers():
+    with use_language(language), execution.workers():
         improvements = tuple(_list_improvement_changes(loaded, costs))
         scenario_changes = _list_scenario_changes(loaded, _price_programmes(confirming, execution))
         search = _BudgetSearch(loaded, budget, (*scenario_changes, *improvements), execution)
@@ -286,7 +297,7 @@ def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
     free = [name for name, group in option.journey.staff.items() if not group.cost_per_hour]
     free = [name for name in free if option.journey.staff[name].kind == "person"]
     if free:
-        problem = filled("without a cost any sum would buy any number of {}", free[0])
+        problem = lazy_format("without a cost any sum would buy any number of {}", free[0])
         yield Problem(file, 0, 0, f"staff.{free[0]}.cost_per_hour", problem, "", "cost_per_hour: 25")
 
 
@@ -403,7 +414,7 @@ class _BudgetSearch:
         """Run them side by side, and the baseline, from which follows who comes."""
         n = len(combinations)
         self._execution.watchers.begin(
-            lambda: plural("{n} change side by side", "{n} changes side by side", n).format(n=n)
+            lambda: translate_plural("{n} change side by side", "{n} changes side by side", n).format(n=n)
         )
         together = [(), *combinations]
         options = [replace(self._options[each], name=str(number)) for number, each in enumerate(together)]
@@ -558,7 +569,7 @@ def _compute_objective_values(run: Run, metric: str) -> list[FloatArray]:
 
 def budget_answer(result: Spending) -> str:
     """Return what to spend the money on, never surer than the numbers allow."""
-    with speaking(result.language):
+    with use_language(result.language):
         return for_a_year(_describe_spending(result), result.scenario)
 
 
@@ -589,7 +600,7 @@ def _describe_spending(result: Spending) -> str:
         verdict = adviser.describe_verdict(option, _("This"))
         answer = _("{spent}. {verdict}").format(spent=spent, verdict=verdict)
         details = (*adviser.describe_market_details(option), *adviser.describe_break_even(option))
-        return one_after_another([add_full_stop(answer), *details])
+        return join_sentences([add_full_stop(answer), *details])
     gain = result.steps[-1].gain
     share, before = (
         adviser.format_share(option, SERVICE_LEVEL),
@@ -607,7 +618,7 @@ def _describe_spending(result: Spending) -> str:
         low=amount(gain.low),
         high=amount(gain.high),
     )
-    return one_after_another([add_full_stop(answer), *adviser.describe_trade_off(option)])
+    return join_sentences([add_full_stop(answer), *adviser.describe_trade_off(option)])
 
 
 def budget_document(result: Spending) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from journeysim.journey import format_day_key
-from journeysim.language import Language, _, speaking
+from journeysim.language import Language, _, use_language
 from journeysim.scenario import load_scenario, write_shifts as write_into_map
 
 _Answer = TypeVar("_Answer")
@@ -20,7 +20,7 @@ def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _A
     @wraps(function)
     def wrapper(*args: Any, **kwargs: Any) -> _Answer:
         (result,) = (*args, *kwargs.values())
-        with speaking(result.language):
+        with use_language(result.language):
             return function(result)
 
     return wrapper
@@ -28,14 +28,14 @@ def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _A
 
 def kind_text(name: str, language: Language) -> str:
     """The name of a kind of day in a language; in English as keys of a map have it."""
-    with speaking(language):
+    with use_language(language):
         return format_day_key(name)
 
 
 def setting_text(text: str, language: Language) -> str:
     """What a number is, such as ``3 to 4`` or ``4.8 min``, in a language; any other text as it is."""
     low, to, high = text.partition(" to ")
-    with speaking(language):
+    with use_language(language):
         if to:
             return _("{low} to {high}").format(low=low, high=high)
         if text.endswith(" min"):

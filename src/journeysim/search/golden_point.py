@@ -25,7 +25,7 @@ from journeysim.answer import (
     serialise_difference,
 )
 from journeysim.errors import InputError, Problem, refuse
-from journeysim.language import Language, _, one_after_another, plural, speaking
+from journeysim.language import Language, _, join_sentences, translate_plural, use_language
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
 from journeysim.search.compatibility import accept_found_keyword
@@ -196,10 +196,10 @@ def golden(
     file = get_scenario_label(scenario, name)
     loaded = execution.prepared(scenario, replications)
     refuse(check_replications(min(loaded.replications, fresh)))
-    with speaking(language):
+    with use_language(language):
         improvements, all_costs = price_improvements(loaded, file, costs, language)
         currency = format_currency(loaded.baseline_option.journey.currency)
-    with speaking(language), execution.workers():
+    with use_language(language), execution.workers():
         execution.watchers.begin(
             lambda: _("screening: {n} improvements beside {baseline}, {times} replications each").format(
                 n=len(improvements), baseline=loaded.baseline, times=loaded.replications
@@ -367,7 +367,7 @@ def golden_answer(result: Golden) -> str:
         if losing
         else ""
     )
-    answer = one_after_another(filter(None, (_describe_result(result), excluded)))
+    answer = join_sentences(filter(None, (_describe_result(result), excluded)))
     return for_a_year(answer, result.screening.scenario)
 
 
@@ -386,7 +386,7 @@ def _describe_screening_leader(best: Gain, currency: str) -> str:
 def _describe_result(result: Golden) -> str:
     """The golden point, or why there is none."""
     count = len(result.ranking)
-    tried = plural("{n} improvement tried", "{n} improvements tried", count).format(n=count)
+    tried = translate_plural("{n} improvement tried", "{n} improvements tried", count).format(n=count)
     if not result.confirmed:
         return _(
             "No golden point: none of the {tried} was worth anything over three years in the screening."

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.units import FloatArray
 
 
@@ -34,14 +34,17 @@ class SelectionRule:
     def faults(self, options: int) -> list[str]:
         """Say what is wrong with the rule for a number of options, in plain words."""
         max_alpha = 1 - 1 / max(options, 1)
-        ceiling = marked("a ceiling of at least the {} first replications is needed, found {}")
-        alpha = marked("an alpha above 0 and below {:.3g} is required, found {:g}")
+        ceiling = gettext_noop("a ceiling of at least the {} first replications is needed, found {}")
+        alpha = gettext_noop("an alpha above 0 and below {:.3g} is required, found {:g}")
         faults = (
-            (options < 2, filled("at least 2 options to choose from are required, found {}", options)),
-            (not 0 < self.lead < np.inf, filled("a lead above 0 is required, found {:g}", self.lead)),
-            (options >= 2 and not 0 < self.alpha < max_alpha, filled(alpha, max_alpha, self.alpha)),
-            (self.first < 20, filled("at least 20 first replications are required, found {}", self.first)),
-            (self.at_most < self.first, filled(ceiling, self.first, self.at_most)),
+            (options < 2, lazy_format("at least 2 options to choose from are required, found {}", options)),
+            (not 0 < self.lead < np.inf, lazy_format("a lead above 0 is required, found {:g}", self.lead)),
+            (options >= 2 and not 0 < self.alpha < max_alpha, lazy_format(alpha, max_alpha, self.alpha)),
+            (
+                self.first < 20,
+                lazy_format("at least 20 first replications are required, found {}", self.first),
+            ),
+            (self.at_most < self.first, lazy_format(ceiling, self.first, self.at_most)),
         )
         return [fault for is_wrong, fault in faults if is_wrong]
 

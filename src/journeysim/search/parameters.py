@@ -25,7 +25,7 @@ from journeysim.journey import (
     scale_distribution,
     scale_duration,
 )
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import OURS, list_parameters
 from journeysim.scenario import Option
 
@@ -73,7 +73,7 @@ class Perturbation:
     def apply(self, value: float) -> float:
         """Where a plain number is moved to."""
         if isinstance(self.amount, bool) or not isinstance(self.amount, int | float):
-            raise PerturbationError(filled("a number is required, found {}", self.amount))
+            raise PerturbationError(lazy_format("a number is required, found {}", self.amount))
         if self.mode is PerturbationMode.TIMES:
             return round(value * self.amount, _DECIMALS)
         return round(value + self.amount, _DECIMALS) if self.mode is PerturbationMode.PLUS else self.amount
@@ -126,7 +126,7 @@ class ParameterLocation:
                 value = journey.count_of(self.loc[1])
         value = default if value is None else value
         if value is None:
-            raise PerturbationError(marked("there is nothing there"))
+            raise PerturbationError(gettext_noop("there is nothing there"))
         return value
 
     def get_distribution(self, option: Option) -> Distribution:
@@ -134,7 +134,7 @@ class ParameterLocation:
         for loc, distribution in self.get_journey(option).distributions():
             if tuple(map(str, loc)) == self.loc:
                 return distribution
-        raise PerturbationError(marked("there is no distribution there"))
+        raise PerturbationError(gettext_noop("there is no distribution there"))
 
 
 @dataclass(frozen=True)
@@ -176,7 +176,7 @@ class DurationParameter(VariableParameter):
     def format_base_value(self, option: Option) -> str:
         """Its mean, or that it differs."""
         mean = self._compute_mean(option)
-        return filled("differs") if mean is None else _format_minutes(mean)
+        return lazy_format("differs") if mean is None else _format_minutes(mean)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
         """Every duration times the factor that gives the wanted mean; what is 0 stays 0."""
@@ -184,15 +184,17 @@ class DurationParameter(VariableParameter):
         if perturbation.mode is PerturbationMode.TIMES:
             factor = perturbation.apply(1.0)
         elif mean is None:
-            raise PerturbationError(marked("it differs by need or segment: give factors, such as x0.8..x1.2"))
+            raise PerturbationError(
+                gettext_noop("it differs by need or segment: give factors, such as x0.8..x1.2")
+            )
         elif mean == 0:
-            raise PerturbationError(marked("it takes no time"))
+            raise PerturbationError(gettext_noop("it takes no time"))
         else:
             factor = _parse_minutes(perturbation.amount) / mean + (
                 1.0 if perturbation.mode is PerturbationMode.PLUS else 0.0
             )
         if not factor > 0:
-            raise PerturbationError(marked("a duration above 0 is required"))
+            raise PerturbationError(gettext_noop("a duration above 0 is required"))
         patches = {}
         for location in (self.location, *self.linked_locations):
             data = location.get_value(option)
@@ -226,13 +228,15 @@ class RosterParameter(VariableParameter):
         roster = self.location.get_value(option)
         if isinstance(roster, dict) and "file" in roster:
             if perturbation.mode is not PerturbationMode.PLUS or not isinstance(perturbation.amount, int):
-                raise PerturbationError(marked("the roster is in a file"))
+                raise PerturbationError(gettext_noop("the roster is in a file"))
             more = roster.get("more", 0) + perturbation.amount
             return PerturbedValue({self.path: more if more < 0 else f"+{more}"}, f"{perturbation.amount:+}")
         perturbed, clipped = _perturb_roster(roster, perturbation)
         if perturbed == roster:
             fewer = perturbation.mode is not PerturbationMode.TO and perturbation.apply(1) < 1
-            raise PerturbationError(marked("nobody can be spared") if fewer else marked("it stays as it is"))
+            raise PerturbationError(
+                gettext_noop("nobody can be spared") if fewer else gettext_noop("it stays as it is")
+            )
         return PerturbedValue({self.path: perturbed}, _format_roster(perturbed), clipped)
 
 
@@ -255,12 +259,12 @@ def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, 
         below = math.floor(perturbation.amount)
         rounded_step = math.copysign(math.ceil(abs(perturbation.amount)), perturbation.amount)
         hint = (
-            filled("{} or {}", below, below + 1)
+            lazy_format("{} or {}", below, below + 1)
             if perturbation.mode is PerturbationMode.TO
             else f"{rounded_step:+.0f}"
         )
         raise PerturbationError(
-            filled("a whole number is required, found {:g}, hint: {}", perturbation.amount, hint)
+            lazy_format("a whole number is required, found {:g}, hint: {}", perturbation.amount, hint)
         )
     minimum = 1 if count and perturbation.mode is not PerturbationMode.TO else 0
     return max(int(wanted), minimum), int(wanted) < minimum
@@ -268,7 +272,7 @@ def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, 
 
 def _format_roster(roster: Any) -> str:
     if isinstance(roster, dict) and "file" in roster:
-        return filled("from a file")
+        return lazy_format("from a file")
     return _format_value_range(_flatten_counts(roster), digits=12)
 
 
@@ -282,7 +286,7 @@ def _flatten_counts(roster: Any) -> list[int]:
 def _format_value_range(values: Collection[float], digits: int = 3) -> str:
     """The smallest and the largest value, or the only one."""
     low, high = (format_compact(value, digits) for value in (min(values), max(values)))
-    return low if low == high else filled("{} to {}", low, high)
+    return low if low == high else lazy_format("{} to {}", low, high)
 
 
 def format_compact(value: float, digits: int = 3) -> str:
@@ -291,7 +295,7 @@ def format_compact(value: float, digits: int = 3) -> str:
 
 
 def _format_minutes(minutes: float) -> str:
-    return filled("{n} min", n=format_compact(minutes))
+    return lazy_format("{n} min", n=format_compact(minutes))
 
 
 def _parse_minutes(duration: object) -> float:
@@ -300,7 +304,7 @@ def _parse_minutes(duration: object) -> float:
         return parse_duration(duration)
     except PydanticCustomError as error:
         context = error.context or {}
-        reason = filled("{}, {}", filled(context["problem"]), filled(context["hint"]))
+        reason = lazy_format("{}, {}", lazy_format(context["problem"]), lazy_format(context["hint"]))
         raise PerturbationError(reason) from None
 
 
@@ -328,7 +332,7 @@ class ScalarParameter(VariableParameter):
             )
             return PerturbedValue({self.path: duration}, _format_minutes(_parse_minutes(duration)))
         if value == 0 and perturbation.mode is PerturbationMode.TIMES:
-            raise PerturbationError(marked("it is 0"))
+            raise PerturbationError(gettext_noop("it is 0"))
         wanted = perturbation.apply(value)
         if (
             isinstance(value, int)
@@ -340,13 +344,13 @@ class ScalarParameter(VariableParameter):
             wanted = rounded if rounded != value else value + (1 if wanted > value else -1)
         new = min(max(wanted, self.minimum), self.maximum)
         if new == value:
-            raise PerturbationError(filled("it is at its limit of {:g}", new))
+            raise PerturbationError(lazy_format("it is at its limit of {:g}", new))
         return PerturbedValue({self.path: new}, format_compact(new, 4), new != wanted)
 
     def _get_value(self, option: Option) -> int | float | str:
         value = self.location.get_value(option, self.default)
         if isinstance(value, bool) or not isinstance(value, int | float | str):
-            raise PerturbationError(marked("there is no number there"))
+            raise PerturbationError(gettext_noop("there is no number there"))
         return value
 
 
@@ -403,13 +407,13 @@ class ShareParameter(VariableParameter):
                 continue
             others = math.fsum(share for name, share in shares.items() if name != self.key)
             if others <= 0:
-                raise PerturbationError(marked("no other share can take up what it gives"))
+                raise PerturbationError(gettext_noop("no other share can take up what it gives"))
             after[customers] = {
                 name: round(new if name == self.key else share * (1 - new) / others, _DECIMALS)
                 for name, share in shares.items()
             }
         if after == before:
-            raise PerturbationError(marked("no other share can take up what it gives"))
+            raise PerturbationError(gettext_noop("no other share can take up what it gives"))
         text = _format_value_range([shares[self.key] for shares in after.values()])
         return PerturbedValue(self.build_patches(option, after), text, clipped)
 
@@ -426,6 +430,8 @@ class ExplicitValueParameter(VariableParameter):
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:  # noqa: ARG002 -- the same in every option
         """The value named."""
         if perturbation.mode is not PerturbationMode.TO:
-            raise PerturbationError(marked("there is no number there: give the values themselves, LOW..HIGH"))
+            raise PerturbationError(
+                gettext_noop("there is no number there: give the values themselves, LOW..HIGH")
+            )
         text = str(perturbation.amount)
         return PerturbedValue({self.path: perturbation.amount}, text if len(text) <= 16 else f"{text[:15]}…")

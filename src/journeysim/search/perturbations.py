@@ -26,7 +26,7 @@ from journeysim.journey import (
     parse_duration,
     split_path,
 )
-from journeysim.language import Language, _, filled, marked, speaking, translated
+from journeysim.language import Language, _, gettext_noop, lazy_format, translate_lazy, use_language
 from journeysim.market import MONTHS_PER_YEAR, OURS, Behaviour, Timeline
 from journeysim.scenario import Option, Scenario
 from journeysim.search.parameters import (
@@ -61,13 +61,19 @@ _CONDITION_ORDER = ("seated", "informed", "explained", "occupied", "comfortable"
 few have."""
 
 _IMPROVEMENT_TEXTS = {
-    ParameterKind.SERVICE: (marked("shorter service at {place}"), marked("service × {factor}")),
+    ParameterKind.SERVICE: (gettext_noop("shorter service at {place}"), gettext_noop("service × {factor}")),
     ParameterKind.ATTENTIVE: (
-        marked("more attentive service by {place}"),
-        marked("attentive {before} → {after}"),
+        gettext_noop("more attentive service by {place}"),
+        gettext_noop("attentive {before} → {after}"),
     ),
-    ParameterKind.CONDITIONS: (marked("better waiting in {place}"), marked("waiting also {after}")),
-    ParameterKind.FAILS: (marked("fewer failures at {place}"), marked("fails {before} → {after}")),
+    ParameterKind.CONDITIONS: (
+        gettext_noop("better waiting in {place}"),
+        gettext_noop("waiting also {after}"),
+    ),
+    ParameterKind.FAILS: (
+        gettext_noop("fewer failures at {place}"),
+        gettext_noop("fails {before} → {after}"),
+    ),
 }
 """Title and detail of each."""
 _ASSUMPTION_MARKER = "assumption"
@@ -89,37 +95,42 @@ _SUM_TO_ONE = {
 _ParameterSpecs = Mapping[tuple[str, ...], tuple[Any, ...]]
 """Numbers by where they stand, ``*`` being every entry of a section: type, kind, title and limits."""
 _MEASURED_SPECS: _ParameterSpecs = {
-    ("segments", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, marked("patience of {segment}")),
+    ("segments", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience of {segment}")),
     ("segments", "*", "acceptable_wait"): (
-        DurationParameter, ParameterKind.ACCEPTABLE, marked("acceptable wait of {segment}"),
+        DurationParameter, ParameterKind.ACCEPTABLE, gettext_noop("acceptable wait of {segment}"),
     ),
-    ("touchpoints", "*", "fails"): (ScalarParameter, ParameterKind.FAILS, marked("failures at {place}"), 0, 1),
+    ("touchpoints", "*", "fails"): (ScalarParameter, ParameterKind.FAILS, gettext_noop("failures at {place}"), 0, 1),
 }  # fmt: skip
 _MONEY_SPECS: _ParameterSpecs = {
     ("segments", "*", "margin_per_year"): (
         MarginParameter,
         ParameterKind.MONEY,
-        marked("margin of {segment}"),
+        gettext_noop("margin of {segment}"),
     ),
-    ("staff", "*", "cost_per_hour"): (ScalarParameter, ParameterKind.MONEY, marked("cost of {group}"), 0),
-    ("outcomes", "*", "value"): (ScalarParameter, ParameterKind.MONEY, marked("value of {place}")),
+    ("staff", "*", "cost_per_hour"): (
+        ScalarParameter,
+        ParameterKind.MONEY,
+        gettext_noop("cost of {group}"),
+        0,
+    ),
+    ("outcomes", "*", "value"): (ScalarParameter, ParameterKind.MONEY, gettext_noop("value of {place}")),
     ("touchpoints", "*", "cost"): (
         ScalarParameter,
         ParameterKind.MONEY,
-        marked("cost of a step at {place}"),
+        gettext_noop("cost of a step at {place}"),
         0,
     ),
 }
 _OPTIONAL_SPECS: _ParameterSpecs = {
-    ("queues", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, marked("patience in {queue}")),
-    ("queues", "*", "capacity"): (ScalarParameter, ParameterKind.OTHER, marked("room in {queue}"), 0, 1e6),
-    ("queues", "*", "balk", "probability"): (ScalarParameter, ParameterKind.OTHER, marked("balking at {queue}"), 0, 1),
-    ("arrivals", "day_cv"): (ScalarParameter, ParameterKind.ARRIVALS, marked("spread of days"), 0),
+    ("queues", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience in {queue}")),
+    ("queues", "*", "capacity"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("room in {queue}"), 0, 1e6),
+    ("queues", "*", "balk", "probability"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("balking at {queue}"), 0, 1),
+    ("arrivals", "day_cv"): (ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("spread of days"), 0),
     ("arrivals", "appointments", "no_show"): (
-        ScalarParameter, ParameterKind.ARRIVALS, marked("share of appointments that are missed"), 0, 1,
+        ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("share of appointments that are missed"), 0, 1,
     ),
-    ("staff", "*", "sick"): (ScalarParameter, ParameterKind.OTHER, marked("illness of {group}"), 0, 1),
-    ("staff", "*", "time_factor"): (ScalarParameter, ParameterKind.OTHER, marked("time factor of {group}"), 0.1, 10),
+    ("staff", "*", "sick"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("illness of {group}"), 0, 1),
+    ("staff", "*", "time_factor"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group}"), 0.1, 10),
 }  # fmt: skip
 
 
@@ -353,7 +364,7 @@ class Improvement:
     @property
     def title(self) -> str:
         """Lever and place, such as ``shorter service at counter``."""
-        with speaking(self.language):
+        with use_language(self.language):
             return _(_IMPROVEMENT_TEXTS[self.lever][0]).format(place=self.where)
 
 
@@ -399,8 +410,8 @@ def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator
     if perturbed.patches and touches:
         detail = _(_IMPROVEMENT_TEXTS[parameter.kind][1]).format(
             factor=f"{perturbation.amount:g}",
-            before=translated(parameter.format_base_value(option)),
-            after=translated(perturbed.text),
+            before=translate_lazy(parameter.format_base_value(option)),
+            after=translate_lazy(perturbed.text),
         )
         yield Improvement(
             parameter.kind, parameter.location.branch, place, detail, perturbed.patches, touches, groups
@@ -432,7 +443,7 @@ def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
                 }
                 if patches and touches:
                     detail = _(_IMPROVEMENT_TEXTS[ParameterKind.CONDITIONS][1]).format(
-                        after=translated(filled(added))
+                        after=translate_lazy(lazy_format(added))
                     )
                     yield Improvement(
                         ParameterKind.CONDITIONS, branch, place, detail, patches, touches, groups
@@ -521,7 +532,7 @@ def _build_route_parameter(
     def get_shares(option: Option) -> Shares:
         rules = rules_location.get_value(option)
         if get_nested(rules, loc) is None:
-            raise PerturbationError(marked("the option has other routes"))
+            raise PerturbationError(gettext_noop("the option has other routes"))
         value = rules[number][key]
         return {"": dict(value) if target else {"": value, "not taken": 1 - value}}
 
@@ -563,7 +574,7 @@ class CostRule:
 
     value: float  # a share of what the staff groups that serve there cost a year, or a sum; >= 0
     is_share: bool  # whether it is a share. For better waiting, a sum is per line that is equipped.
-    meaning: str = marked("as set")  # what the money is for
+    meaning: str = gettext_noop("as set")  # what the money is for
 
     @property
     def text(self) -> str:
@@ -575,10 +586,10 @@ Costs = Mapping[str, CostRule]
 """Rules by lever, such as ``service``, and of single places, such as ``service.counter``."""
 
 DEFAULT_COSTS: Costs = {
-    ParameterKind.SERVICE: CostRule(0.05, True, marked("training and tools")),
-    ParameterKind.ATTENTIVE: CostRule(0.05, True, marked("training and coaching")),
-    ParameterKind.CONDITIONS: CostRule(5000.0, False, marked("furniture, displays and their upkeep")),
-    ParameterKind.FAILS: CostRule(0.20, True, marked("maintenance and better equipment")),
+    ParameterKind.SERVICE: CostRule(0.05, True, gettext_noop("training and tools")),
+    ParameterKind.ATTENTIVE: CostRule(0.05, True, gettext_noop("training and coaching")),
+    ParameterKind.CONDITIONS: CostRule(5000.0, False, gettext_noop("furniture, displays and their upkeep")),
+    ParameterKind.FAILS: CostRule(0.20, True, gettext_noop("maintenance and better equipment")),
 }
 """Assumptions, in the currency of the map: no published costs are known to hold for branches in general, so
 planners should set their own."""
@@ -606,7 +617,7 @@ def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[s
         raise InputError.at(where, "no lever has this name", lever, hint)
     if place and (lever, place) not in places:
         hint = nearest(place, [other for other_lever, other in places if other_lever == lever])
-        raise InputError.at(where, filled("nothing can be improved by {} there", lever), place, hint)
+        raise InputError.at(where, lazy_format("nothing can be improved by {} there", lever), place, hint)
     return name, CostRule(float(value) / (100 if percent else 1), bool(percent))
 
 

@@ -25,7 +25,7 @@ from journeysim.answer import (
 )
 from journeysim.errors import Problem
 from journeysim.journey import MAX_NAME_LENGTH, has_outcome_values, has_outcomes, split_path
-from journeysim.language import Language, _, speaking
+from journeysim.language import Language, _, use_language
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, Scenario, format_saved_scenario, load_scenario, merge_option_changes
 from journeysim.statistics import (
@@ -79,7 +79,7 @@ def for_a_year(answer: str, scenario: Scenario, language: Language | None = None
         for path in changed
     ):
         return answer
-    with speaking(language):
+    with use_language(language):
         condition = _(
             "If every open day were like these: {answer} If such days are rarer, costs and gains are "
             "smaller, and another change may be best: put the days into the map by date, such as {example}, "

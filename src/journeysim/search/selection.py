@@ -42,7 +42,7 @@ from journeysim.branch import (
 )
 from journeysim.errors import InputError, Problem, StoppedEarly, refuse
 from journeysim.journey import has_outcomes
-from journeysim.language import Language, _, filled, speaking, translated
+from journeysim.language import Language, _, lazy_format, translate_lazy, use_language
 from journeysim.market import OURS
 from journeysim.metric_table import METRICS, metric_problems
 from journeysim.running import (
@@ -136,7 +136,7 @@ class Selected:
     @property
     def guarantee(self) -> str:
         """The guarantee that holds for the choice, as a sentence."""
-        with speaking(self.language):
+        with use_language(self.language):
             if not self.guaranteed:
                 left = sum(candidate.eliminated_at is None for candidate in self.candidates)
                 return _(
@@ -248,13 +248,13 @@ def select(
         files[CUSTOM_RULES_FILE] = format_rules_source(rules).encode()
     part = replace(loaded.with_options("selection", loaded.options), files=files)
     selection = Selection(len(loaded.options), rule)
-    with speaking(language), execution.workers(), execution.kept(part) as opened:
+    with use_language(language), execution.workers(), execution.kept(part) as opened:
         folder = None if opened is None else opened.folder
         cache = ReplicationCache(part, metric, execution, folder, rules)
         try:
             excluded = _run_selection(selection, cache, file)
         except KeyboardInterrupt:
-            raise StoppedEarly(filled("stopped after {} replications", selection.replications)) from None
+            raise StoppedEarly(lazy_format("stopped after {} replications", selection.replications)) from None
         best = loaded.options[selection.best].name
         execution.watchers.begin(
             lambda: _("again {where}: {option}, {n} replications").format(
@@ -296,8 +296,8 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
             # about half of what came before is simulated in vain.
             longer = max(selection.rule.first, done + max(_MIN_STAGE_SIZE, done // 2))
             end = min(longer, selection.last_replication)
-            message = filled("replications {} to {} of {} options", done + 1, end, len(survivors))
-            cache.execution.watchers.begin(partial(translated, message))
+            message = lazy_format("replications {} to {} of {} options", done + 1, end, len(survivors))
+            cache.execution.watchers.begin(partial(translate_lazy, message))
             cache.simulate_missing([options[index] for index in survivors], end)
             values = cache.get_values(end)
             if not done:
@@ -308,8 +308,8 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
                 selection.exclude([index for index, option in enumerate(options) if option.name in excluded])
         for index in survivors:
             if np.isnan(values[done, index]):
-                problem = filled("a value of {} in every replication is required", cache.metric)
-                value = filled("option {} has none in replication {}", options[index].name, done + 1)
+                problem = lazy_format("a value of {} in every replication is required", cache.metric)
+                value = lazy_format("option {} has none in replication {}", options[index].name, done + 1)
                 raise InputError([Problem(file, 0, 0, "metric", problem, value)])
         selection.take(values[done])
     return excluded
@@ -321,7 +321,9 @@ def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
     if log is None:
         return []
-    problem = filled("a log longer than the warm-up of {} days is required to rank options", log.warm_up_days)
+    problem = lazy_format(
+        "a log longer than the warm-up of {} days is required to rank options", log.warm_up_days
+    )
     hint = "use a longer log, or arrivals per hour in place of the log"
     return [Problem(file, 0, 0, "arrivals", problem, str(log.log_days), hint)]
 

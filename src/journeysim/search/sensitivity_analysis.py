@@ -33,14 +33,14 @@ from journeysim.journey import overlaps_any, split_path
 from journeysim.language import (
     Language,
     _,
-    filled,
-    marked,
-    one_after_another,
-    one_text,
-    plural,
-    speaking,
-    spoken_language,
-    translated,
+    get_language,
+    gettext_noop,
+    join_messages,
+    join_sentences,
+    lazy_format,
+    translate_lazy,
+    translate_plural,
+    use_language,
 )
 from journeysim.market import HYPERCUBE_SIZE
 from journeysim.metric_table import METRICS, metric_problems
@@ -254,18 +254,18 @@ def sensitivity(
     file = get_scenario_label(scenario, name)
     loaded, settings = execution.prepared(scenario, replications), tuple(vary)
     base_options = _select_base_options(loaded, metric, option, file)
-    with speaking(language):
+    with use_language(language):
         ranges = select_ranges(loaded, metric, settings, behaviour, everything)
         plan = plan_sensitivity(loaded, base_options, ranges)
     refuse(
         Problem(file, 0, 0, f"--vary {skipped.title}", skipped.reason) for skipped in plan.skipped if settings
     )
     if not plan.ends:
-        reasons = one_text(
-            filled("{}: {}", skipped.title, filled(skipped.reason)) for skipped in plan.skipped
+        reasons = join_messages(
+            lazy_format("{}: {}", skipped.title, lazy_format(skipped.reason)) for skipped in plan.skipped
         )
         raise InputError([Problem(file, 0, 0, "", "nothing can be varied", reasons)])
-    with speaking(language), execution.workers():
+    with use_language(language), execution.workers():
         uncertain = None
         if loaded.draws_worlds:
             if finished is None or finished.worlds.height < HYPERCUBE_SIZE:
@@ -277,8 +277,8 @@ def sensitivity(
             uncertain = analyse_uncertain_parameters(finished.on_equal_terms, metric, option or "")
         execution.watchers.begin(
             lambda: _("{ends} with {ranges}, {n} replications each").format(
-                ends=plural("{n} trial", "{n} trials", len(plan.ends)).format(n=len(plan.ends)),
-                ranges=plural("{n} number", "{n} numbers", len(ranges)).format(n=len(ranges)),
+                ends=translate_plural("{n} trial", "{n} trials", len(plan.ends)).format(n=len(plan.ends)),
+                ranges=translate_plural("{n} number", "{n} numbers", len(ranges)).format(n=len(ranges)),
                 n=loaded.replications,
             )
         )
@@ -413,7 +413,9 @@ def _plan_range_end(
             overlaps_any(tuple(split_path(path)), settings) for path in end.patches
         ):
             raise PerturbationError(
-                marked("an option sets this itself: give steps or factors, such as -1..+1 or x0.8..x1.2")
+                gettext_noop(
+                    "an option sets this itself: give steps or factors, such as -1..+1 or x0.8..x1.2"
+                )
             )
         name = claim_unique_name(f"{side.name}, {title}" if options else title, names_taken)
         options[name] = build_perturbed_option(scenario, side.name, end.patches)
@@ -491,8 +493,8 @@ def metric_column(metric: str) -> MetricColumn:
 def unit_text(column: MetricColumn, *, difference: bool) -> str:
     """Unit of a share; empty for what has its unit in its name."""
     if column.metric in METRICS and METRICS[column.metric].unit == "points":
-        return marked("points") if difference else ""
-    return (marked("percentage points") if difference else "%") if column.factor != 1 else ""
+        return gettext_noop("points") if difference else ""
+    return (gettext_noop("percentage points") if difference else "%") if column.factor != 1 else ""
 
 
 def value_text(value: Difference, column: MetricColumn) -> str:
@@ -509,7 +511,7 @@ def sensitivity_answer(result: Sensitivity) -> str:
     """Return what the metric depends on, in plain words, never stronger than the intervals allow."""
     count = len(result.swings)
     significant = [swing.title for swing in result.swings if swing.sure]
-    what = _("this") if result.option else METRICS[result.metric].phrases[spoken_language()]
+    what = _("this") if result.option else METRICS[result.metric].phrases[get_language()]
     if significant:
         sentence = (
             _("{what} depends most on {names}; {n} of the {count} numbers tried matter.")
@@ -530,13 +532,13 @@ def sensitivity_answer(result: Sensitivity) -> str:
     option = adviser.get_result(result.option)
     if option is None or adviser.find_outcome_exclusion(option) is None:
         return answer
-    return one_after_another([adviser.explain_exclusion([option]), answer])
+    return join_sentences([adviser.explain_exclusion([option]), answer])
 
 
 def _describe_robustness(result: Sensitivity) -> str:
     """Whether the option's difference keeps its sign over all ranges, as far as its intervals say."""
     middle = sign_of(result.middle)
-    texts = {"option": result.option, "what": METRICS[result.metric].phrases[spoken_language()]}
+    texts = {"option": result.option, "what": METRICS[result.metric].phrases[get_language()]}
     if middle == 0:
         return _("{option} does not clearly change {what}.").format(**texts)
     effect = (_("{option} raises {what}") if middle > 0 else _("{option} lowers {what}")).format(**texts)
@@ -545,7 +547,7 @@ def _describe_robustness(result: Sensitivity) -> str:
     )
     for sign, template in ((-middle, reversed_template), (0, _("{does}, but not clearly with {ends}."))):
         ends = [
-            _("{number} at {value}").format(number=swing.title, value=translated(end.text))
+            _("{number} at {value}").format(number=swing.title, value=translate_lazy(end.text))
             for swing in result.swings
             for end in swing.ends
             if sign_of(end.value) == sign

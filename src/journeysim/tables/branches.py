@@ -12,7 +12,7 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cleaning import QualityFinding
 from journeysim.tables.column_names import (
     load_custom_names,
@@ -138,8 +138,8 @@ def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[Q
     """Return a finding on the columns of a very wide export that were not read, if there are any."""
     if not columns:
         return []
-    rule = filled("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
-    return [QualityFinding(rule, rows, marked("not read; --column reads any of them"), file.shown)]
+    rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
+    return [QualityFinding(rule, rows, gettext_noop("not read; --column reads any of them"), file.shown)]
 
 
 def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:

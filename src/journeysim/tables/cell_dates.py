@@ -11,7 +11,7 @@ from datetime import date, datetime, timedelta
 from functools import lru_cache
 from typing import Literal
 
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import get_known_names, normalise_name
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.spreadsheets import Cell
@@ -81,7 +81,7 @@ class NoCountsError(DataFileError):
     """No table of counts is in a file."""
 
     def __init__(self, found: str, hint: str) -> None:
-        super().__init__("file", marked("no table of counts was found"), found, hint)
+        super().__init__("file", gettext_noop("no table of counts was found"), found, hint)
 
 
 def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
@@ -112,7 +112,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
     order = infer_date_order(set(slashed.values()))
     for at, (first, second, year) in slashed.items():
         if first != second and order is None:
-            hint = filled(
+            hint = lazy_format(
                 "write {}-{:02d}-{:02d} or {}-{:02d}-{:02d}", year, second, first, year, first, second
             )
             raise DataFileError("file", "a date that can be read in two ways", str(row[at]), hint)
@@ -138,7 +138,7 @@ def is_weekday_placeholder(day: date) -> bool:
 
 def format_day(day: date) -> str:
     """Return a day of `parse_day_headers` as its weekday or its date."""
-    return filled(WEEKDAYS[day.weekday()]) if is_weekday_placeholder(day) else day.isoformat()
+    return lazy_format(WEEKDAYS[day.weekday()]) if is_weekday_placeholder(day) else day.isoformat()
 
 
 def parse_title_month(text: str) -> tuple[int, int] | None:

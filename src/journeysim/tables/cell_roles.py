@@ -13,7 +13,7 @@ from typing import Literal
 import numpy as np
 import polars as pl
 
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.tables.cell_dates import infer_date_order
 from journeysim.tables.column_names import get_known_names, infer_unit_seconds, normalise_name
 from journeysim.tables.date_pieces import normalise_dotted_times
@@ -264,9 +264,9 @@ def are_serial_numbers(column: pl.Series) -> bool:
 
 
 SERVED, NO_SHOW, CALLED_AGAIN, STILL_WAITING = (
-    marked("served"), marked("never came"), marked("called again"), marked("still there"),
+    gettext_noop("served"), gettext_noop("never came"), gettext_noop("called again"), gettext_noop("still there"),
 )  # fmt: skip
-NEVER_CALLED = marked("never called")
+NEVER_CALLED = gettext_noop("never called")
 """Hardly anybody with the status was called: those who were came all the same."""
 _MAX_STATUSES = 50
 """Values from which on a column holds no statuses."""
@@ -317,9 +317,9 @@ def classify_statuses(rows: pl.DataFrame, folder: Path | None = None) -> pl.Data
             if status["called"] < 1 - NEARLY_ALL_SHARE:
                 category = NEVER_CALLED
             elif typical.height and status["ended"] == 0 < typical["ended"][0] - 0.5:
-                category, evidence = NO_SHOW, marked("no end")
+                category, evidence = NO_SHOW, gettext_noop("no end")
             elif typical.height and _is_brief(status, typical["usual_s"][0]):
-                category, evidence = NO_SHOW, marked("{:.0f} s each")
+                category, evidence = NO_SHOW, gettext_noop("{:.0f} s each")
         classified.append((status["outcome"], status["rows"], category, evidence, status["usual_s"]))
     return pl.DataFrame(classified, schema=["outcome", "rows", "fate", "why", "usual_s"], orient="row")
 

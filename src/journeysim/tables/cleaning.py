@@ -8,7 +8,7 @@ from datetime import date
 
 import polars as pl
 
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.log_files import LogRows, LogSources
 
@@ -29,8 +29,12 @@ class QualityFinding:
     column: str = ""  # meaning of the column that is in doubt if the rule concerns many rows; empty: none
 
     def __str__(self) -> str:
-        return filled(
-            "{} ({:,}): {}, such as {}", filled(self.rule), self.rows, filled(self.done), self.example
+        return lazy_format(
+            "{} ({:,}): {}, such as {}",
+            lazy_format(self.rule),
+            self.rows,
+            lazy_format(self.done),
+            self.example,
         )
 
 
@@ -110,8 +114,8 @@ def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         return rows
     problem = "the records have several places, so name one" if place is None else "there is no such place"
     listed = ", ".join(places[:20])
-    listed = filled("{} and {} more", listed, len(places) - 20) if len(places) > 20 else listed
-    hint = filled("one of {}", listed)
+    listed = lazy_format("{} and {} more", listed, len(places) - 20) if len(places) > 20 else listed
+    hint = lazy_format("one of {}", listed)
     if not places:
         problem, hint = "no column seems to hold the place", ""
     answers = [("--place", name) for name in places[:9]] if place is None else ()
@@ -142,7 +146,7 @@ def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
     """Leave out a few rows far from all others, which a wrong clock dated."""
     stray = _find_stray_dates(cleaner.rows[key])
     if stray:
-        rule = filled("a date more than {} days from all others", STRAY_GAP_DAYS)
+        rule = lazy_format("a date more than {} days from all others", STRAY_GAP_DAYS)
         cleaner.drop_rows(rule, pl.col(key).dt.date().is_in(stray))
 
 

@@ -8,7 +8,7 @@ from itertools import combinations
 
 import numpy as np
 
-from journeysim.language import filled, one_text
+from journeysim.language import join_messages, lazy_format
 from journeysim.tables.column_names import (
     find_longest_word,
     get_known_names,
@@ -78,18 +78,18 @@ def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, 
     if len(headings) < 2:
         return ()
     if len(used) == 1:
-        note = filled("the counts are taken from the column {}", used[0])
+        note = lazy_format("the counts are taken from the column {}", used[0])
     else:
-        note = filled("the counts are the sum of the columns {}", format_short_list(used))
+        note = lazy_format("the counts are the sum of the columns {}", format_short_list(used))
     taken = set(used)
     unused = [heading for heading in headings if heading not in taken]
-    return (filled("{}; not used: {}", note, format_short_list(unused)) if unused else note,)
+    return (lazy_format("{}; not used: {}", note, format_short_list(unused)) if unused else note,)
 
 
 def format_short_list(texts: Sequence[str]) -> str:
     """Return the first few texts, and how many more there are."""
-    some = one_text(texts[:_MAX_LISTED], "{}, {}")
-    return filled("{} and {} more", some, len(texts) - _MAX_LISTED) if len(texts) > _MAX_LISTED else some
+    some = join_messages(texts[:_MAX_LISTED], "{}, {}")
+    return lazy_format("{} and {} more", some, len(texts) - _MAX_LISTED) if len(texts) > _MAX_LISTED else some
 
 
 def _to_float_array(cells: Sequence[Cell]) -> FloatArray:

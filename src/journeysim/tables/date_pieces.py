@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import parse_title_dates
 from journeysim.tables.column_names import get_known_names, match_columns_by_name, normalise_name
 from journeysim.tables.spreadsheets import SheetTitle
@@ -65,13 +65,13 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
             cells = cells.with_columns(column)
         if (resolved := resolve_date_formats(column)) is not column:
             cells, column = cells.with_columns(resolved), resolved
-            note = filled("dates in several forms, each read in the order that its own dates show")
+            note = lazy_format("dates in several forms, each read in the order that its own dates show")
         if examples.str.contains(_NUMERIC_DATE).all() and (unified := unify_date_order(column)) is not None:
             cells = cells.with_columns(unified)
-            note = filled("dates in two orders of day and month, taken as those around them")
+            note = lazy_format("dates in two orders of day and month, taken as those around them")
         if examples.str.contains(_DATE_WITHOUT_YEAR).any():
             cells = cells.with_columns(_add_year(column, saved))
-            note = filled(
+            note = lazy_format(
                 "dates without a year, taken as the last ones before {}, when the file was saved", saved
             )
     return cells, note
@@ -181,8 +181,8 @@ def _add_title_dates(
             rows = [
                 day.isoformat() for day, title in zip(days, titles, strict=True) for _ in range(title.rows)
             ]
-            span = filled("{} to {}", min(days), max(days)) if len(days) > 1 else str(days[0])
-            return cells.with_columns(pl.Series("date", rows)), filled("dates from the title: {}", span)
+            span = lazy_format("{} to {}", min(days), max(days)) if len(days) > 1 else str(days[0])
+            return cells.with_columns(pl.Series("date", rows)), lazy_format("dates from the title: {}", span)
     return cells, ""
 
 

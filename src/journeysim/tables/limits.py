@@ -10,7 +10,7 @@ from collections.abc import Collection, Sequence
 from functools import cache
 from pathlib import Path
 
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import get_known_names, load_column_answers, normalise_name
 from journeysim.tables.faults import DataFileError
 
@@ -31,21 +31,21 @@ MAX_COLUMNS_COMPARED = 30
 """Columns whose values are tried in all combinations, to find the arrival, the start and the end."""
 
 _SECTIONS = ("tickets", "steps", "displays", "rosters", "pieces")
-_REDUCE_SIZE_HINT = marked("save only the rows and columns that are needed, as a CSV file")
+_REDUCE_SIZE_HINT = gettext_noop("save only the rows and columns that are needed, as a CSV file")
 
 
 def check_file_size(path: Path, found: str = "") -> None:
     """Raise `DataFileError` if a file is larger than `MAX_FILE_BYTES`."""
     if path.stat().st_size > MAX_FILE_BYTES:
         raise DataFileError(
-            "file", filled("a data file has at most {} MB", MAX_FILE_BYTES // 1_000_000), found
+            "file", lazy_format("a data file has at most {} MB", MAX_FILE_BYTES // 1_000_000), found
         )
 
 
 def check_unpacked_size(size_bytes: int) -> None:
     """Raise `DataFileError` if a workbook unpacks to more than `MAX_FILE_BYTES`."""
     if size_bytes > MAX_FILE_BYTES:
-        problem = filled("a workbook has at most {} MB when unpacked", MAX_FILE_BYTES // 1_000_000)
+        problem = lazy_format("a workbook has at most {} MB when unpacked", MAX_FILE_BYTES // 1_000_000)
         raise DataFileError("file", problem, f"{size_bytes / 1_000_000:,.0f} MB", _REDUCE_SIZE_HINT)
 
 
@@ -53,7 +53,7 @@ def check_width(columns: int) -> None:
     """Raise `DataFileError` if a table has more than `MAX_COLUMNS` columns."""
     if columns > MAX_COLUMNS:
         raise DataFileError(
-            "file", filled("a table has at most {:,} columns", MAX_COLUMNS), "", _REDUCE_SIZE_HINT
+            "file", lazy_format("a table has at most {:,} columns", MAX_COLUMNS), "", _REDUCE_SIZE_HINT
         )
 
 
@@ -67,13 +67,13 @@ class CellBudget:
     def check(self, cells: int, found: str = "") -> None:
         """Raise `DataFileError` if this many further cells would exceed the limit."""
         if self._used + cells > self.limit:
-            problem = filled("a file of this kind has at most {:,} cells", self.limit)
+            problem = lazy_format("a file of this kind has at most {:,} cells", self.limit)
             raise DataFileError("file", problem, found, _REDUCE_SIZE_HINT)
 
     def check_sheet(self, rows: int, columns: int) -> None:
         """Like `check`, for the rectangle around all filled cells of a sheet."""
         check_width(columns)
-        self.check(rows * columns, filled("cells spread over {:,} rows and {:,} columns", rows, columns))
+        self.check(rows * columns, lazy_format("cells spread over {:,} rows and {:,} columns", rows, columns))
 
     def add_sheet(self, rows: int, columns: int) -> None:
         """Check a sheet and count its cells as used."""

@@ -13,7 +13,7 @@ from pathlib import Path
 import polars as pl
 
 from journeysim.errors import Problem, nearest, show
-from journeysim.language import Filled, filled, marked, one_text
+from journeysim.language import LazyMessage, gettext_noop, join_messages, lazy_format
 from journeysim.tables.cell_dates import DateOrder, find_possible_orders, infer_date_order
 from journeysim.tables.column_names import (
     find_longest_word,
@@ -42,14 +42,14 @@ MAX_MISSING_TIME_SHARE = 0.2
 """Share of rows without a time from which on the column itself is in doubt."""
 _MAX_EXAMPLE_LENGTH = 90
 _TRANSLATED_ROLES = (
-    marked("arrived"), marked("called"), marked("started"), marked("ended"), marked("left"), marked("day"),
-    marked("need"), marked("segment"), marked("server"), marked("place"), marked("rating"), marked("outcome"),
-    marked("id"), marked("wait"), marked("service"),
+    gettext_noop("arrived"), gettext_noop("called"), gettext_noop("started"), gettext_noop("ended"), gettext_noop("left"), gettext_noop("day"),
+    gettext_noop("need"), gettext_noop("segment"), gettext_noop("server"), gettext_noop("place"), gettext_noop("rating"), gettext_noop("outcome"),
+    gettext_noop("id"), gettext_noop("wait"), gettext_noop("service"),
 )  # fmt: skip
 """Meanings of columns that are told in the reader's language; all others stay as they are."""
 _WRONG_ORDER_MESSAGES = {
-    "dmy": marked("the dates do not have the day first"),
-    "mdy": marked("the dates do not have the month first"),
+    "dmy": gettext_noop("the dates do not have the day first"),
+    "mdy": gettext_noop("the dates do not have the month first"),
 }
 _LETTER = re.compile(r"[^\W\d_]")
 _DATE_OR_TIME = re.compile(r"\d:\d\d|\d[-/.]\d{1,2}[-/.]\d")
@@ -86,7 +86,9 @@ class AmbiguousDatesError(DataFileError):
     def __init__(self, key: str, first: str) -> None:
         hint = "say which stands first with date_order: dmy or date_order: mdy"
         answers = [("--date-order", order) for order in ("dmy", "mdy")]
-        super().__init__(key, marked("day and month could be either way round"), show(first), hint, answers)
+        super().__init__(
+            key, gettext_noop("day and month could be either way round"), show(first), hint, answers
+        )
         self.example = first
 
 
@@ -95,7 +97,7 @@ class MissingDatesError(DataFileError):
 
     def __init__(self, key: str, found: str) -> None:
         hint = "if another column has the date, name it as day"
-        super().__init__(key, marked("a column of dates with times is required"), found, hint)
+        super().__init__(key, gettext_noop("a column of dates with times is required"), found, hint)
 
 
 @dataclass(frozen=True)
@@ -124,7 +126,7 @@ class LogSources:
         cells = ["" if cell is None else str(cell) for cell in table.cells.row(row)]
         text = table.ragged.get(row) or ", ".join(cells).rstrip(", ")
         shown = text if len(text) <= _MAX_EXAMPLE_LENGTH else text[: _MAX_EXAMPLE_LENGTH - 1] + "…"
-        return filled("{}, row {}: {}", self.files[file].shown, row + 1, shown or filled("empty"))
+        return lazy_format("{}, row {}: {}", self.files[file].shown, row + 1, shown or lazy_format("empty"))
 
 
 class UnusableLogError(Exception):
@@ -302,7 +304,7 @@ class LogFileReader:
         cells, dated = complete_dates(_blank_repeated_headers(table.cells), table.titles, self.file.path)
         # polars 2.1 panics where columns of different pieces meet.
         return replace(
-            table, cells=cells.rechunk(), form=one_text(filter(None, (table.form, dated)), "{}, {}")
+            table, cells=cells.rechunk(), form=join_messages(filter(None, (table.form, dated)), "{}, {}")
         )
 
     def _is_header(self, cells: Sequence[str | None]) -> bool:
@@ -323,8 +325,8 @@ class LogFileReader:
         if self.faults:
             raise self.faults.pop()
         self._check_required_column(names)
-        rows = filled("{}: {:,} rows", self.file.shown, cells.height)
-        self.notes.append(filled("{}, {}", rows, self.table.form) if self.table.form else rows)
+        rows = lazy_format("{}: {:,} rows", self.file.shown, cells.height)
+        self.notes.append(lazy_format("{}, {}", rows, self.table.form) if self.table.form else rows)
         raw = {key: cells[names[key]] for key in (*self._layout.time_roles, "day") if key in names}
         if "day" in raw:
             raw |= {key: normalise_dotted_times(column) for key, column in raw.items() if key != "day"}
@@ -345,17 +347,17 @@ class LogFileReader:
         }
         columns = [column.alias(key) for key, column in (others | parsed).items()]
         frame = pl.DataFrame([pl.int_range(cells.height, eager=True).alias("row"), *columns])
-        listed = {line.values[0] for line in self.notes if isinstance(line, Filled) and line.values}
+        listed = {line.args[0] for line in self.notes if isinstance(line, LazyMessage) and line.args}
         self.notes += [
-            filled("{}: column {}", filled(key), names[key]) for key in others if key not in listed
+            lazy_format("{}: column {}", lazy_format(key), names[key]) for key in others if key not in listed
         ]
         unused = [column.name for column in cells if column.name not in names.values() and column.count()]
-        self.notes += [filled("not used: {}", ", ".join(unused))] if unused else []
+        self.notes += [lazy_format("not used: {}", ", ".join(unused))] if unused else []
         if skipped := self.table.skipped:
-            note = marked(
+            note = gettext_noop(
                 "not read, as the table is very wide: {:,} columns such as {}; --column reads any of them"
             )
-            self.notes.append(filled(note, len(skipped), skipped[0]))
+            self.notes.append(lazy_format(note, len(skipped), skipped[0]))
         self._check_missing_times(frame)
         ragged = pl.col("row").is_in(list(self.table.ragged)) if self.table.ragged else pl.lit(value=False)
         if (
@@ -373,9 +375,11 @@ class LogFileReader:
         """Refuse a table without the column without which a row says nothing."""
         first = self._layout.required_role
         if first not in names:
-            known = filled("columns {}", ", ".join(self.table.cells.columns[:12]))
+            known = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
             raise DataFileError(
-                first, filled("no column seems to hold {}", filled(self._layout.required_label)), known
+                first,
+                lazy_format("no column seems to hold {}", lazy_format(self._layout.required_label)),
+                known,
             )
 
     def _flag_unreadable(self, parsed: Mapping[str, pl.Series]) -> pl.Series:
@@ -471,7 +475,7 @@ class LogFileReader:
                 timestamps[key] = day.local.dt.truncate("1d") + (
                     parsed.local - parsed.local.dt.truncate("1d")
                 )
-                form = filled(
+                form = lazy_format(
                     "{}; date: column {}, {}", parsed.description, self.names["day"], day.description
                 )
             elif parsed is not None and parsed.kind == "moment":
@@ -486,8 +490,8 @@ class LogFileReader:
                 raise MissingDatesError(key, show(raw[key].drop_nulls()[0]))
             else:
                 _check_truncated_times(key, raw[key])
-                timestamps[key], form = unknown, filled("which holds no times")
-            self.notes.append(filled("{}: column {}, {}", filled(key), self.names[key], form))
+                timestamps[key], form = unknown, lazy_format("which holds no times")
+            self.notes.append(lazy_format("{}: column {}, {}", lazy_format(key), self.names[key], form))
         return timestamps
 
 
@@ -510,4 +514,6 @@ def _check_truncated_times(key: str, column: pl.Series) -> None:
         return
     if known.str.contains(r"^\d{1,2}:\d\d\.\d+$").sum() > NEARLY_ALL_SHARE * len(known):
         hint = "a spreadsheet has cut it off: export the file again, and do not save it in a spreadsheet"
-        raise DataFileError(key, filled("the times of column {} have no hour", column.name), known[0], hint)
+        raise DataFileError(
+            key, lazy_format("the times of column {} have no hour", column.name), known[0], hint
+        )

@@ -14,7 +14,7 @@ from typing import Any
 import polars as pl
 
 from journeysim.errors import Problem, nearest, show
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import infer_date_order
 from journeysim.tables.csv_files import unescape_cell
 from journeysim.tables.date_pieces import normalise_dotted_times, resolve_date_formats
@@ -167,7 +167,7 @@ class RowReader:
         if bad.any():
             unknown = column.filter(bad).drop_nulls()
             hint = nearest(str(unknown[0]), names) if len(unknown) else ""
-            self.report_rows(key, bad, filled("an unknown {}", key), hint)
+            self.report_rows(key, bad, lazy_format("an unknown {}", key), hint)
         array: IntArray = indices.fill_null(0).to_numpy().astype("int64")
         return array
 
@@ -204,7 +204,7 @@ class RowReader:
         values = parse_numbers(self._frame[key])
         bad = values.is_null() | (values < 0) | (values > maximum) | (values != values.round())
         self.report_rows(
-            key, bad.fill_null(value=True), filled("a whole number from 0 to {} is required", maximum)
+            key, bad.fill_null(value=True), lazy_format("a whole number from 0 to {} is required", maximum)
         )
         return values
 
@@ -220,14 +220,14 @@ def build_row_problems(
     """Problems with rows of a column: ``rows`` are (row from 0, what was found); the first ones are shown."""
     problems = []
     for row, cell in rows[:MAX_ROW_PROBLEMS]:
-        shown = filled("nothing") if cell is None else show(cell)
-        path = filled("row {}, column {}", row + 1, column)
+        shown = lazy_format("nothing") if cell is None else show(cell)
+        path = lazy_format("row {}, column {}", row + 1, column)
         line = file.line_of(row)
         problems.append(Problem(file.shown, line, 1 if line else 0, path, problem, shown, hint))
     if (more := len(rows) - MAX_ROW_PROBLEMS) > 0:
         line = file.line_of(rows[MAX_ROW_PROBLEMS][0])
-        rest = filled("and {} more rows like these", more)
-        problems.append(Problem(file.shown, line, 1, filled("column {}", column), rest))
+        rest = lazy_format("and {} more rows like these", more)
+        problems.append(Problem(file.shown, line, 1, lazy_format("column {}", column), rest))
     return problems
 
 
@@ -273,7 +273,7 @@ def load_table(
     """The table of a file that has some rows, and not too many; the file then knows where they stand."""
     table = read_table(file.path, is_header, max_rows, keep_ragged=keep_ragged, required=required)
     if table.cells.height > max_rows:
-        raise DataFileError("file", filled("a data file has at most {} rows", max_rows), file.shown)
+        raise DataFileError("file", lazy_format("a data file has at most {} rows", max_rows), file.shown)
     if table.cells.height == 0:
         raise DataFileError("file", "the data file has no rows", file.shown)
     return replace(file, above=table.above), table

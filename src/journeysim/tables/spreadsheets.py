@@ -21,7 +21,7 @@ from typing import Literal, NamedTuple
 
 import polars as pl
 
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables.column_names import infer_headerless_names
 from journeysim.tables.csv_files import unescape_cell, unescape_column
 from journeysim.tables.faults import DataFileError, convert_read_errors
@@ -118,7 +118,7 @@ class RawTable:
         """
         if text := self.unclear.get(name):
             digits = re.sub(r"\D", "", text)
-            hint = filled("write {}, or {}.{}0", digits, digits[:-3], digits[-3:])
+            hint = lazy_format("write {}, or {}.{}0", digits, digits[:-3], digits[-3:])
             raise DataFileError(key, "a number that can be read in two ways", text, hint)
 
 
@@ -157,7 +157,7 @@ def read_sheets(path: Path, sheet: str | None = None) -> dict[str, Sheet]:
         sheets, separator = _load_sheets(path, kind, budget, sheet)
         if sheet is not None and sheet not in sheets:
             raise DataFileError(
-                "sheet", "the workbook has no such sheet", sheet, filled("known: {}", ", ".join(sheets))
+                "sheet", "the workbook has no such sheet", sheet, lazy_format("known: {}", ", ".join(sheets))
             )
         wanted = sheets if sheet is None else [sheet]
         cells = {
@@ -188,7 +188,9 @@ def _parse_csv_rows(text: str, separator: str, row_limit: int | None = None) -> 
         with suppress(csv.Error):
             return [(reader.line_num, row) for row in islice(reader, row_limit)]
     raise DataFileError(
-        "file", "the data file cannot be read", filled("a cell of more than {:,} letters", MAX_CELL_LENGTH)
+        "file",
+        "the data file cannot be read",
+        lazy_format("a cell of more than {:,} letters", MAX_CELL_LENGTH),
     )
 
 
@@ -260,14 +262,14 @@ def read_table(
     cells = cells.select(pl.nth(at).alias(name) for at, name in enumerate(chosen))
     if ragged:
         cells = cells.with_columns(pl.when(~has_extra_cells).then(pl.all()).name.keep())
-    mark = {",": filled("comma"), "\t": filled("tab")}.get(separator, separator)
-    shown = {"utf-8-sig": "UTF-8", _LOSSY_UTF8: filled("UTF-8 with broken characters")}.get(
+    mark = {",": lazy_format("comma"), "\t": lazy_format("tab")}.get(separator, separator)
+    shown = {"utf-8-sig": "UTF-8", _LOSSY_UTF8: lazy_format("UTF-8 with broken characters")}.get(
         encoding, encoding
     )
     form = (
-        filled("without a row of names")
+        lazy_format("without a row of names")
         if default_names
-        else filled("separator {}, encoding {}", mark, shown)
+        else lazy_format("separator {}, encoding {}", mark, shown)
     )
     title = SheetTitle("", _join_cells(rows[: max(top - 1, 0)]), cells.height)
     return _normalise_table(
@@ -471,8 +473,8 @@ def _combine_sheets(
         for name, sheet in sheets.items()
         if name not in matching and any(map(any, map(_convert_excel_row, sheet)))
     ]
-    form = filled("sheets {}", ", ".join(matching)) if len(matching) > 1 or others else ""
-    form = filled("{}, without {}", form, ", ".join(others)) if others else form
+    form = lazy_format("sheets {}", ", ".join(matching)) if len(matching) > 1 or others else ""
+    form = lazy_format("{}, without {}", form, ", ".join(others)) if others else form
     titles = [
         SheetTitle(name, _join_cells([*map(_convert_excel_row, sheets[name][: -rows[name] - 1])]), rows[name])
         for name in matching

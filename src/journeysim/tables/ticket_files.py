@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 import polars as pl
 
 from journeysim.errors import in_shell
-from journeysim.language import filled, marked, one_text
+from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.tables.cell_roles import (
     RARE_SHARE,
     are_call_legs,
@@ -44,16 +44,16 @@ from journeysim.tables.timestamps import (
 
 IS_LEG_COLUMN = "is_leg"
 """Column of a log whose rows may be legs of calls."""
-START_FROM_SERVER_NOTE = marked(
+START_FROM_SERVER_NOTE = gettext_noop(
     "started: taken as the time when the same server had ended the service before"
 )
-START_FROM_FIFO_NOTE = marked(
+START_FROM_FIFO_NOTE = gettext_noop(
     "started: taken as the time when {} servers would have called them in order of arrival"
 )
 _TOLERANCE_S = 2.0
 _MAJORITY_SHARE = 0.5
 _UNIT_NAMES = {
-    3600.0: marked("hours"), 60.0: marked("minutes"), 1.0: marked("seconds"), 0.001: marked("milliseconds"),
+    3600.0: gettext_noop("hours"), 60.0: gettext_noop("minutes"), 1.0: gettext_noop("seconds"), 0.001: gettext_noop("milliseconds"),
 }  # fmt: skip
 
 _MAX_COUNT_TABLE_BYTES, _SAMPLE_ROWS = 5_000_000, 300
@@ -72,7 +72,7 @@ class TicketFileReader(LogFileReader):
         answered = {key: name for key, name in load_column_answers(folder).items() if name in cells.columns}
         named = {key: name for key, name in self._extract_units(answered).items() if key not in named} | named
         if (folder / CUSTOM_NAMES_FILE).is_file():
-            self.notes.append(filled("names of columns also from {}", folder / CUSTOM_NAMES_FILE))
+            self.notes.append(lazy_format("names of columns also from {}", folder / CUSTOM_NAMES_FILE))
         self._matcher = TicketColumnMatcher(cells, named, folder)
         return self._extract_units(self._matcher.by_role)
 
@@ -149,7 +149,7 @@ class TicketFileReader(LogFileReader):
                 and (name := find(cells, free, *times)) is not None
             ):
                 self.names[key] = name
-                self.notes.append(filled("{}: column {}, judging by its cells", filled(key), name))
+                self.notes.append(lazy_format("{}: column {}, judging by its cells", lazy_format(key), name))
 
     def _parse_durations(self, parsed: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
         """Columns of lengths in seconds."""
@@ -183,12 +183,17 @@ class TicketFileReader(LogFileReader):
                 tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
                 for unit in DURATION_UNITS
             ]
-            hint = filled("say which: {}", one_text(map(in_shell, answers), "{} or {}"))
+            hint = lazy_format("say which: {}", join_messages(map(in_shell, answers), "{} or {}"))
             problem = "minutes or seconds are required, and the column does not say which"
             raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
         for key, unit in units.items():
             self.notes.append(
-                filled("{}: column {}, in {}", filled(key), names[key], filled(_UNIT_NAMES[unit or 1.0]))
+                lazy_format(
+                    "{}: column {}, in {}",
+                    lazy_format(key),
+                    names[key],
+                    lazy_format(_UNIT_NAMES[unit or 1.0]),
+                )
             )
             durations[key] = durations[key] * (unit or 1.0)
         return durations
@@ -217,18 +222,18 @@ class TicketFileReader(LogFileReader):
             "wait" in durations
             and median_distance(seconds_between(arrived, ended), durations["wait"]) < _TOLERANCE_S
         ):
-            self.notes.append(filled("column {} is the whole stay: not used", self.names["wait"]))
+            self.notes.append(lazy_format("column {} is the whole stay: not used", self.names["wait"]))
             del durations["wait"]
         if "wait" in durations or "service" in durations:
             return
         if (server := self._get_column("server")) is not None:
             if compute_overlap_share(server, arrived, ended) > RARE_SHARE:
                 timestamps["started"] = infer_starts_by_server(arrived, ended, server)
-                self.notes.append(filled(START_FROM_SERVER_NOTE))
+                self.notes.append(lazy_format(START_FROM_SERVER_NOTE))
         elif (turns := infer_fifo_starts(arrived, ended)) is not None:
             timestamps["started"], timestamps["server"] = turns["started"], turns["server"]
             server_count = turns["server"].n_unique()
-            self.notes.append(filled(START_FROM_FIFO_NOTE, server_count))
+            self.notes.append(lazy_format(START_FROM_FIFO_NOTE, server_count))
 
     def _derive_service_durations(
         self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
@@ -251,8 +256,8 @@ class TicketFileReader(LogFileReader):
         if wait is None:
             return
         durations["service"] = (total - wait).clip(0)
-        note = filled("service: column {}", self.names["total"])
-        self.notes.append(filled("{}, less the wait, which it includes", note))
+        note = lazy_format("service: column {}", self.names["total"])
+        self.notes.append(lazy_format("{}, less the wait, which it includes", note))
 
     def _flag_untimed_services(self, service_s: pl.Series) -> pl.Series:
         """Customers who were served though nobody noted for how long: so say who served, and the status."""
@@ -305,10 +310,10 @@ class TicketFileReader(LogFileReader):
             return
         if set(TIMESTAMP_ROLES) & names.keys():
             self._raise_missing_arrival()
-        found = filled("columns {}", ", ".join(self.table.cells.columns[:12]))
+        found = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
         proposal = self._matcher.proposal
         answer = tuple(part for key, name in proposal.items() for part in ("--column", f"{key}={name}"))
-        hint = filled("judging by the numbers, try {}", in_shell(answer)) if answer else ""
+        hint = lazy_format("judging by the numbers, try {}", in_shell(answer)) if answer else ""
         problem = "no column seems to hold the time of arrival"
         raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
@@ -329,12 +334,12 @@ class TicketFileReader(LogFileReader):
             _MIN_FILLED_SLOT_SHARE * possible, _MIN_FILLED_SLOT_SHARE * self.table.cells.height, _MIN_SLOTS
         ):
             return  # customers come at any time, though clocks may round it
-        found = filled(
+        found = lazy_format(
             "{:,.0f} customers in {} days", sum(sum(day_counts.values()) for day_counts in days), len(days)
         )
         command = in_shell(("journeysim", "new", path.stem, "--from", self.file.shown))
         problem = "these are counts by time of day, not a row for each customer"
-        raise DataFileError("file", problem, found, filled("to make a map of these, use {}", command))
+        raise DataFileError("file", problem, found, lazy_format("to make a map of these, use {}", command))
 
     def _raise_missing_arrival(self) -> None:
         known = ", ".join(f"{self.names[key]} ({key})" for key in TIMESTAMP_ROLES if key in self.names)
@@ -343,7 +348,7 @@ class TicketFileReader(LogFileReader):
             "also export when tickets were taken, or how long "
             "people waited; if a column has it, add --column arrived=NAME"
         )
-        raise DataFileError("arrived", problem, filled("only {}", known), hint)
+        raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
 
     def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
         """Refuse calls that a machine answers at once, so that the time in the queue counts as talk."""
@@ -356,7 +361,7 @@ class TicketFileReader(LogFileReader):
                 "export the log of the queue itself, with the times when each call joined it and was answered"
             )
             raise DataFileError(
-                "wait", problem, filled("{} and {} are the same", names["total"], names["service"]), hint
+                "wait", problem, lazy_format("{} and {} are the same", names["total"], names["service"]), hint
             )
 
 

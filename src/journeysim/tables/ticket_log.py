@@ -13,7 +13,7 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.language import filled, marked, says
+from journeysim.language import contains_message, gettext_noop, lazy_format
 from journeysim.tables.cell_dates import DateOrder
 from journeysim.tables.cleaning import (
     UNREADABLE_TIME,
@@ -41,7 +41,7 @@ TICKET_LAYOUT = LogLayout(
     get_known_names("tickets"),
     TIMESTAMP_ROLES,
     "arrived",
-    marked("the time of arrival"),
+    gettext_noop("the time of arrival"),
     get_known_names("tickets", kind="words"),
 )
 STUCK_CLOCK_THRESHOLD = 5
@@ -84,13 +84,13 @@ def read_tickets(
 
 def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
     """Refuse a log of lost calls alone, or of services alone."""
-    if not {"ended", "service"} & set(rows.columns) and says(join_note, AGENT_ROWS_NOTE):
+    if not {"ended", "service"} & set(rows.columns) and contains_message(join_note, AGENT_ROWS_NOTE):
         problem, hint = "these are only lost calls: nobody was served", "export the log of all calls"
         raise DataFileError("ended", problem, join_note, hint)
     if IS_LEG_COLUMN in rows.columns:
         problem = "the records do not say when customers came"
         hint = "export when they did, or how long they waited"
-        raise DataFileError("arrived", problem, filled("only services"), hint)
+        raise DataFileError("arrived", problem, lazy_format("only services"), hint)
 
 
 def _drop_non_customers(cleaner: LogCleaner) -> None:
@@ -101,7 +101,7 @@ def _drop_non_customers(cleaner: LogCleaner) -> None:
         known = sorted(word for word in words if normalise_name(word) in others)
         if known:
             which = pl.col(key).cast(pl.String).is_in(known)
-            cleaner.drop_rows(filled("not a customer: {}", ", ".join(known)), which)
+            cleaner.drop_rows(lazy_format("not a customer: {}", ", ".join(known)), which)
 
 
 def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
@@ -189,7 +189,7 @@ def _find_stuck_timestamps(arrived: pl.Series) -> pl.Series:
     return counts.filter(counts["count"] > expected + 6 * expected**0.5)[arrived.name]
 
 
-AGENT_ROWS_NOTE = marked("a row for each agent whose phone rang, joined into {:,} calls")
+AGENT_ROWS_NOTE = gettext_noop("a row for each agent whose phone rang, joined into {:,} calls")
 _MIN_ROWS = 5
 _DOMINANT_SHARE, _MAJORITY_SHARE, _MIN_QUEUE_LEG_SHARE = 0.8, 0.5, 0.05
 
@@ -202,22 +202,24 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
         _drop_rows_without_times(cleaner, pl.col("arrived").is_null())
         event = pl.col("outcome").cast(pl.String)
         unknown = cleaner.rows.filter(~event.is_in([*event_roles]))["outcome"].cast(pl.String).unique().sort()
-        rule = filled(
+        rule = lazy_format(
             "events that are no arrival, call or end: {}",
-            format_short_list(unknown.to_list() or [filled("empty")]),
+            format_short_list(unknown.to_list() or [lazy_format("empty")]),
         )
         cleaner.drop_rows(rule, ~event.is_in([*event_roles]).fill_null(value=False))
-        return tickets, filled("a row for each event of a ticket, joined into {:,} tickets", tickets.height)
+        return tickets, lazy_format(
+            "a row for each event of a ticket, joined into {:,} tickets", tickets.height
+        )
     for join, what in (
         (
             partial(_join_call_legs, folder=folder),
-            marked("a row for each leg of a call, joined into {:,} calls"),
+            gettext_noop("a row for each leg of a call, joined into {:,} calls"),
         ),
         (_join_agent_rows, AGENT_ROWS_NOTE),
     ):
         joined = join(rows)
         if joined is not None:
-            return joined, filled(what, joined.height)
+            return joined, lazy_format(what, joined.height)
     return rows, ""
 
 

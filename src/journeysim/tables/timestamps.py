@@ -16,7 +16,7 @@ from typing import Literal, cast, get_args
 import polars as pl
 
 from journeysim.errors import InputError
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.cell_dates import PARTS_OF_DAY, AmbiguousDate, DateOrder, to_24_hour
 from journeysim.tables.column_names import infer_unit_seconds
 from journeysim.tables.date_pieces import convert_to_24_hour
@@ -25,7 +25,11 @@ from journeysim.tables.plain_text import BLANK_MARKERS
 
 TimeKind = Literal["moment", "day", "clock"]
 
-_ORDER_LABELS = {"dmy": marked("day first"), "mdy": marked("month first"), "ymd": marked("year first")}
+_ORDER_LABELS = {
+    "dmy": gettext_noop("day first"),
+    "mdy": gettext_noop("month first"),
+    "ymd": gettext_noop("year first"),
+}
 _ZONE = r" ?(?:Z|UTC|GMT|[-+]\d{2}(?::?\d{2})?)$"
 _FORMATS = (
     (r"^\d{4}([-/.])\d{1,2}\1\d{1,2}(?!\d)", r"%Y\1%m\1%d"),
@@ -81,7 +85,7 @@ _VALID_YEARS = (1971, 2099)
 """Machines write years outside these where they mean nothing: 1900, 1970 or 9999."""
 PLACEHOLDER_YEAR = r"\b(?:[03-9]\d{3}|1[0-8]\d\d|19[0-6]\d|1970|2[1-9]\d\d)\b"
 """The same in a text."""
-UTC_NOTE = marked("in UTC, used as they are: name the time zone to have local times")
+UTC_NOTE = gettext_noop("in UTC, used as they are: name the time zone to have local times")
 """Form of times of which nobody knows how far ahead of UTC the branch lives."""
 _EXCEL_EPOCH_DAY = 25_569
 _DAY_S = 86_400
@@ -248,15 +252,17 @@ def parse_times(
         column_zone = column.dtype.time_zone
         timestamps = column.dt.cast_time_unit("us")
         if column_zone is None:
-            return ParsedTimes("moment", timestamps, None, filled("date and time"))
+            return ParsedTimes("moment", timestamps, None, lazy_format("date and time"))
         local = timestamps if zone is None else timestamps.dt.convert_time_zone(zone)
         return _build_zoned_times(
             local.dt.replace_time_zone(None), timestamps.dt.convert_time_zone("UTC"), column_zone, zone, ""
         )
     if column.dtype == pl.Date:
-        return ParsedTimes("day", column.cast(pl.Datetime("us")), None, filled("date"))
+        return ParsedTimes("day", column.cast(pl.Datetime("us")), None, lazy_format("date"))
     if column.dtype == pl.Time:
-        return ParsedTimes("clock", _to_datetime(column.cast(pl.Int64) / 1e9), None, filled("time of day"))
+        return ParsedTimes(
+            "clock", _to_datetime(column.cast(pl.Int64) / 1e9), None, lazy_format("time of day")
+        )
     if column.dtype.is_numeric():
         column = column.cast(pl.String)
     if column.dtype != pl.String:
@@ -268,7 +274,7 @@ def parse_times(
         text = convert_to_24_hour(text)
     if first is not None and unit_s is not None:
         seconds = text.cast(pl.Float64, strict=False) * unit_s
-        return ParsedTimes("clock", _to_datetime(seconds), None, filled("counted from midnight"))
+        return ParsedTimes("clock", _to_datetime(seconds), None, lazy_format("counted from midnight"))
     if first is not None and _detect_format(text.drop_nulls()[0]) is None:
         return _parse_numeric_times(text, order, zone, has_date_column=has_date_column)
     return _parse_text_times(text, order, zone)
@@ -287,9 +293,9 @@ def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> Pa
     if not tried:
         return None
     first, example = next(iter(tried.items()))
-    form = filled("such as {}", example)
+    form = lazy_format("such as {}", example)
     if any("<" in tried_form.pattern for tried_form in tried):
-        form = filled("{}, {}", form, filled(_ORDER_LABELS[order]))
+        form = lazy_format("{}, {}", form, lazy_format(_ORDER_LABELS[order]))
     if first.kind != "clock":
         values = _clear_placeholder_years(values)
     if not any(form.has_zone for form in tried):
@@ -299,7 +305,7 @@ def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> Pa
     utc_offsets = zones.replace_strict(offsets, default=0, return_dtype=pl.Int64)
     utc = (values - (utc_offsets * 1_000_000).cast(pl.Duration("us"))).dt.replace_time_zone("UTC")
     local = values if zone is None else utc.dt.convert_time_zone(zone).dt.replace_time_zone(None)
-    written = "UTC" if set(offsets.values()) == {0} else filled("local time")
+    written = "UTC" if set(offsets.values()) == {0} else lazy_format("local time")
     return _build_zoned_times(local, utc, written, zone, form)
 
 
@@ -339,14 +345,17 @@ def _build_zoned_times(
     """Times that tell their distance from UTC."""
     utc_offsets = (local - utc.dt.replace_time_zone(None)).dt.total_seconds()
     if zone is not None:
-        origin = filled("in {}, converted to {}", written, zone)
+        origin = lazy_format("in {}, converted to {}", written, zone)
     elif written == "UTC":
-        origin = filled(UTC_NOTE)
+        origin = lazy_format(UTC_NOTE)
     else:
-        origin = filled("in {}", written)
+        origin = lazy_format("in {}", written)
     changes = utc_offsets.n_unique() - (utc_offsets.null_count() > 0) > 1
     return ParsedTimes(
-        "moment", local, utc_offsets if changes else None, filled("{}, {}", form, origin) if form else origin
+        "moment",
+        local,
+        utc_offsets if changes else None,
+        lazy_format("{}, {}", form, origin) if form else origin,
     )
 
 
@@ -366,7 +375,7 @@ def _parse_numeric_times(
             kind,
             _clear_placeholder_years(_to_datetime(seconds)),
             None,
-            filled("in days since 1900, as spreadsheets count"),
+            lazy_format("in days since 1900, as spreadsheets count"),
         )
     if is_integer and 1e6 < median < 1e8:
         return _parse_digit_dates(text.str.zfill(8), order)
@@ -374,15 +383,17 @@ def _parse_numeric_times(
         local = text.str.to_datetime("%Y%m%d%H%M%S", time_unit="us", strict=False)
         return ParsedTimes("moment", local, None, _describe_format(text, "ymd"))
     for largest, per_second, unit in (
-        (1e10, 1, marked("seconds")),
-        (1e13, 1e3, marked("milliseconds")),
+        (1e10, 1, gettext_noop("seconds")),
+        (1e13, 1e3, gettext_noop("milliseconds")),
     ):
         if MIN_EPOCH_S * per_second < median < largest:
             local = _clear_placeholder_years(_to_datetime(values / per_second))
             utc = local.dt.replace_time_zone("UTC")
             if zone is not None:
                 local = utc.dt.convert_time_zone(zone).dt.replace_time_zone(None)
-            return _build_zoned_times(local, utc, "UTC", zone, filled("in {} since 1970", filled(unit)))
+            return _build_zoned_times(
+                local, utc, "UTC", zone, lazy_format("in {} since 1970", lazy_format(unit))
+            )
     return None
 
 
@@ -396,7 +407,7 @@ def _parse_digit_dates(text: pl.Series, order: DateOrder) -> ParsedTimes:
 
 
 def _describe_format(text: pl.Series, order: DateOrder) -> str:
-    return filled("such as {}, {}", text.drop_nulls()[0], filled(_ORDER_LABELS[order]))
+    return lazy_format("such as {}, {}", text.drop_nulls()[0], lazy_format(_ORDER_LABELS[order]))
 
 
 def _parse_numeric_clocks(values: pl.Series, *, is_integer: bool) -> ParsedTimes | None:
@@ -405,15 +416,15 @@ def _parse_numeric_clocks(values: pl.Series, *, is_integer: bool) -> ParsedTimes
         return None
     if not is_integer:
         return ParsedTimes(
-            "clock", _to_datetime((values * _DAY_S).round()), None, filled("as fractions of a day")
+            "clock", _to_datetime((values * _DAY_S).round()), None, lazy_format("as fractions of a day")
         )
     for digits, example, clock in ((values * 100, 900, "09:00"), (values, 90058, "09:00:58")):
         hours, minutes, seconds = digits // 10_000, digits // 100 % 100, digits % 100
         if (hours < 24).all() and (minutes < 60).all() and (seconds < 60).all():
             at = _to_datetime(hours * 3600 + minutes * 60 + seconds)
-            return ParsedTimes("clock", at, None, filled("such as {} for {}", example, clock))
+            return ParsedTimes("clock", at, None, lazy_format("such as {} for {}", example, clock))
     if (values >= 0).all() and (values < 2 * _DAY_S).all():
-        return ParsedTimes("clock", _to_datetime(values), None, filled("in seconds after midnight"))
+        return ParsedTimes("clock", _to_datetime(values), None, lazy_format("in seconds after midnight"))
     return None
 
 
@@ -451,7 +462,7 @@ def parse_date_order(text: str | None) -> DateOrder | None:
     """
     orders = get_args(DateOrder)
     if text is not None and text not in orders:
-        raise InputError.at("--date-order", filled("one of {} is required", ", ".join(orders)), text)
+        raise InputError.at("--date-order", lazy_format("one of {} is required", ", ".join(orders)), text)
     return cast(DateOrder | None, text)
 
 

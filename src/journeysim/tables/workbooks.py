@@ -16,7 +16,7 @@ from xml.etree import ElementTree as ET
 from zipfile import BadZipFile, ZipFile
 
 from journeysim.errors import show
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables.binary_workbooks import list_xlsb_sheets, measure_xls, measure_xlsb_sheet
 from journeysim.tables.faults import DataFileError, convert_read_errors
 from journeysim.tables.limits import MAX_WORKBOOK_CELLS, CellBudget, check_unpacked_size
@@ -66,7 +66,7 @@ def read_workbook(
                 _check_xls(path)
             book = CalamineWorkbook.from_filelike(stream)
             if wanted is not None and wanted not in book.sheet_names:
-                hint = filled("known: {}", ", ".join(book.sheet_names))
+                hint = lazy_format("known: {}", ", ".join(book.sheet_names))
                 raise DataFileError("sheet", "the workbook has no such sheet", wanted, hint)
             sheets: dict[str, RawRows] = {}
             for metadata in book.sheets_metadata:

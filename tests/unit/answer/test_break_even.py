@@ -13,7 +13,7 @@ from journeysim.answer import Adviser, recommend_option
 from journeysim.answer.break_even import BreakEven
 from journeysim.cli.printed_answer import format_answer
 from journeysim.files import to_yaml
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.report.first_page import build_first_page
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -87,7 +87,7 @@ def test_terminal_report_and_json_give_the_same_break_even():
     for text in (format_answer(run), " ".join(page.lead), option["answer"]):
         assert f"pays off if more than {share} of leavers are won back" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
-    with speaking("zh"):
+    with use_language("zh"):
         assert f"挽回 {share} 以上的流失客户" in "".join(recommend_option(run).sentences)
 
 

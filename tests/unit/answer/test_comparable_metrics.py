@@ -16,7 +16,7 @@ from journeysim.answer.headline import build_headline_table
 from journeysim.answer.metric_columns import select_headline_columns
 from journeysim.answer.recommendation import describe_main_effects, recommend_option
 from journeysim.answer.tables import DataTable, build_differences_table, build_options_table
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.running import Execution
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
@@ -85,7 +85,7 @@ def test_closing_on_a_day_has_one_cost():
     assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
     assert [row[-1] for row in build_headline_table(closed).rows] == ["8,840", "−40"]
     assert build_headline_table(closed).head[-1] == "cost a week\n"
-    with speaking("zh"):
+    with use_language("zh"):
         assert "。每周" in describe_main_effects(closed)["No Saturdays"]
     columns = select_headline_columns(closed.options, "", has_market=False)
     table, differences = (

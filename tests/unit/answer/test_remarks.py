@@ -18,7 +18,7 @@ from journeysim.answer.remarks import (
 )
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.files import to_yaml
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import OVERRIDE_SOURCE
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Difference
@@ -106,8 +106,8 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
         ("Nitzan & Libai 2011: most in the first month; the constant is an assumption", SourceKind.PARTLY),
         ("service training: half as many as for a bad one", SourceKind.TRAINING),
         ("assumption; measured at 1.30 to 1.36 (Stone 2012)", SourceKind.ASSUMPTION),
-        (filled(SET_BY_SCENARIO[1], value="9.0"), SourceKind.SCENARIO),
-        (filled(OVERRIDE_SOURCE, "9.0", "evidence"), SourceKind.SCENARIO),
+        (lazy_format(SET_BY_SCENARIO[1], value="9.0"), SourceKind.SCENARIO),
+        (lazy_format(OVERRIDE_SOURCE, "9.0", "evidence"), SourceKind.SCENARIO),
         ("no source given", SourceKind.NONE),
     ],
 )

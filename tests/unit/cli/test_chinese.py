@@ -16,7 +16,7 @@ from journeysim.cli.map_commands import check
 from journeysim.cli.printed_answer import format_answer, format_run_tables
 from journeysim.cli.staffing_text import format_staffing
 from journeysim.journey import load_journey, parse_journey
-from journeysim.language import speaking, translations
+from journeysim.language import get_translations, use_language
 from journeysim.metric_table import METRICS
 from journeysim.running import Execution
 from journeysim.scenario import load_scenario
@@ -57,7 +57,7 @@ QUICK = Execution(replications=2, jobs=1)
 
 def test_the_only_option_of_a_map_has_a_chinese_name(folder):
     found = run_scenario(load_scenario(folder / "map.yaml"), QUICK)
-    with speaking("zh"):
+    with use_language("zh"):
         text = format_run_tables(found.named_in("zh")) + format_answer(found.named_in("zh"))
     assert "\n现在 " in text
     assert english_in(text) == []
@@ -75,7 +75,7 @@ def test_shifts_stand_in_line_though_characters_are_twice_as_wide(folder):
     for old, new in more.items():
         text = text.replace(old, new)
     (folder / "two-groups.yaml").write_text(text, encoding="utf-8")
-    with speaking("zh"):
+    with use_language("zh"):
         found = staff(folder / "two-groups.yaml", [], rule=ShiftRule((120,), 0), fresh=2, execution=QUICK)
         shifts = [line for line in format_staffing(found).splitlines() if " 人 " in line]
     assert len(shifts) == 2
@@ -162,5 +162,5 @@ def test_a_map_that_is_made_again_keeps_its_language(tmp_path):
 def test_who_gives_up_is_called_as_where_they_wait(old, new, gave_up):
     spoken = parse_journey(MAP.replace(old, new)).spoken("zh")
     assert METRICS["reneged_fraction"].labels[spoken] == gave_up
-    assert translations(spoken).gettext("gave up") == gave_up
+    assert get_translations(spoken).gettext("gave up") == gave_up
     assert spoken == "zh"

@@ -13,7 +13,7 @@ from tests.support.synthetic_runs import made_run
 
 from journeysim.cli.guard import format_command
 from journeysim.cli.printed_answer import MAX_LINES, format_answer
-from journeysim.language import speaking
+from journeysim.language import use_language
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +31,7 @@ def of_29_options():
 @pytest.mark.parametrize("language", ["en", "zh"])
 @pytest.mark.parametrize("width", [80, 100])
 def test_the_answer_fits_on_a_screen_however_many_options_there_are(of_29_options, language, width):
-    with speaking(language):
+    with use_language(language):
         lines = format_answer(of_29_options, width).splitlines()
     assert len(lines) <= MAX_LINES
     assert max(map(cell_len, lines)) <= width

@@ -26,7 +26,7 @@ import journeysim.journey
 from journeysim.cli.new_branch import new
 from journeysim.errors import InputError, Problem
 from journeysim.journey import parse_journey, parse_setting, split_path, warn_of_unused_day_names
-from journeysim.language import Filled
+from journeysim.language import LazyMessage
 from journeysim.scenario import load_scenario
 
 Changes = list[tuple[str, str]]
@@ -263,9 +263,9 @@ def sentences_of(problem: Problem) -> Iterator[str]:
     parts: list[object] = [problem.hint]
     while parts:
         part = parts.pop()
-        if isinstance(part, Filled):
-            yield part.sentence
-            parts += part.values
+        if isinstance(part, LazyMessage):
+            yield part.template
+            parts += part.args
         elif part is problem.hint:
             yield problem.hint
 
@@ -333,9 +333,9 @@ def test_the_text_that_a_hint_names_is_right_in_its_place() -> None:
     seen = set()
     for text in wrong_maps():
         for problem in problems_of(text):
-            if isinstance(problem.hint, Filled) and problem.hint.sentence in NAMED:
-                seen.add(problem.hint.sentence)
-                written = NAMED[problem.hint.sentence].format(*problem.hint.values)
+            if isinstance(problem.hint, LazyMessage) and problem.hint.template in NAMED:
+                seen.add(problem.hint.template)
+                written = NAMED[problem.hint.template].format(*problem.hint.args)
                 after = problems_of(mended(text, problem, written))
                 same = [
                     str(other) for other in after if other.path == problem.path and other.hint == problem.hint
@@ -396,7 +396,7 @@ def hints_in(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
                     parts += [first, second]
                 case ast.BoolOp(values=values) | ast.Dict(values=values):
                     parts += values
-                case ast.Call(func=ast.Name(id="filled" | "marked"), args=[sentence, *_]):
+                case ast.Call(func=ast.Name(id="lazy_format" | "gettext_noop"), args=[sentence, *_]):
                     parts.append(sentence)
 
 

@@ -12,7 +12,7 @@ from matplotlib.text import Text
 from python_calamine import CalamineWorkbook
 
 from journeysim import run
-from journeysim.language import filled, translations
+from journeysim.language import get_translations, lazy_format
 from journeysim.report import page_figures, report_html, write_workbook
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -51,7 +51,7 @@ def english_in(texts: list[str]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def finished():
-    note = filled("{} cannot be read: its replications are simulated again", "甲")
+    note = lazy_format("{} cannot be read: its replications are simulated again", "甲")
     return replace(run(parse_scenario(SCENARIO, "窗口.yaml"), jobs=1), notes=(note,))
 
 
@@ -76,6 +76,6 @@ def test_no_english_word_is_left_on_the_page_and_in_its_figures(finished, monkey
 def test_no_english_word_is_left_in_the_workbook(finished, tmp_path):
     book = CalamineWorkbook.from_path(str(write_workbook(finished, tmp_path / "窗口.xlsx")))
     # The inputs are the scenario as a file has it.
-    sheets = [name for name in book.sheet_names if name != translations("zh").gettext("Inputs")]
+    sheets = [name for name in book.sheet_names if name != get_translations("zh").gettext("Inputs")]
     cells = [str(cell) for name in sheets for row in book.get_sheet_by_name(name).to_python() for cell in row]
     assert english_in([*book.sheet_names, *cells]) == []

@@ -10,7 +10,7 @@ from tests.support.branch.days import journey_of, one_queue
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
 from journeysim.report.drawing.content import format_duration, format_mean_count, format_score, format_share
@@ -266,7 +266,7 @@ def test_lines_break_where_a_reader_expects(text, lines):
 
 def test_the_only_option_of_a_map_is_named_in_the_drawings_language():
     done = run(branch(), replications=1, jobs=1, steps=False, progress=None)
-    with speaking("zh"):
+    with use_language("zh"):
         assert build_drawing_content(branch(), done).caption.startswith("现在：")
 
 

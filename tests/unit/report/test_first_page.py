@@ -13,7 +13,7 @@ from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import made_run
 
 from journeysim.answer import build_headline_table, describe_main_effects
-from journeysim.language import speaking, translations
+from journeysim.language import get_translations, use_language
 from journeysim.report import page as page_module, report_html, write_report, write_workbook
 from journeysim.report.first_page import build_first_page
 
@@ -82,13 +82,13 @@ def test_it_draws_the_day_and_weighs_the_changes(chinese):
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_page_table_and_sentence_say_the_same_of_a_market(language):
     run = made_run(OPTIONS, PAYS, months=12, replications=16)
-    with speaking(language):
+    with use_language(language):
         page, table = build_first_page(run), build_headline_table(run)
     assert page.headline.endswith("VIP window opened to all")
     assert not any("VIP window opened to all" in sentence for sentence in page.lead)
     assert "16" in page.lead[0]
     best, other = page.changes.rows
-    _ = translations(language).gettext
+    _ = get_translations(language).gettext
     for row, ahead in ((best, 16), (other, 8)):
         assert row.verdict_text.startswith(_("{n} of {worlds}").format(n=ahead, worlds=16))
         assert sum(dot.is_better for dot in row.dots) == ahead

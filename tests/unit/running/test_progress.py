@@ -12,7 +12,7 @@ from rich.console import Console
 from journeysim.cli import terminal
 from journeysim.cli.guard import format_resume_command
 from journeysim.cli.terminal import InterimAnswer, progress_bar
-from journeysim.language import _, speaking
+from journeysim.language import _, use_language
 from journeysim.running import Watchers
 from journeysim.running.progress import (
     NotebookDisplay,
@@ -164,7 +164,7 @@ def test_the_command_that_continues():
 
 def test_a_search_tells_its_stages_in_the_language_of_who_reads_them():
     told = []
-    with speaking("en"):
+    with use_language("en"):
         Watchers(stage=told.append, language="zh").begin(lambda: _("yes"))
         Watchers(stage=told.append).begin(lambda: _("yes"))
     assert told == ["是", "yes"]

@@ -14,7 +14,7 @@ from tests.support.market.maps import MAP, SCENARIO, write_market
 import journeysim
 from journeysim.errors import InputWarning
 from journeysim.journey import Journey, parse_journey
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
 from journeysim.scenario import describe_changes_for_all_banks, find_option_effect, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
@@ -303,7 +303,7 @@ def test_changes_for_all_banks_get_one_note_and_no_warning():
     assert scenario.warnings == ()
     (note,) = describe_changes_for_all_banks(scenario)
     assert note.startswith("More stories and Newcomers stay: changes under behaviour apply to the customers")
-    with speaking("zh"):
+    with use_language("zh"):
         assert "所有银行" in next(describe_changes_for_all_banks(scenario))
     assert not list(describe_changes_for_all_banks(make_scenario(options["Recovery"], market=MARKET)))
 

@@ -10,7 +10,7 @@ from tests.support.market.maps import MAP, SCENARIO, write_market
 import journeysim
 from journeysim.answer.variant_verdict import VariantChoice, judge_choices
 from journeysim.errors import InputError, InputWarning
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.report import notebook_html
 from journeysim.scenario import add_variants, compute_run_id, load_scenario
 
@@ -73,7 +73,7 @@ def test_the_sentence_is_no_more_certain_than_its_basis(first, second, verdict, 
     judged, sentence = judge_choices({"x": first, "y": second}, has_market=True)
     assert judged == verdict
     assert words in sentence
-    with speaking("zh"):
+    with use_language("zh"):
         assert (
             "方案" in (chinese := judge_choices({"x": first, "y": second}, has_market=True)[1])
             or "推荐" in chinese

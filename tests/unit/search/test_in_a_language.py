@@ -9,7 +9,7 @@ import pytest
 from tools.interface import MAP, SCENARIO
 
 from journeysim import Scenario, load_scenario
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.running import Execution
 from journeysim.search import (
     SelectionRule,
@@ -77,7 +77,7 @@ def test_a_search_answers_in_the_language_that_it_is_asked_in(folder, file, aske
 def test_former_names_do_what_they_did(folder: Path) -> None:
     assert kind_text("mon-fri", "en") == "mon-fri"
     assert kind_text("mon-fri", "zh") == "周一至周五"
-    with speaking("zh"):
+    with use_language("zh"):
         assert setting_text("3 to 4", "en") == "3 to 4"
     assert [setting_text(text, "zh") for text in ("3 to 4", "4.8 min", "Ben")] == [
         "3 至 4",

@@ -13,7 +13,7 @@ from tests.support.commands import journeysim
 from journeysim.cli.staffing_text import format_staffing
 from journeysim.errors import InputError
 from journeysim.journey import load_journey, parse_journey
-from journeysim.language import speaking
+from journeysim.language import use_language
 from journeysim.running.execution import Execution
 from journeysim.running.progress import Watchers
 from journeysim.scenario import load_scenario, write_shifts
@@ -73,7 +73,7 @@ def staffing(folder: Path) -> Staffing:
 def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     """The shares served in time keep the names by which a program asks for them."""
     execution = Execution(replications=2, jobs=1)
-    with speaking("zh"):
+    with use_language("zh"):
         staffing = staff(folder / "question.yaml", fresh=2, execution=execution)
     assert staffing.run.scenario.baseline == "现在"
     assert {option for option, _, _ in staffing.served_in_time} == {TODAY, FOUND}

@@ -16,9 +16,9 @@ from collections.abc import Callable
 from datetime import date, timedelta
 from pathlib import Path
 
-from journeysim.language import system_language
+from journeysim.language import detect_system_language
 
-ZH = (os.environ.get("JOURNEYSIM_LANG") or system_language()) == "zh"
+ZH = (os.environ.get("JOURNEYSIM_LANG") or detect_system_language()) == "zh"
 TABLES = (".xlsx", ".xls", ".xlsb", ".et", ".ods", ".csv", ".tsv", ".txt", ".parquet")
 CHOICES = (
     """

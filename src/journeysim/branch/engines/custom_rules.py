@@ -21,7 +21,7 @@ from types import FunctionType
 
 from journeysim.errors import Problem, nearest
 from journeysim.journey import Journey
-from journeysim.language import filled
+from journeysim.language import lazy_format
 
 
 @dataclass(unsafe_hash=True)  # not frozen, which would make it slow to create
@@ -145,7 +145,7 @@ def check_custom_rules(
 def _check_rule_touchpoints(rules: OwnRules, journeys: Iterable[Journey]) -> list[Problem]:
     where = f"rules.{type(rules).__name__}.asked_at"
     if isinstance(rules.asked_at, str):
-        hint = filled('write ("{}",)', rules.asked_at)
+        hint = lazy_format('write ("{}",)', rules.asked_at)
         return [Problem("", 0, 0, where, "several names are required", repr(rules.asked_at), hint)]
     known = {name: None for journey in journeys for name in journey.touchpoints}
     return [
@@ -178,8 +178,8 @@ def _check_rule_methods(rules: OwnRules, in_market: bool) -> list[Problem]:
 
 def _suggest_rule_name(name: str, known: Collection[str]) -> str:
     if name in MARKET_RULE_NAMES:
-        return filled("derive the class from journeysim.MarketRules")
+        return lazy_format("derive the class from journeysim.MarketRules")
     close = nearest(name, known)
     if close.endswith("?"):
-        return filled("{} methods of your own begin with _", close)
-    return filled("{}; methods of your own begin with _", close)
+        return lazy_format("{} methods of your own begin with _", close)
+    return lazy_format("{}; methods of your own begin with _", close)

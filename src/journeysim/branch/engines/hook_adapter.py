@@ -25,7 +25,7 @@ from journeysim.branch.model.routing import LEAVE
 from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
 from journeysim.errors import RuleError
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.units import MINUTES_PER_DAY, NEVER, TICKS_PER_MINUTE, IntArray, to_ticks
 
 USE_DEFAULT = -(1 << 63)
@@ -132,27 +132,29 @@ class RuleAdapter:
         if not isinstance(result, str) or result not in self.targets:
             known = ", ".join(self.targets)
             raise RuleError(
-                filled("{} at {}: one of {} is required, found {!r}", rule, touchpoint, known, result)
+                lazy_format("{} at {}: one of {} is required, found {!r}", rule, touchpoint, known, result)
             )
         return self.targets[result]
 
     def _encode_start(self, touchpoint: str, result: object) -> int:
         # Who came and took no step would be missing in all counts.
         if result == "leave":
-            raise RuleError(filled("starts_at at {}: a touchpoint is required, found 'leave'", touchpoint))
+            raise RuleError(
+                lazy_format("starts_at at {}: a touchpoint is required, found 'leave'", touchpoint)
+            )
         return self._encode_target(touchpoint, result, "starts_at")
 
     def _encode_priority(self, touchpoint: str, result: object) -> int:
         if not isinstance(result, Integral):
             raise RuleError(
-                filled("priority at {}: a whole number is required, found {!r}", touchpoint, result)
+                lazy_format("priority at {}: a whole number is required, found {!r}", touchpoint, result)
             )
         return max(-_MAX_PRIORITY, min(int(result), _MAX_PRIORITY))
 
     def _encode_duration(self, touchpoint: str, result: object, rule: str = "service_min") -> int:
         if not isinstance(result, Real) or not 0 <= float(result) <= _MAX_DURATION_MIN:
             raise RuleError(
-                filled(
+                lazy_format(
                     "{} at {}: minutes from 0 to {} are required, found {!r}",
                     rule,
                     touchpoint,
@@ -224,6 +226,6 @@ class _LazyVisitView(VisitSoFar):
     def _look_up_count(self, method: str, positions: Mapping[str, int], name: str) -> int:
         if name not in positions:
             raise RuleError(
-                filled("{}: one of {} is required, found {!r}", method, ", ".join(positions), name)
+                lazy_format("{}: one of {} is required, found {!r}", method, ", ".join(positions), name)
             )
         return self._inputs[positions[name]]

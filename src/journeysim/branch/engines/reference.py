@@ -26,7 +26,7 @@ from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, RENEGED_SITUATI
 from journeysim.branch.sampling.draws import Draws, StepDraws
 from journeysim.compiled import REPORTED_STEPS
 from journeysim.errors import RouteError
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.units import NEVER
 
 MAX_STEPS = 1_000
@@ -739,7 +739,7 @@ def make_endless_route_error(plan: BranchPlan, latest: Sequence[int]) -> RouteEr
     """The error of a visit that goes round in circles, with the touchpoints at which it was last."""
     names = " -> ".join(plan.touchpoints[touchpoint] for touchpoint in latest)
     return RouteError(
-        filled(
+        lazy_format(
             "a visit took more than {} steps; the last were {}: "
             "give this route a way out (a rule to leave, or a probability below 1)",
             MAX_STEPS,

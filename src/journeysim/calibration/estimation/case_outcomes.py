@@ -6,7 +6,7 @@ import polars as pl
 
 from journeysim.errors import InputError
 from journeysim.journey import BUILT_IN_OUTCOMES
-from journeysim.language import filled, in_a_row
+from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables import LogCleaner
 
 CASE_OUTCOME = "case_outcome"
@@ -47,12 +47,12 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
     cleaning.rows = cleaning.rows.with_columns(rename_built_in(last))
     names = cleaning.rows[CASE_OUTCOME].drop_nulls().unique(maintain_order=True)
     if not 0 < len(names) <= MAX_OUTCOMES:
-        problem = filled("a column with 1 to {} different results is required", MAX_OUTCOMES)
-        found = filled("{:,} different values", len(names))
+        problem = lazy_format("a column with 1 to {} different results is required", MAX_OUTCOMES)
+        found = lazy_format("{:,} different values", len(names))
         raise InputError.at(
             f"--column {CASE_OUTCOME}",
             problem,
-            filled("{}: {}", found, in_a_row(names.head(3).to_list())) if len(names) else found,
+            lazy_format("{}: {}", found, join_with_commas(names.head(3).to_list())) if len(names) else found,
             "name the column that says how each case ended, such as signed or declined",
         )
     cleaning.flag_rows("a case without a result", result.is_null(), "kept, without a named outcome")

@@ -19,7 +19,7 @@ from journeysim.calibration.estimation.arrival_rates import (
 )
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.units import FloatArray, IntArray, show_end, show_time
 
 _MIN_DAYS = 5
@@ -66,15 +66,21 @@ class ChangePointKind(Enum):
 
 
 _CHANGE_TEMPLATES = {
-    ChangePointKind.OPENING: (marked("nobody comes before {}"), marked("customers come from {} on")),
-    ChangePointKind.CLOSING: (marked("customers come until {}"), marked("nobody comes after {}")),
-    ChangePointKind.WEEKDAY: (marked("customers come as well"), marked("nobody comes")),
-    ChangePointKind.PEOPLE: (marked("{} people serve, not {}"),) * 2,
-    ChangePointKind.NEED: (
-        marked("{:.0%} more customers come for {}"),
-        marked("{:.0%} fewer customers come for {}"),
+    ChangePointKind.OPENING: (
+        gettext_noop("nobody comes before {}"),
+        gettext_noop("customers come from {} on"),
     ),
-    ChangePointKind.CUSTOMERS: (marked("{:.0%} more customers come"), marked("{:.0%} fewer customers come")),
+    ChangePointKind.CLOSING: (gettext_noop("customers come until {}"), gettext_noop("nobody comes after {}")),
+    ChangePointKind.WEEKDAY: (gettext_noop("customers come as well"), gettext_noop("nobody comes")),
+    ChangePointKind.PEOPLE: (gettext_noop("{} people serve, not {}"),) * 2,
+    ChangePointKind.NEED: (
+        gettext_noop("{:.0%} more customers come for {}"),
+        gettext_noop("{:.0%} fewer customers come for {}"),
+    ),
+    ChangePointKind.CUSTOMERS: (
+        gettext_noop("{:.0%} more customers come"),
+        gettext_noop("{:.0%} fewer customers come"),
+    ),
 }
 """What is said where something is more, or later, and where it is less."""
 
@@ -113,20 +119,22 @@ class ChangePoint:
             ChangePointKind.PEOPLE: (int(self.after), int(self.before)),
             ChangePointKind.NEED: (relative_change, self.need),
         }
-        text = filled(more if self.after > self.before else less, *values.get(what, (relative_change,)))
+        text = lazy_format(more if self.after > self.before else less, *values.get(what, (relative_change,)))
         if what is ChangePointKind.PEOPLE and self.after == 1:
-            text = filled("one person serves, not {1}", *values[what])
+            text = lazy_format("one person serves, not {1}", *values[what])
         if what is ChangePointKind.NEED and min(self.before, self.after) < 1:
             sentence = (
-                marked("customers come for {} as well")
+                gettext_noop("customers come for {} as well")
                 if self.after > self.before
-                else marked("nobody comes for {}")
+                else gettext_noop("nobody comes for {}")
             )
-            text = filled(sentence, self.need)
+            text = lazy_format(sentence, self.need)
         if self.what is ChangePointKind.SHARE:
-            text = filled("{}, unlike in other branches", text)
+            text = lazy_format("{}, unlike in other branches", text)
         return (
-            text if self.weekday is None else filled("on {} {}", filled(WEEKDAY_PLURALS[self.weekday]), text)
+            text
+            if self.weekday is None
+            else lazy_format("on {} {}", lazy_format(WEEKDAY_PLURALS[self.weekday]), text)
         )
 
 

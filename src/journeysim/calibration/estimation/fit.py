@@ -57,7 +57,7 @@ from journeysim.calibration.estimation.skills import (
 )
 from journeysim.errors import InputError
 from journeysim.journey import Limitation
-from journeysim.language import filled, one_text
+from journeysim.language import join_messages, lazy_format
 
 DEFAULT_SEGMENT = "customer"
 """The segment of a log that names none."""
@@ -207,22 +207,22 @@ def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
     """Say what the records lack, and what to export for it."""
-    problem = filled("at least {} services with a start and an end are required", MIN_SAMPLE_SIZE)
+    problem = lazy_format("at least {} services with a start and an end are required", MIN_SAMPLE_SIZE)
     missing = next((key for key in ("started", "ended") if tickets[key].null_count() == tickets.height), None)
     if "visit" in tickets.columns:
         hint = "export both when each step began and when it ended" if services == 0 else "take more cases"
     elif missing is None:
         hint = "take more days" if services else "export when services began and when they ended"
     else:
-        hint = filled(
+        hint = lazy_format(
             "export when services {}, or if a column has it, add --column {}=NAME", missing, missing
         )
     if missing == "started":
-        counts_hint = filled(
+        counts_hint = lazy_format(
             "if you only know how many came, count them by date and half hour and use journeysim new --from"
         )
-        hint = one_text((filled(hint), counts_hint))
-    return InputError.at("", problem, filled("{} on usual days", services), hint)
+        hint = join_messages((lazy_format(hint), counts_hint))
+    return InputError.at("", problem, lazy_format("{} on usual days", services), hint)
 
 
 def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:

@@ -14,7 +14,7 @@ from journeysim.calibration.estimation.log_times import MAX_DURATION_S, ROUNDING
 from journeysim.calibration.estimation.routes import add_next_steps, select_uncensored
 from journeysim.calibration.estimation.service_times import partition_by_size
 from journeysim.journey import Limitation
-from journeysim.language import and_listed, filled
+from journeysim.language import join_with_and, lazy_format
 
 _MIN_COUNT = 5
 """Fewer overlaps than this are taken for recording errors."""
@@ -46,12 +46,14 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
     limitations: dict[Limitation, str] = {}
     has_cases = "case" in steps.columns
     if has_cases and (share := _measure_overlap(steps, "case", per_owner=True)):
-        limitations["overlapping-steps"] = filled("{:.0%} of cases have steps that overlap", share)
+        limitations["overlapping-steps"] = lazy_format("{:.0%} of cases have steps that overlap", share)
     if share := _measure_overlap(steps, "server", per_owner=False):
-        limitations["shared-servers"] = filled("{:.0%} of services overlap the same server's next one", share)
+        limitations["shared-servers"] = lazy_format(
+            "{:.0%} of services overlap the same server's next one", share
+        )
     if has_cases and (places := [*_find_history_dependence(steps)]):
-        limitations["route-history"] = filled(
-            "earlier steps decide where cases go after {}", and_listed(places)
+        limitations["route-history"] = lazy_format(
+            "earlier steps decide where cases go after {}", join_with_and(places)
         )
     return limitations
 

@@ -44,7 +44,7 @@ from journeysim.journey import (
     is_working_weekend,
     sanitise_name,
 )
-from journeysim.language import filled, marked, one_text
+from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.tables import (
     BLANK_MARKERS,
     TICKET_ROLES,
@@ -84,7 +84,7 @@ TICKET_COLUMNS: Mapping[str, Any] = {
     "usual_day": pl.Boolean,
 }
 """Columns of `Log.tickets`."""
-COLUMN_HINT = marked("say which column it is: --column {}=NAME")
+COLUMN_HINT = gettext_noop("say which column it is: --column {}=NAME")
 OTHER_CATEGORY = "Other"
 """Needs or segments that are too rare to be told apart."""
 
@@ -291,7 +291,7 @@ def _list_log_problems(error: UnusableLogError) -> list[Problem]:
     for file, fault in error.faults:
         problem, found, hint = fault.parts
         if isinstance(fault, AmbiguousDatesError):
-            hint = filled(
+            hint = lazy_format(
                 "add --date-order dmy if {} begins with the day, --date-order mdy if it begins "
                 "with the month",
                 fault.example,
@@ -299,7 +299,7 @@ def _list_log_problems(error: UnusableLogError) -> list[Problem]:
         elif isinstance(fault, MissingDatesError):
             hint = "if another column has the date, add --column day=NAME"
         elif fault.key != "file" and not hint:
-            hint = filled(COLUMN_HINT, fault.key)
+            hint = lazy_format(COLUMN_HINT, fault.key)
         problems.append(
             Problem(file.shown, 0, 0, "" if fault.key == "file" else fault.key, problem, found, hint)
         )
@@ -348,7 +348,7 @@ def _clean_tickets(
         cleaning.fix_rows(
             "no need",
             pl.col("need").is_null(),
-            filled("taken as {}", OTHER_CATEGORY),
+            lazy_format("taken as {}", OTHER_CATEGORY),
             need=pl.lit(OTHER_CATEGORY),
         )
     for key in ("need", "segment"):
@@ -359,9 +359,9 @@ def _clean_tickets(
     add_wait_and_service_columns(cleaning, log_columns, max(step_s, ROUNDING_S))
     outcome = clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
     if step_s > 1:
-        written = filled("whole minutes") if step_s == 60 else filled("steps of {} s", step_s)
+        written = lazy_format("whole minutes") if step_s == 60 else lazy_format("steps of {} s", step_s)
         done = "kept, so waits and services are no more exact than that"
-        cleaning.flag_rows(filled("times in {}", written), pl.col("arrived").is_not_null(), done)
+        cleaning.flag_rows(lazy_format("times in {}", written), pl.col("arrived").is_not_null(), done)
     if "wait" in log_columns:
         differs = (pl.col("wait") - pl.col("wait_s")).abs() > 60
         cleaning.flag_rows("a recorded wait that its times contradict", differs, "computed from the times")
@@ -374,8 +374,8 @@ def _clean_tickets(
     reading += cutoff_notes
     if renamed := detect_renamed_needs(rows):
         rows = rows.with_columns(pl.col("need").replace(renamed))
-        names = one_text([filled("{} is {} today", old, new) for old, new in renamed.items()])
-        reading.append(filled("new names for the same services: {}", names))
+        names = join_messages([lazy_format("{} is {} today", old, new) for old, new in renamed.items()])
+        reading.append(lazy_format("new names for the same services: {}", names))
     changes = detect_changes(rows)
     recurring = find_recurring_days(dict(rows.group_by("date").len().iter_rows()), country)
     recurring_dates = [day for kind in recurring for day in kind.dates]
@@ -406,9 +406,11 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
     if retained.height == rows.height:
         return rows, []
     if retained.is_empty():
-        hint = filled("the records begin on {}", rows.select(day.min()).item())
+        hint = lazy_format("the records begin on {}", rows.select(day.min()).item())
         raise InputError.at("--until", "a date within the log is required", str(until), hint)
-    return retained, [filled("up to {}: {:,} later rows are not used", until, rows.height - retained.height)]
+    return retained, [
+        lazy_format("up to {}: {:,} later rows are not used", until, rows.height - retained.height)
+    ]
 
 
 def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[str]:
@@ -454,9 +456,13 @@ def _classify_statuses(cleaning: LogCleaner) -> list[str]:
     cleaning.rows = cleaning.rows.with_columns(fate=fate, outcome=build_status_expr())
     listed = []
     for status, count, fate, reason, typical_s in statuses.iter_rows():
-        fate_text = filled("{} ({})", filled(fate), filled(reason, typical_s)) if reason else filled(fate)
-        listed.append(filled("{} ({:,}) means {}", status, count, fate_text))
-    return [filled("outcomes: {}", one_text(listed))]
+        fate_text = (
+            lazy_format("{} ({})", lazy_format(fate), lazy_format(reason, typical_s))
+            if reason
+            else lazy_format(fate)
+        )
+        listed.append(lazy_format("{} ({:,}) means {}", status, count, fate_text))
+    return [lazy_format("outcomes: {}", join_messages(listed))]
 
 
 def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) -> None:
@@ -465,10 +471,14 @@ def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) 
     names = counts.sort("count", key, descending=[True, False])[key]
     if len(names) > max_names:
         rare = pl.col(key).is_in(names[max_names - 1 :].implode())
-        rule = filled(
-            "a {} beyond the {} most frequent", key if key != "activity" else filled("step"), max_names - 1
+        rule = lazy_format(
+            "a {} beyond the {} most frequent",
+            key if key != "activity" else lazy_format("step"),
+            max_names - 1,
         )
-        cleaning.fix_rows(rule, rare, filled("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)})
+        cleaning.fix_rows(
+            rule, rare, lazy_format("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)}
+        )
 
 
 def _clean_text_column(key: str) -> pl.Expr:
@@ -531,10 +541,10 @@ def _find_unusual_days(
     is_holiday, findings = pl.col("date").is_in(holidays), []
     day, moment = pl.col("date").dt.to_string("%Y-%m-%d"), pl.col("slot").dt.to_string("%Y-%m-%d %H:%M")
     for rule, days, written in (
-        (marked("a public holiday"), unusual.filter(is_holiday), _label_holidays(holidays, country)),
-        (marked("a weekend day worked in exchange for a public holiday"), worked, day),
-        (marked("a day unlike others of its weekday"), unusual.filter(~is_holiday), day),
-        (marked("a day with a surge in half an hour"), surges, moment),
+        (gettext_noop("a public holiday"), unusual.filter(is_holiday), _label_holidays(holidays, country)),
+        (gettext_noop("a weekend day worked in exchange for a public holiday"), worked, day),
+        (gettext_noop("a day unlike others of its weekday"), unusual.filter(~is_holiday), day),
+        (gettext_noop("a day with a surge in half an hour"), surges, moment),
     ):
         if days.height:
             against = pl.format("{} ({} against {})", written, "arrivals", median.round().cast(pl.Int64))
@@ -542,9 +552,9 @@ def _find_unusual_days(
                 days.head(_MAX_LISTED_DAYS).select(written if days is worked else against).to_series()
             )
             if days.height > _MAX_LISTED_DAYS:
-                example = filled("{} and {} more", example, days.height - _MAX_LISTED_DAYS)
+                example = lazy_format("{} and {} more", example, days.height - _MAX_LISTED_DAYS)
             affected_rows = int(rows["date"].is_in(days["date"].implode()).sum())
-            findings.append(QualityFinding(rule, affected_rows, marked("left out of the fit"), example))
+            findings.append(QualityFinding(rule, affected_rows, gettext_noop("left out of the fit"), example))
     return [*unusual["date"], *worked["date"], *surges["date"]], findings
 
 

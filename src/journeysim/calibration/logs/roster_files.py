@@ -22,7 +22,7 @@ from journeysim.calibration.estimation.presence import (
 )
 from journeysim.calibration.logs.records import COLUMN_HINT, read_files
 from journeysim.errors import InputError, show
-from journeysim.language import filled, in_a_row, marked, says
+from journeysim.language import contains_message, gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
     CountGrid,
     DataFileError,
@@ -46,9 +46,9 @@ ROSTER_LAYOUT = LogLayout(
     {**get_known_names("rosters"), **get_known_names("team column")},
     ("from", "to"),
     "from",
-    marked("the time when somebody starts work"),
+    gettext_noop("the time when somebody starts work"),
 )
-_COLUMNS_HINT = marked("a roster has columns date, person, from and to, or date, from and people")
+_COLUMNS_HINT = gettext_noop("a roster has columns date, person, from and to, or date, from and people")
 _PLAIN_HOUR = re.compile(r"([01]?\d|2[0-4])(:\d\d)?")
 
 
@@ -81,7 +81,7 @@ def read_roster_presence(
     date_order : order of day, month and year where dates can be read in two ways.
     """
     if not groups:
-        return replace(inferred, notes=(filled("roster: not used, because the map has no staff"),))
+        return replace(inferred, notes=(lazy_format("roster: not used, because the map has no staff"),))
     parts, notes = _read_parts(path, inferred, date_order)
     if not any(part.people.any() for part in parts):
         raise InputError.at("--roster", "the roster has nobody on the days of the log")
@@ -100,17 +100,22 @@ def read_roster_presence(
                 part.people, own or in_log[:1] or teams.get(part.team) or groups, inferred
             )
     notes += [
-        filled("roster: team {} is counted under {}", team, in_a_row(own))
+        lazy_format("roster: team {} is counted under {}", team, join_with_commas(own))
         for team, own in teams.items()
         if own
     ]
     if ignored:
         notes.append(
-            filled("roster: left out, as no staff group or server of the log matches: {}", in_a_row(ignored))
+            lazy_format(
+                "roster: left out, as no staff group or server of the log matches: {}",
+                join_with_commas(ignored),
+            )
         )
     elif len(unmatched) > 1:
         notes.append(
-            filled("roster: no team matches a staff group, so all are counted: {}", in_a_row(unmatched))
+            lazy_format(
+                "roster: no team matches a staff group, so all are counted: {}", join_with_commas(unmatched)
+            )
         )
     return replace(inferred, people=people, known=None, notes=tuple(notes))
 
@@ -146,7 +151,10 @@ def _read_parts(
     except InputError as error:
         grid = _read_grid(path, error, opening)
         notes = [
-            filled("roster: {}", filled("{}: {}", filled(warning), cells) if cells else filled(warning))
+            lazy_format(
+                "roster: {}",
+                lazy_format("{}: {}", lazy_format(warning), cells) if cells else lazy_format(warning),
+            )
             for warning, cells in grid.doubts
         ]
         parts = [
@@ -166,7 +174,9 @@ def _read_parts(
         raise InputError.at(
             str(path), "a column that says who works, or how many, is required", "", _COLUMNS_HINT
         )
-    unused = filled("roster: {:,} rows without complete times or numbers are left out", rows.height - used)
+    unused = lazy_format(
+        "roster: {:,} rows without complete times or numbers are left out", rows.height - used
+    )
     return parts, [unused] if used < rows.height else []
 
 
@@ -177,7 +187,7 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountG
     ----------
     error : why the file is no table with a row for each shift; raised where it is not this one either.
     """
-    lacks_column = any(says(problem.hint, COLUMN_HINT) for problem in error.problems)
+    lacks_column = any(contains_message(problem.hint, COLUMN_HINT) for problem in error.problems)
     try:
         if path.is_file():
             return find_roster(read_sheets(path), lambda _: opening)
@@ -185,7 +195,7 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountG
         if lacks_column and not isinstance(fault, NoCountsError):
             raise InputError.at(str(path), *fault.parts) from None
     raise InputError(
-        replace(problem, hint=_COLUMNS_HINT) if says(problem.hint, COLUMN_HINT) else problem
+        replace(problem, hint=_COLUMNS_HINT) if contains_message(problem.hint, COLUMN_HINT) else problem
         for problem in error.problems
     ) from None
 

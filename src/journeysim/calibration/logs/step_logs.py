@@ -28,7 +28,7 @@ from journeysim.calibration.logs.records import (
     read_files,
 )
 from journeysim.errors import InputError, Problem, nearest
-from journeysim.language import filled, marked, system_reason
+from journeysim.language import describe_os_error, gettext_noop, lazy_format
 from journeysim.tables import (
     MAX_FILE_BYTES,
     MAX_ROWS,
@@ -58,14 +58,14 @@ STEP_LAYOUT = LogLayout(
     get_known_names("steps"),
     ("queued", "start", "end"),
     "start",
-    marked("the start of each step"),
+    gettext_noop("the start of each step"),
     fallback_roles=("end",),
 )
 EVENT_LAYOUT = LogLayout(
     {key: names for key, names in get_known_names("steps").items() if key not in _TIME_COLUMNS},
     ("at",),
     "at",
-    marked("the time of each event"),
+    gettext_noop("the time of each event"),
 )
 _TICKET_TO_STEP_COLUMNS = {
     "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
@@ -266,7 +266,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
         try:
             events = _XesParser(path, keys)
         except (OSError, ValueError, expat.ExpatError) as error:
-            reason = system_reason(error) if isinstance(error, OSError) else error.args[0]
+            reason = describe_os_error(error) if isinstance(error, OSError) else error.args[0]
             problems.append(Problem(str(path), 0, 0, "", "the event log cannot be read", reason))
             continue
         frame = pl.DataFrame(
@@ -290,7 +290,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
     files = tuple(DataFile(path, str(path), is_text=False) for path in paths)
     cells = tuple(RawTable(frame.select("case", *keys.values())) for frame in frames)
     reading = tuple(
-        filled("{}: {:,} events", path, frame.height) for path, frame in zip(paths, frames, strict=True)
+        lazy_format("{}: {:,} events", path, frame.height) for path, frame in zip(paths, frames, strict=True)
     )
     return LogRows(pl.concat(frames), reading, LogSources(files, cells))
 
@@ -304,7 +304,7 @@ class _XesParser:
 
     def __init__(self, path: Path, keys: Mapping[str, str]) -> None:
         if path.stat().st_size > MAX_FILE_BYTES:
-            raise ValueError(filled("more than {} MB", MAX_FILE_BYTES // 1_000_000))
+            raise ValueError(lazy_format("more than {} MB", MAX_FILE_BYTES // 1_000_000))
         self.rows: list[tuple[str | None, ...]] = []
         self._keys = keys
         self._open_elements: list[str] = []
@@ -318,14 +318,14 @@ class _XesParser:
             parser.ParseFile(stream)
 
     def _reject_doctype(self, *_: object) -> None:
-        raise ValueError(filled("it declares a document type, which no event log needs"))
+        raise ValueError(lazy_format("it declares a document type, which no event log needs"))
 
     def _start_element(self, name: str, attributes: dict[str, str]) -> None:
         name = name.rpartition(":")[2]
         parent = self._open_elements[-1] if self._open_elements else ""
         self._open_elements.append(name)
         if len(self._open_elements) > _MAX_XES_DEPTH:
-            raise ValueError(filled("elements nested more than {} deep", _MAX_XES_DEPTH))
+            raise ValueError(lazy_format("elements nested more than {} deep", _MAX_XES_DEPTH))
         key, value = attributes.get("key", ""), attributes.get("value")
         if name == "trace":
             self._trace_attributes, self._trace_events = {}, []
@@ -341,7 +341,7 @@ class _XesParser:
     def _end_element(self, name: str) -> None:
         self._open_elements.pop()
         if len(self.rows) + len(self._trace_events) > MAX_ROWS:
-            raise ValueError(filled("more than {} events", MAX_ROWS))
+            raise ValueError(lazy_format("more than {} events", MAX_ROWS))
         if name.endswith("trace"):
             # The name of a case may stand after its events.
             columns = ("case", *self._keys.values())
@@ -372,11 +372,11 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
     if is_exported_step_log(paths):
         outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
-        reading = [filled("steps that journeysim exported; of several options, the first")]
+        reading = [lazy_format("steps that journeysim exported; of several options, the first")]
         booked = is_booked_visit(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
         if booked:
             reading.append(
-                filled("{:,} customers had an appointment; the map treats them like all others", booked)
+                lazy_format("{:,} customers had an appointment; the map treats them like all others", booked)
             )
         return Log(tickets, tuple(reading), ())
     log = read_step_log(paths, **read_options)

@@ -16,7 +16,7 @@ import polars as pl
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S, ROUNDING_S
 from journeysim.calibration.estimation.skills import infer_lines_by_need
 from journeysim.errors import InputError, OpenQuestion, Problem
-from journeysim.language import filled, in_a_row, marked
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
     CALLED_AGAIN,
     NEVER_CALLED,
@@ -70,7 +70,7 @@ def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], sl
     words = cleaning.rows.filter(called, gone)["outcome"].cast(pl.String).unique().sort()
     if len(words):
         _mark_as_reneged(
-            cleaning, slack_s, filled("a service that ended as {}", ", ".join(words)), called & gone
+            cleaning, slack_s, lazy_format("a service that ended as {}", ", ".join(words)), called & gone
         )
     _clean_services(cleaning, slack_s, log_columns)
 
@@ -120,7 +120,7 @@ def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
     for key, before in (("started", "arrived"), ("left", "arrived"), ("ended", "started")):
         back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -HALF_DAY_H
         near = (pl.col(key) - pl.col(before)).dt.total_hours() > -24
-        rule = filled("{} with the date of {}, though midnight had passed", key, before)
+        rule = lazy_format("{} with the date of {}, though midnight had passed", key, before)
         cleaning.fix_rows(rule, back & near, "a day added", **{key: pl.col(key) + pl.duration(days=1)})
 
 
@@ -241,7 +241,7 @@ def _clean_durations(
         pl.col(column).is_between(-slack_s, 0, "left"),
         {column: _NULL_DURATION},
     )
-    cleaning.fix_rows(filled(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
+    cleaning.fix_rows(lazy_format(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
     cleaning.fix_rows(rules[1], length < 0, "length not used", suspect_column, **discard)
     cleaning.fix_rows(rules[2], length > MAX_DURATION_S, done, suspect_column, **discard)
 
@@ -249,22 +249,22 @@ def _clean_durations(
 def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
     """Use no wait that cannot have been as it is written."""
     rules = (
-        marked("called up to {} s before arriving, as clocks round"),
-        marked("called before arriving"),
-        marked("waits of more than 4 hours"),
+        gettext_noop("called up to {} s before arriving, as clocks round"),
+        gettext_noop("called before arriving"),
+        gettext_noop("waits of more than 4 hours"),
     )
-    _clean_durations(cleaning, "wait_s", slack_s, rules, marked("waits not used"), "started")
+    _clean_durations(cleaning, "wait_s", slack_s, rules, gettext_noop("waits not used"), "started")
     cleaning.rows = cleaning.rows.with_columns(wait_s=pl.when(~pl.col("stuck")).then("wait_s"))
 
 
 def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -> None:
     """Use no service that cannot have taken place as it is written."""
     rules = (
-        marked("ended up to {} s before the start, as clocks round"),
-        marked("ended before the start"),
-        marked("open for more than 4 hours, as if nobody had closed it"),
+        gettext_noop("ended up to {} s before the start, as clocks round"),
+        gettext_noop("ended before the start"),
+        gettext_noop("open for more than 4 hours, as if nobody had closed it"),
     )
-    _clean_durations(cleaning, "service_s", slack_s, rules, marked("service times not used"), "ended")
+    _clean_durations(cleaning, "service_s", slack_s, rules, gettext_noop("service times not used"), "ended")
     if "ended" in log_columns:
         without = pl.col("started").is_not_null() & pl.col("ended").is_null()
         cleaning.flag_rows("no end", without, "service times not used")
@@ -285,7 +285,7 @@ def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Ex
     """Take some services for customers who had gone when they were called."""
     waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
     cleaning.fix_rows(
-        filled("called, but nobody came ({})", filled(what)),
+        lazy_format("called, but nobody came ({})", lazy_format(what)),
         which,
         "counted as given up some time before the call",
         served=pl.lit(value=False),
@@ -330,7 +330,7 @@ _MEAN_TOLERANCE, _MEAN_TOLERANCE_S, _ABANDONMENT_TOLERANCE, _DAY_COUNT_TOLERANCE
 _SAMPLE_ROWS = 20_000
 _SOURCE_COLUMNS = {"started": ("started", "called", "wait"), "ended": ("ended", "service", "total")}
 """Columns that tell when services began and ended, the likeliest first."""
-_SUMMARY_TEMPLATE = marked("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
+_SUMMARY_TEMPLATE = gettext_noop("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
 
 
 @dataclass(frozen=True)
@@ -376,7 +376,7 @@ class ColumnAmbiguity:
     @property
     def sentence(self) -> str:
         """Both readings, the one that was taken first."""
-        return filled(
+        return lazy_format(
             "the columns may mean something else. Taken: {}. Also possible: {}", self.taken, self.rather
         )
 
@@ -441,9 +441,11 @@ def find_column_ambiguity(
 
 def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
     """A reading in a sentence."""
-    listed = in_a_row([f"{key} = {name}" for key, name in columns.items()])
+    listed = join_with_commas([f"{key} = {name}" for key, name in columns.items()])
     wait_min, service_min = summary.wait_s / 60, summary.service_s / 60
-    return filled(_SUMMARY_TEMPLATE, listed, wait_min, service_min, summary.abandonment_rate, summary.days)
+    return lazy_format(
+        _SUMMARY_TEMPLATE, listed, wait_min, service_min, summary.abandonment_rate, summary.days
+    )
 
 
 def check_unusable_rows(
@@ -462,10 +464,12 @@ def check_unusable_rows(
             continue
         meanings = _SOURCE_COLUMNS.get(finding.column, (finding.column,))
         name = next((of[key] for of in read.sources.columns for key in meanings if key in of), "")
-        problem = filled(
-            "{:,} of {:,} rows contradict this column: {}", finding.rows, rows, filled(finding.rule)
+        problem = lazy_format(
+            "{:,} of {:,} rows contradict this column: {}", finding.rows, rows, lazy_format(finding.rule)
         )
-        hint = filled("say which column it is: --column {}=NAME; if it is this one, name it", finding.column)
+        hint = lazy_format(
+            "say which column it is: --column {}=NAME; if it is this one, name it", finding.column
+        )
         problems = [Problem(read.sources.files[0].shown, 0, 0, finding.column, problem, name, hint)]
         if ambiguity is None or not ambiguity.answers:
             raise InputError(problems)

@@ -21,7 +21,7 @@ from pydantic import Field, ValidationError
 from journeysim.errors import InputError
 from journeysim.files import cannot_write, make_folder, write_whole
 from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
-from journeysim.language import filled, in_a_row, marked
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
@@ -85,7 +85,9 @@ def list_exports(bank: Path) -> list[Path]:
     ]
     if not files:
         hint = "put the exports of the ticket machines or the phone system there"
-        raise InputError.at(str(bank / RECORDS_DIR), "records are required", filled("an empty folder"), hint)
+        raise InputError.at(
+            str(bank / RECORDS_DIR), "records are required", lazy_format("an empty folder"), hint
+        )
     return files
 
 
@@ -133,15 +135,21 @@ def load_bank_settings(bank: Path) -> BankSettings:
 def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
     """Wages of staff groups that no map has, with those that some have, by file."""
     unknown = [name for name in load_bank_settings(bank).wages if name not in groups]
-    text = marked("no map has the staff group {} that has a wage there; they have {}")
-    return {SETTINGS_FILE: filled(text, unknown[0], in_a_row(sorted(groups)))} if unknown and groups else {}
+    text = gettext_noop("no map has the staff group {} that has a wage there; they have {}")
+    return (
+        {SETTINGS_FILE: lazy_format(text, unknown[0], join_with_commas(sorted(groups)))}
+        if unknown and groups
+        else {}
+    )
 
 
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
     """Maps that were made before anybody said that the branch had moved, with what to do, by file."""
     replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
-    text = marked("the branch now has the map {}: copy there what you typed here, then delete this one")
-    return {path.name: filled(text, other.name) for path, other in replacements.items() if path.is_file()}
+    text = gettext_noop("the branch now has the map {}: copy there what you typed here, then delete this one")
+    return {
+        path.name: lazy_format(text, other.name) for path, other in replacements.items() if path.is_file()
+    }
 
 
 @contextlib.contextmanager
@@ -160,11 +168,11 @@ def lock_bank_folder(bank: Path) -> Iterator[None]:
     try:
         lock.acquire()
     except Timeout:
-        owner = filled("somebody else")
+        owner = lazy_format("somebody else")
         with contextlib.suppress(OSError):
             owner = owner_path.read_text(encoding="utf-8").strip() or owner
-        problem = filled("{} is renewing these maps right now, so nothing was changed", owner)
-        hint = filled(
+        problem = lazy_format("{} is renewing these maps right now, so nothing was changed", owner)
+        hint = lazy_format(
             "try again in a few minutes; if nobody is working on them any more, delete {}", lock_path
         )
         raise InputError.at(str(bank), problem, "", hint) from None

@@ -46,7 +46,7 @@ from journeysim.journey import (
     group_weekdays,
     parse_leniently,
 )
-from journeysim.language import Language, LanguageOfMap, _, marked, speaking, spoken_language
+from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
 from journeysim.units import FloatArray, show_time
 
@@ -54,7 +54,7 @@ T = TypeVar("T")
 _COMMENT_WIDTH = 108
 _COMMENT_COLUMN = 34
 """Column in which the comments of the first lines begin."""
-_DEFAULT_NAME = marked("My branch")
+_DEFAULT_NAME = gettext_noop("My branch")
 """Name of a branch for which nobody chose one."""
 
 
@@ -87,7 +87,7 @@ def write_map(
     -------
     ``path``.
     """
-    with speaking(language):
+    with use_language(language):
         folder, stem = path.parent, stem or path.stem
         make_folder((folder / stem).parent)
         if curves := _collect_patience_curves(fit):
@@ -157,7 +157,7 @@ class MapRenderer:
     def _format_comment(self, *sentences: str) -> list[str]:
         """Sentences on comment lines of their own."""
         text = " ".join(sentences)
-        lines = textwrap.wrap(text, _COMMENT_WIDTH) if spoken_language() == "en" else sentences
+        lines = textwrap.wrap(text, _COMMENT_WIDTH) if get_language() == "en" else sentences
         return [f"# {line}" for line in lines]
 
     def _format_file_name(self, what: str) -> str:
@@ -182,9 +182,9 @@ class MapRenderer:
             "",
         ]
         yield make_entry("journey", format_yaml_key(self.name), above=above)
-        if spoken_language() != "en":
+        if get_language() != "en":
             yield make_entry("currency", "CNY")
-            yield make_entry("language", spoken_language())
+            yield make_entry("language", get_language())
         if fit.days.country:
             yield _build_header_entry(
                 "country", fit.days.country, _("holiday stands for its public holidays")
@@ -433,7 +433,7 @@ class MapRenderer:
         return make_entry("touchpoints", entries=[*map(self._build_touchpoint, places, places.values())])
 
     def _build_touchpoint(self, name: str, place: TouchpointFit) -> MapEntry:
-        needs, segments, language = frozenset(self.fit.start), frozenset(self.fit.segments), spoken_language()
+        needs, segments, language = frozenset(self.fit.start), frozenset(self.fit.segments), get_language()
 
         def build_by_segment(parts: Mapping[str, ServiceFit]) -> list[MapEntry]:
             return _build_split_entries("segment", parts, segments, self._build_service)
@@ -441,7 +441,7 @@ class MapRenderer:
         keys = [make_entry("stage", _("Serve"))]
         if place.line is not None:
             keys.append(make_entry("queue", format_yaml_key(place.line)))
-            is_by_phone = isinstance(language, LanguageOfMap) and language.waiting == "phone"
+            is_by_phone = isinstance(language, MapLanguage) and language.waiting_style == "phone"
             keys += [make_entry("channel", _("phone"))] if is_by_phone else []
         keys.append(
             make_entry(

@@ -19,11 +19,11 @@ from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import Log
 from journeysim.language import (
     Language,
-    LanguageOfMap,
-    language_of_records,
-    marked,
-    translations,
-    written_language,
+    MapLanguage,
+    detect_records_language,
+    find_declared_language,
+    get_translations,
+    gettext_noop,
 )
 
 _PLAIN_KEY = re.compile(r"[^\W\d_]([\w -]*\w)?")
@@ -305,12 +305,12 @@ def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
 
 T = TypeVar("T")
 _GENERATED_NAMES = (
-    marked("customer"), marked("any"), marked("Other"), marked("line"), marked("counter"), marked("entry"),
-    marked("people"), marked("all lines"), marked("general"),
+    gettext_noop("customer"), gettext_noop("any"), gettext_noop("Other"), gettext_noop("line"), gettext_noop("counter"), gettext_noop("entry"),
+    gettext_noop("people"), gettext_noop("all lines"), gettext_noop("general"),
 )  # fmt: skip
 """Names of segments, needs, lines, touchpoints and groups that no record has."""
-_SUFFIX_TEMPLATES = {" line": marked("{} line"), " counters": marked("{} counters")}
-_SLOWER_TEMPLATE = marked("slower {}")
+_SUFFIX_TEMPLATES = {" line": gettext_noop("{} line"), " counters": gettext_noop("{} counters")}
+_SLOWER_TEMPLATE = gettext_noop("slower {}")
 
 
 def detect_map_language(log: Log, existing_map: Path) -> Language:
@@ -328,9 +328,11 @@ def detect_map_language(log: Log, existing_map: Path) -> Language:
 def detect_language_from_names(existing_map: Path, *names: Sequence[str]) -> Language:
     """Language of the map in the place of a new one, else that of names in the records."""
     if not existing_map.is_file():
-        return language_of_records(*names)
+        return detect_records_language(*names)
     return (
-        "zh" if written_language(existing_map.read_text(encoding="utf-8", errors="replace")) == "zh" else "en"
+        "zh"
+        if find_declared_language(existing_map.read_text(encoding="utf-8", errors="replace")) == "zh"
+        else "en"
     )
 
 
@@ -343,8 +345,8 @@ _CALL_CENTRE_WORDS = re.compile(
 
 def choose_channel_wording(log: Log, language: Language) -> Language:
     """A language in the words for how those in a log waited: on the phone, or with a ticket."""
-    variant = LanguageOfMap(language)
-    variant.waiting = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
+    variant = MapLanguage(language)
+    variant.waiting_style = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
     return cast(Language, variant)
 
 
@@ -352,7 +354,7 @@ def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
     """The same with names of its own in another language; those of the records stay."""
     if language == "en":
         return fit
-    _ = translations(language).gettext
+    _ = get_translations(language).gettext
 
     def translate_name(name: str) -> str:
         if name in _GENERATED_NAMES:

@@ -60,7 +60,7 @@ from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError, nearest
 from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
-from journeysim.language import LANGUAGES, Language, filled, marked, speaking, spoken_language
+from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
 from journeysim.running import open_pool
 from journeysim.scenario import to_yaml
 from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityFinding, split_by_branch
@@ -195,7 +195,10 @@ def review_branch_month(
         return replace(branch, verdict=verdict, problem=error.problems[0].sentence)
     dates = maps.fit.dates[0], maps.fit.dates[-1]
     outside = QualityFinding(
-        marked("an arrival outside the map's hours"), maps.fit.days.outside, marked("left out"), ""
+        gettext_noop("an arrival outside the map's hours"),
+        maps.fit.days.outside,
+        gettext_noop("left out"),
+        "",
     )
     return replace(
         branch,
@@ -337,7 +340,7 @@ def review_bank_month(
                     progress(done, len(futures))
                 return {name: future.result() for name, future in futures.items()}
 
-            on_status(filled("reading the records"))
+            on_status(lazy_format("reading the records"))
             progress(0, len(tables))
             read_futures = {}
             for number, (name, rows) in enumerate(sorted(tables.items())):
@@ -357,7 +360,7 @@ def review_bank_month(
                 else find_review_month(arrivals, settings.target_wait, before=month.first)
             )
             change_dates = {} if month is None else load_change_dates(folder, month.first)
-            on_status(filled("making the maps"))
+            on_status(lazy_format("making the maps"))
             review_futures = {}
             for name, of in readable.items():
                 months, since = (before, month), change_dates.get(name, date.min)
@@ -520,7 +523,7 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
     """
     texts: dict[str, Any] = {}
     for language in LANGUAGES:
-        with speaking(language):
+        with use_language(language):
             texts[language] = asdict(build_summary())
     since = _read_month_file(month.folder).get(_SINCE_KEY, {})
     if month.month is not None:
@@ -551,7 +554,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         Nothing was, or the file cannot be read.
     """
     try:
-        return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[spoken_language()])
+        return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[get_language()])
     except (KeyError, ValidationError):
         problem = "there is no month to report on yet"
         raise InputError.at(str(bank), problem, "", "first use journeysim fit on this folder") from None

@@ -51,7 +51,7 @@ from journeysim.journey import (
     use_recorded_days,
     use_typical_days,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.scenario import ALL_BRANCHES, load_scenario
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
@@ -186,7 +186,7 @@ def find_implemented_options(
             document = read_document(question).data
             map_name = str(document.get("journey") if isinstance(document, dict) else None)
             if map_name == ALL_BRANCHES and _has_implemented_option(document):
-                problems[question.name] = filled(
+                problems[question.name] = lazy_format(
                     "`since` is for changes in one branch: write it into a question about that branch"
                 )
             journey = folder / map_name

@@ -30,7 +30,7 @@ from journeysim.calibration.retention.tenure_fit import RetentionFit, fit_retent
 from journeysim.errors import InputError, Problem, refuse, show
 from journeysim.files import write_whole
 from journeysim.journey import parse_document, read_document
-from journeysim.language import Language, filled, marked, speaking, translated
+from journeysim.language import Language, gettext_noop, lazy_format, translate_lazy, use_language
 from journeysim.market import (
     CALIBRATED_PRESET_LABEL,
     DEFAULT_PRESET,
@@ -124,7 +124,9 @@ class CustomerFit(Mapping[str, Any]):
         return len(self._to_behaviour())
 
     def __repr__(self) -> str:
-        return "\n".join(map(translated, (*(parameter.sentence for parameter in self.found), *self.notes)))
+        return "\n".join(
+            map(translate_lazy, (*(parameter.sentence for parameter in self.found), *self.notes))
+        )
 
 
 def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:
@@ -276,12 +278,14 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
         ):
             continue
         if month is None:
-            shown = filled("nothing") if cells["month"] is None else show(cells["month"])
-            problem = filled("row {}: a month is required", number)
+            shown = lazy_format("nothing") if cells["month"] is None else show(cells["month"])
+            problem = lazy_format("row {}: a month is required", number)
             raise DataFileError("file", problem, shown, "for example 2027-01")
         counts = {name: parse_number(cells.get(name)) for name in _NUMERIC_COLUMNS}
         if wrong := [name for name, value in counts.items() if value is None]:
-            raise DataFileError("file", filled("row {}: a number is required", number), show(cells[wrong[0]]))
+            raise DataFileError(
+                "file", lazy_format("row {}: a number is required", number), show(cells[wrong[0]])
+            )
         rows.append((month, str(cells.get("segment") or ""), *counts.values()))
     schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_NUMERIC_COLUMNS, pl.Float64)}
     months = pl.DataFrame(rows, schema, orient="row").with_columns(pl.col(_NUMERIC_COLUMNS).fill_nan(None))
@@ -310,12 +314,12 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
     lost = pl.col("closed").sum() / pl.col("start").sum()
     segments = counts.filter(pl.col("segment") != "").group_by("segment", maintain_order=True).agg(lost)
     if segments.height > 1:
-        sentence = marked(
+        sentence = gettext_noop(
             "Per year, by segment: {}. A behaviour has one rate for all segments. To give each its own, set "
             "market.churn_per_year in the scenario."
         )
         rates = [f"{segment} {_annualise(share):.1%}" for segment, share in segments.iter_rows()]
-        notes.append(filled(sentence, ", ".join(rates)))
+        notes.append(lazy_format(sentence, ", ".join(rates)))
     yield from _estimate_monthly_means(months, file)
 
 
@@ -337,17 +341,19 @@ def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
     for row in counts.iter_rows(named=True):
         month, start, opened, closed = (row[name] for name in ("month", "start", "opened", "closed"))
         if row["differs"]:
-            sentence = marked(
+            sentence = gettext_noop(
                 "{}: {:.0f} customers plus {:.0f} accounts opened less {:.0f} closed "
                 "make {:.0f}, but the table has {:.0f} at the end."
             )
             name = f"{month:%Y-%m} {row['segment']}".strip()
-            notes.append(filled(sentence, name, start, opened, closed, start + opened - closed, row["end"]))
+            notes.append(
+                lazy_format(sentence, name, start, opened, closed, start + opened - closed, row["end"])
+            )
         if not row["known"]:
-            sentence = marked(
+            sentence = gettext_noop(
                 "{:%Y-%m}: {:.0f} accounts closed, but only {:.0f} customers; the month is left out."
             )
-            notes.append(filled(sentence, month, closed, start))
+            notes.append(lazy_format(sentence, month, closed, start))
     return counts.filter("known")
 
 
@@ -364,13 +370,13 @@ def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter
     poisson_half_width = _Z_95 * math.sqrt(max(float(lost.sum()), 1.0)) / float(start.sum())
     half = max(poisson_half_width, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
     share, low, high = (_annualise(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
-    counted = filled("{:.0f} accounts closed in {}", lost.sum(), _format_month_range(by_month["month"]))
-    sentence = marked("{:.1%} of the customers leave in a year (95% interval {:.1%} to {:.1%}): {}.")
+    counted = lazy_format("{:.0f} accounts closed in {}", lost.sum(), _format_month_range(by_month["month"]))
+    sentence = gettext_noop("{:.1%} of the customers leave in a year (95% interval {:.1%} to {:.1%}): {}.")
     return FittedParameter(
         "leaving.per_year",
         round(min(share, 0.9999), 4),
         f"{file}: {counted}, n = {start.sum():.0f} customer-months; 95% interval {low:.4f} to {high:.4f}",
-        filled(sentence, share, low, high, counted),
+        lazy_format(sentence, share, low, high, counted),
     )
 
 
@@ -378,15 +384,15 @@ def _format_month_range(months: pl.Series) -> str:
     """Say how many months, and which."""
     if len(months) == 1:
         return f"{months[0]:%Y-%m}"
-    return filled("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
+    return lazy_format("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
 
 
 def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedParameter]:
     """Yearly loss by monthly shares, satisfied share and promoter score: means over the months with them."""
     meanings = {
-        "churn": ("leaving.per_year", marked("{:.1%} of the customers leave in a year")),
-        "satisfied": ("survey.satisfied", marked("{:.1%} say that they are satisfied")),
-        "promoter_score": ("survey.promoter_score", marked("A net promoter score of {:.0f}")),
+        "churn": ("leaving.per_year", gettext_noop("{:.1%} of the customers leave in a year")),
+        "satisfied": ("survey.satisfied", gettext_noop("{:.1%} say that they are satisfied")),
+        "promoter_score": ("survey.promoter_score", gettext_noop("A net promoter score of {:.0f}")),
     }
     size = pl.when(pl.col("start") > 0).then("start").otherwise(1.0)
     for name, (path, meaning) in meanings.items():
@@ -398,22 +404,24 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
         values = values / 100 if np.abs(values).max() > 1 else values
         lower_bound = -1.0 if name == "promoter_score" else 0.0
         if np.abs(values).max() > 1 or (name == "satisfied" and values.min() < 0):
-            problem = filled("{}: a share or a percentage is required", name)
+            problem = lazy_format("{}: a share or a percentage is required", name)
             raise DataFileError("file", problem, f"{values.min():g}")
         mean, span = (
             estimate(_annualise(values) if name == "churn" else values),
             _format_month_range(known["month"]),
         )
-        sentence, interval = filled(meaning, mean.mean * (100 if name == "promoter_score" else 1)), ""
+        sentence, interval = lazy_format(meaning, mean.mean * (100 if name == "promoter_score" else 1)), ""
         if not math.isnan(mean.low):
             low, high = max(mean.low, lower_bound), min(mean.high, 1.0)
             if name == "promoter_score":
-                sentence = filled("{} (95% interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high)
+                sentence = lazy_format("{} (95% interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high)
             else:
-                sentence = filled("{} (95% interval {:.1%} to {:.1%})", sentence, low, high)
+                sentence = lazy_format("{} (95% interval {:.1%} to {:.1%})", sentence, low, high)
             interval = f"; 95% interval {low:.3f} to {high:.3f}"
         source = f"{file}: mean of {span}{interval}"
-        yield FittedParameter(path, round(mean.mean, 3), source, filled("{}: mean of {}.", sentence, span))
+        yield FittedParameter(
+            path, round(mean.mean, 3), source, lazy_format("{}: mean of {}.", sentence, span)
+        )
 
 
 def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
@@ -424,12 +432,12 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
 
     def describe_interval(bounds: tuple[float, float] | None, form: str = ".2f") -> str:
         if bounds is None:
-            return filled("no interval, as the table has shares instead of counts")
-        return filled("95% interval {} to {}", *(format(bound, form) for bound in bounds))
+            return lazy_format("no interval, as the table has shares instead of counts")
+        return lazy_format("95% interval {} to {}", *(format(bound, form) for bound in bounds))
 
     curve, bounds = fit.curve, fit.compute_interval(lambda curve: curve.annual_churn)
     interval = describe_interval(bounds and (bounds[0], min(bounds[1], 1.0)), ".1%")
-    sentence = marked(
+    sentence = gettext_noop(
         "{:.1%} of all customers leave in a year, if equally many have joined in each of the last {} years "
         "({})."
     )
@@ -437,23 +445,23 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
         "leaving.per_year",
         round(min(curve.annual_churn, 0.9999), 4),
         f"{source}; {interval}; assumption: as many joined in each year",
-        filled(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
+        lazy_format(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
     )
     if fit.has_newcomer:
         interval = describe_interval(fit.compute_interval(lambda curve: curve.newcomer))
-        sentence = marked(
+        sentence = gettext_noop(
             "As a newcomer, the same customer is {:.2f} times as likely to switch as later ({})."
         )
-        text = filled(sentence, curve.newcomer, interval)
+        text = lazy_format(sentence, curve.newcomer, interval)
         yield FittedParameter("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
     if fit.has_spread:
         bounds, spread = fit.compute_interval(lambda curve: curve.variance), math.sqrt(curve.variance)
         interval = describe_interval(bounds and (math.sqrt(bounds[0]), math.sqrt(bounds[1])))
-        sentence = marked(
+        sentence = gettext_noop(
             "The lasting propensity to leave has a spread of {:.2f}, where 0 means that all customers are "
             "alike ({})."
         )
-        text = filled(sentence, spread, interval)
+        text = lazy_format(sentence, spread, interval)
         yield FittedParameter("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
 
 
@@ -462,16 +470,20 @@ def _assess_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
     by_gap = survival.with_columns(gap=(pl.col("observed") - pl.col("fitted")).abs()).sort("is_poor", "gap")
     worst = by_gap.row(-1, named=True)
     if worst["is_poor"]:
-        sentence = marked(
+        sentence = gettext_noop(
             "The fit is poor: after {} months, {:.1%} of {} are still customers, but the fitted curve has "
             "{:.1%}. Fit cohorts that differ one at a time. The model cannot follow churn that rises with "
             "tenure, or that peaks when contracts end."
         )
-        yield filled(sentence, *(worst[name] for name in ("tenure_months", "observed", "cohort", "fitted")))
+        yield lazy_format(
+            sentence, *(worst[name] for name in ("tenure_months", "observed", "cohort", "fitted"))
+        )
     elif survival["tenure_months"].n_unique() > fit.parameters.size:
-        yield filled("The fitted survival is within {:.1f} points of the observed one.", 100 * worst["gap"])
+        yield lazy_format(
+            "The fitted survival is within {:.1f} points of the observed one.", 100 * worst["gap"]
+        )
     if not fit.has_spread:
-        yield filled(
+        yield lazy_format(
             "The spread is not estimated: that needs three periods, from the first year to a later one."
         )
 
@@ -523,13 +535,13 @@ def customers_text(
     fit: CustomerFit, loaded: LoadedBehaviour, path: Path, language: Language | None = None
 ) -> str:
     """The results in sentences, where they are written, and what is still assumed."""
-    with speaking(language):
+    with use_language(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
         churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
-        assumed_note = filled("{} of its {} constants are still assumptions", len(assumed), len(listed))
+        assumed_note = lazy_format("{} of its {} constants are still assumptions", len(assumed), len(listed))
         assumed_note = (
-            filled("{}; under leaving: {}", assumed_note, ", ".join(churn_assumed))
+            lazy_format("{}; under leaving: {}", assumed_note, ", ".join(churn_assumed))
             if churn_assumed
             else assumed_note
         )
@@ -537,8 +549,8 @@ def customers_text(
             *(parameter.sentence for parameter in fit.found),
             *fit.notes,
             "",
-            filled("Wrote {}. To use it, write `behaviour: {}` into a scenario.", path, path.name),
-            filled("{}.", assumed_note),
-            filled("`journeysim assumptions {}` lists them all.", path),
+            lazy_format("Wrote {}. To use it, write `behaviour: {}` into a scenario.", path, path.name),
+            lazy_format("{}.", assumed_note),
+            lazy_format("`journeysim assumptions {}` lists them all.", path),
         ]
-        return "\n".join(translated(line) for line in lines)
+        return "\n".join(translate_lazy(line) for line in lines)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.errors import show
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import BLANK_MARKERS, Cell, DataFileError, Sheet, format_cell
 from journeysim.units import BoolArray, FloatArray
@@ -142,7 +142,7 @@ def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
         lost = -np.diff(survivors)
         if (lost < 0).any() or (survivors < 0).any() or not survivors[0] > 0:
             hint = "each column says how many of one group are still customers"
-            found = filled("a number larger than the one above it")
+            found = lazy_format("a number larger than the one above it")
             raise DataFileError("file", "a cohort cannot grow", found, hint)
         has_counts = survivors[0] not in _FULL_SHARE_VALUES
         size = 1.0 if has_counts else 100 / survivors[0]
@@ -215,14 +215,14 @@ def _read_customers(
         for cell in (cells[0], cells[2] or 0.0):
             if not isinstance(cell, int | float) or not 0 <= cell < math.inf:
                 raise DataFileError(
-                    "file", filled("row {}: a tenure of 0 or more is required", number), show(cell)
+                    "file", lazy_format("row {}: a tenure of 0 or more is required", number), show(cell)
                 )
         if (has_churned := _parse_churned(cells[1])) is None:
-            problem = filled("row {}: whether the customer left is required", number)
+            problem = lazy_format("row {}: whether the customer left is required", number)
             raise DataFileError("file", problem, show(cells[1]), "write 1 or 0, or yes or no")
         values.append((cells[0], has_churned, cells[2] or 0.0))
     if blank:
-        notes.append(filled("{}: {:,} rows without a tenure or a status are left out.", file, blank))
+        notes.append(lazy_format("{}: {:,} rows without a tenure or a status are left out.", file, blank))
     tenure, churned, entry = np.array(values, dtype=np.float64).reshape(-1, 3).T
     unit = _find_unit(headings[columns[0]], tenure, file, notes)
     if unit * tenure.max(initial=0.0) > _MAX_TENURE_MONTHS:
@@ -238,11 +238,11 @@ def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) ->
             return months
     is_years = tenure.max(initial=0.0) <= _MAX_UNITLESS_YEARS
     sentence = (
-        marked("{}: the column {} is read as years. If it counts months, name it tenure_months.")
+        gettext_noop("{}: the column {} is read as years. If it counts months, name it tenure_months.")
         if is_years
-        else marked("{}: the column {} is read as months. If it counts years, name it tenure_years.")
+        else gettext_noop("{}: the column {} is read as months. If it counts years, name it tenure_years.")
     )
-    notes.append(filled(sentence, file, heading))
+    notes.append(lazy_format(sentence, file, heading))
     return MONTHS_PER_YEAR if is_years else 1.0
 
 

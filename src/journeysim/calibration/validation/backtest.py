@@ -45,7 +45,7 @@ from journeysim.journey import (
     compute_visit_steps,
     merge_overlapping_sets,
 )
-from journeysim.language import filled, in_every_language, marked
+from journeysim.language import gettext_noop, lazy_format, list_translations
 from journeysim.tables import DateOrder
 from journeysim.units import FloatArray, IntArray, to_ticks
 
@@ -193,7 +193,10 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
     begin = min(test["date"].to_list())
     unusual = tickets.filter(pl.col("date") >= begin, ~pl.col("usual_day"))["date"].unique().sort().to_list()
     if unusual:
-        notes = (filled("{} days unlike others ({})", len(unusual), ", ".join(map(str, unusual))), *notes)
+        notes = (
+            lazy_format("{} days unlike others ({})", len(unusual), ", ".join(map(str, unusual))),
+            *notes,
+        )
     dates, month = (tuple(part["date"].unique().sort().to_list()) for part in (test, earlier))
     needs, (open_s, close_s) = tuple(journey.needs), get_opening_span(test)
     presence = infer_presence(_assign_slow_groups(journey, test), counters.groups, open_s, close_s)
@@ -267,9 +270,9 @@ def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataF
     last = max(known["date"].to_list(), default=None)
     if last is None or (first is not None and last < first):
         extent = (
-            filled("the last day is {}", last)
+            lazy_format("the last day is {}", last)
             if last
-            else filled("nobody in the log came during the opening hours of the map")
+            else lazy_format("nobody in the log came during the opening hours of the map")
         )
         raise InputError.at("--from", "a date within the log is required", str(first or ""), extent)
     begin = last.replace(day=1) if first is None else first
@@ -375,20 +378,22 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
         if column == "segment" and tickets[column].count() > 0:
             tickets = impute_segments(tickets)
         is_known = pl.col(column).is_in(names)
-        if rest := [name for name in in_every_language(OTHER_CATEGORY) if name in names]:
+        if rest := [name for name in list_translations(OTHER_CATEGORY) if name in names]:
             rare = pl.when(~is_known).then(pl.lit(rest[0])).otherwise(column).alias(column)
             tickets = tickets.with_columns(rare)
         known, others = tickets.filter(is_known), tickets.filter(~is_known)
         if known.height < tickets.height / 2:
             examples = ", ".join(map(str, others[column].unique().sort().head(3)))
-            hint = filled(
+            hint = lazy_format(
                 "the map has {}; if another column holds them, add --column {}=NAME", ", ".join(names), column
             )
-            problem = filled("most customers have a {} that is not in the map", filled(column))
-            problems.append(Problem(filled("the log"), 0, 0, "", problem, examples, hint))
+            problem = lazy_format("most customers have a {} that is not in the map", lazy_format(column))
+            problems.append(Problem(lazy_format("the log"), 0, 0, "", problem, examples, hint))
         elif others.height:
             left_out = tickets.height - known.height
-            notes.append(filled("{} customers whose {} is not in the map", left_out, filled(column)))
+            notes.append(
+                lazy_format("{} customers whose {} is not in the map", left_out, lazy_format(column))
+            )
         tickets = known
     refuse(problems)
     days = ((day, journey.hours_on(day)) for day in tickets["date"].unique())
@@ -401,7 +406,7 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
         .filter(pl.col("minute") >= pl.col("opens"), pl.col("minute") < pl.col("closes"))
     )
     if late := tickets.height - known.height:
-        notes.append(filled("{} customers who came outside the opening hours of the map", late))
+        notes.append(lazy_format("{} customers who came outside the opening hours of the map", late))
     return known, tuple(notes)
 
 
@@ -532,12 +537,20 @@ class TypicalDayDeviation:
     def told(self) -> tuple[str, ...]:
         """What differed clearly, in words; what lengthens waits most comes first."""
         changes = [
-            (self.customers, marked("{:.0%} more customers"), marked("{:.0%} fewer customers")),
-            (self.work, marked("needs that take {:.0%} longer"), marked("needs that take {:.0%} less time")),
-            (self.people, marked("{:.0%} more people on duty"), marked("{:.0%} fewer people on duty")),
+            (self.customers, gettext_noop("{:.0%} more customers"), gettext_noop("{:.0%} fewer customers")),
+            (
+                self.work,
+                gettext_noop("needs that take {:.0%} longer"),
+                gettext_noop("needs that take {:.0%} less time"),
+            ),
+            (
+                self.people,
+                gettext_noop("{:.0%} more people on duty"),
+                gettext_noop("{:.0%} fewer people on duty"),
+            ),
         ]
-        phrases = {filled(more if by > 0 else less, abs(by)): abs(by) for by, more, less in changes}
-        bursts = filled("customers who came in bursts")
+        phrases = {lazy_format(more if by > 0 else less, abs(by)): abs(by) for by, more, less in changes}
+        bursts = lazy_format("customers who came in bursts")
         phrases[bursts] = (
             self.bursts / _OVERDISPERSION_DIVISOR if self.bursts > _OVERDISPERSION_THRESHOLD else 0.0
         )

@@ -38,19 +38,19 @@ from journeysim.calibration.validation.judgement import (
 )
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
-from journeysim.language import and_listed, filled, in_every_language, marked
+from journeysim.language import gettext_noop, join_with_and, lazy_format, list_translations
 from journeysim.statistics import Estimate, number_or_none
 from journeysim.units import FloatArray
 
 COUNT, TOTAL = range(2)
 """First index of sums: of what a mean is taken, and what is added up."""
 CASE_MEASURES = {
-    "activities": marked("activities per case"),
-    "repeats": marked("of these, repeats"),
-    "activity_min": marked("minutes per activity"),
-    "delay_days": marked("days until the next activity"),
-    "through_days": marked("days from start to end"),
-    "wait_min": marked("minutes of waiting per activity"),
+    "activities": gettext_noop("activities per case"),
+    "repeats": gettext_noop("of these, repeats"),
+    "activity_min": gettext_noop("minutes per activity"),
+    "delay_days": gettext_noop("days until the next activity"),
+    "through_days": gettext_noop("days from start to end"),
+    "wait_min": gettext_noop("minutes of waiting per activity"),
 }
 """Measures that are compared, by their names in `CaseVerdict.document`, in words."""
 _HOLDOUT_SHARE = 0.2
@@ -102,9 +102,9 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         for chosen in (pl.col("date") >= first, pl.col("date") < first)
     )
     if not dates:
-        extent = filled("nobody in the log came during the opening hours of the map")
+        extent = lazy_format("nobody in the log came during the opening hours of the map")
         if earlier:
-            extent = filled("the last case began on {}", earlier[-1])
+            extent = lazy_format("the last case began on {}", earlier[-1])
         raise InputError.at("--from", "a date within the log is required", str(first), extent)
     steps = steps.filter(pl.col("case").is_in(known["case"].implode()))
     groups = {
@@ -118,7 +118,7 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         presence = read_roster_presence(replay.roster, worked, presence, groups, replay.date_order)
     arrivals = build_recorded_arrivals(journey, replayed_cases, worked["date"].unique().sort().to_list())
     replayer = DayReplayer(journey, arrivals, presence, replay)
-    done = steps.filter("served", ~pl.col("place").is_in(in_every_language(ENTRY_TOUCHPOINT)))
+    done = steps.filter("served", ~pl.col("place").is_in(list_translations(ENTRY_TOUCHPOINT)))
     activities = tuple(
         name
         for name, part in partition_by_size(done, "place")
@@ -159,16 +159,16 @@ def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
     if is_known.sum() < steps.height / 2:
         examples = ", ".join(steps.filter(~is_known)["place"].unique().sort().head(3).to_list())
         problem = "most activities are not touchpoints of the map"
-        hint = filled(
+        hint = lazy_format(
             "the map has {}; to make a map of this log, use journeysim fit",
             ", ".join(list(journey.touchpoints)[:3]),
         )
-        raise InputError.at(filled("the log"), problem, examples, hint)
+        raise InputError.at(lazy_format("the log"), problem, examples, hint)
 
 
 def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
     """Sums over the cases that began on some dates, by date; see `CaseTest`."""
-    done = steps.filter(pl.col("served"), ~pl.col("place").is_in(in_every_language(ENTRY_TOUCHPOINT)))
+    done = steps.filter(pl.col("served"), ~pl.col("place").is_in(list_translations(ENTRY_TOUCHPOINT)))
     days, cases = pl.col("date"), pl.lit(1)
     throughput_time = pl.coalesce("ended", "started").max() - pl.col("started").min()
     measures = {
@@ -195,23 +195,23 @@ def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequ
 # -- what is said of it ----------------------------------------------------------------------------------
 
 _REASON_TEMPLATES = {
-    "activities": marked("{:+.0%} in activities"),
-    "repeats": marked("{:+.0%} in repeats"),
-    "delay_days": marked("{:+.0%} in delays"),
-    "through_days": marked("{:+.0%} in total time"),
-    "wait_min": marked("{:+.0%} in waits for staff"),
+    "activities": gettext_noop("{:+.0%} in activities"),
+    "repeats": gettext_noop("{:+.0%} in repeats"),
+    "delay_days": gettext_noop("{:+.0%} in delays"),
+    "through_days": gettext_noop("{:+.0%} in total time"),
+    "wait_min": gettext_noop("{:+.0%} in waits for staff"),
 }
 _VERDICT_TEMPLATES = {
-    ValidityScope.WORK_AND_TIME: marked(
+    ValidityScope.WORK_AND_TIME: gettext_noop(
         "The map is fit for what-ifs on the work and the time that cases take."
     ),
-    ValidityScope.NEITHER: marked(
+    ValidityScope.NEITHER: gettext_noop(
         "The map is not fit for what-ifs, neither on the work nor on the time that cases take, because {}."
     ),
-    ValidityScope.WORK: marked(
+    ValidityScope.WORK: gettext_noop(
         "The map is fit for what-ifs on the work that cases take, but not on the time, because {}."
     ),
-    ValidityScope.TIME: marked(
+    ValidityScope.TIME: gettext_noop(
         "The map is fit for what-ifs on the time that cases take, but not on the work, because {}."
     ),
 }
@@ -241,8 +241,8 @@ class CaseVerdict:
     @property
     def names(self) -> tuple[str, ...]:
         """Of the rows of sums, in words."""
-        measures = map(filled, CASE_MEASURES.values())
-        return (*measures, *(filled("{}, times per case", name) for name in self.test.activities))
+        measures = map(lazy_format, CASE_MEASURES.values())
+        return (*measures, *(lazy_format("{}, times per case", name) for name in self.test.activities))
 
     @cached_property
     def _large_errors(self) -> dict[str, Estimate]:
@@ -276,13 +276,13 @@ class CaseVerdict:
     @property
     def sentence(self) -> str:
         """The answer."""
-        differences = and_listed(
-            [filled(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
+        differences = join_with_and(
+            [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
-        reasons = filled("simulated cases differ by {}", differences)
+        reasons = lazy_format("simulated cases differ by {}", differences)
         if self._is_inconclusive:
-            reasons = filled("{}; with only {} days, that may be chance", reasons, len(self.test.dates))
-        return filled(_VERDICT_TEMPLATES[self.standing], reasons)
+            reasons = lazy_format("{}; with only {} days, that may be chance", reasons, len(self.test.dates))
+        return lazy_format(_VERDICT_TEMPLATES[self.standing], reasons)
 
     @property
     def advice(self) -> str:
@@ -293,18 +293,18 @@ class CaseVerdict:
             times = [sums[TOTAL, :, len(CASE_MEASURES) :].sum(axis=0) for sums in self._sums.values()]
             row = len(CASE_MEASURES) + int(np.abs(times[1] - times[0]).argmax())
             if not self._large_errors and abs(self.off_by(row).mean) <= MAX_RELATIVE_ERROR:
-                return filled("Nothing needs to change.")
+                return lazy_format("Nothing needs to change.")
         observed, simulated, before = self._compute_means(row).values()
-        sentence = filled(
+        sentence = lazy_format(
             "First look at {}: {:.2f} in the records, {:.2f} simulated", self.names[row], observed, simulated
         )
         if abs(before - simulated) < abs(before - observed):
-            return filled(
+            return lazy_format(
                 "{}. Before these days it was {:.2f}: the work has changed, so make the map again.",
                 sentence,
                 before,
             )
-        return filled("{}; before these days it was {:.2f}.", sentence, before)
+        return lazy_format("{}; before these days it was {:.2f}.", sentence, before)
 
     @property
     def _sums(self) -> dict[str, FloatArray]:

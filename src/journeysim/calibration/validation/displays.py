@@ -47,7 +47,7 @@ from journeysim.calibration.validation.backtest import (
 )
 from journeysim.errors import InputError
 from journeysim.journey import Journey
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import (
     UNREADABLE_TIME,
     CleanRows,
@@ -62,7 +62,7 @@ from journeysim.tables import (
 from journeysim.units import FloatArray
 
 DISPLAY_LAYOUT = LogLayout(
-    get_known_names("displays"), ("at",), "at", marked("the time at which the display was read")
+    get_known_names("displays"), ("at",), "at", gettext_noop("the time at which the display was read")
 )
 _NUMERIC_COLUMNS = ("waiting", "counters_open", "ticket")
 
@@ -210,11 +210,11 @@ def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
         came="arrived", segment=pl.lit(DEFAULT_SEGMENT)
     )
     if customers.is_empty():
-        problem = filled("at least {} tickets are required", MIN_SAMPLE_SIZE)
-        detail = filled("displays on which no ticket was ever drawn")
+        problem = lazy_format("at least {} tickets are required", MIN_SAMPLE_SIZE)
+        detail = lazy_format("displays on which no ticket was ever drawn")
         raise InputError.at("", problem, detail, "check that the displays were working, or take other days")
     if customers.height < MIN_SAMPLE_SIZE:
-        problem = filled("at least {} tickets are required", MIN_SAMPLE_SIZE)
+        problem = lazy_format("at least {} tickets are required", MIN_SAMPLE_SIZE)
         raise InputError.at("", problem, str(customers.height), "take more days")
     used = snapshots.filter(pl.col("queue").is_in(customers["need"].unique().to_list()))
     days = fit_arrivals(customers, country=country)
@@ -228,7 +228,7 @@ def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
     known = [length for length in service.values() if length is not None]
     if not known:
         problem = "times when people wait are required: only these show how fast the counters work"
-        detail = filled("fewer than {} tickets were called while people waited", MIN_SAMPLE_SIZE)
+        detail = lazy_format("fewer than {} tickets were called while people waited", MIN_SAMPLE_SIZE)
         raise InputError.at("", problem, detail, "take busier days")
     value, low, high = np.median(
         [[length.value, length.low, length.high] for length in known], axis=0

@@ -18,13 +18,13 @@ from scipy.special import stdtrit
 
 from journeysim.calibration.validation.backtest import CUSTOMERS, GAVE_UP, WAIT_S, BackTest
 from journeysim.journey import Trust
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.statistics import Estimate, ratio_of_means
 from journeysim.units import FloatArray
 
 MAX_RELATIVE_ERROR = 0.1
 """Relative error of a mean up to which a map is close."""
-BENCHMARK_NAMES = (marked("a simple formula (Erlang A)"), marked("repeating the month before"))
+BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("repeating the month before"))
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:

@@ -39,7 +39,7 @@ from journeysim.journey import (
     load_journey,
     use_recorded_days,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.tables import DateOrder
 
 AnyVerdict = Verdict | CaseVerdict
@@ -101,7 +101,7 @@ def months_line(kept: Sequence[dict[str, Any]]) -> str:
         off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
         mark = _VERDICT_SYMBOLS.get(month.get("verdict", month["fit_for"]), "●")
         months.append(f"{month['from'][:7]} {mark} {off_by:+.0%}")
-    return filled("{}   (● fit for what-ifs, ◐ once made again or in part, ○ not)", "   ".join(months))
+    return lazy_format("{}   (● fit for what-ifs, ◐ once made again or in part, ○ not)", "   ".join(months))
 
 
 def predict_days(

@@ -17,16 +17,20 @@ from journeysim.calibration.validation.judgement import (
     by_row,
 )
 from journeysim.journey import format_date_range
-from journeysim.language import and_listed, filled, marked
+from journeysim.language import gettext_noop, join_with_and, lazy_format
 from journeysim.statistics import number_or_none
 from journeysim.units import FloatArray
 
 _MINUTES_THRESHOLD_S = 120
 _ADVICE = {
-    MapFitness.FIT: marked("Nothing needs to change."),
-    MapFitness.AGAIN: marked("First make the map again, including these days: what you typed into it stays."),
-    MapFitness.TOO_FEW: marked("Come back when you have more days."),
-    MapFitness.UNFIT: marked("First look at these hours: something happens then that is not in the map."),
+    MapFitness.FIT: gettext_noop("Nothing needs to change."),
+    MapFitness.AGAIN: gettext_noop(
+        "First make the map again, including these days: what you typed into it stays."
+    ),
+    MapFitness.TOO_FEW: gettext_noop("Come back when you have more days."),
+    MapFitness.UNFIT: gettext_noop(
+        "First look at these hours: something happens then that is not in the map."
+    ),
 }
 
 
@@ -38,71 +42,82 @@ class Verdict(BacktestAssessment):
         """The answer."""
         test, days = self.test, len(self.test.dates)
         if self._has_negligible_waits:
-            return filled("Hardly anybody waits, neither on these days nor in the map.")
+            return lazy_format("Hardly anybody waits, neither on these days nor in the map.")
         if self.verdict is MapFitness.FIT:
-            return filled(self._fit_template, days)
+            return lazy_format(self._fit_template, days)
         waits = (self.wait.observed, self.wait.simulated, self._wait_at_observed_pace.simulated)
         observed, simulated, after_refit = map(self.wait_text, waits)
         if self.verdict is MapFitness.AGAIN:
             if test.changes:
-                return filled("{}: the hours in the map are no longer those of the branch.", self.cause)
-            return filled(
+                return lazy_format("{}: the hours in the map are no longer those of the branch.", self.cause)
+            return lazy_format(
                 "The map will be fit for what-ifs once you make it again with these days: {} "
                 "than in the map. The mean wait will then be {}, against {} in the records.",
                 self.cause,
                 after_refit,
                 observed,
             )
-        reason = filled("people waited {} on average, {} in the map", observed, simulated)
+        reason = lazy_format("people waited {} on average, {} in the map", observed, simulated)
         if test.of_displays:
-            reason = filled("{} people were waiting in a line on average, {} in the map", observed, simulated)
+            reason = lazy_format(
+                "{} people were waiting in a line on average, {} in the map", observed, simulated
+            )
         if self.verdict is MapFitness.TOO_FEW:
-            return filled(
+            return lazy_format(
                 "{} days are too few to tell whether the map is fit for what-ifs: {}.", days, reason
             )
         if self.wait.is_within:
-            reason = filled("waits by the hour are off by {} on average", self.wait_text(self.wait.errors[0]))
+            reason = lazy_format(
+                "waits by the hour are off by {} on average", self.wait_text(self.wait.errors[0])
+            )
         reason = self.cause or reason
         if self.hours_text:
-            reason = filled("{}, most of all at {} o'clock", reason, and_listed(self.hours_text))
-        return filled("The map is not fit for what-ifs: {}.", reason)
+            reason = lazy_format("{}, most of all at {} o'clock", reason, join_with_and(self.hours_text))
+        return lazy_format("The map is not fit for what-ifs: {}.", reason)
 
     @property
     def _fit_template(self) -> str:
         """That the map is fit, and whether the days tell little: it was made from them, or they are few."""
         if self.test.seen:
-            return marked("The map is fit for what-ifs, judged by the days from which it was made.")
+            return gettext_noop("The map is fit for what-ifs, judged by the days from which it was made.")
         if self.wait.off_by.half_width > MAX_RELATIVE_ERROR:
-            return marked("The map is fit for what-ifs, judged by {} days.")
-        return marked("The map is fit for what-ifs.")
+            return gettext_noop("The map is fit for what-ifs, judged by {} days.")
+        return gettext_noop("The map is fit for what-ifs.")
 
     @property
     def cause(self) -> str:
         """Why simulated waits are not those that happened, as far as the records tell; else empty."""
         test = self.test
         if self._has_non_queue_waits:
-            return filled("people waited just as long when somebody was free")
+            return lazy_format("people waited just as long when somebody was free")
         if self.verdict is MapFitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
-            return filled("Since {}, {}", format_date_range(since, since), and_listed(texts))
+            return lazy_format("Since {}, {}", format_date_range(since, since), join_with_and(texts))
         if self.verdict is MapFitness.AGAIN:
-            longer, less = marked("services took {:.0%} longer"), marked("services took {:.0%} less time")
-            return filled(longer if test.service_level > 1 else less, abs(test.service_level - 1))
+            longer, less = (
+                gettext_noop("services took {:.0%} longer"),
+                gettext_noop("services took {:.0%} less time"),
+            )
+            return lazy_format(longer if test.service_level > 1 else less, abs(test.service_level - 1))
         if self.verdict is MapFitness.UNFIT and self._is_out_of_turn:
-            sentence = marked("{:.0%} were called before others who had waited longer, {:.0%} in the map")
-            return filled(sentence, *test.out_of_turn)
+            sentence = gettext_noop(
+                "{:.0%} were called before others who had waited longer, {:.0%} in the map"
+            )
+            return lazy_format(sentence, *test.out_of_turn)
         return ""
 
     @property
     def advice(self) -> str:
         """The one thing to change."""
         if self.test.seen:
-            return filled("First test it on later days: the map was made from {} of these.", self.test.seen)
+            return lazy_format(
+                "First test it on later days: the map was made from {} of these.", self.test.seen
+            )
         if self._has_non_queue_waits:
-            return filled(
+            return lazy_format(
                 "First find out why people wait while somebody is free: another roster would not change that."
             )
-        return filled(_ADVICE[self.verdict])
+        return lazy_format(_ADVICE[self.verdict])
 
     @property
     def wait_unit(self) -> str:
@@ -114,8 +129,8 @@ class Verdict(BacktestAssessment):
     def wait_text(self, wait: float) -> str:
         """A mean wait as people say it; of displays, the number waiting."""
         if self.wait_unit == "min":
-            return filled("{:.1f} min", wait / 60)
-        return f"{wait:.1f}" if self.test.of_displays else filled("{:.0f} s", wait)
+            return lazy_format("{:.1f} min", wait / 60)
+        return f"{wait:.1f}" if self.test.of_displays else lazy_format("{:.0f} s", wait)
 
     @property
     def hours_text(self) -> list[str]:
@@ -147,7 +162,9 @@ class Verdict(BacktestAssessment):
         """What the map has of giving up that did not happen so; it decides nothing."""
         if not self.test.gives_up or self.gave_up.is_within:
             return ()
-        return (filled("{:.0%} gave up, {:.0%} in the map", self.gave_up.observed, self.gave_up.simulated),)
+        return (
+            lazy_format("{:.0%} gave up, {:.0%} in the map", self.gave_up.observed, self.gave_up.simulated),
+        )
 
     @cached_property
     def measures(self) -> dict[str, int]:

@@ -34,7 +34,7 @@ from journeysim.journey.yaml.scalars import (
     parse_time,
     union_tag,
 )
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
 from journeysim.units import A_MONDAY, MINUTES_PER_DAY, WEEKDAYS, show_end, show_time
 
@@ -46,7 +46,7 @@ def _validate_day_key(value: object) -> object:
     if isinstance(value, int) and 1 <= value <= 31:
         raise make_value_error(
             "this is neither a day nor a name under days",
-            filled("write {} for the day of the month", format_ordinal(value)),
+            lazy_format("write {} for the day of the month", format_ordinal(value)),
         )
     return value
 
@@ -376,7 +376,7 @@ _CLOSED_WORDS = ("closed", "Closed", "不营业", "休息", "停业", "关门")
 _SPAN = re.compile(r"([0-9]{2}:[0-9]{2})\s*-\s*([0-9]{2}:[0-9]{2})", re.ASCII)
 
 
-_SPAN_REQUIRED_MESSAGE = marked("a start and an end are required, as HH:MM-HH:MM")
+_SPAN_REQUIRED_MESSAGE = gettext_noop("a start and an end are required, as HH:MM-HH:MM")
 
 
 def parse_span(value: object) -> Span:
@@ -387,13 +387,16 @@ def parse_span(value: object) -> Span:
         normalised = normalise_spans(text)
         is_one = normalised is not None and "," not in normalised
         raise make_value_error(
-            _SPAN_REQUIRED_MESSAGE, filled("write {}", normalised) if is_one else "for example 08:30-17:30"
+            _SPAN_REQUIRED_MESSAGE,
+            lazy_format("write {}", normalised) if is_one else "for example 08:30-17:30",
         )
     begin, until = parse_time(match[1]), parse_time(match[2])
     if begin in (until, until + MINUTES_PER_DAY):
         raise make_value_error("a start and an end are required", "write closed, or 00:00-24:00")
     if begin == MINUTES_PER_DAY:
-        raise make_value_error("a start and an end are required", filled("write {}", format_span((0, until))))
+        raise make_value_error(
+            "a start and an end are required", lazy_format("write {}", format_span((0, until)))
+        )
     return begin, until if until > begin else until + MINUTES_PER_DAY
 
 
@@ -425,7 +428,7 @@ def parse_spans(value: object) -> tuple[Span, ...]:
     if not all(_SPAN.fullmatch(part.strip()) for part in parts) and (
         normalised := normalise_spans(str(value))
     ):
-        raise make_value_error(_SPAN_REQUIRED_MESSAGE, filled("write {}", normalised))
+        raise make_value_error(_SPAN_REQUIRED_MESSAGE, lazy_format("write {}", normalised))
     written = tuple(map(parse_span, parts))
     spans = written[:1]
     for opens, closes in written[1:]:
@@ -449,7 +452,7 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
     # A break at night is shorter than the rest of the day, or the morning was written last.
     if rest < 0 or any(pause >= rest for pause in over_midnight):
         raise make_value_error(
-            "these hours are not in order", filled("write {}", ", ".join(map(format_span, by_clock)))
+            "these hours are not in order", lazy_format("write {}", ", ".join(map(format_span, by_clock)))
         )
 
 
@@ -592,7 +595,7 @@ class Hours(StrictModel):
         yield FieldConstraint(
             line is not None and not (self.open is None and self.close is None),
             "write hours for every day or hours by weekday, not both",
-            filled("change them by day here, such as hours.{}: 09:00-16:00", line),
+            lazy_format("change them by day here, such as hours.{}: 09:00-16:00", line),
         )
         if self.open is not None and self.close is not None:
             yield _check_closing_time(self.open, self.close)

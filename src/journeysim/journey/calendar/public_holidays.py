@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from zoneinfo import TZPATH
 
-from journeysim.language import spoken_language
+from journeysim.language import get_language
 from journeysim.units import A_MONDAY
 
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ def get_holiday_name(code: str, day: date) -> str:
     """What a holiday is called in the language that is spoken, else in the country's; empty: it is none."""
     if not _is_holiday(code, day):
         return ""
-    language = spoken_language()
+    language = get_language()
     if _follows_federal_reserve(code):
         return str(_load_holidays(code, language).get(day) or _load_holidays(code, language).get(day - _DAY))
     return str(

@@ -41,7 +41,7 @@ from journeysim.journey.schema.touchpoints import (
 )
 from journeysim.journey.yaml.reader import Document, Loc, get_nested
 from journeysim.journey.yaml.scalars import format_map_duration
-from journeysim.language import filled, in_a_row, marked
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
 
 MAX_COMBINATIONS = 50_000
 """Most segments × needs × touchpoints: beyond any branch, and checking alone would take minutes."""
@@ -96,8 +96,8 @@ def check_journey(
         if journey.empties_at_midnight:
             checker.warn(
                 ("hours",),
-                marked("each day begins with nobody inside, because customers come back on later days"),
-                hint=marked("waits just after midnight are therefore too short"),
+                gettext_noop("each day begins with nobody inside, because customers come back on later days"),
+                hint=gettext_noop("waits just after midnight are therefore too short"),
             )
         if journey.trust is None:  # a fitted map has the people whom the branch had
             _check_loads(checker)
@@ -106,8 +106,8 @@ def check_journey(
 
 
 _SHARE_HINTS = {
-    "segments": marked("for example share: 0.9"),
-    "needs": marked("for example share: 0.7"),
+    "segments": gettext_noop("for example share: 0.9"),
+    "needs": gettext_noop("for example share: 0.7"),
 }
 
 
@@ -115,9 +115,11 @@ def _check_shares(checker: MapChecker) -> None:
     """Shares of segments, and of needs within each segment, sum to 1."""
     segments, needs = checker.journey.segments, checker.journey.needs.values()
     sums = {
-        "segments": {marked("the shares of the segments"): [part.share or 0.0 for part in segments.values()]},
+        "segments": {
+            gettext_noop("the shares of the segments"): [part.share or 0.0 for part in segments.values()]
+        },
         "needs": {
-            filled("the shares of the needs of segment {}", segment): [
+            lazy_format("the shares of the needs of segment {}", segment): [
                 need.share_for(segment) for need in needs
             ]
             for segment in segments
@@ -145,8 +147,8 @@ def _check_measured(checker: MapChecker) -> None:
         loc: Loc = ("measured", name)
         checker.check_defined(loc, name, "touchpoints", key=True)
         if name in points and points[name].queue is None:
-            waits = in_a_row(point for point in points if points[point].queue is not None)
-            hint = filled("people wait at {}", waits) if waits else ""
+            waits = join_with_commas(point for point in points if points[point].queue is not None)
+            hint = lazy_format("people wait at {}", waits) if waits else ""
             checker.error(loc, "nobody waits there, as it has no queue", hint=hint, key=True)
 
 
@@ -186,7 +188,7 @@ def _check_references(checker: MapChecker) -> None:
             ):
                 checker.check_defined((*loc, name) if has_lines else loc, name, section, *also, key=has_lines)
             if has_lines and also and checker.is_valid(*loc):
-                checker.check_sum_is_one(loc, value.values(), marked("these shares"))
+                checker.check_sum_is_one(loc, value.values(), gettext_noop("these shares"))
     for name, group in journey.staff.items():
         for number, (inner, queue, _) in enumerate(group.served_from()):
             loc = ("staff", name, "serves", *inner)
@@ -196,7 +198,7 @@ def _check_references(checker: MapChecker) -> None:
                     loc,
                     "a staff group serves queues, not a line group",
                     queue,
-                    filled("name its queues: {}", ", ".join(lines)),
+                    lazy_format("name its queues: {}", ", ".join(lines)),
                 )
             else:
                 checker.check_defined(loc, queue, "queues")
@@ -221,27 +223,29 @@ def _check_rules(checker: MapChecker) -> None:
             hint = (
                 "if these are shares, write {to: {a: 0.3, b: 0.7}}"
                 if len(rules) in {end for _, end in runs}
-                else marked("add - {to: leave}")
+                else gettext_noop("add - {to: leave}")
             )
             checker.error((*loc, len(rules) - 1), "the last rule must take everybody", hint=hint, key=True)
         for start, end in runs:
             checker.warn(
                 (*loc, start),
-                marked(
+                gettext_noop(
                     "these probabilities look like shares, but each applies only to customers whom "
                     "the rules above leave"
                 ),
                 ", ".join(f"{rule.probability:g}" for rule in rules[start:end]),
-                marked("for shares, write {to: {a: 0.3, b: 0.7}}"),
+                gettext_noop("for shares, write {to: {a: 0.3, b: 0.7}}"),
             )
         ends = [number for number, rule in enumerate(rules[:-1], 1) if rule.unconditional]
         if ends:
-            checker.warn((*loc, ends[0]), marked("nobody gets to this rule: the one above takes everybody"))
+            checker.warn(
+                (*loc, ends[0]), gettext_noop("nobody gets to this rule: the one above takes everybody")
+            )
 
 
 _DISTRIBUTION_SELECTORS = {
-    "by_need": ("needs", marked("no distribution for need {}")),
-    "by_segment": ("segments", marked("no distribution for segment {}")),
+    "by_need": ("needs", gettext_noop("no distribution for need {}")),
+    "by_segment": ("segments", gettext_noop("no distribution for segment {}")),
 }
 """Keys with a distribution by name: the section that defines these names, and what is said of a gap."""
 
@@ -262,7 +266,7 @@ def _check_distributions(checker: MapChecker) -> None:
                 if missing and FALLBACK_KEY not in choices:
                     checker.error(
                         (*loc, key),
-                        filled(problem, in_a_row(missing)),
+                        lazy_format(problem, join_with_commas(missing)),
                         hint="add it, or add other for all that are not named",
                         key=True,
                     )
@@ -275,7 +279,9 @@ def _reject_if_too_large(checker: MapChecker) -> bool:
     if count > MAX_COMBINATIONS:
         checker.error(
             ("touchpoints",),
-            filled("at most {} combinations of segment, need and touchpoint are possible", MAX_COMBINATIONS),
+            lazy_format(
+                "at most {} combinations of segment, need and touchpoint are possible", MAX_COMBINATIONS
+            ),
             str(count),
             key=True,
             force=True,
@@ -325,7 +331,7 @@ def _check_routes(checker: MapChecker) -> None:
     for name in checker.journey.touchpoints:
         if name not in routes.reached:
             checker.warn(
-                ("touchpoints", name), marked("nobody comes to this touchpoint: the probability is 0")
+                ("touchpoints", name), gettext_noop("nobody comes to this touchpoint: the probability is 0")
             )
     for loop in routes.loops:
         problem = "customers on this route never leave"
@@ -334,7 +340,7 @@ def _check_routes(checker: MapChecker) -> None:
             "for a fixed number of customers who come again and again, use arrivals.population"
         )
         if loop.survival < 0.999999:
-            problem = filled(
+            problem = lazy_format(
                 "customers return too often on this route: {} steps in one visit have a chance of {}",
                 MAX_STEPS,
                 f"{loop.survival:.1g}",
@@ -359,13 +365,17 @@ def _check_loads(checker: MapChecker) -> None:
             continue
         days = describe_dates(checker.journey, overload.days)
         extent = (
-            filled("{load} on {days}", load=overload.description, days=days) if days else overload.description
+            lazy_format("{load} on {days}", load=overload.description, days=days)
+            if days
+            else overload.description
         )
         checker.warn(
             ("touchpoints", overload.touchpoints[0]),
-            filled("more work than the staff can do at {places}", places=in_a_row(overload.touchpoints)),
+            lazy_format(
+                "more work than the staff can do at {places}", places=join_with_commas(overload.touchpoints)
+            ),
             extent,
-            marked("customers will queue up"),
+            gettext_noop("customers will queue up"),
         )
 
 
@@ -392,12 +402,12 @@ def _check_queues(checker: MapChecker) -> None:
             checker.error(
                 loc,
                 "a queue that no staff group serves",
-                hint=filled("add {} to the serves of a staff group", name),
+                hint=lazy_format("add {} to the serves of a staff group", name),
                 key=True,
                 force=True,
             )
         elif name not in used:
-            checker.warn(loc, marked("a queue that no touchpoint uses"))
+            checker.warn(loc, gettext_noop("a queue that no touchpoint uses"))
         if queue.balk is not None:
             _check_balk(checker, (*loc, "balk"), queue.balk, queue.capacity)
         if queue.start_with is not None and queue.start_with.touchpoint in journey.touchpoints:
@@ -424,7 +434,7 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
     if balk.at_length is not None and capacity is not None and balk.at_length >= capacity:
         checker.warn(
             (*loc, "at_length"),
-            filled("nobody ever balks: {n} people fill the queue", n=capacity),
+            lazy_format("nobody ever balks: {n} people fill the queue", n=capacity),
             f"{balk.at_length}",
         )
 
@@ -438,21 +448,25 @@ def _check_overflow_windows(checker: MapChecker) -> None:
                 continue
             loc: Loc = ("staff", name, "serves", *inner, "from_length")
             if name in journey.groups_always_serving([queue]):
-                message = filled("nobody serves {queue} until so many people wait there", queue=queue)
-                checker.warn(loc, message, f"{length}", marked("let another staff group serve it, too"))
+                message = lazy_format("nobody serves {queue} until so many people wait there", queue=queue)
+                checker.warn(loc, message, f"{length}", gettext_noop("let another staff group serve it, too"))
             capacity = journey.queues[queue].capacity
             if capacity is not None and capacity < length:
                 checker.warn(
-                    loc, filled("this window never opens: {n} people fill the queue", n=capacity), f"{length}"
+                    loc,
+                    lazy_format("this window never opens: {n} people fill the queue", n=capacity),
+                    f"{length}",
                 )
 
 
 def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:
     """Lines of a group are several, and alike in what customers know before they choose one."""
     if len(lines) == 1 and not checker.has_invalid("queues", "line_group"):
-        checker.warn(("queues", lines[0], "line_group"), marked("this line group has only one line"), group)
+        checker.warn(
+            ("queues", lines[0], "line_group"), gettext_noop("this line group has only one line"), group
+        )
     first = checker.journey.queues[lines[0]]
-    hint = filled("write the same as for {}, the first line of the group", lines[0])
+    hint = lazy_format("write the same as for {}, the first line of the group", lines[0])
     for name in lines:
         line, loc = checker.journey.queues[name], ("queues", name)
         if group in checker.list_names("queues"):
@@ -461,7 +475,7 @@ def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -
             )
         if line.patience_form != first.patience_form and checker.is_valid("queues", lines[0], "patience"):
             patience = get_nested(checker.document.data, (*loc, "patience"))
-            shown = filled("none given") if patience is None else show(patience)
+            shown = lazy_format("none given") if patience is None else show(patience)
             checker.error(
                 (*loc, "patience"), "all lines of a group need the same patience", shown, hint, key=True
             )
@@ -486,14 +500,16 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
     users = [name for name, point in points.items() if loc[1] in lines_of(point)]
     if start.touchpoint not in users:
         if checker.is_valid("touchpoints", start.touchpoint, "queue"):
-            hint = filled("touchpoints that use this queue: {}", in_a_row(users)) if users else ""
+            hint = (
+                lazy_format("touchpoints that use this queue: {}", join_with_commas(users)) if users else ""
+            )
             checker.error(
                 (*loc, "touchpoint"), "this touchpoint does not use this queue", start.touchpoint, hint
             )
     elif capacity is not None and start.count > capacity:
         checker.warn(
             (*loc, "count"),
-            filled(
+            lazy_format(
                 "only {n} people fit into the queue: whoever else is not served at once has to leave",
                 n=capacity,
             ),
@@ -504,9 +520,9 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
 MIN_UPTIME_MIN = 1.0
 """Least mean time until a machine breaks down: below it, a day is nothing but breakdowns."""
 _KIND_SPECIFIC_KEYS = {
-    "people": ("person", marked("only people have names"), ""),
-    "sick": ("person", marked("only people are ill"), marked("use breakdown")),
-    "breakdown": ("machine", marked("only machines break down"), marked("add kind: machine")),
+    "people": ("person", gettext_noop("only people have names"), ""),
+    "sick": ("person", gettext_noop("only people are ill"), gettext_noop("use breakdown")),
+    "breakdown": ("machine", gettext_noop("only machines break down"), gettext_noop("add kind: machine")),
 }
 """Keys of a staff group that only people or only machines have, what is said of the others, and a hint."""
 
@@ -526,8 +542,8 @@ def _check_servers(checker: MapChecker) -> None:
         elif group.kind == "person" and re.search(r"machine|kiosk|\batms?\b|自助|机$", name.lower()):
             checker.warn(
                 loc,
-                marked("this group is named like machines, but counts as people"),
-                hint=marked("add kind: machine"),
+                gettext_noop("this group is named like machines, but counts as people"),
+                hint=gettext_noop("add kind: machine"),
             )
 
 
@@ -555,7 +571,7 @@ def _check_minimum_mean(
     if all(file.is_read for file in files) and distribution.mean_min() / scale < MIN_UPTIME_MIN:
         checker.error(
             loc,
-            filled("a mean of {} or more is required", format_map_duration(MIN_UPTIME_MIN)),
+            lazy_format("a mean of {} or more is required", format_map_duration(MIN_UPTIME_MIN)),
             format_map_duration(distribution.mean_min() / scale),
             key=True,
         )
@@ -569,18 +585,18 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
             _require_queue(
                 checker,
                 ("touchpoints", name, "wrap_up"),
-                marked("nobody serves at a touchpoint without a queue, so nobody can wrap up"),
+                gettext_noop("nobody serves at a touchpoint without a queue, so nobody can wrap up"),
             )
     for loc, rule in journey.parts_of(RoutingRule):
         if rule.keep_server:
             _require_queue(
                 checker,
                 (*loc, "keep_server"),
-                marked("nobody serves at a touchpoint without a queue, so nobody can be kept"),
+                gettext_noop("nobody serves at a touchpoint without a queue, so nobody can be kept"),
             )
         if rule.after is not None:
             _require_touchpoint_target(
-                checker, loc, rule, marked("after needs a touchpoint to which the customer comes back")
+                checker, loc, rule, gettext_noop("after needs a touchpoint to which the customer comes back")
             )
             if journey.arrivals.population is not None:
                 checker.error(
@@ -598,7 +614,10 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
                 )
         elif rule.keep_server:
             _require_touchpoint_target(
-                checker, loc, rule, marked("keep_server needs a touchpoint to which the customer goes next")
+                checker,
+                loc,
+                rule,
+                gettext_noop("keep_server needs a touchpoint to which the customer goes next"),
             )
     _check_blocking(checker)
 
@@ -648,12 +667,14 @@ def _check_blocking(checker: MapChecker) -> None:
     for loc in dict.fromkeys(loc for loc, _, needed in holds if needed and needed <= blocked):
         checker.warn(
             (*loc, "keep_server"),
-            marked(
+            gettext_noop(
                 "staff wait here for customers whom only the same staff can serve: once all of them "
                 "wait, nobody is left to serve"
             ),
             names,
-            marked("let another staff group serve there, or write lane: back if colleagues do it meanwhile"),
+            gettext_noop(
+                "let another staff group serve there, or write lane: back if colleagues do it meanwhile"
+            ),
         )
 
 

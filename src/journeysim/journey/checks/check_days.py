@@ -34,7 +34,7 @@ from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.shift_work import Shift, to_day_keys
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Loc, get_nested
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import Span, parse_loose_date
 from journeysim.units import A_MONDAY, WEEKDAYS, show_end, show_time
 
@@ -56,7 +56,7 @@ def check_days(checker: MapChecker) -> None:
         checker.error(
             ("hours",) if never_open else ("arrivals", "day_of_week"),
             "the branch is closed on every day of the week",
-            hint=marked("in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.scale: 0")
+            hint=gettext_noop("in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.scale: 0")
             if never_open
             else "",
         )
@@ -137,8 +137,8 @@ _DAY_WORD_TERMS = {"工作日": "周一至周五"} | {
 }
 """Usual words for days that a map may also give a meaning of its own, and how it names them otherwise."""
 _DAY_TERM_HINTS = {
-    r"\d{1,2}[:.]\d{2}": marked("write times below a day, such as every day: {09:00: 3}"),
-    "last (working|business|bank|open|week) ?day( of the month)?": marked(
+    r"\d{1,2}[:.]\d{2}": gettext_noop("write times below a day, such as every day: {09:00: 3}"),
+    "last (working|business|bank|open|week) ?day( of the month)?": gettext_noop(
         "write last day or before: the last day of the month, or the working day before if "
         "the branch is closed"
     ),
@@ -149,23 +149,25 @@ _DAY_TERM_HINTS = {
 def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
     """How to write a term that names no days: as a map does, else as a name near it, else with its dates."""
     if re.fullmatch(r"[1-9]|[12]\d|3[01]", term):
-        return filled("write {} for the day of the month", format_ordinal(int(term)))
+        return lazy_format("write {} for the day of the month", format_ordinal(int(term)))
     if hint := next(
         (hint for text, hint in _DAY_TERM_HINTS.items() if re.fullmatch(text, term.lower())), None
     ):
         return hint
     if suggestion := _format_part_of_week(term, country) or _to_map_notation(term):
-        return filled("write {}", suggestion)
+        return lazy_format("write {}", suggestion)
     named = re.sub("^(after|before) ", "", term)
     known = [*names, *map(str.lower, day_name), "mon-fri", "every day", "last day"]
     if (close_name := closest(named, known, cutoff=0.7)) is not None:
-        return filled("did you mean {}{}?", term.removesuffix(named), close_name)
+        return lazy_format("did you mean {}{}?", term.removesuffix(named), close_name)
     if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
-        return marked("for example mon-fri, 10th, 2027-12-24, or a name under days")
+        return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name under days")
     return (
-        filled("add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07", named)
+        lazy_format(
+            "add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07", named
+        )
         if named in COUNTRY_DAY_TERMS
-        else filled("write its dates under days, such as {}: 2027-10-01..2027-10-07", named)
+        else lazy_format("write its dates under days, such as {}: 2027-10-01..2027-10-07", named)
     )
 
 
@@ -203,17 +205,17 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
     for day in dates:
         before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
         if before is not None and hours is not None and before.close_min > hours.open_min + _MIDNIGHT:
-            weekday = filled(WEEKDAY_NAMES[day.weekday()])
+            weekday = lazy_format(WEEKDAY_NAMES[day.weekday()])
             opens, ends = show_time(hours.open_min), show_time(before.close_min)
             checker.warn(
                 ("hours",),
-                filled(
+                lazy_format(
                     "{day} opens at {opens}, but the night before lasts until {ends}",
                     day=weekday,
                     opens=opens,
                     ends=ends,
                 ),
-                hint=marked("customers and staff of the hours in between count twice"),
+                hint=gettext_noop("customers and staff of the hours in between count twice"),
             )
             return
 
@@ -234,8 +236,8 @@ def _check_weekends(checker: MapChecker) -> None:
         week = f"{start}..{start + timedelta(days=length - 1)}"
         checker.warn(
             ("hours", key),
-            filled("it also opens on {}, when it is closed otherwise", describe_weekdays(closed)),
-            hint=filled(
+            lazy_format("it also opens on {}, when it is closed otherwise", describe_weekdays(closed)),
+            hint=lazy_format(
                 "write it for each week, such as {}; or in an option, change hours.{} for a period",
                 week,
                 format_weekdays_key(sorted(open_weekdays)),
@@ -270,11 +272,11 @@ def _check_roster_times(checker: MapChecker) -> None:
             if outside and loc[-1] == "count":
                 checker.warn(
                     (*loc, *key, outside[0]),
-                    marked("a time outside the hours"),
+                    gettext_noop("a time outside the hours"),
                     ", ".join(outside),
-                    filled(
+                    lazy_format(
                         "the hours are {hours}",
-                        hours=filled("{} to {}", show_time(opening), show_end(closing)),
+                        hours=lazy_format("{} to {}", show_time(opening), show_end(closing)),
                     ),
                 )
 
@@ -290,19 +292,21 @@ def _check_day_coverage(checker: MapChecker) -> None:
             dates = list(journey.hours_of(dates))
             if missing := [day for day in dates if get_value_for_date(value, calendar, day) is None]:
                 weekday, weekdays = WEEKDAYS[missing[0].weekday()], sorted({day.weekday() for day in missing})
-                problem = filled(
-                    "no line for {} {}, although the branch is open", filled(weekday), missing[0]
+                problem = lazy_format(
+                    "no line for {} {}, although the branch is open", lazy_format(weekday), missing[0]
                 )
                 lines = format_weekdays_key(weekdays).replace(",", ": 0,")
-                checker.error(loc, problem, hint=filled("add {}: 0", lines), key=True)
+                checker.error(loc, problem, hint=lazy_format("add {}: 0", lines), key=True)
         matching_keys = {tuple(key for key in value if calendar.holds(key, day)) for day in dates}
         for key in value:
             below = [keys[-1] for keys in matching_keys if key in keys]
             if below and key not in below:
                 checker.warn(
                     (*loc, key),
-                    filled("this line is never used: {line} below it covers the same days", line=below[0]),
-                    hint=marked("put lines for special days below those for usual days"),
+                    lazy_format(
+                        "this line is never used: {line} below it covers the same days", line=below[0]
+                    ),
+                    hint=gettext_noop("put lines for special days below those for usual days"),
                 )
 
 
@@ -324,12 +328,12 @@ def _check_shifts(checker: MapChecker) -> None:
                     for opens_min, closes in hours.spans
                     for night in nights
                 ):
-                    weekday = filled(WEEKDAY_NAMES[day.weekday()])
+                    weekday = lazy_format(WEEKDAY_NAMES[day.weekday()])
                     checker.warn(
                         (*loc, "hours"),
-                        filled("a shift outside the opening hours of {weekday}", weekday=weekday),
+                        lazy_format("a shift outside the opening hours of {weekday}", weekday=weekday),
                         format_span(shift.hours),
-                        filled("the hours are {hours}", hours=", ".join(map(format_span, hours.spans))),
+                        lazy_format("the hours are {hours}", hours=", ".join(map(format_span, hours.spans))),
                     )
                     break
 
@@ -343,9 +347,9 @@ def _check_staff_names(checker: MapChecker) -> None:
             if groups_of.setdefault(name, group_name) != group_name:
                 checker.error(
                     ("staff", group_name, "people", name),
-                    filled("somebody of {} has the same name", groups_of[name]),
+                    lazy_format("somebody of {} has the same name", groups_of[name]),
                     name,
-                    filled("write {} B., for example", name),
+                    lazy_format("write {} B., for example", name),
                     key=True,
                 )
     # Whose entry was refused is known all the same.
@@ -368,7 +372,7 @@ def _check_staff_names(checker: MapChecker) -> None:
     for loc, people in named:
         for name in people:
             if name not in names:
-                hint = nearest(name, names) or filled("add {} under people", name)
+                hint = nearest(name, names) or lazy_format("add {} under people", name)
                 checker.error(loc, "nobody has this name", show(name), hint)
 
 
@@ -390,7 +394,7 @@ def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
                 (*loc, "between"),
                 "the break is outside the shift",
                 between,
-                filled("within {}", format_span(shift.hours)),
+                lazy_format("within {}", format_span(shift.hours)),
             )
         elif not 1 <= shift.break_min <= end - start:
             checker.error((*loc, "between"), "the break does not fit between these hours", between)
@@ -440,19 +444,19 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
             every = recorded is None and sum(day.weekday() in weekdays for day in dates) == len(days)
             when = describe_weekdays(weekdays) if every else str(days[0])
             texts = {"days": when, "start": show_time(begin), "end": show_end(end)}
-            problem = filled("nobody serves it on {days} from {start} to {end}", **texts)
+            problem = lazy_format("nobody serves it on {days} from {start} to {end}", **texts)
             if len(gap_days) == 2:
-                problem = filled("{gap}, and at 1 other time", gap=problem)
+                problem = lazy_format("{gap}, and at 1 other time", gap=problem)
             elif len(gap_days) > 2:
-                problem = filled("{gap}, and at {n} other times", gap=problem, n=len(gap_days) - 1)
+                problem = lazy_format("{gap}, and at {n} other times", gap=problem, n=len(gap_days) - 1)
             hint = (
                 ""
                 if end - begin < _LONG_GAP_THRESHOLD_MIN
-                else marked(
+                else gettext_noop(
                     "nobody can join it then; if_rejected at its touchpoints can send customers elsewhere"
                 )
                 if end == journey.hours_of(days[:1])[days[0]].close_min
-                else filled(
+                else lazy_format(
                     "customers who come then wait until {end}; with {setting} they leave at once",
                     end=show_time(end),
                     setting="balk: {expected_wait: true}",
@@ -490,13 +494,13 @@ def _find_unstaffed_spans(rosters: Sequence[StepFunction], hours: OpeningHours) 
 
 _IGNORED_ARRIVAL_KEYS = {
     "from_log": (
-        marked("{key} has no effect on recorded arrivals"),
+        gettext_noop("{key} has no effect on recorded arrivals"),
         ("day_factor", "day_of_week", "day_cv", "steadiness"),
     ),
-    "population": (marked("{key} has no effect on a population"), ("day_cv", "steadiness")),
+    "population": (gettext_noop("{key} has no effect on a population"), ("day_cv", "steadiness")),
     # The day's factor says on which days a branch with appointments alone is open.
     "appointments": (
-        marked("{key} has no effect on appointments"),
+        gettext_noop("{key} has no effect on appointments"),
         ("scale", "visit_frequency", "day_cv", "steadiness"),
     ),
 }
@@ -510,8 +514,8 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
     neither = not sources and arrivals.appointments is None and arrivals.population is None
     if (len(sources) > 1 or neither) and not has_invalid:
-        several = filled("{} and {}", *sources[:2]) if "counts" in sources else filled("both")
-        found = filled("neither") if neither else several
+        several = lazy_format("{} and {}", *sources[:2]) if "counts" in sources else lazy_format("both")
+        found = lazy_format("neither") if neither else several
         checker.error(("arrivals",), "either per_hour or from_log is required", found, force=True)
     if arrivals.counts is not None and arrivals.counts.grid is not None:
         loc, grid = ("arrivals", "counts"), arrivals.counts.grid
@@ -520,8 +524,8 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
             loc,
             dates,
             grid.counts,
-            marked("the table has no counts for some weekdays on which the branch is open"),
-            marked("add a column, or close these days"),
+            gettext_noop("the table has no counts for some weekdays on which the branch is open"),
+            gettext_noop("add a column, or close these days"),
         )
         for table_warning in grid.doubts:
             checker.warn(loc, *table_warning)
@@ -536,8 +540,8 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     if peak > MAX_PER_HOUR:
         checker.error(
             ("arrivals",),
-            filled("more than {} arrivals an hour", MAX_PER_HOUR),
-            filled("{:.6g}, with scale and the factor of the day", peak),
+            lazy_format("more than {} arrivals an hour", MAX_PER_HOUR),
+            lazy_format("{:.6g}, with scale and the factor of the day", peak),
         )
     has_pauses = any(len(hours.spans) > 1 for hours in journey.hours_of(dates).values())
     if arrivals.population is not None and has_pauses:
@@ -550,7 +554,7 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     if 0 < arrivals.day_cv < MIN_CV:
         checker.error(
             ("arrivals", "day_cv"),
-            filled("0, or a number of {:g} or more, is required", MIN_CV),
+            lazy_format("0, or a number of {:g} or more, is required", MIN_CV),
             f"{arrivals.day_cv:g}",
         )
     if not has_invalid:
@@ -562,7 +566,7 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         )
         for key in keys:
             if getattr(arrivals, key) != Arrivals.model_fields[key].default:
-                checker.warn(("arrivals", key), filled(problem, key=key))
+                checker.warn(("arrivals", key), lazy_format(problem, key=key))
 
 
 def _check_weekday_coverage(
@@ -584,13 +588,13 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     journey, arrivals = checker.journey, checker.journey.arrivals
     waiting = any(queue.start_with is not None for queue in journey.queues.values())
     others = waiting or arrivals.from_log is not None or arrivals.appointments is not None
-    problem = marked("nobody ever comes")
+    problem = gettext_noop("nobody ever comes")
     if (
         arrivals.scale == 0
         and not others
         and (arrivals.per_hour is not None or arrivals.population is not None)
     ):
-        checker.warn(("arrivals", "scale"), problem, "0", marked("write a number above 0"))
+        checker.warn(("arrivals", "scale"), problem, "0", gettext_noop("write a number above 0"))
     elif arrivals.per_hour is not None and not others and arrivals.population is None and dates:
         has_arrivals = any(
             rate > 0 and start < hours.close_min and end > hours.open_min
@@ -601,7 +605,7 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
             checker.warn(
                 ("arrivals", "per_hour"),
                 problem,
-                hint=marked("write a number above 0 for times within the opening hours"),
+                hint=gettext_noop("write a number above 0 for times within the opening hours"),
             )
 
 
@@ -612,8 +616,8 @@ def _check_arrival_files(checker: MapChecker) -> None:
     for warning in arrivals.doubts:
         checker.warn(("arrivals", "from_log"), warning)
     if recorded is not None:
-        all_outside = marked("no recorded arrival falls into the opening hours")
-        some_outside = marked("recorded arrivals outside the opening hours are left out")
+        all_outside = gettext_noop("no recorded arrival falls into the opening hours")
+        some_outside = gettext_noop("recorded arrivals outside the opening hours are left out")
         outside = _count_outside_hours(checker.journey, recorded)
         _report_outside_hours(
             checker, ("arrivals", "from_log"), outside, len(recorded.minute), all_outside, some_outside
@@ -627,11 +631,11 @@ def _check_arrival_files(checker: MapChecker) -> None:
             if lost:
                 checker.warn(
                     loc,
-                    marked("appointments on dates without recorded arrivals are left out"),
-                    filled("{} of {}", lost, rows),
+                    gettext_noop("appointments on dates without recorded arrivals are left out"),
+                    lazy_format("{} of {}", lost, rows),
                 )
-        all_outside = marked("no appointment falls into the opening hours")
-        some_outside = marked("appointments outside the opening hours")
+        all_outside = gettext_noop("no appointment falls into the opening hours")
+        some_outside = gettext_noop("appointments outside the opening hours")
         _report_outside_hours(
             checker, loc, _count_outside_hours(checker.journey, booked), rows, all_outside, some_outside
         )
@@ -658,7 +662,7 @@ def _report_outside_hours(
     if outside == rows:
         checker.error(loc, if_all, key=True)
     elif outside:
-        checker.warn(loc, if_some, filled("{} of {}", outside, rows))
+        checker.warn(loc, if_some, lazy_format("{} of {}", outside, rows))
 
 
 def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: OpeningHours) -> None:
@@ -675,8 +679,8 @@ def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: Ope
             if count > 0:
                 on_duty += 1
                 idle += day_hours is None or start >= day_hours.close_min or end <= day_hours.open_min
-    all_idle = marked("nobody in the roster is on duty during the opening hours")
-    some_idle = marked("some counts in the roster are for times outside the opening hours")
+    all_idle = gettext_noop("nobody in the roster is on duty during the opening hours")
+    some_idle = gettext_noop("some counts in the roster are for times outside the opening hours")
     # On recorded days people did come early, or stay.
     if on_duty and (idle == on_duty or journey.arrivals.recorded is None):
         _report_outside_hours(checker, loc, idle, on_duty, all_idle, some_idle)
@@ -695,7 +699,7 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
             checker.error(
                 loc,
                 "the roster has no counts for some dates of the recorded arrivals",
-                filled("{} of {}, the first {}", len(missing), len(dates), missing[0].isoformat()),
+                lazy_format("{} of {}, the first {}", len(missing), len(dates), missing[0].isoformat()),
                 "write a count of 0 if nobody is on duty",
                 key=True,
             )
@@ -705,8 +709,8 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
             loc,
             journey.open_dates,
             table.by_date,
-            marked("the roster has no counts for some weekdays on which the branch is open"),
-            marked("if nobody is on duty then, add such a date with a count of 0"),
+            gettext_noop("the roster has no counts for some weekdays on which the branch is open"),
+            gettext_noop("if nobody is on duty then, add such a date with a count of 0"),
         )
 
 
@@ -718,7 +722,7 @@ def warn_of_unused_day_names(journey: Journey, first: date, last: date) -> list[
         make_problem(
             journey.document,
             ("days", name),
-            filled("none of these days is in this run ({} to {})", first, last),
+            lazy_format("none of these days is in this run ({} to {})", first, last),
             hint="simulate more days",
             key=True,
         )

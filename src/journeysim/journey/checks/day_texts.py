@@ -23,7 +23,7 @@ from journeysim.journey.calendar.public_holidays import (
 )
 from journeysim.journey.checks.workload import list_arrival_sources
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, filled, in_a_row, marked, spoken_language
+from journeysim.language import _, get_language, gettext_noop, join_with_commas, lazy_format
 from journeysim.units import WEEKDAYS, show_time
 
 GroupKey = TypeVar("GroupKey", bound=Hashable)
@@ -45,63 +45,63 @@ def group_weekdays(by_weekday: Mapping[int, GroupKey]) -> dict[GroupKey, list[in
 
 
 WEEKDAY_NAMES = (
-    marked("mon"), marked("tue"), marked("wed"), marked("thu"), marked("fri"), marked("sat"), marked("sun")
+    gettext_noop("mon"), gettext_noop("tue"), gettext_noop("wed"), gettext_noop("thu"), gettext_noop("fri"), gettext_noop("sat"), gettext_noop("sun")
 )  # fmt: skip
 
 
 WEEKDAY_PLURALS = (
-    marked("Mondays"), marked("Tuesdays"), marked("Wednesdays"), marked("Thursdays"), marked("Fridays"),
-    marked("Saturdays"), marked("Sundays"),
+    gettext_noop("Mondays"), gettext_noop("Tuesdays"), gettext_noop("Wednesdays"), gettext_noop("Thursdays"), gettext_noop("Fridays"),
+    gettext_noop("Saturdays"), gettext_noop("Sundays"),
 )  # fmt: skip
 
 
 def describe_weekdays(weekdays: list[int]) -> str:
     """Weekdays in a sentence, which English names as `format_weekdays_key` does."""
-    names = [filled(WEEKDAY_NAMES[day]) for day in weekdays]
+    names = [lazy_format(WEEKDAY_NAMES[day]) for day in weekdays]
     if "-" in format_weekdays_key(weekdays):
-        return filled("{first}-{last}", first=names[0], last=names[-1])
-    return in_a_row(names)
+        return lazy_format("{first}-{last}", first=names[0], last=names[-1])
+    return join_with_commas(names)
 
 
 _WEEKDAY_HEADINGS = {
-    "mon": marked("Mon"),
-    "tue": marked("Tue"),
-    "wed": marked("Wed"),
-    "thu": marked("Thu"),
-    "fri": marked("Fri"),
-    "sat": marked("Sat"),
-    "sun": marked("Sun"),
-    "every day": marked("Every day"),
+    "mon": gettext_noop("Mon"),
+    "tue": gettext_noop("Tue"),
+    "wed": gettext_noop("Wed"),
+    "thu": gettext_noop("Thu"),
+    "fri": gettext_noop("Fri"),
+    "sat": gettext_noop("Sat"),
+    "sun": gettext_noop("Sun"),
+    "every day": gettext_noop("Every day"),
 }
 _DAY_OF_MONTH = re.compile(r"(\d+)(st|nd|rd|th)(?: or (?:before|after))?")
 _ORDINAL_TEMPLATES = {
-    "st": marked("the {n}st"),
-    "nd": marked("the {n}nd"),
-    "rd": marked("the {n}rd"),
-    "th": marked("the {n}th"),
+    "st": gettext_noop("the {n}st"),
+    "nd": gettext_noop("the {n}nd"),
+    "rd": gettext_noop("the {n}rd"),
+    "th": gettext_noop("the {n}th"),
 }
 _DAY_TERM_DESCRIPTIONS = {
-    "last day": marked("the last day of the month"),
-    "last day or before": marked("the last working day of the month"),
-    "1st or after": marked("the first working day of the month"),
-    "holiday": marked("public holidays"),
-    "before holiday": marked("the working day before a public holiday"),
-    "after holiday": marked("the working day after a public holiday"),
-    "working weekend": marked("weekend days that are worked for a public holiday"),
+    "last day": gettext_noop("the last day of the month"),
+    "last day or before": gettext_noop("the last working day of the month"),
+    "1st or after": gettext_noop("the first working day of the month"),
+    "holiday": gettext_noop("public holidays"),
+    "before holiday": gettext_noop("the working day before a public holiday"),
+    "after holiday": gettext_noop("the working day after a public holiday"),
+    "working weekend": gettext_noop("weekend days that are worked for a public holiday"),
 }
 
 
 def describe_day_term(term: str) -> str:
     """Dates in a sentence, such as ``the 10th``; a name of the map's own as it is."""
     if term in _DAY_TERM_DESCRIPTIONS:
-        return filled(_DAY_TERM_DESCRIPTIONS[term])
+        return lazy_format(_DAY_TERM_DESCRIPTIONS[term])
     match = _DAY_OF_MONTH.fullmatch(term)
-    return term if match is None else filled(_ORDINAL_TEMPLATES[match[2]], n=match[1])
+    return term if match is None else lazy_format(_ORDINAL_TEMPLATES[match[2]], n=match[1])
 
 
 def format_day_key(key: str) -> str:
     """A kind of day in a sentence or a table, where English has the map's own word."""
-    return key if spoken_language() == "en" else format_days_heading(key)
+    return key if get_language() == "en" else format_days_heading(key)
 
 
 def format_days_heading(key: str) -> str:
@@ -110,7 +110,7 @@ def format_days_heading(key: str) -> str:
     Days of the month, such as ``15th``, are English as they stand.
     """
     terms = key.split(", ")
-    if spoken_language() == "en" and not all(map(is_weekday_term, terms)):
+    if get_language() == "en" and not all(map(is_weekday_term, terms)):
         return key
     names = {day: _(name) for day, name in _WEEKDAY_HEADINGS.items()}
 
@@ -129,7 +129,7 @@ def format_days_heading(key: str) -> str:
 
 def format_date_range(first: date, last: date) -> str:
     """From when to when, in words."""
-    if spoken_language() == "zh":
+    if get_language() == "zh":
         return f"{first} 至 {last}" if first != last else f"{first}"
     if (first.year, first.month) == (last.year, last.month):
         return f"{first.day} to {last.day} {last:%B %Y}" if first != last else f"{first.day} {first:%B %Y}"
@@ -147,13 +147,15 @@ def describe_dates(journey: Journey, days: Collection[date]) -> str:
     terms = dict.fromkeys(term for key in journey.day_keys for term in parse_day_terms(key, journey.days))
     words = [term for term in reversed(terms) if not is_weekday_term(term)]
     booked = journey.arrivals.booked
-    other = filled("days with appointments") if booked is not None and set(days) <= set(booked.dates) else ""
+    other = (
+        lazy_format("days with appointments") if booked is not None and set(days) <= set(booked.dates) else ""
+    )
     named = {day: next((word for word in words if journey.calendar.holds(word, day)), other) for day in days}
     ordinary_weekdays = sorted({day.weekday() for day, word in named.items() if not word})
     if ordinary_weekdays == sorted({day.weekday() for day in journey.open_dates}):
         return ""
     special = [format_day_key(word) for day, word in named.items() if day.weekday() not in ordinary_weekdays]
-    return in_a_row(
+    return join_with_commas(
         dict.fromkeys([describe_weekdays(ordinary_weekdays), *special] if ordinary_weekdays else special)
     )
 
@@ -181,7 +183,7 @@ def format_calendar(journey: Journey, first: date) -> str:
             arrivals_text = _("{n} customers").format(n=f"{customers:4.0f}")
             day_text = f"{spans}  {arrivals_text}  {_('; ').join(rosters)}"
         weekday = WEEKDAYS[day.weekday()]
-        weekday = weekday if spoken_language() == "en" else _(weekday.capitalize())
+        weekday = weekday if get_language() == "en" else _(weekday.capitalize())
         lines.append(f"  {weekday} {day}  {day_text}{f'  ({names})' if names else ''}")
     days = [first + timedelta(days=number) for number in range(CALENDAR_DAYS)]
     notes = list_holiday_notes(journey, days)

@@ -21,7 +21,7 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.calendar.public_holidays import is_weekend
 from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
 from journeysim.journey.schema.model import Journey
-from journeysim.language import _, marked
+from journeysim.language import _, gettext_noop
 from journeysim.tables import Span
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY
 
@@ -348,15 +348,15 @@ def _check_rest_periods(journey: Journey, day: date, work_by_date: WorkByName) -
 
 
 _VIOLATION_MESSAGES = {
-    "on duty": marked("{day} at {times}: nobody is left for {where}."),
-    "open and close": marked(
+    "on duty": gettext_noop("{day} at {times}: nobody is left for {where}."),
+    "open and close": gettext_noop(
         "{day} at {times}: two people have to open and close, and one of them is missing."
     ),
-    "keys": marked("{day} at {times}: nobody is there who may open the safe."),
-    "second key": marked("{day} at {times}: too few are there who may open the safe."),
-    "rest": marked("{where}: only {rest} h of rest before {day}."),
-    "when": marked("{where}: planned on {day} at a time at which they cannot come."),
-    "hours": marked("Fewer hours than agreed: {where}."),
+    "keys": gettext_noop("{day} at {times}: nobody is there who may open the safe."),
+    "second key": gettext_noop("{day} at {times}: too few are there who may open the safe."),
+    "rest": gettext_noop("{where}: only {rest} h of rest before {day}."),
+    "when": gettext_noop("{where}: planned on {day} at a time at which they cannot come."),
+    "hours": gettext_noop("Fewer hours than agreed: {where}."),
 }
 
 

@@ -11,7 +11,7 @@ from journeysim.journey.checks.routes import IMPLICIT_EXIT, find_all_targets
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem
 from journeysim.journey.schema.touchpoints import BUILT_IN_OUTCOMES, RoutingRule, find_reachable_nodes
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 
 
 def list_named_outcomes(journey: Journey) -> list[str]:
@@ -82,7 +82,7 @@ def check_outcomes(checker: MapChecker) -> None:
     """Refuse reserved names, and withdrawals in a map that would not count them."""
     for name in BUILT_IN_OUTCOMES:
         if name in checker.journey.outcomes:
-            problem = filled("{} is a reserved name", name)
+            problem = lazy_format("{} is a reserved name", name)
             checker.error(("outcomes", name), problem, hint="choose another name", key=True)
     for loc, rule in checker.journey.parts_of(RoutingRule):
         if rule.patience is not None and not checker.list_names("outcomes"):
@@ -108,7 +108,7 @@ def check_working_days(checker: MapChecker) -> None:
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
     """Return a note for each delay that has neither ``patience`` nor ``acceptable_wait``."""
-    note = marked("this delay costs nothing, since it has neither patience nor acceptable_wait")
+    note = gettext_noop("this delay costs nothing, since it has neither patience nor acceptable_wait")
     return [
         make_problem(journey.document, (*loc, "after"), note, key=True)
         for loc, rule in journey.parts_of(RoutingRule)
@@ -122,17 +122,17 @@ def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
     used = {rule.outcome for _, rule in journey.parts_of(RoutingRule)}
     for name, outcome in journey.outcomes.items():
         if name not in used:
-            hint = marked("name it as the outcome of a rule that leads to leave")
-            checker.warn(("outcomes", name), marked("no rule ends with this outcome"), hint=hint)
+            hint = gettext_noop("name it as the outcome of a rule that leads to leave")
+            checker.warn(("outcomes", name), gettext_noop("no rule ends with this outcome"), hint=hint)
         elif outcome.kind is None:
             checker.warn(
                 ("outcomes", name),
-                marked("this outcome has no kind, so it counts as unnamed"),
-                hint=marked("add kind: success or kind: loss"),
+                gettext_noop("this outcome has no kind, so it counts as unnamed"),
+                hint=gettext_noop("add kind: success or kind: loss"),
             )
     if {outcome.kind for outcome in journey.outcomes.values()} == {"loss"}:
         checker.warn(
             ("outcomes",),
-            marked("no outcome is a success, so the success rate is always 0"),
-            hint=marked("name the ending of a completed case too, with kind: success"),
+            gettext_noop("no outcome is a success, so the success rate is always 0"),
+            hint=gettext_noop("name the ending of a completed case too, with kind: success"),
         )

@@ -28,7 +28,7 @@ from journeysim.journey.schema.touchpoints import (
     find_reachable_nodes,
     to_target_shares,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 IMPLICIT_EXIT = RoutingRule.model_construct(to=LEAVE)
@@ -311,16 +311,23 @@ class RouteLoop:
     def description(self) -> str:
         """The way round, as people read it."""
         steps = [
-            filled("{} ({})", name, outcome)
+            lazy_format("{} ({})", name, outcome)
             for name, outcome in zip(self.touchpoints, self.outcomes, strict=True)
         ]
         if len(steps) > MAX_TOUCHPOINTS_SHOWN:
-            steps = [*steps[:MAX_TOUCHPOINTS_SHOWN], filled("{} more", len(steps) - MAX_TOUCHPOINTS_SHOWN)]
-        return functools.reduce(functools.partial(filled, "{} → {}"), [*steps, self.touchpoints[0]])
+            steps = [
+                *steps[:MAX_TOUCHPOINTS_SHOWN],
+                lazy_format("{} more", len(steps) - MAX_TOUCHPOINTS_SHOWN),
+            ]
+        return functools.reduce(functools.partial(lazy_format, "{} → {}"), [*steps, self.touchpoints[0]])
 
 
-_SERVED, _FAILED, _SERVED_OR_FAILED = filled("served"), filled("failed"), filled("served or failed")
-_BALKED, _RENEGED, _REJECTED = filled("balked"), filled("reneged"), filled("rejected")
+_SERVED, _FAILED, _SERVED_OR_FAILED = (
+    lazy_format("served"),
+    lazy_format("failed"),
+    lazy_format("served or failed"),
+)
+_BALKED, _RENEGED, _REJECTED = lazy_format("balked"), lazy_format("reneged"), lazy_format("rejected")
 
 
 @dataclass(frozen=True)
@@ -443,7 +450,9 @@ class RouteAnalysis:
             balk_targets = self._build_targets(touchpoint.if_balked, probability, failed)
             for transition in after_joining if probability < 1 else [_StateTransition("", ())]:
                 joining = transition.scale(1 - probability)
-                outcome = filled("{} or {}", _BALKED, transition.outcome) if transition.outcome else _BALKED
+                outcome = (
+                    lazy_format("{} or {}", _BALKED, transition.outcome) if transition.outcome else _BALKED
+                )
                 transitions.append(
                     _StateTransition(outcome, balk_targets + joining.targets, joining.later_targets)
                 )

@@ -16,7 +16,7 @@ from journeysim.journey.schema.demand import BookedArrivals, ListedArrivals, Pop
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.units import FloatArray, show_end, show_time
 
 
@@ -215,13 +215,13 @@ class Overload:
         """How much too much, and when."""
         start, end = show_time(self.span[0]), show_end(self.span[1])
         if self.load == math.inf:
-            return filled("nobody on duty from {start} to {end}", start=start, end=end)
+            return lazy_format("nobody on duty from {start} to {end}", start=start, end=end)
         load = f"{self.load:.2f}"
         if self.varies:
-            load = filled("up to {load}", load=load)
+            load = lazy_format("up to {load}", load=load)
         if self.is_whole_day:
-            return filled("{load} times as much over the whole day", load=load)
-        return filled("{load} times as much from {start} to {end}", load=load, start=start, end=end)
+            return lazy_format("{load} times as much over the whole day", load=load)
+        return lazy_format("{load} times as much from {start} to {end}", load=load, start=start, end=end)
 
 
 def find_overloads(journey: Journey) -> list[Overload]:

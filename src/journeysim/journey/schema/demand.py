@@ -29,7 +29,7 @@ from journeysim.journey.yaml.scalars import (
     discriminate_by_shape,
     union_tag,
 )
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.tables import CountGrid, DateOrder
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
@@ -242,7 +242,7 @@ class Population(StrictModel):
     )
 
 
-_NUMBERS_HINT = marked("for example {09:00: 24, 12:00: 55}")
+_NUMBERS_HINT = gettext_noop("for example {09:00: 24, 12:00: 55}")
 PerHourOfDay = Annotated[
     Annotated[NonNegative, union_tag("number")]
     | Annotated[dict[TimeOfDay, NonNegative], union_tag("mapping")],

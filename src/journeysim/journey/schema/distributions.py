@@ -32,7 +32,7 @@ from journeysim.journey.yaml.scalars import (
     make_value_error,
     normalise_duration,
 )
-from journeysim.language import and_listed, filled, one_text
+from journeysim.language import join_messages, join_with_and, lazy_format
 
 FALLBACK_KEY = "other"
 SHARES_TOLERANCE = 1e-6
@@ -45,11 +45,11 @@ class _TwoParameterFamily(StrictModel):
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         names = {name for name in type(self).model_fields if getattr(self, name) is not None}
-        alternatives = one_text([f"{{{first}, {second}}}" for first, second in self.pairs], "{} or {}")
+        alternatives = join_messages([f"{{{first}, {second}}}" for first, second in self.pairs], "{} or {}")
         return (
             FieldConstraint(
                 all(names != set(pair) for pair in self.pairs),
-                filled("exactly these parameters are required: {}", alternatives),
+                lazy_format("exactly these parameters are required: {}", alternatives),
             ),
         )
 
@@ -82,7 +82,7 @@ class Uniform(_TwoParameterFamily):
             FieldConstraint(
                 self.low_min < -1e-12,
                 "this uniform distribution starts below 0",
-                filled("cv is at most {:.3f}", 1 / math.sqrt(3)),
+                lazy_format("cv is at most {:.3f}", 1 / math.sqrt(3)),
             ),
             FieldConstraint(self.low_min >= self.high_min, "low must be below high"),
         )
@@ -353,12 +353,13 @@ class DistributionBase(StrictModel):
             with suppress(ValidationError):
                 cls.model_validate({family: parameters})
                 raise make_value_error(
-                    "a distribution is required", filled("write {}", _format_inline({family: parameters}))
+                    "a distribution is required",
+                    lazy_format("write {}", _format_inline({family: parameters})),
                 )
         family = "exponential" if "exponential" in cls.model_fields else "normal"
         example = {family: (cls.model_fields[family].examples or [""])[0]}
         raise make_value_error(
-            "a distribution is required", filled("for example {}", _format_inline(example))
+            "a distribution is required", lazy_format("for example {}", _format_inline(example))
         )
 
 
@@ -447,9 +448,9 @@ class Distribution(DistributionBase):
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         families = [name for name in type(self).model_fields if getattr(self, name) is not None]
-        several = filled("exactly one distribution is required, not {}", and_listed(families))
+        several = lazy_format("exactly one distribution is required, not {}", join_with_and(families))
         total = 1.0 if self.mixture is None else math.fsum(part.share for part in self.mixture)
-        other_sum = filled("the shares of a mixture sum to {:.6g}, not 1", total)
+        other_sum = lazy_format("the shares of a mixture sum to {:.6g}, not 1", total)
         return (
             FieldConstraint(
                 not families, "a distribution is required", "for example {exponential: {mean: 6 min}}"
@@ -602,7 +603,7 @@ def scale_distribution(distribution: Distribution, data: dict[str, Any], factor:
             return {family: {**inner, "values": [value * factor for value in inner["values"]]}}
         values = distribution.empirical.values_min
         if len(values) > MAX_INLINE_VALUES:
-            raise ValueError(filled("a file of more than {} values", MAX_INLINE_VALUES))
+            raise ValueError(lazy_format("a file of more than {} values", MAX_INLINE_VALUES))
         return {family: {"values": [value * factor for value in values], "unit": "min"}}
     # Of the other parameters only durations are text; shapes, counts and cv are numbers and have no unit.
     return {

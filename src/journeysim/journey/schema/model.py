@@ -61,7 +61,7 @@ from journeysim.journey.yaml.scalars import (
     Text,
     Trust,
 )
-from journeysim.language import Language, LanguageOfMap
+from journeysim.language import Language, MapLanguage
 from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, show_time
 
 Part = TypeVar("Part", bound=BaseModel)
@@ -472,13 +472,13 @@ class Journey(StrictModel):
 
     def spoken(self, language: str | None = None) -> Language:
         """Language of what is said of the map, by default its own, in the words for how customers wait."""
-        map_language = LanguageOfMap(language or self.language)
+        map_language = MapLanguage(language or self.language)
         if self.is_phone_line:
-            map_language.waiting = "phone"
+            map_language.waiting_style = "phone"
         else:
             is_informed = any("informed" in self.queues[line].conditions for line in self._staffed_queues)
             # Branches in China call by number.
-            map_language.waiting = "ticket" if is_informed or self.language == "zh" else ""
+            map_language.waiting_style = "ticket" if is_informed or self.language == "zh" else ""
         return cast(Language, map_language)
 
     @cached_property

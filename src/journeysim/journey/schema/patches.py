@@ -38,7 +38,7 @@ from journeysim.journey.yaml.reader import (
     parse_document,
 )
 from journeysim.journey.yaml.scalars import is_time_like
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import normalise_text
 
 REMOVE: Any = object()
@@ -134,7 +134,7 @@ def split_path(path: str) -> list[str]:
     """
     parts = [quoted or name.strip() for quoted, name in _PART.findall(path)]
     if not _PATH.fullmatch(path) or not all(parts):
-        raise ValueError(marked("a path of names joined by dots is required"))
+        raise ValueError(gettext_noop("a path of names joined by dots is required"))
     return parts
 
 
@@ -232,7 +232,7 @@ class _Patcher:
                 raise _PathError("there is nothing to remove")
             if not isinstance(section, dict | list):
                 raise _PathError(
-                    filled("there is nothing below {} here", format_loc(loc)),
+                    lazy_format("there is nothing below {} here", format_loc(loc)),
                     show(section),
                     "set it as a whole",
                 )
@@ -357,7 +357,7 @@ def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
     if isinstance(old, bool) or not isinstance(old, int | float):
         raise _PathError(
             "there is no number here that could change by a percentage",
-            filled("nothing") if old is None else show(old),
+            lazy_format("nothing") if old is None else show(old),
             "give the path of a number",
         )
     return float(f"{old * factor:.10g}")
@@ -371,11 +371,11 @@ def _add_to_value(old: Any, amount: float) -> Any:
         return {**old, "more": old.get("more", 0) + amount}
     if isinstance(old, bool) or not isinstance(old, int | float):
         problem = (
-            marked("there is no number to take from")
+            gettext_noop("there is no number to take from")
             if amount < 0
-            else marked("there is no number to add to")
+            else gettext_noop("there is no number to add to")
         )
-        raise _PathError(problem, filled("nothing") if old is None else show(old))
+        raise _PathError(problem, lazy_format("nothing") if old is None else show(old))
     return old + amount if amount > 0 else max(old + amount, 0)
 
 
@@ -480,9 +480,9 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
         raise _PathError("unknown path", part, nearest(part, keys))
     if not last:
         replace_all = (
-            filled("set {} as a whole, such as 08:30-18:00", part)
+            lazy_format("set {} as a whole, such as 08:30-18:00", part)
             if loc == ("hours",)
-            else filled("set {} as a whole", part)
+            else lazy_format("set {} as a whole", part)
         )
         raise _PathError(
             "unknown path", part, replace_all if loc == ("hours",) else nearest(part, current) or replace_all
@@ -494,7 +494,7 @@ def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
     """Position of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
     if loc[-1] != "next":
         raise _PathError(
-            filled("entries of {} have no names", format_loc(loc)), part, "set the list as a whole"
+            lazy_format("entries of {} have no names", format_loc(loc)), part, "set the list as a whole"
         )
     entries = [rule if isinstance(rule, dict) else {} for rule in rules]
     for key in ("name", "to", "outcome"):
@@ -522,18 +522,18 @@ def to_plain_data(value: Any, depth: int = 0) -> Any:
         It holds something else, or is nested too deeply.
     """
     if depth > MAX_DEPTH:
-        raise ValueError(filled("nested deeper than {} levels", MAX_DEPTH))
+        raise ValueError(lazy_format("nested deeper than {} levels", MAX_DEPTH))
     if isinstance(value, str):
         if any("\ud800" <= char <= "\udfff" for char in value):
-            raise ValueError(marked("this text has an incomplete character"))
+            raise ValueError(gettext_noop("this text has an incomplete character"))
         return normalise_text(value)
     if isinstance(value, int | float):
         if not abs(value) <= 2**63:
-            raise ValueError(marked("a usable, finite number is required"))
+            raise ValueError(gettext_noop("a usable, finite number is required"))
         return value
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) and key for key in value):
-            raise ValueError(marked("keys must be text"))
+            raise ValueError(gettext_noop("keys must be text"))
         return {normalise_text(key): to_plain_data(inner, depth + 1) for key, inner in value.items()}
     if isinstance(value, list | tuple):
         return [to_plain_data(inner, depth + 1) for inner in value]
@@ -551,16 +551,16 @@ def _convert_object(value: Any, depth: int) -> Any:
     if (by_time := _convert_time_series(value)) is not None:
         return to_plain_data(by_time, depth + 1)
     if value is None:
-        raise ValueError(marked("null is not allowed; remove the path instead"))
+        raise ValueError(gettext_noop("null is not allowed; remove the path instead"))
     # Numbers and arrays of numpy, columns of pandas and polars.
     as_list = getattr(value, "tolist", getattr(value, "to_list", None))
     if as_list is not None:
         return to_plain_data(as_list(), depth + 1)
     if hasattr(value, "rvs"):
         raise ValueError(
-            marked("a SciPy distribution is not supported; draw from it in OwnRules.service_min")
+            gettext_noop("a SciPy distribution is not supported; draw from it in OwnRules.service_min")
         )
-    raise ValueError(filled("a {} cannot stand in a map", type(value).__name__))
+    raise ValueError(lazy_format("a {} cannot stand in a map", type(value).__name__))
 
 
 def _convert_time_series(value: Any) -> dict[str, Any] | None:

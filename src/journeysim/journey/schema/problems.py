@@ -21,12 +21,12 @@ from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
 from journeysim.journey.yaml.scalars import TAG_PREFIX
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
 
 
-UNKNOWN_KEY = marked("unknown key")
+UNKNOWN_KEY = gettext_noop("unknown key")
 
 
 def make_problem(
@@ -49,7 +49,7 @@ def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Docum
     try:
         return read_leniently(path, os.path.normpath(shown))
     except InputError as error:
-        hint = filled("to use the example, write {}", path.stem) if shipped else ""
+        hint = lazy_format("to use the example, write {}", path.stem) if shipped else ""
         # A file that is not there is the fault of who names it; anything in it is its own.
         return None, [
             problem if problem.line else make_problem(document, loc, problem.problem, problem.file, hint)
@@ -66,12 +66,12 @@ def sort_problems(problems: Iterable[Problem]) -> list[Problem]:
 
 
 _UNKNOWN_NAME_MESSAGES = {
-    "segments": marked("unknown segment"),
-    "needs": marked("unknown need"),
-    "queues": marked("unknown queue"),
-    "touchpoints": marked("unknown touchpoint"),
-    "staff": marked("unknown staff group"),
-    "outcomes": marked("unknown outcome"),
+    "segments": gettext_noop("unknown segment"),
+    "needs": gettext_noop("unknown need"),
+    "queues": gettext_noop("unknown queue"),
+    "touchpoints": gettext_noop("unknown touchpoint"),
+    "staff": gettext_noop("unknown staff group"),
+    "outcomes": gettext_noop("unknown outcome"),
 }
 
 
@@ -134,13 +134,13 @@ class MapChecker:
             several = re.split(r"\s*[,;，、；]\s*", name)
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
-                hint = filled("write {}" if is_entry else "write [{}]", ", ".join(several))
+                hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
             elif section == "queues" and closest(name, names, cutoff=0.8) is None:
                 # A queue needs nothing but its name, and names of queues are alike: most end in line.
                 closest_name = closest(name, names)
-                hint = filled("add {}: {{}} under queues", name)
+                hint = lazy_format("add {}: {{}} under queues", name)
                 if closest_name:
-                    hint = filled("did you mean {}? If not, {}", closest_name, hint)
+                    hint = lazy_format("did you mean {}? If not, {}", closest_name, hint)
             self.error(loc, _UNKNOWN_NAME_MESSAGES[section], show(name), hint, key=key)
 
     def check_sum_is_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
@@ -149,12 +149,17 @@ class MapChecker:
         if abs(total - 1) > SHARES_TOLERANCE:
             gap = f"{abs(1 - total):.6g}"
             hint = (
-                filled("{} is missing: change another share, too", gap)
+                lazy_format("{} is missing: change another share, too", gap)
                 if total < 1
-                else filled("{} is too much: change another share, too", gap)
+                else lazy_format("{} is too much: change another share, too", gap)
             )
             self.error(
-                loc, filled("{} must sum to 1", filled(shares)), f"{total:.6g}", hint, key=True, force=True
+                loc,
+                lazy_format("{} must sum to 1", lazy_format(shares)),
+                f"{total:.6g}",
+                hint,
+                key=True,
+                force=True,
             )
 
 
@@ -223,10 +228,12 @@ def _convert_error_detail(
         known = free if closest(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
         is_change = "set" in free and "." in name
         hint = "put changes of the map under set" if is_change else nearest(name, known)
-        return make_problem(document, loc, filled(UNKNOWN_KEY), hint=hint, key=True)
+        return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
-        return make_problem(document, loc[:-1], filled("the key {} is missing", loc[-1]), hint=hint, key=True)
+        return make_problem(
+            document, loc[:-1], lazy_format("the key {} is missing", loc[-1]), hint=hint, key=True
+        )
     # A whole document, or an empty mapping, shows nothing that helps.
     found = "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else show(value)
     if isinstance(value, str) and _NUMBER.fullmatch(value):
@@ -234,11 +241,11 @@ def _convert_error_detail(
     hint = build_example_hint(model, detail["loc"]) if loc and kind == "model_type" else _get_hint(context)
     if kind == "literal_error" and isinstance(value, str):
         closest_word = closest(normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"]))
-        hint = filled("did you mean {}?", closest_word) if closest_word else ""
+        hint = lazy_format("did you mean {}?", closest_word) if closest_word else ""
     if kind == "dict_type" and isinstance(value, list):
         hint = "leave out the - before each name"
     if kind == "tuple_type" and isinstance(value, str):
-        hint = filled("write [{}]", value)
+        hint = lazy_format("write [{}]", value)
     return make_problem(
         document,
         loc,
@@ -254,23 +261,23 @@ def _get_hint(context: dict[str, Any]) -> str:
 
 
 _REQUIREMENT_MESSAGES = {
-    "literal_error": marked("one of {expected} is required"),
-    "greater_than": marked("a number above {gt} is required"),
-    "greater_than_equal": marked("a number of {ge} or more is required"),
-    "less_than": marked("a number below {lt} is required"),
-    "less_than_equal": marked("a number of {le} or less is required"),
-    "empty": marked("at least 1 entry is required"),
-    "too_short": marked("at least {min_length} entries are required"),
-    "too_long": marked("at most {max_length} entries are allowed"),
-    "string_type": marked("text is required"),
-    "string_too_short": marked("text is required"),
-    "string_too_long": marked("a text has at most {max_length} characters"),
-    "dict_type": marked("lines such as name: value are required"),
-    "model_type": marked("lines such as key: value are required"),
-    "tuple_type": marked("a list is required"),
-    "finite_number": marked("a finite number is required"),
-    "int_from_float": marked("a whole number is required"),
-    "int_type": marked("a whole number is required"),
+    "literal_error": gettext_noop("one of {expected} is required"),
+    "greater_than": gettext_noop("a number above {gt} is required"),
+    "greater_than_equal": gettext_noop("a number of {ge} or more is required"),
+    "less_than": gettext_noop("a number below {lt} is required"),
+    "less_than_equal": gettext_noop("a number of {le} or less is required"),
+    "empty": gettext_noop("at least 1 entry is required"),
+    "too_short": gettext_noop("at least {min_length} entries are required"),
+    "too_long": gettext_noop("at most {max_length} entries are allowed"),
+    "string_type": gettext_noop("text is required"),
+    "string_too_short": gettext_noop("text is required"),
+    "string_too_long": gettext_noop("a text has at most {max_length} characters"),
+    "dict_type": gettext_noop("lines such as name: value are required"),
+    "model_type": gettext_noop("lines such as key: value are required"),
+    "tuple_type": gettext_noop("a list is required"),
+    "finite_number": gettext_noop("a finite number is required"),
+    "int_from_float": gettext_noop("a whole number is required"),
+    "int_type": gettext_noop("a whole number is required"),
 }
 """What is required, by the type of pydantic's error."""
 _GENERIC_UPPER_BOUND = 1e12
@@ -284,15 +291,15 @@ def describe_requirement(detail: Any) -> str:
         problem: str = context["problem"]
         return problem
     if kind == "less_than_equal" and context["le"] >= _GENERIC_UPPER_BOUND:
-        return filled("a number this large cannot be used")
+        return lazy_format("a number this large cannot be used")
     context = {key: _format_bound(value) for key, value in context.items()}
     if kind == "too_short" and context["min_length"] == 1:
         kind = "empty"
     if kind == "literal_error":
         others, _, last = context["expected"].rpartition(" or ")
-        context["expected"] = filled("{} or {}", others, last) if others else last
+        context["expected"] = lazy_format("{} or {}", others, last) if others else last
     sentence = _REQUIREMENT_MESSAGES.get(kind)
-    return filled(sentence, **context) if sentence else message[:1].lower() + message[1:]
+    return lazy_format(sentence, **context) if sentence else message[:1].lower() + message[1:]
 
 
 def _format_bound(value: Any) -> Any:
@@ -311,10 +318,10 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
         if field_info.examples
     }
     if loc[-1] in examples:
-        return filled("for example {}: {}", loc[-1], show(examples[str(loc[-1])]))
+        return lazy_format("for example {}: {}", loc[-1], show(examples[str(loc[-1])]))
     needed = [item for item in get_model_fields(find_model(model, loc)).items() if item[1].is_required()]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
-        return filled("for example {}", f"{{{needed[0][0]}: {show(needed[0][1].examples[0])}}}")
+        return lazy_format("for example {}", f"{{{needed[0][0]}: {show(needed[0][1].examples[0])}}}")
     return ""
 
 

@@ -52,7 +52,7 @@ from journeysim.journey.yaml.scalars import (
     discriminate_by_shape,
     union_tag,
 )
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.tables import Span, is_weekday_placeholder
 from journeysim.units import MINUTES_PER_DAY
 
@@ -209,7 +209,7 @@ Absentees = Annotated[
 ]
 """How many, or who."""
 
-_ROSTER_HINT = marked("for example {09:00: 3, 11:30: 4}")
+_ROSTER_HINT = gettext_noop("for example {09:00: 3, 11:30: 4}")
 RosterOfDay = Annotated[
     Annotated[Count, union_tag("number")]
     | Annotated[dict[TimeOfDay, Count], Field(min_length=1), union_tag("mapping")],

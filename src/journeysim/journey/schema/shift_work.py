@@ -42,7 +42,7 @@ from journeysim.journey.yaml.scalars import (
     parse_time,
     union_tag,
 )
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.tables import Span
 from journeysim.units import MINUTES_PER_DAY
 
@@ -63,7 +63,7 @@ _AVAILABILITY_WORDS = {
     "all day": _ALL_DAY,
     "全天": _ALL_DAY,
 }
-_AVAILABILITY_HINT = marked("for example 09:00-13:00, until 15:00, from 10:00, all day or off")
+_AVAILABILITY_HINT = gettext_noop("for example 09:00-13:00, until 15:00, from 10:00, all day or off")
 
 
 def _parse_availability(value: object) -> object:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import yaml
 
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 
 _FULL_WIDTH = {
     "\uff1a": ": ", "\uff0c": ", ", "\uff1b": ", ", "\u3001": ", ", "\uff5b": "{", "\uff5d": "}",
@@ -54,23 +54,23 @@ _DAYS = re.compile(
 
 
 PARSER_MESSAGES = (
-    marked("mapping values are not allowed in this context"),
-    marked("mapping keys are not allowed in this context"),
-    marked("block sequence entries are not allowed in this context"),
-    marked("could not find expected ':'"),
-    marked("did not find expected key"),
-    marked("did not find expected '-' indicator"),
-    marked("did not find expected ',' or ']'"),
-    marked("did not find expected ',' or '}'"),
-    marked("did not find expected node content"),
-    marked("did not find expected <document start>"),
-    marked("did not find expected alphabetic or numeric character"),
-    marked("found unexpected end of stream"),
-    marked("found unexpected document indicator"),
-    marked("found character that cannot start any token"),
-    marked("found unknown escape character"),
-    marked("found invalid Unicode character escape code"),
-    marked("found a tab character where an indentation space is expected"),
+    gettext_noop("mapping values are not allowed in this context"),
+    gettext_noop("mapping keys are not allowed in this context"),
+    gettext_noop("block sequence entries are not allowed in this context"),
+    gettext_noop("could not find expected ':'"),
+    gettext_noop("did not find expected key"),
+    gettext_noop("did not find expected '-' indicator"),
+    gettext_noop("did not find expected ',' or ']'"),
+    gettext_noop("did not find expected ',' or '}'"),
+    gettext_noop("did not find expected node content"),
+    gettext_noop("did not find expected <document start>"),
+    gettext_noop("did not find expected alphabetic or numeric character"),
+    gettext_noop("found unexpected end of stream"),
+    gettext_noop("found unexpected document indicator"),
+    gettext_noop("found character that cannot start any token"),
+    gettext_noop("found unknown escape character"),
+    gettext_noop("found invalid Unicode character escape code"),
+    gettext_noop("found a tab character where an indentation space is expected"),
 )
 """What the parser says of mistakes that are none of the common ones; here to be translated."""
 
@@ -190,7 +190,7 @@ def _find_stray_character(
         return mistake
     if has_extra_colon and (match := _COLON_IN_TEXT.fullmatch(code)):
         text = match[2]
-        hint = filled("write {} if it is text, otherwise {}", f'"{text}"', f"{{{text}}}")
+        hint = lazy_format("write {} if it is text, otherwise {}", f'"{text}"', f"{{{text}}}")
         fixed_line = f'{match[1]}"{text}"'
         return SyntaxMistake(line, match.start(2) + 1, "a second colon in an entry", "", hint, fixed_line)
     return None
@@ -206,7 +206,7 @@ def _find_two_keys(lines: list[str], line: int) -> SyntaxMistake | None:
         match.start(2) + 1,
         "two keys on a line",
         "",
-        filled("put {} on the next line, with more spaces before it than {} has", match[2], match[1]),
+        lazy_format("put {} on the next line, with more spaces before it than {} has", match[2], match[1]),
     )
 
 
@@ -244,7 +244,7 @@ def _make_mistake(
         offset + 1,
         problem,
         found,
-        filled("write {}", corrected.strip()),
+        lazy_format("write {}", corrected.strip()),
         corrected + written[len(_strip_comment(written)) :],
     )
 
@@ -354,11 +354,11 @@ def _find_bad_indentation(lines: list[str], line: int) -> SyntaxMistake | None:
         return None
     nearest = min(reversed(open_blocks), key=lambda depth: abs(depth - indent))
     problem = "this line is indented differently from the others at its level"
-    spaces = filled("1 space") if indent == 1 else filled("{} spaces", indent)
+    spaces = lazy_format("1 space") if indent == 1 else lazy_format("{} spaces", indent)
     hint = (
-        filled("write {} spaces before it, as in line {}", nearest, open_blocks[nearest])
+        lazy_format("write {} spaces before it, as in line {}", nearest, open_blocks[nearest])
         if nearest
-        else filled("write no spaces before it, as in line {}", open_blocks[nearest])
+        else lazy_format("write no spaces before it, as in line {}", open_blocks[nearest])
     )
     return SyntaxMistake(line, indent + 1, problem, spaces, hint, " " * nearest + lines[line - 1].lstrip())
 

@@ -29,7 +29,7 @@ from journeysim.journey.yaml.hints import (
     rejoin_comma_split,
     to_half_width,
 )
-from journeysim.language import filled, marked, system_reason
+from journeysim.language import describe_os_error, gettext_noop, lazy_format
 from journeysim.tables import UNICODE_SPACES, normalise_text
 
 MAX_BYTES = 4_000_000
@@ -50,7 +50,7 @@ _NOT_FINITE = re.compile(r"[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)")
 _NULL = frozenset({"~", "null", "Null", "NULL"})
 _BOOL = {"true": True, "True": True, "TRUE": True, "false": False, "False": False, "FALSE": False}
 _LOADER: Any = getattr(yaml, "CLoader", yaml.Loader)
-_COMMA_IN_BRACES = marked("inside { } a comma ends the entry")
+_COMMA_IN_BRACES = gettext_noop("inside { } a comma ends the entry")
 _KEY_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
 """In a key: it ends before, and a bracket or a quotation mark begins its value."""
 _WORKBOOK_SIGNATURES = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
@@ -170,8 +170,8 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
     try:
         if path.is_dir():
             maps = (file for kind in (".", *KINDS) for file in sorted((path / kind).glob("*.yaml")))
-            example = next((filled("for example {}", file) for file in maps), "")
-            raise InputError.at(display_text, "a file is required", filled("a folder"), example)
+            example = next((lazy_format("for example {}", file) for file in maps), "")
+            raise InputError.at(display_text, "a file is required", lazy_format("a folder"), example)
         with path.open("rb") as stream:
             raw = stream.read(MAX_BYTES + 1)
         folder = path.resolve().parent
@@ -180,7 +180,7 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
         raise InputError.at(display_text, "there is no such file", hint=hint) from None
     except (OSError, ValueError, RuntimeError) as error:
         # ValueError: a NUL in the path; RuntimeError: a loop of symbolic links.
-        reason = system_reason(error) if isinstance(error, OSError) else str(error)
+        reason = describe_os_error(error) if isinstance(error, OSError) else str(error)
         raise InputError.at(display_text, "the file cannot be read", reason) from None
     return parse_leniently(raw, display_text, folder)
 
@@ -190,7 +190,7 @@ def _suggest_file_name(path: Path) -> str:
     known = {name: name for kind in KINDS for name in shipped_names(kind)}
     known |= {file.stem: str(file) for file in path.parent.glob("*.yaml")}
     close = closest(path.stem, known)
-    return "" if close is None else filled("did you mean {}?", known[close])
+    return "" if close is None else lazy_format("did you mean {}?", known[close])
 
 
 def parse_leniently(
@@ -208,7 +208,7 @@ def parse_leniently(
         ) from None
     except yaml.YAMLError as error:
         problem = str(error).splitlines()[0] if str(error) else "cannot be read"
-        raise InputError.at(file_name, filled("not valid YAML: {}", problem)) from None
+        raise InputError.at(file_name, lazy_format("not valid YAML: {}", problem)) from None
     refused = frozenset(reader.refused)
     document = Document(
         data,
@@ -231,24 +231,24 @@ def parse_scalar(text: str) -> str | int | float | bool:
         For null and for numbers that are not finite or absurdly long; the message says which.
     """
     if text in _NULL:
-        raise ValueError(marked("null is not allowed"))
+        raise ValueError(gettext_noop("null is not allowed"))
     if text in _BOOL:
         return _BOOL[text]
     if _NOT_FINITE.fullmatch(text):
-        raise ValueError(marked("a finite number is required"))
+        raise ValueError(gettext_noop("a finite number is required"))
     for pattern, read in _NUMBER_PARSERS:
         if pattern.fullmatch(text):
             if len(text) > MAX_NUMBER_LENGTH:
-                raise ValueError(filled("a number has at most {} characters", MAX_NUMBER_LENGTH))
+                raise ValueError(lazy_format("a number has at most {} characters", MAX_NUMBER_LENGTH))
             if abs(number := read(text)) > 2**63:
-                raise ValueError(marked("a number this large cannot be used"))
+                raise ValueError(gettext_noop("a number this large cannot be used"))
             return number
     return text
 
 
 def _decode_text(text: str | bytes, file_name: str) -> str:
     if len(text) > MAX_BYTES:
-        raise InputError.at(file_name, filled("the file is larger than {} MB", MAX_BYTES // 1_000_000))
+        raise InputError.at(file_name, lazy_format("the file is larger than {} MB", MAX_BYTES // 1_000_000))
     if isinstance(text, bytes):
         text = _decode_bytes(text, file_name)
     text = text.removeprefix("\ufeff").translate(UNICODE_SPACES)
@@ -276,7 +276,7 @@ def _decode_bytes(raw: bytes, file_name: str) -> str:
             file_name,
             before,
             "the file is not UTF-8 text",
-            filled("byte {}", display_text),
+            lazy_format("byte {}", display_text),
             "save it as UTF-8",
         ) from None
 
@@ -302,7 +302,9 @@ def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | 
         if not mistakes:
             mark = error.problem_mark or error.context_mark
             line, column = (mark.line + 1, mark.column + 1) if mark else (0, 0)
-            problem = filled("not valid YAML: {}", filled(error.problem or error.context or "cannot be read"))
+            problem = lazy_format(
+                "not valid YAML: {}", lazy_format(error.problem or error.context or "cannot be read")
+            )
             problems.append(Problem(reader.file, line, column, "", problem))
             break
         mistake, fixed_line = mistakes[0], mistakes[0].fixed_line
@@ -368,7 +370,7 @@ class _YamlReader:
             if isinstance(event, yaml.DocumentStartEvent):
                 documents += 1
                 if documents > 1:
-                    self._fail(event, (), "a file can hold only one document", filled("a second one"))
+                    self._fail(event, (), "a file can hold only one document", lazy_format("a second one"))
                 if event.version or event.tags:
                     self._add_problem(event, (), "directives (%) are not allowed")
                 self._read_value(self._next_event(()), (), partial(setattr, self, "root"))
@@ -390,11 +392,11 @@ class _YamlReader:
             self._fail(
                 event,
                 loc,
-                filled("more than {} values in one file", MAX_NODES),
+                lazy_format("more than {} values in one file", MAX_NODES),
                 hint="put long lists into a data file",
             )
         if len(loc) >= MAX_DEPTH:
-            self._fail(event, loc, filled("nested deeper than {} levels", MAX_DEPTH))
+            self._fail(event, loc, lazy_format("nested deeper than {} levels", MAX_DEPTH))
         if event.anchor is not None:
             self._add_problem(
                 event,
@@ -476,13 +478,13 @@ class _YamlReader:
         previous = _RawEntry()
         while not isinstance(event := self._next_event(loc), yaml.MappingEndEvent):
             if isinstance(event, yaml.AliasEvent):
-                self._fail(event, loc, "a key must be text", filled("an alias"))
+                self._fail(event, loc, "a key must be text", lazy_format("an alias"))
             if isinstance(event, yaml.CollectionStartEvent):
                 self._fail(
                     event,
                     loc,
                     "a key must be text",
-                    filled("a list, or keys with values"),
+                    lazy_format("a list, or keys with values"),
                     "put it in quotation marks if it is text",
                 )
             key = event.value
@@ -490,7 +492,7 @@ class _YamlReader:
                 self.problems[-1] = replace(
                     self.problems[-1],
                     problem=_COMMA_IN_BRACES,
-                    hint=filled("put `{}, {}: …` on a line of its own", previous.key, key),
+                    hint=lazy_format("put `{}, {}: …` on a line of its own", previous.key, key),
                 )
             is_valid = self._check_key(event, (*loc, key))
             value = self._next_event((*loc, key))
@@ -528,7 +530,7 @@ class _YamlReader:
                 loc,
                 "the same key twice",
                 key,
-                filled("line {} already has it", existing.key.line),
+                lazy_format("line {} already has it", existing.key.line),
             )
         else:
             self.marks[loc] = NodePosition(place, place)
@@ -557,7 +559,7 @@ class _YamlReader:
             self.refused |= {(*loc, entry.partition(":")[0]) for entry in to_half_width(key).split(", ")}
             latest = _RawEntry(key, "," if after_comma else "")
         else:
-            latest, hint = _RawEntry(previous.key, rejoined[0]), filled("write {}", rejoined[1])
+            latest, hint = _RawEntry(previous.key, rejoined[0]), lazy_format("write {}", rejoined[1])
             problem = self._make_problem(self.marks[cut].value, cut, _COMMA_IN_BRACES, rejoined[0], hint)
             if entries.pop(previous.key, None) is None:
                 self.problems.pop()  # It told of the parts before this one.

@@ -32,7 +32,7 @@ from pydantic import (
 from pydantic_core import CoreSchema, PydanticCustomError
 
 from journeysim.errors import InputError
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import parse_time_of_day
 from journeysim.units import show_end
 
@@ -137,15 +137,15 @@ def parse_duration(value: object) -> float:
     match, normalised = _DURATION.fullmatch(str(value)), normalise_duration(value)
     if match is None and isinstance(value, str):
         if normalised != value:
-            raise make_value_error("a number with a decimal comma", filled("write {}", normalised))
+            raise make_value_error("a number with a decimal comma", lazy_format("write {}", normalised))
         raise make_value_error(
             "a duration is required", "write a number and a unit: 90 s, 6 min, 2 h, 3 days"
         )
     if match is None or match[2] == "":
-        raise make_value_error("the unit is missing", filled("write {} (or s, h, days)", normalised))
+        raise make_value_error("the unit is missing", lazy_format("write {} (or s, h, days)", normalised))
     unit_min = MINUTES_PER_UNIT.get(match[2].lower())
     if unit_min is None:
-        raise make_value_error(filled("unknown unit {}", match[2]), "units are s, min, h, days")
+        raise make_value_error(lazy_format("unknown unit {}", match[2]), "units are s, min, h, days")
     minutes = float(match[1]) * unit_min if unit_min >= 1 else float(match[1]) / 60
     if abs(minutes) > MAX_DURATION_MIN:
         raise make_value_error("a duration of at most ten years is required")
@@ -188,7 +188,7 @@ def parse_time(value: object) -> int:
     if match:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
     normalised = parse_time_of_day(str(value)) if isinstance(value, str | float | int) else None
-    hint = "for example 09:00" if normalised is None else filled("write {}", show_end(normalised))
+    hint = "for example 09:00" if normalised is None else lazy_format("write {}", show_end(normalised))
     raise make_value_error("a time of day HH:MM is required", hint)
 
 
@@ -228,11 +228,11 @@ def check_name(value: str) -> str:
         It is reserved, empty, too long, or holds what a path or a table cannot show.
     """
     if value in RESERVED_NAMES:
-        raise make_value_error(filled("{} is a reserved name", value), "choose another name")
+        raise make_value_error(lazy_format("{} is a reserved name", value), "choose another name")
     if not value or value != value.strip():
         raise make_value_error("a name must not start or end with a space")
     if len(value) > MAX_NAME_LENGTH:
-        raise make_value_error(filled("a name has at most {} characters", MAX_NAME_LENGTH))
+        raise make_value_error(lazy_format("a name has at most {} characters", MAX_NAME_LENGTH))
     if '"' in value or not value.isprintable():
         raise make_value_error("a name must not hold quotes, line breaks or control characters")
     return value
@@ -261,7 +261,7 @@ def _build_number_hint(value: object) -> str:
     if match is None:
         return ""
     number = float(f"{match[1]}.{match[2] or 0}")
-    return filled("write {:g}", number / 100 if match[3] else number)
+    return lazy_format("write {:g}", number / 100 if match[3] else number)
 
 
 def _strip_commas(match: re.Match[str]) -> str:
@@ -289,14 +289,16 @@ AnyDuration = Annotated[float, BeforeValidator(parse_duration), WithJsonSchema(_
 Duration = Annotated[
     AnyDuration,
     AfterValidator(
-        _make_validator(lambda minutes: minutes >= 0, marked("a duration of 0 or more is required"))
+        _make_validator(lambda minutes: minutes >= 0, gettext_noop("a duration of 0 or more is required"))
     ),
 ]
 """Minutes, 0 or more; written with a unit."""
 
 PositiveDuration = Annotated[
     AnyDuration,
-    AfterValidator(_make_validator(lambda minutes: minutes > 0, marked("a duration above 0 is required"))),
+    AfterValidator(
+        _make_validator(lambda minutes: minutes > 0, gettext_noop("a duration above 0 is required"))
+    ),
 ]
 """Minutes above 0; written with a unit."""
 
@@ -308,7 +310,7 @@ Number = Annotated[
     float,
     Strict(),
     AllowInfNan(False),
-    BeforeValidator(_make_validator(_is_number, marked("a number is required"), _build_number_hint)),
+    BeforeValidator(_make_validator(_is_number, gettext_noop("a number is required"), _build_number_hint)),
 ]
 NonNegative = Annotated[Number, Field(ge=0, le=1e12)]
 Positive = Annotated[Number, Field(gt=0, le=1e12)]
@@ -317,7 +319,7 @@ WeekHours = Annotated[Number, Field(gt=0, le=168)]
 Factor = Annotated[Number, Field(ge=0.1, le=10)]
 _require_integer = _make_validator(
     lambda value: _is_number(value) and isinstance(value, int),
-    marked("a whole number is required"),
+    gettext_noop("a whole number is required"),
     _build_count_hint,
 )
 Count = Annotated[int, Strict(), BeforeValidator(_require_integer), Field(ge=0, le=MAX_COUNT)]
@@ -329,7 +331,7 @@ Boolean = Annotated[
     bool,
     Strict(),
     BeforeValidator(
-        _make_validator(lambda value: isinstance(value, bool), marked("true or false is required"))
+        _make_validator(lambda value: isinstance(value, bool), gettext_noop("true or false is required"))
     ),
 ]
 Text = Annotated[str, Strict(), Field(max_length=10_000)]
@@ -454,18 +456,20 @@ MapOrFile = Annotated[
 Trust = Literal["what-ifs", "today", "no-queue", "other-work", "nobody-waited", "too-few-days"]
 
 TRUST_TEXTS: Mapping[Trust, str] = {
-    "what-ifs": marked("the map is fit for what-ifs"),
-    "today": marked(
+    "what-ifs": gettext_noop("the map is fit for what-ifs"),
+    "today": gettext_noop(
         "the map shows the branch as it is, but is not fit for what-ifs: it was too far off on "
         "the days kept for a test"
     ),
-    "no-queue": marked(
+    "no-queue": gettext_noop(
         "another roster would not change these waits: people waited just as long when somebody was free"
     ),
-    "other-work": marked(
+    "other-work": gettext_noop(
         "taking one person away looks two to three times worse than it is, because staff also do other work"
     ),
-    "nobody-waited": marked("nobody ever waited, so more people may have been on duty than the map has"),
-    "too-few-days": marked("the records have too few days to tell whether the map is fit for what-ifs"),
+    "nobody-waited": gettext_noop(
+        "nobody ever waited, so more people may have been on duty than the map has"
+    ),
+    "too-few-days": gettext_noop("the records have too few days to tell whether the map is fit for what-ifs"),
 }
 """Clauses without a full stop."""

@@ -9,7 +9,7 @@ import numpy as np
 
 from journeysim.branch import RandomStreams
 from journeysim.errors import RuleError
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.programmes import edit_reviews
@@ -167,7 +167,7 @@ def compute_custom_hazard_factor(
         return factor
     if (custom[built_in == 0] > 0).any():
         raise RuleError(
-            filled(
+            lazy_format(
                 "churn_hazard: some customers have no reason to leave or no bank to go to, hint: the market "
                 "needs a rival, leaving.other_relationships above 0, and more churn than death and moving"
             )

@@ -15,7 +15,7 @@ from typing import Any
 import polars as pl
 
 from journeysim.errors import InputError, show
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.network.files import STRENGTHS
 from journeysim.tables import to_polars
 
@@ -120,7 +120,7 @@ def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[
     columns = table.columns
     for key, name in names.items():
         if name is not None and name not in columns:
-            hint = filled("known: {}", ", ".join(columns))
+            hint = lazy_format("known: {}", ", ".join(columns))
             raise InputError.at(f"{_KEY}.{key}", "the table has no such column", show(name), hint)
     weight = names["strength"] or next((name for name in _WEIGHTS if name in columns), None)
     others = [name for name in columns if name != weight]
@@ -155,7 +155,7 @@ def _read_column(table: pl.DataFrame, name: str) -> list[Any]:
     if column.null_count():
         row = column.is_null().arg_true()[0] + 1
         raise InputError.at(
-            _KEY, filled("row {}, column {} is empty", row, name), hint="fill or drop the row"
+            _KEY, lazy_format("row {}, column {} is empty", row, name), hint="fill or drop the row"
         )
     return column.to_list()
 

@@ -13,7 +13,7 @@ import polars as pl
 
 from journeysim.errors import Problem
 from journeysim.journey import Document, Loc, data_fault_to_problem, find_data_file
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.network.graph import Network, Nodes, build_network_from_pairs
 from journeysim.market.network.schema import NetworkForm, NodesForm
 from journeysim.tables import BLANK_MARKERS, DataFile, DataFileError, RowReader, parse_numbers
@@ -93,8 +93,8 @@ def read_network(
     if edges is None:
         return None, problems
     if edges.size > people:
-        problem = filled("a network of at most {} people is required", people)
-        fault = DataFileError("file", problem, filled("{} people", edges.size))
+        problem = lazy_format("a network of at most {} people is required", people)
+        fault = DataFileError("file", problem, lazy_format("{} people", edges.size))
         return None, [data_fault_to_problem(document, loc, fault)]
     return edges.to_network(people), problems
 

@@ -17,7 +17,7 @@ from journeysim.journey import (
     make_value_error,
     union_tag,
 )
-from journeysim.language import and_listed, filled
+from journeysim.language import join_with_and, lazy_format
 from journeysim.market.network.graph import (
     DegreeStatistics,
     Network,
@@ -44,7 +44,7 @@ class GeneratedNetworkForm(StrictModel):
     def _check_even(self) -> Self:
         if self.ties % 2:
             raise make_value_error(
-                "an even number of ties is required", filled("for example {}", self.ties + 1)
+                "an even number of ties is required", lazy_format("for example {}", self.ties + 1)
             )
         return self
 
@@ -144,10 +144,13 @@ class NetworkForm(StrictModel):
         networks = [name for name in NETWORK_FAMILIES if getattr(self, name) is not None]
         columns = [key for key, name in COLUMN_FIELDS.items() if getattr(self, name) is not None]
         if len(networks) > 1:
-            raise make_value_error(filled("exactly one network is required, not {}", and_listed(networks)))
+            raise make_value_error(
+                lazy_format("exactly one network is required, not {}", join_with_and(networks))
+            )
         if columns and networks != ["file"]:
             raise make_value_error(
-                filled("{} name columns of a file", and_listed(columns)), "for example file: data/ties.csv"
+                lazy_format("{} name columns of a file", join_with_and(columns)),
+                "for example file: data/ties.csv",
             )
         if networks != ["file"] and (self.nodes is not None or self.strong_from is not None):
             raise make_value_error(

@@ -36,7 +36,7 @@ from journeysim.journey import (
     overlaps_any,
     union_tag,
 )
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
 
 Recovery = Literal["none", "unresolved", "slow", "fast"]
@@ -51,7 +51,7 @@ ShareIfKnown = Annotated[
 def _refuse_nps_scale(value: object) -> object:
     """Refuse an NPS on its usual scale of -100 to 100, with the value to write instead."""
     if isinstance(value, int | float) and 1 < abs(value) <= 100:
-        hint = filled("for an NPS of {:g}, write {:g}", value, value / 100)
+        hint = lazy_format("for an NPS of {:g}, write {:g}", value, value / 100)
         raise make_value_error("a number from -1 to 1 or unknown is required", hint)
     return value
 
@@ -370,7 +370,7 @@ def _check_sums(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem
     for loc, names in _SUM_TO_ONE_KEYS:
         values = _get_numbers(document, loc, names, invalid)
         if values is not None and abs(sum(values) - 1) > SHARES_TOLERANCE:
-            problem = filled("{} must sum to 1", ", ".join(names))
+            problem = lazy_format("{} must sum to 1", ", ".join(names))
             yield make_problem(
                 document, _locate_error(document, loc, names), problem, f"{sum(values):.6g}", key=True
             )
@@ -385,9 +385,11 @@ def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Proble
                 culprit = place[-1] if len(place) > len(loc) else lower
                 limit = upper if culprit == lower else lower
                 bound = get_nested(document.data, (*loc, limit))
-                problem = filled("at least {} ({}) is required", format_loc((*loc, limit)), show(bound))
+                problem = lazy_format("at least {} ({}) is required", format_loc((*loc, limit)), show(bound))
                 if limit == upper:
-                    problem = filled("at most {} ({}) is required", format_loc((*loc, limit)), show(bound))
+                    problem = lazy_format(
+                        "at most {} ({}) is required", format_loc((*loc, limit)), show(bound)
+                    )
                 yield make_problem(document, place, problem, show(get_nested(document.data, place)))
 
 
@@ -408,14 +410,16 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
                 continue
             validator = _find_validator(path)
             if validator is None:
-                hint = filled("for example leaving.per_year, or of the map {}", ", ".join(MAP_FACTOR_PATHS))
+                hint = lazy_format(
+                    "for example leaving.per_year, or of the map {}", ", ".join(MAP_FACTOR_PATHS)
+                )
                 yield make_problem(document, loc, "the path of a constant is required", path, hint, key=True)
                 continue
             for end in _parse_range(text):
                 try:
                     validator.validate_python(end)
                 except ValidationError as error:
-                    problem = filled(
+                    problem = lazy_format(
                         "{} cannot be {:g}: {}", path, end, describe_requirement(error.errors()[0])
                     )
                     yield make_problem(document, loc, problem, text)

@@ -37,7 +37,7 @@ from journeysim.journey import (
     read_referenced_file,
     sort_problems,
 )
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, Behaviour, check_behaviour
 from journeysim.market.parameters.former_presets import (
     ADDED_EFFECTS,
@@ -56,13 +56,13 @@ from journeysim.market.parameters.former_presets import (
 DEFAULT_PRESET = "rules-of-thumb"
 PRESETS = (DEFAULT_PRESET, "evidence")
 """Names of the behaviours that ship."""
-CALIBRATED_PRESET_LABEL = marked("Rules of thumb, with the bank's own counts")
+CALIBRATED_PRESET_LABEL = gettext_noop("Rules of thumb, with the bank's own counts")
 """What the default is called once a bank's own counts are in it."""
 
 BEHAVIOUR_KEY = "behaviour"
 """Key of a scenario under which a behaviour stands, and first word of the paths of patches to it."""
 
-_REMOVED_MESSAGE = marked("this constant no longer exists")
+_REMOVED_MESSAGE = gettext_noop("this constant no longer exists")
 _MAX_LISTED_PATHS = 3
 """Constants that a warning names before it counts the rest."""
 _CHOICE_KEYS = ("preset", "file", "set")
@@ -192,7 +192,9 @@ def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Pro
             return _build_source(scenario.part(loc), is_inline=True), []
         return _read_behaviour_choice(scenario, loc, value)
     problem = "a preset, a file or a mapping is required"
-    return None, [make_problem(scenario, loc, problem, show(value), filled("for example {}", DEFAULT_PRESET))]
+    return None, [
+        make_problem(scenario, loc, problem, show(value), lazy_format("for example {}", DEFAULT_PRESET))
+    ]
 
 
 def update_preset_values(scenario: Document) -> Document:
@@ -282,7 +284,7 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
     """Say what does the work of a constant that a change still names."""
     replacement = find_replacement(path)
     return (
-        replace(problem, problem=_REMOVED_MESSAGE, found="", hint=filled("now {}", replacement))
+        replace(problem, problem=_REMOVED_MESSAGE, found="", hint=lazy_format("now {}", replacement))
         if replacement
         else problem
     )
@@ -292,8 +294,8 @@ def _describe_preset_value(loc: Loc) -> str:
     """Say what the default preset has where a key is missing."""
     value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
-        return filled("a preset with `set` beside it needs only what differs")
-    return filled("{} has {}: {}", DEFAULT_PRESET, loc[-1], show(value))
+        return lazy_format("a preset with `set` beside it needs only what differs")
+    return lazy_format("{} has {}: {}", DEFAULT_PRESET, loc[-1], show(value))
 
 
 @functools.cache
@@ -322,13 +324,13 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
             loc,
             _REMOVED_MESSAGE,
             show(get_nested(data, loc)),
-            filled("now {}", find_replacement(format_loc(loc))),
+            lazy_format("now {}", find_replacement(format_loc(loc))),
         )
         for loc in chosen
     ]
     left_out = [format_loc(loc) for loc in removed if loc not in chosen]
     if left_out:
-        problem = filled(
+        problem = lazy_format(
             "constants that no longer exist are left out, because they had the preset's values: {}",
             _format_paths(left_out),
         )
@@ -346,7 +348,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
     # Older behaviours were used without the models that these ranges belong to.
     missing = tuple(path for path in missing if MODEL_PATH_PREFIX not in path)
     if missing and "preset" not in data:
-        problem = filled("taken from today's preset {}: {}", preset, _format_paths(missing))
+        problem = lazy_format("taken from today's preset {}: {}", preset, _format_paths(missing))
         warnings.append(make_problem(document, (), problem))
     return BehaviourSource(complete, (), text, is_inline, preset, entered, tuple(warnings), tuple(problems))
 
@@ -382,7 +384,7 @@ def _format_paths(paths: Sequence[str]) -> str:
     """The first of some constants, and how many more there are."""
     more = len(paths) - _MAX_LISTED_PATHS
     listed = ", ".join(paths[:_MAX_LISTED_PATHS])
-    return filled("{} and {} more", listed, more) if more > 0 else listed
+    return lazy_format("{} and {} more", listed, more) if more > 0 else listed
 
 
 def _find_preset_by_title(name: object) -> str:
@@ -432,7 +434,9 @@ def _read_preset_or_file(
             return _read_preset(name), []
         hint = nearest(name, PRESETS)
         return None, [
-            make_problem(scenario, loc, "unknown preset", show(name), filled("{} A file ends in .yaml", hint))
+            make_problem(
+                scenario, loc, "unknown preset", show(name), lazy_format("{} A file ends in .yaml", hint)
+            )
         ]
     document, problems = read_referenced_file(scenario, loc, name)
     if document is None:
@@ -462,7 +466,7 @@ def _prefix_paths(problems: Iterable[Problem], source: BehaviourSource) -> list[
 
 
 NO_SOURCE = "no source given"
-OVERRIDE_SOURCE = marked("set here; {} in the preset {}")
+OVERRIDE_SOURCE = gettext_noop("set here; {} in the preset {}")
 """Source of a value that a scenario holds itself and that is not the preset's."""
 
 _QUOTED_PATTERN = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')""")
@@ -552,7 +556,7 @@ def _describe_source(parameter: BehaviourParameter, value: float | str, preset: 
     former = FORMER_PARAMETERS.get(parameter.path)
     if former is not None and value in former.values:
         return f"{parameter.source}; {parameter.text} in the preset today"
-    return filled(OVERRIDE_SOURCE, parameter.text, preset)
+    return lazy_format(OVERRIDE_SOURCE, parameter.text, preset)
 
 
 def parse_source_comments(document: Document, text: str) -> dict[str, str]:

@@ -18,7 +18,7 @@ import numpy as np
 
 from journeysim.branch import CaseTotals, Metric
 from journeysim.experience import TotalsByDayKind
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.dynamics.banks import SimulatedBranch
 from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.network.graph import DegreeStatistics, Network
@@ -364,14 +364,16 @@ class ReproductionNumbers:
         """Warnings for the user; none where both soon die out."""
         warnings = []
         for event, number in (
-            (filled("customers who leave because friends left"), self.contagion),
-            (filled("stories passed on"), self.relay),
+            (lazy_format("customers who leave because friends left"), self.contagion),
+            (lazy_format("stories passed on"), self.relay),
         ):
             if number >= 1:
-                warnings.append(filled("{}: each brings about {:.2f} more, which never ends", event, number))
+                warnings.append(
+                    lazy_format("{}: each brings about {:.2f} more, which never ends", event, number)
+                )
             elif number >= NEAR_CRITICAL_THRESHOLD:
                 warnings.append(
-                    filled(
+                    lazy_format(
                         "{}: each brings about {:.2f} more, which is near-critical: "
                         "the whole effect is {:.1f} times the first",
                         event,

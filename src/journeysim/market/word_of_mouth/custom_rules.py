@@ -10,7 +10,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from journeysim.branch import DrawId, OwnRules, RandomStreams
 from journeysim.errors import RuleError
-from journeysim.language import filled
+from journeysim.language import lazy_format
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 from journeysim.units import FloatArray, IntArray
 
@@ -116,7 +116,7 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
     if result is None:
         return None
     if not isinstance(result, Exposures):
-        raise RuleError(filled("spread: Exposures or None is required, found {}", type(result).__name__))
+        raise RuleError(lazy_format("spread: Exposures or None is required, found {}", type(result).__name__))
     size, people = np.size(result.story), month.network.people
     limits = {
         "story": (0, month.stories.sender.size - 1),
@@ -130,19 +130,23 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
             continue
         column = np.asarray(getattr(result, name))
         if column.shape != (size,):
-            raise RuleError(filled("spread: {} must have shape {}, found {}", name, (size,), column.shape))
+            raise RuleError(
+                lazy_format("spread: {} must have shape {}, found {}", name, (size,), column.shape)
+            )
         if name in limits and size:
             low, high = limits[name]
             if column.dtype.kind not in "iu" or column.min() < low or column.max() > high:
-                raise RuleError(filled("spread: {} must hold whole numbers from {} to {}", name, low, high))
+                raise RuleError(
+                    lazy_format("spread: {} must hold whole numbers from {} to {}", name, low, high)
+                )
         elif size and not np.isin(column, (0, 1)).all():
-            raise RuleError(filled("spread: {} must hold True or False", name))
+            raise RuleError(lazy_format("spread: {} must hold True or False", name))
         columns[name] = column.astype(np.int64 if name in limits else np.bool_)
     if result.public is not None:
         columns["public"] = _to_finite_floats(result.public)
         if np.shape(columns["public"]) != (month.people.banks,):
             raise RuleError(
-                filled("spread: public must hold {} numbers, one for each bank", month.people.banks)
+                lazy_format("spread: public must hold {} numbers, one for each bank", month.people.banks)
             )
     return Exposures(**columns)
 
@@ -160,10 +164,10 @@ def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | 
         return None
     hazard, size = _to_finite_floats(result), customers.person.size
     if hazard is None or (hazard < 0).any():
-        raise RuleError(filled("churn_hazard: finite numbers of 0 or more are required"))
+        raise RuleError(lazy_format("churn_hazard: finite numbers of 0 or more are required"))
     if hazard.shape not in ((), (size,)):
         raise RuleError(
-            filled("churn_hazard: one number or shape {} is required, found {}", (size,), hazard.shape)
+            lazy_format("churn_hazard: one number or shape {} is required, found {}", (size,), hazard.shape)
         )
     return np.broadcast_to(hazard, size)
 

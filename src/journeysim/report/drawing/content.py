@@ -19,7 +19,14 @@ import polars as pl
 from journeysim.answer import OptionResult, Run, group_values_by_metric
 from journeysim.errors import InputError, Problem, refuse
 from journeysim.journey import Journey
-from journeysim.language import _, filled, marked, one_text, plural, system_reason
+from journeysim.language import (
+    _,
+    describe_os_error,
+    gettext_noop,
+    join_messages,
+    lazy_format,
+    translate_plural,
+)
 from journeysim.report.drawing.planned import (
     DrawnRoute,
     LostVisit,
@@ -202,31 +209,31 @@ def _find_run_mismatches(
     if result is None:
         names = ", ".join(option.name for option in run.options)
         yield Problem(
-            "", 0, 0, "option", "an option of the run is required", name, filled("it has {}", names)
+            "", 0, 0, "option", "an option of the run is required", name, lazy_format("it has {}", names)
         )
         return
     simulated = result.by("touchpoint")
     missing = [point for point in journey.touchpoints if point not in simulated]
     others = [point for point in simulated if point not in journey.touchpoints]
-    mismatches = [filled("{} not in the run", ", ".join(missing))] if missing else []
-    mismatches += [filled("{} not in the map", ", ".join(others))] if others else []
+    mismatches = [lazy_format("{} not in the run", ", ".join(missing))] if missing else []
+    mismatches += [lazy_format("{} not in the map", ", ".join(others))] if others else []
     if mismatches:
         yield Problem(
-            "", 0, 0, "", "a run of this map is required", one_text(mismatches), "run the map again"
+            "", 0, 0, "", "a run of this map is required", join_messages(mismatches), "run the map again"
         )
 
 
 def _format_caption(run: Run, result: OptionResult) -> str:
     chosen = next(option for option in run.scenario.options if option.name == result.name)
     if chosen.market is None:
-        length = plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))
+        length = translate_plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))
     else:
         months = chosen.market.months
-        length = plural("{n} month", "{n} months", months).format(n=months)
+        length = translate_plural("{n} month", "{n} months", months).format(n=months)
     count = result.replications
     return _("{option}: {replications} of {length}, seed {seed}, {visits} visits a day").format(
         option=_(DEFAULT_OPTION_NAME) if result.name == DEFAULT_OPTION_NAME else result.name,
-        replications=plural("{n} replication", "{n} replications", count).format(n=count),
+        replications=translate_plural("{n} replication", "{n} replications", count).format(n=count),
         length=length,
         seed=run.scenario.seed,
         visits=f"{result.metrics['visits_per_day'].mean:,.0f}",
@@ -294,14 +301,14 @@ def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
 
 
 _CONDITION_LABELS = {
-    "occupied": marked("occupied"),
-    "seated": marked("seated"),
-    "informed": marked("informed"),
-    "explained": marked("explained"),
-    "fair": marked("fair"),
-    "alone": marked("alone"),
-    "anxious": marked("anxious"),
-    "comfortable": marked("comfortable"),
+    "occupied": gettext_noop("occupied"),
+    "seated": gettext_noop("seated"),
+    "informed": gettext_noop("informed"),
+    "explained": gettext_noop("explained"),
+    "fair": gettext_noop("fair"),
+    "alone": gettext_noop("alone"),
+    "anxious": gettext_noop("anxious"),
+    "comfortable": gettext_noop("comfortable"),
 }
 """How customers wait in a queue, in words."""
 
@@ -416,10 +423,10 @@ def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]
 
 
 _OUTCOME_LABELS = {
-    "balked": marked("did not join the line"),
-    "reneged": marked("gave up after {time}"),
-    "rejected": marked("found no room"),
-    "closed": marked("was sent home at closing"),
+    "balked": gettext_noop("did not join the line"),
+    "reneged": gettext_noop("gave up after {time}"),
+    "rejected": gettext_noop("found no room"),
+    "closed": gettext_noop("was sent home at closing"),
 }
 
 
@@ -468,7 +475,7 @@ def read_golden_point(file: Path) -> SavedGoldenPoint:
     try:
         document = json.loads(file.read_text(encoding="utf-8"))
     except OSError as error:
-        raise refused("the file cannot be read", system_reason(error)) from error
+        raise refused("the file cannot be read", describe_os_error(error)) from error
     except ValueError as error:
         raise refused("JSON is required") from error
     if not isinstance(document, dict) or not isinstance(document.get("answer"), str):

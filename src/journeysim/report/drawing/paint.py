@@ -19,7 +19,7 @@ from matplotlib.text import Text
 
 from journeysim.answer import Run
 from journeysim.journey import Journey
-from journeysim.language import Language, speaking
+from journeysim.language import Language, use_language
 from journeysim.report.caller_axes import parse_target_axes
 from journeysim.report.drawing.content import DrawingContent, build_drawing_content
 from journeysim.report.drawing.layout import lay_out_drawing
@@ -362,7 +362,7 @@ def draw_journey(
         journey = next(
             (each for each in scenario.options if each.name == option), scenario.baseline_option
         ).journey
-    with speaking(journey.spoken(language)):
+    with use_language(journey.spoken(language)):
         content = build_drawing_content(journey, run, option=option, golden=golden, notes=notes)
         if advice := describe_missing_fonts(content.all_text):
             warnings.warn(advice, stacklevel=2)

@@ -35,7 +35,7 @@ from journeysim.journey import (
     list_daily_work,
     parse_weekdays,
 )
-from journeysim.language import marked
+from journeysim.language import gettext_noop
 from journeysim.search.ranking import serialise_folder
 from journeysim.search.staffing.curves import StaffOnDuty
 from journeysim.search.staffing.shifts import (
@@ -212,7 +212,7 @@ def list_planning_dates(
     week = _list_week_dates(first) if absence is None else [absence.day]
     dates = [day for day in week if journey.hours_on(day) and day.isoformat() not in closed]
     if not dates:
-        problem = marked("days on which the branch is open are required")
+        problem = gettext_noop("days on which the branch is open are required")
         raise InputError.at("--week" if absence is None else "--ill", problem, week[0].isoformat())
     return dates
 
@@ -362,7 +362,7 @@ def _convert_to_shift(work: DailyWork) -> PlannedShift:
     return PlannedShift(work.group, start, end, *break_span)
 
 
-TODAY, SHIFTS_FOUND = marked("Today"), marked("Shifts found")
+TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
 """Options of the run, in this order; there they are named in the language of the search."""
 
 

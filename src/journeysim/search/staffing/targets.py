@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from journeysim.errors import InputError, Problem, nearest, refuse
 from journeysim.journey import Journey, find_skippable_touchpoints, parse_duration_option
-from journeysim.language import filled, marked
+from journeysim.language import gettext_noop, lazy_format
 from journeysim.statistics import Estimate
 
 DEFAULT_SERVICE_LEVEL = 0.8
@@ -29,7 +29,7 @@ ServingGroups = Mapping[str, Mapping[str, float]]
 _TARGET_PATTERN = re.compile(
     r"(?:(?P<name>.+?)\s*:)?\s*(?P<share>[0-9]+(?:\.[0-9]+)?)\s*%\s*in\s+(?P<limit>.+)"
 )
-_TARGET_HINT = marked("80% in 10 min, or counter: 80% in 10 min")
+_TARGET_HINT = gettext_noop("80% in 10 min, or counter: 80% in 10 min")
 
 
 @dataclass(frozen=True)
@@ -139,5 +139,5 @@ def _report_invalid_targets(
     for name in sorted(names):
         exists = name in journey.touchpoints
         problem = "nobody waits for people here" if exists else "no touchpoint has this name"
-        hint = filled("one of {}", ", ".join(known)) if exists else nearest(name, known)
+        hint = lazy_format("one of {}", ", ".join(known)) if exists else nearest(name, known)
         yield Problem("--target", 0, 0, "", problem, name, hint)

@@ -9,7 +9,7 @@ from tests.conftest import ROOT
 
 from journeysim.calibration import maps_from_log
 from journeysim.journey import load_journey
-from journeysim.language import translations
+from journeysim.language import get_translations
 
 TICKETS = (ROOT / "journeys/data/quhao.csv").read_text(encoding="utf-8-sig")
 CALLS = TICKETS.replace("取号时间,叫号时间,办结时间,窗口", "进线时间,接通时间,挂断时间,坐席")
@@ -31,4 +31,4 @@ def test_chinese_maps_have_the_words_for_how_customers_wait(tmp_path: Path, log:
     assert "; " not in text
     assert said[0] == "读取并清理记录"
     spoken = load_journey(made.path).spoken()
-    assert translations(spoken).gettext("gave up") == gave_up
+    assert get_translations(spoken).gettext("gave up") == gave_up

@@ -12,7 +12,7 @@ from tests.support.strategies import Data, to_text
 
 from journeysim.errors import InputError
 from journeysim.journey import Journey, format_day_key, format_days_heading, get_step_value, parse_journey
-from journeysim.language import speaking
+from journeysim.language import use_language
 
 NAMES = {"holiday": ["2027-01-01", "2027-02-08..2027-02-12"], "pay day": ["10th or before", "25th or before"]}
 HOURS = {"mon-fri": "09:00-17:00", "sat": "09:00-12:00", "holiday": "closed"}
@@ -454,7 +454,7 @@ def test_a_part_of_a_roster_can_be_set_where_shifts_say_it() -> None:
 def test_headings_translate_days_of_the_month_but_not_names_of_the_maps_own():
     assert format_day_key("15th or before") == format_days_heading("15th or before") == "15th or before"
     assert format_days_heading("周末") == "周末"
-    with speaking("zh"):
+    with use_language("zh"):
         assert format_day_key("payday") == "payday"
         assert format_days_heading("周末") == "周末"
         assert format_day_key("15th or before, mon-fri") == "每月 15 日、周一至周五"

@@ -17,7 +17,7 @@ from journeysim.journey import (
     list_holiday_notes,
     parse_journey,
 )
-from journeysim.language import speaking
+from journeysim.language import use_language
 
 HOURS = {"mon-fri, working weekend": "09:00-17:00", "holiday": "closed"}
 
@@ -61,7 +61,7 @@ def test_without_a_country_the_hint_says_what_to_add():
 
 def test_holidays_are_named_in_the_language_that_is_spoken():
     assert get_holiday_name("CN", date(2026, 10, 1)) == "National Day"
-    with speaking("zh"):
+    with use_language("zh"):
         assert get_holiday_name("CN", date(2026, 10, 1)) == "国庆节"
     assert get_holiday_name("CN", date(2026, 10, 9)) == ""
 
@@ -97,7 +97,7 @@ def test_an_open_holiday_is_asked_about():
     journey = parse_journey(
         to_text(branch(days={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
     )
-    with speaking("zh"):
+    with use_language("zh"):
         (question,) = list_holiday_notes(journey, [date(2027, 1, 1), date(2027, 1, 4)])
     assert question.startswith("2027-01-01 是元旦")
 
