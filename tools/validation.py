@@ -124,7 +124,7 @@ def queues() -> Rows:
     """Exact formulas of a day that opens empty, beside the simulation of such days."""
     from journeysim.branch import list_open_days, simulate_replication
     from journeysim.journey import parse_journey
-    from journeysim.statistics import estimate
+    from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.theory.test_branch_theory")
     yield ["queue", "wait, min: theory", "simulated", "waited, %: theory", "simulated"]
@@ -137,7 +137,7 @@ def queues() -> Rows:
             for metric in done.metrics:
                 if metric.scope == "touchpoint" and metric.metric in found:
                     found[metric.metric].append(metric.value)
-        wait, waited = (estimate(np.array(values)) for values in found.values())
+        wait, waited = (estimate_mean(np.array(values)) for values in found.values())
         yield [
             name,
             f"{exact.wait_mean_min:.3f}",
@@ -174,7 +174,7 @@ def cascades() -> Rows:
     from tests.support.market.networks import random_regular, random_ties
 
     from journeysim.branch import RandomStreams
-    from journeysim.statistics import estimate
+    from journeysim.statistics import estimate_mean
 
     yield ["each hearer passes it on to", "theory", "simulated"]
     for chance in (0.05, 0.1):
@@ -183,7 +183,7 @@ def cascades() -> Rows:
             network = random_regular(60_000, 10, RandomStreams(13, world))
             seeds = np.arange(0, 60_000, 4)
             means.append(cascade_sizes(network, seeds, chance, RandomStreams(13, world)).mean())
-        found = estimate(np.array(means))
+        found = estimate_mean(np.array(means))
         yield [
             f"{9 * chance:g} more: mean size",
             f"{mean_cascade_size(10, chance):.3f}",
@@ -198,7 +198,7 @@ def cascades() -> Rows:
             )
             if (reached > 0.05).any():
                 sizes.append(reached[reached > 0.05].mean())
-        found = estimate(np.array(sizes))
+        found = estimate_mean(np.array(sizes))
         yield [
             f"{reproduction:g} more: share reached",
             f"{final_size(reproduction):.4f}",
@@ -208,31 +208,33 @@ def cascades() -> Rows:
 
 def outbreaks() -> Rows:
     """An event's reach under the well-mixed model beside the Reed-Frost recursion."""
-    from journeysim.statistics import estimate
+    from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.support.market.viral_story")
     yield ["share of the town that has heard", "Reed–Frost", "simulated"]
     for reproduction, month in ((2, 3), (2, 5), (2, 7), (2, 9), (2, 36), (1.5, 36), (3, 36)):
         simulated, theory = test.outbreak("well_mixed", reproduction, 16)
-        found = estimate(simulated[:, month - 1])
+        found = estimate_mean(simulated[:, month - 1])
         label = f"R = {reproduction:g}, " + ("final size" if month == 36 else f"month {month}")
         yield [label, f"{theory[month - 1]:.3f}", f"{found.mean:.3f} ± {found.half_width:.3f}"]
 
 
 def clustering() -> Rows:
     """A simple and a complex contagion on a clustered and a random network."""
-    from journeysim.statistics import estimate
+    from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.support.market.viral_story")
     yield ["share of the town convinced", *(f"{network} network" for network in test.NETWORKS)]
     for contagion, label, month in (("simple", "`cascade`", 3), ("complex", "`threshold`, 3 contacts", 36)):
-        found = [estimate(test.centola(contagion, network, 6)[:, month - 1]) for network in test.NETWORKS]
+        found = [
+            estimate_mean(test.centola(contagion, network, 6)[:, month - 1]) for network in test.NETWORKS
+        ]
         yield [f"{label}, month {month}", *(f"{each.mean:.3f} ± {each.half_width:.3f}" for each in found)]
 
 
 def training() -> Rows:
     """What service training teaches in numbers, beside a year of the town of the city branch."""
-    from journeysim.statistics import estimate
+    from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.theory.test_service_training")
     claims = importlib.import_module("tests.support.market.claims")
@@ -255,7 +257,7 @@ def training() -> Rows:
         ),
     ]
     for name, taught, values in found:
-        one = estimate(values)
+        one = estimate_mean(values)
         yield [name, taught, f"{one.mean:.2f} ± {one.half_width:.2f}"]
 
 

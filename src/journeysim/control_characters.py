@@ -44,15 +44,15 @@ class _EscapingStream:
 
 
 @contextlib.contextmanager
-def escaped_output() -> Iterator[None]:
+def escape_output() -> Iterator[None]:
     """Escape control characters in everything that the block writes to stdout and stderr."""
     stdout, stderr = (cast(TextIO, _EscapingStream(stream)) for stream in (sys.stdout, sys.stderr))
     with contextlib.redirect_stdout(stdout), contextlib.redirect_stderr(stderr):
         yield
 
 
-def raw_stderr() -> TextIO:
-    """Return stderr without the escaping of `escaped_output`, for a progress bar that moves the cursor."""
+def get_raw_stderr() -> TextIO:
+    """Return stderr without the escaping of `escape_output`, for a progress bar that moves the cursor."""
     stream: Any = sys.stderr
     while isinstance(stream, _EscapingStream):
         stream = stream.target

@@ -84,7 +84,7 @@ class JourneySimError(Exception):
         return f"{type(self).__name__}: {self}".splitlines()
 
 
-_MOST_ALIKE = 10
+_MAX_SIMILAR_PROBLEMS = 10
 """Problems of one kind that are told one by one."""
 
 
@@ -97,20 +97,20 @@ class InputError(JourneySimError):
 
     def in_language(self, language: str) -> str:
         """Problems, one a line; of many of one kind the first ones, and how many more there are."""
-        alike: dict[tuple[str, str], list[Problem]] = {}
+        by_kind: dict[tuple[str, str], list[Problem]] = {}
         for problem in self.problems:
             kind = problem.problem.template if isinstance(problem.problem, LazyMessage) else problem.problem
-            alike.setdefault((problem.file, kind), []).append(problem)
-        more = {
-            problems[_MOST_ALIKE]: problems[_MOST_ALIKE:]
-            for problems in alike.values()
-            if len(problems) > _MOST_ALIKE + 1
+            by_kind.setdefault((problem.file, kind), []).append(problem)
+        overflow = {
+            problems[_MAX_SIMILAR_PROBLEMS]: problems[_MAX_SIMILAR_PROBLEMS:]
+            for problems in by_kind.values()
+            if len(problems) > _MAX_SIMILAR_PROBLEMS + 1
         }
-        left_out = {problem for problems in more.values() for problem in problems}
-        lines = [problem for problem in self.problems if problem not in left_out]
-        for first, others in more.items():
-            again = lazy_format("{}, {} more times from here on", lazy_format(first.problem), len(others))
-            lines.append(replace(first, path="", problem=again, found="", hint=""))
+        omitted = {problem for problems in overflow.values() for problem in problems}
+        lines = [problem for problem in self.problems if problem not in omitted]
+        for first, others in overflow.items():
+            summary = lazy_format("{}, {} more times from here on", lazy_format(first.problem), len(others))
+            lines.append(replace(first, path="", problem=summary, found="", hint=""))
         return "\n".join(problem.in_language(language) for problem in lines)
 
     @classmethod
@@ -127,21 +127,23 @@ class InputError(JourneySimError):
         return type(self), (self.problems,)
 
 
-def refuse(problems: Iterable[Problem]) -> None:
+def raise_if_problems(problems: Iterable[Problem]) -> None:
     """Raise all that is wrong with an input, if anything is."""
     if found := tuple(problems):
         raise InputError(found)
 
 
-def read_all(read: Callable[[str], T], texts: Iterable[str], known: Iterable[Problem] = ()) -> list[T]:
-    """Read some texts, and refuse all that is wrong with them at once, beside problems that are ``known``."""
-    results, problems = list[T](), [*known]
+def parse_all(
+    parse: Callable[[str], T], texts: Iterable[str], earlier_problems: Iterable[Problem] = ()
+) -> list[T]:
+    """Read some texts, and refuse all that is wrong with them at once, beside problems that are ``earlier_problems``."""
+    results, problems = list[T](), [*earlier_problems]
     for text in texts:
         try:
-            results.append(read(text))
+            results.append(parse(text))
         except InputError as error:
             problems += error.problems
-    refuse(problems)
+    raise_if_problems(problems)
     return results
 
 
@@ -149,7 +151,7 @@ class InputWarning(UserWarning):
     """Something is doubtful in the input of a run that a program began; the command line says so itself."""
 
 
-class OpenQuestion(InputError):
+class AmbiguousInputError(InputError):
     """The input leaves something open; ``answers`` are options of the command line, the likeliest first."""
 
     def __init__(self, problems: Iterable[Problem], answers: Iterable[tuple[str, ...]] = ()) -> None:
@@ -165,7 +167,7 @@ class StoppedEarly(JourneySimError):
         super().__init__(message)
 
 
-OUT_OF_MEMORY = gettext_noop("the memory ran out: use fewer --jobs, or raise the limit (ulimit -v)")
+OUT_OF_MEMORY_MESSAGE = gettext_noop("the memory ran out: use fewer --jobs, or raise the limit (ulimit -v)")
 
 
 class RouteError(JourneySimError):
@@ -176,52 +178,56 @@ class RuleError(JourneySimError):
     """A rule of the analyst's own gave an answer that the simulation cannot follow."""
 
 
-_MOST_SHOWN = 60
+_MAX_PREVIEW_LENGTH = 60
 
 
-def counted(number: int, noun: str) -> str:
+def pluralise(number: int, noun: str) -> str:
     """``1 day``, ``2 days``."""
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
-def show(value: Any) -> str:
+def preview_value(value: Any) -> str:
     """Return a value as it would stand in a map, shortened."""
     if isinstance(value, bool):
         text = "true" if value else "false"
     elif isinstance(value, dict):
-        text = "{" + ", ".join(f"{key}: {_inner(inner)}" for key, inner in list(value.items())[:9]) + "}"
+        text = (
+            "{"
+            + ", ".join(f"{key}: {_preview_nested(inner)}" for key, inner in list(value.items())[:9])
+            + "}"
+        )
     elif isinstance(value, list | tuple):
-        text = "[" + ", ".join(_inner(inner) for inner in value[:9]) + "]"
+        text = "[" + ", ".join(_preview_nested(inner) for inner in value[:9]) + "]"
     else:
         text = repr(value) if isinstance(value, str) and (not value or value != value.strip()) else str(value)
     text = " ".join(text.splitlines())
-    return text if len(text) <= _MOST_SHOWN else text[: _MOST_SHOWN - 1] + "…"
+    return text if len(text) <= _MAX_PREVIEW_LENGTH else text[: _MAX_PREVIEW_LENGTH - 1] + "…"
 
 
-def whole(value: Any) -> str:
+def format_inline_value(value: Any) -> str:
     """Return a value as it would stand in a map, on one line whatever its length."""
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{key}: {whole(inner)}" for key, inner in value.items()) + "}"
+        return "{" + ", ".join(f"{key}: {format_inline_value(inner)}" for key, inner in value.items()) + "}"
     if isinstance(value, list | tuple):
-        return "[" + ", ".join(map(whole, value)) + "]"
+        return "[" + ", ".join(map(format_inline_value, value)) + "]"
     return str(value).lower() if isinstance(value, bool) else " ".join(str(value).split())
 
 
-def _inner(value: Any) -> str:
+def _preview_nested(value: Any) -> str:
     if isinstance(value, dict):
         return "{…}" if value else "{}"
     if isinstance(value, list):
         return "[…]" if value else "[]"
-    return show(value)
+    return preview_value(value)
 
 
-def closest(name: str, known: Iterable[str], cutoff: float = 0.6) -> str | None:
+def find_closest_name(name: str, known: Iterable[str], cutoff: float = 0.6) -> str | None:
     """Known name most like ``name``, or None if none is."""
     names = list(dict.fromkeys(known))
-    begun = [candidate for candidate in names if candidate.lower().startswith(f"{name.lower()}_")]
-    if len(begun) > 1:
+    prefixed = [candidate for candidate in names if candidate.lower().startswith(f"{name.lower()}_")]
+    if len(prefixed) > 1:
         # The shortest would be the most like it, and the first is what most people mean.
-        return begun[0]
+        return prefixed[0]
     lowered = {candidate.lower(): candidate for candidate in reversed(names)}
     close = difflib.get_close_matches(name[:200].lower(), lowered, n=1, cutoff=cutoff)
     if not close:
@@ -234,10 +240,10 @@ def closest(name: str, known: Iterable[str], cutoff: float = 0.6) -> str | None:
     return lowered[close[0]] if len(close) == 1 else None
 
 
-def nearest(name: str, known: Iterable[str]) -> str:
+def suggest_name(name: str, known: Iterable[str]) -> str:
     """Hint that names the known name most like ``name``, or all known names if they are few."""
     names = list(dict.fromkeys(known))
-    close = closest(name, names)
+    close = find_closest_name(name, names)
     if close is not None:
         return lazy_format("did you mean {}?", close)
     if 0 < len(names) <= 8:
@@ -245,7 +251,7 @@ def nearest(name: str, known: Iterable[str]) -> str:
     return ""
 
 
-def in_shell(words: Iterable[str]) -> str:
+def format_shell_command(words: Iterable[str]) -> str:
     """Words of a command, as people copy them into a shell."""
     if os.name == "nt":
         import subprocess

@@ -7,15 +7,15 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-KINDS = ("scenarios", "journeys", "lessons")
+EXAMPLE_KINDS = ("scenarios", "journeys", "lessons")
 """Folders whose files can be called by name."""
 
-_PACKED = Path(__file__).parent / "shipped"
-SHIPPED = _PACKED if _PACKED.is_dir() else Path(__file__).parents[2]
+_PACKAGED_DIR = Path(__file__).parent / "shipped"
+SHIPPED_DIR = _PACKAGED_DIR if _PACKAGED_DIR.is_dir() else Path(__file__).parents[2]
 """Where these folders lie: in the package if it comes from a wheel, else in the project."""
 
 
-def found_file(path: str | Path, kind: str = KINDS[0]) -> Path:
+def resolve_file(path: str | Path, kind: str = EXAMPLE_KINDS[0]) -> Path:
     """The file that a path or a name means; the path itself if there is none.
 
     The working folder and its folders of these kinds are searched before the shipped files.
@@ -23,61 +23,63 @@ def found_file(path: str | Path, kind: str = KINDS[0]) -> Path:
     Parameters
     ----------
     path : such as ``lunch-hour``, ``lunch-hour.yaml`` or ``scenarios/lunch-hour.yaml``.
-    kind : one of `KINDS`, which wins where files of several kinds have the same name.
+    kind : one of `EXAMPLE_KINDS`, which wins where files of several kinds have the same name.
     """
     path = Path(path)
-    local = _first_that_exists([path, *_with_suffix(path), *_in_folders(path, kind)])
-    return local or shipped_file(path, kind) or with_recorded_days(path)
+    local = _find_first_existing([path, *_add_yaml_suffix(path), *_list_candidate_paths(path, kind)])
+    return local or find_shipped_file(path, kind) or resolve_recorded_map(path)
 
 
-def with_recorded_days(path: Path) -> Path:
+def resolve_recorded_map(path: Path) -> Path:
     """The path; where the second map of ``fit`` is missing, the first, which has its days too."""
     first = path.with_name(path.name.replace("-recorded.", ".")) if path.name else path
-    return _first_that_exists([path, first]) or path
+    return _find_first_existing([path, first]) or path
 
 
-def shipped_file(path: str | Path, kind: str = KINDS[0]) -> Path | None:
-    """The shipped file of a name, whatever the working folder has; see `found_file`."""
-    return _first_that_exists(SHIPPED / candidate for candidate in _in_folders(Path(path), kind))
+def find_shipped_file(path: str | Path, kind: str = EXAMPLE_KINDS[0]) -> Path | None:
+    """The shipped file of a name, whatever the working folder has; see `resolve_file`."""
+    return _find_first_existing(
+        SHIPPED_DIR / candidate for candidate in _list_candidate_paths(Path(path), kind)
+    )
 
 
-def found_records(path: Path) -> Path:
+def resolve_records_file(path: Path) -> Path:
     """Records that a path means; where there are none, the shipped ones of that name."""
-    shipped = SHIPPED / "journeys" / "data" / path.name
+    shipped = SHIPPED_DIR / "journeys" / "data" / path.name
     return shipped if path.name and not path.exists() and shipped.is_file() else path
 
 
 def is_shipped(path: str | Path) -> bool:
     """Whether a name means a shipped file rather than one of the working folder."""
-    file = found_file(path)
-    return file != Path(path) and file.is_relative_to(SHIPPED)
+    file = resolve_file(path)
+    return file != Path(path) and file.is_relative_to(SHIPPED_DIR)
 
 
-def _with_suffix(path: Path) -> list[Path]:
+def _add_yaml_suffix(path: Path) -> list[Path]:
     """The path with ``.yaml`` at its end; nothing for a path without a name, such as ``.``."""
     return [path if path.suffix == ".yaml" else path.with_name(f"{path.name}.yaml")] if path.name else []
 
 
-def _in_folders(path: Path, kind: str) -> list[Path]:
-    """Where a file of this name could lie in the folders of `KINDS`, that of ``kind`` first."""
-    folders = sorted(KINDS, key=lambda folder: folder != kind)
+def _list_candidate_paths(path: Path, kind: str) -> list[Path]:
+    """Where a file of this name could lie in the folders of `EXAMPLE_KINDS`, that of ``kind`` first."""
+    folders = sorted(EXAMPLE_KINDS, key=lambda folder: folder != kind)
     allowed = [folder for folder in folders if str(path.parent) in (".", folder)]
-    return [Path(folder, file.name) for file in _with_suffix(path) for folder in allowed]
+    return [Path(folder, file.name) for file in _add_yaml_suffix(path) for folder in allowed]
 
 
-def _first_that_exists(paths: Iterable[Path]) -> Path | None:
+def _find_first_existing(paths: Iterable[Path]) -> Path | None:
     try:
         return next((path for path in paths if path.exists()), None)
     except OSError:  # a name longer than any file's
         return None
 
 
-def with_named_files(file: Path) -> list[Path]:
+def collect_referenced_files(file: Path) -> list[Path]:
     """A shipped file and all that it names: map, data, schema, translations, the next lesson."""
     files: list[Path] = []
-    waiting = [file]
-    while waiting:
-        path = waiting.pop()
+    pending = [file]
+    while pending:
+        path = pending.pop()
         if path in files:
             continue
         files.append(path)
@@ -90,12 +92,12 @@ def with_named_files(file: Path) -> list[Path]:
                 *(f"{name}.yaml" for name in lessons),
                 "data/years.json",
             ]
-            named = [Path(os.path.normpath(path.parent / name)) for name in names]
-            waiting += [path for path in named if path.is_file() and path.is_relative_to(SHIPPED)]
-            waiting += path.parent.glob(f"{path.stem}.*.yaml")
+            referenced = [Path(os.path.normpath(path.parent / name)) for name in names]
+            pending += [path for path in referenced if path.is_file() and path.is_relative_to(SHIPPED_DIR)]
+            pending += path.parent.glob(f"{path.stem}.*.yaml")
     return files
 
 
-def shipped_names(kind: str) -> list[str]:
+def list_shipped_names(kind: str) -> list[str]:
     """Names of the shipped files of a kind, without translations."""
-    return sorted(file.stem for file in (SHIPPED / kind).glob("*.yaml") if "." not in file.stem)
+    return sorted(file.stem for file in (SHIPPED_DIR / kind).glob("*.yaml") if "." not in file.stem)

@@ -21,31 +21,31 @@ from journeysim.language import describe_os_error, lazy_format
 
 _IS_WINDOWS = os.name == "nt"
 """There a file that another program has open can be neither replaced nor deleted."""
-_PATIENCE_S = 2.0
+_LOCK_TIMEOUT_S = 2.0
 """For which a virus scanner, an indexer or a cloud folder may look at a new file."""
 
 
-def _patiently(change: Callable[[], object]) -> None:
+def _retry_while_locked(operation: Callable[[], object]) -> None:
     """Change a file as soon as no other program looks at it."""
-    ends_at = time.monotonic() + _PATIENCE_S * _IS_WINDOWS
+    deadline = time.monotonic() + _LOCK_TIMEOUT_S * _IS_WINDOWS
     while True:
         try:
-            change()
+            operation()
         except PermissionError:
-            if time.monotonic() >= ends_at:
+            if time.monotonic() >= deadline:
                 raise
             time.sleep(0.01)
         else:
             return
 
 
-def delete(path: Path) -> None:
+def delete_file(path: Path) -> None:
     """Delete a file."""
-    _patiently(path.unlink)
+    _retry_while_locked(path.unlink)
 
 
 @contextlib.contextmanager
-def written_aside(path: Path) -> Iterator[Path]:
+def replace_atomically(path: Path) -> Iterator[Path]:
     """Name a file to write in place of another; when the block ends without an error it takes its place.
 
     A kill at any moment leaves the old file, the new one, or none.
@@ -55,43 +55,43 @@ def written_aside(path: Path) -> Iterator[Path]:
     StoppedEarly
         The file cannot be written (disk full, folder not writable, ...).
     """
-    aside = _aside(path)
+    temp_path = _make_temp_path(path)
     try:
         try:
-            yield aside
-            _patiently(partial(_to_disk, aside))
-            _patiently(partial(aside.replace, path))
+            yield temp_path
+            _retry_while_locked(partial(_sync_file, temp_path))
+            _retry_while_locked(partial(temp_path.replace, path))
         except BaseException:
             with contextlib.suppress(OSError):
-                delete(aside)
+                delete_file(temp_path)
             raise
         _sync_folder(path.parent)
     except OSError as error:
-        raise cannot_write(path, error) from error
+        raise make_write_error(path, error) from error
 
 
-def _to_disk(path: Path) -> None:
+def _sync_file(path: Path) -> None:
     with path.open("rb+") as stream:
         os.fsync(stream.fileno())
 
 
-def write_whole(path: Path, content: bytes | memoryview) -> None:
-    """Write a file whole or not at all; see `written_aside`."""
-    with written_aside(path) as aside:
-        aside.write_bytes(content)
+def write_atomically(path: Path, content: bytes | memoryview) -> None:
+    """Write a file whole or not at all; see `replace_atomically`."""
+    with replace_atomically(path) as temp_path:
+        temp_path.write_bytes(content)
 
 
 def write_parquet(path: Path, frame: pl.DataFrame) -> None:
-    """Write a table as Parquet, whole or not at all, and its categories as text; see `write_whole`."""
+    """Write a table as Parquet, whole or not at all, and its categories as text; see `write_atomically`."""
     buffer = io.BytesIO()
-    types = _types_in_file(tuple(frame.schema.items()))
+    types = _build_parquet_metadata(tuple(frame.schema.items()))
     # Half as long as with zstd, for files that are half as large again.
     frame.write_parquet(buffer, compression="lz4", statistics=False, metadata=types)
-    write_whole(path, buffer.getbuffer())
+    write_atomically(path, buffer.getbuffer())
 
 
 @lru_cache
-def _types_in_file(columns: tuple[tuple[str, pl.DataType], ...]) -> dict[str, str]:
+def _build_parquet_metadata(columns: tuple[tuple[str, pl.DataType], ...]) -> dict[str, str]:
     """Metadata for the types of a Parquet file's columns, with text in place of categories."""
     buffer = io.BytesIO()
     types = {name: pl.String() if kind == pl.Categorical else kind for name, kind in columns}
@@ -101,7 +101,7 @@ def _types_in_file(columns: tuple[tuple[str, pl.DataType], ...]) -> dict[str, st
 
 
 # Names, prose, durations and times of day stand plain; whatever YAML might take for something else is quoted.
-_PLAIN = re.compile(r"[^\W\d_][\w ./-]*|\d+(\.\d+)? (s|min|h|day|days)|\d\d:\d\d", re.ASCII)
+_PLAIN_SCALAR = re.compile(r"[^\W\d_][\w ./-]*|\d+(\.\d+)? (s|min|h|day|days)|\d\d:\d\d", re.ASCII)
 
 
 _SAFE_DUMPER = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
@@ -111,7 +111,7 @@ _DUMPER: Any = type("_DUMPER", (_SAFE_DUMPER,), {"ignore_aliases": lambda *_: Tr
 
 def _represent_text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
     letters_only = re.fullmatch(r"[^\W\d_]+", text) is not None
-    plain = _PLAIN.fullmatch(text) is not None or (letters_only and not text.isascii())
+    plain = _PLAIN_SCALAR.fullmatch(text) is not None or (letters_only and not text.isascii())
     return dumper.represent_scalar("tag:yaml.org,2002:str", text, style=None if plain else '"')
 
 
@@ -126,14 +126,14 @@ def to_yaml(data: Any) -> str:
     return text
 
 
-def json_text(content: Any, *, ascii_only: bool = False) -> str:
+def format_json(content: Any, *, ascii_only: bool = False) -> str:
     """Plain data as a JSON document that people can read too."""
     return json.dumps(content, indent=2, ensure_ascii=ascii_only, allow_nan=False)
 
 
 def write_json(path: Path, content: Any) -> None:
-    """Write plain data as JSON, whole or not at all; see `write_whole`."""
-    write_whole(path, f"{json_text(content)}\n".encode())
+    """Write plain data as JSON, whole or not at all; see `write_atomically`."""
+    write_atomically(path, f"{format_json(content)}\n".encode())
 
 
 def make_folder(path: Path) -> None:
@@ -147,10 +147,10 @@ def make_folder(path: Path) -> None:
     try:
         path.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        raise cannot_write(path, error) from error
+        raise make_write_error(path, error) from error
 
 
-def refuse_unwritable_file(path: Path) -> None:
+def check_writable_file(path: Path) -> None:
     """Refuse a file that cannot be written, before the work that would go into it.
 
     Raises
@@ -160,7 +160,7 @@ def refuse_unwritable_file(path: Path) -> None:
     """
     folder = path.parent
     if not _exists(folder):
-        raise _unusable(
+        raise _make_path_error(
             path,
             "a folder that exists is required",
             lazy_format("no folder {}", folder),
@@ -168,23 +168,23 @@ def refuse_unwritable_file(path: Path) -> None:
         )
     if _exists(path) and not path.is_file():
         obstacle = lazy_format("a folder") if path.is_dir() else lazy_format("something that is no file")
-        raise _unusable(path, "the name of a file is required", obstacle, "give the file another name")
+        raise _make_path_error(path, "the name of a file is required", obstacle, "give the file another name")
     if _IS_WINDOWS and path.is_file():
-        _refuse_open_elsewhere(path)
-    _try_to_write(path, folder, _aside(path).name)
+        _check_not_locked(path)
+    _probe_write(path, folder, _make_temp_path(path).name)
 
 
-def _refuse_open_elsewhere(path: Path) -> None:
+def _check_not_locked(path: Path) -> None:
     try:
-        _patiently(lambda: path.open("rb+").close())
+        _retry_while_locked(lambda: path.open("rb+").close())
     except OSError as error:
         problem, hint = "a file that can be replaced is required", "close it there, or give another name"
         is_open = isinstance(error, PermissionError) and os.access(path, os.W_OK)
-        why = lazy_format("it is open in another program") if is_open else describe_os_error(error)
-        raise _unusable(path, problem, why, hint) from None
+        cause = lazy_format("it is open in another program") if is_open else describe_os_error(error)
+        raise _make_path_error(path, problem, cause, hint) from None
 
 
-def refuse_unwritable_folder(path: Path) -> None:
+def check_writable_folder(path: Path) -> None:
     """Refuse a folder that cannot be made or written to, before the work that would go into it.
 
     Raises
@@ -198,13 +198,15 @@ def refuse_unwritable_folder(path: Path) -> None:
     folder = path
     while not _exists(folder) and folder != folder.parent:
         folder = folder.parent
-    _try_to_write(path, folder, f".{os.getpid()}.tmp")
+    _probe_write(path, folder, f".{os.getpid()}.tmp")
 
 
-def _try_to_write(path: Path, folder: Path, name: str) -> None:
+def _probe_write(path: Path, folder: Path, name: str) -> None:
     """Refuse a folder that takes no files; permissions alone do not show that a disk is full or read-only."""
     if not folder.is_dir():
-        raise _unusable(path, "a folder is required", lazy_format("a file, {}", folder), "give another place")
+        raise _make_path_error(
+            path, "a folder is required", lazy_format("a file, {}", folder), "give another place"
+        )
     probe = folder / name
     try:
         with contextlib.suppress(FileNotFoundError):
@@ -212,11 +214,11 @@ def _try_to_write(path: Path, folder: Path, name: str) -> None:
         probe.write_bytes(b"?")
     except OSError as error:
         problem = "a place that can be written to is required"
-        why = lazy_format("{}: {}", folder, describe_os_error(error))
-        raise _unusable(path, problem, why, "give another place") from None
+        cause = lazy_format("{}: {}", folder, describe_os_error(error))
+        raise _make_path_error(path, problem, cause, "give another place") from None
     finally:
         with contextlib.suppress(OSError):
-            delete(probe)
+            delete_file(probe)
 
 
 def _exists(path: Path) -> bool:
@@ -227,23 +229,23 @@ def _exists(path: Path) -> bool:
     return False
 
 
-def _unusable(path: Path, problem: str, found: str, hint: str) -> InputError:
+def _make_path_error(path: Path, problem: str, found: str, hint: str) -> InputError:
     return InputError.at(str(path), problem, found, hint)
 
 
-def remove_stale(folder: Path) -> None:
+def remove_stale_temp_files(folder: Path) -> None:
     """Delete what killed processes left half-written, at any depth; only for a folder whose lock is held."""
-    for aside in folder.rglob(".*.tmp"):
+    for temp_path in folder.rglob(".*.tmp"):
         with contextlib.suppress(OSError):
-            delete(aside)
+            delete_file(temp_path)
 
 
-def cannot_write(path: Path, error: OSError) -> StoppedEarly:
+def make_write_error(path: Path, error: OSError) -> StoppedEarly:
     """Build the error for a file or folder that cannot be written, with the system's reason."""
     return StoppedEarly(lazy_format("{}: cannot be written: {}", path, describe_os_error(error)))
 
 
-def _aside(path: Path) -> Path:
+def _make_temp_path(path: Path) -> Path:
     return path.with_name(f".{path.name}.{os.getpid()}.tmp")
 
 

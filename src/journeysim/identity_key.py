@@ -6,7 +6,7 @@ from operator import is_
 from typing import Any
 
 
-class Same:
+class IdentityKey:
     """A cache key made of objects: two are equal if they hold the very same ones."""
 
     __slots__ = ("objects",)
@@ -18,4 +18,4 @@ class Same:
         return hash(tuple(map(id, self.objects)))
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Same) and all(map(is_, self.objects, other.objects))
+        return isinstance(other, IdentityKey) and all(map(is_, self.objects, other.objects))

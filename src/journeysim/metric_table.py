@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 
 import yaml
 
-from journeysim.errors import Problem, closest, nearest
+from journeysim.errors import Problem, find_closest_name, suggest_name
 from journeysim.language import LocalisedText, lazy_format
 
 T = TypeVar("T")
@@ -41,13 +41,15 @@ _SYNONYMS = {
     "net_value_per_year net_value_per_day": "profit",
 }
 """The field's terms for metrics. Where a term has several metrics, the first one that a run has is meant."""
-_FILLERS = frozenset(
+_FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
-_MEANT_BY = {term: metrics.split() for metrics, terms in _SYNONYMS.items() for term in terms.split(", ")}
+_METRICS_BY_SYNONYM = {
+    term: metrics.split() for metrics, terms in _SYNONYMS.items() for term in terms.split(", ")
+}
 
 
-class ByMetric(dict[str, T]):
+class MetricDict(dict[str, T]):
     """Values by metric; the `KeyError` for a wrong name suggests the right one."""
 
     def __missing__(self, metric: object) -> T:
@@ -69,7 +71,7 @@ class MetricEntry:
     better: str
 
     @property
-    def factor(self) -> float:
+    def display_factor(self) -> float:
         """From the number to what is shown: shares are shown in percent, and NPS from -100 to 100."""
         return 100.0 if self.unit in ("share", "points") else 1.0
 
@@ -79,7 +81,7 @@ class MetricEntry:
         return self.unit.startswith("money")
 
 
-def _entries() -> dict[str, MetricEntry]:
+def _load_entries() -> dict[str, MetricEntry]:
     loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     text = (resources.files("journeysim") / "metrics.yaml").read_text(encoding="utf-8")
     return {
@@ -97,16 +99,16 @@ def _entries() -> dict[str, MetricEntry]:
     }
 
 
-METRICS: Mapping[str, MetricEntry] = ByMetric(_entries())
+METRICS: Mapping[str, MetricEntry] = MetricDict(_load_entries())
 """By name, in the order of results."""
 
 
-def metric_names(*, in_market: bool) -> tuple[str, ...]:
+def list_metric_names(*, in_market: bool) -> tuple[str, ...]:
     """Names of all metrics of whole replications, in the order of results."""
     return tuple(name for name, entry in METRICS.items() if in_market or entry.about == "visits")
 
 
-def metric_problems(metric: str, file: str, path: str, *, in_market: bool) -> list[Problem]:
+def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> list[Problem]:
     """Problems with the name of a metric; empty where it exists.
 
     Parameters
@@ -115,7 +117,7 @@ def metric_problems(metric: str, file: str, path: str, *, in_market: bool) -> li
     file, path : where it was given.
     in_market : whether the scenario has a market.
     """
-    known = metric_names(in_market=in_market)
+    known = list_metric_names(in_market=in_market)
     if metric in known:
         return []
     return [Problem(file, 0, 0, path, "no metric has this name here", metric, suggest_metric(metric, known))]
@@ -130,17 +132,17 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
     available : the metrics that could have been asked for.
     """
     known = list(available)
-    term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLERS)
+    term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)
     if name in METRICS:
-        meant = [name]
-    elif term in _MEANT_BY:
-        meant = _MEANT_BY[term]
+        candidates = [name]
+    elif term in _METRICS_BY_SYNONYM:
+        candidates = _METRICS_BY_SYNONYM[term]
     else:
-        close = closest(name, [*known, *METRICS, *_MEANT_BY])
-        meant = [] if close is None else _MEANT_BY.get(close, [close])
-    if not meant:
-        return nearest(name, known)
-    metric = next((each for each in meant if each in known), meant[0])
+        close = find_closest_name(name, [*known, *METRICS, *_METRICS_BY_SYNONYM])
+        candidates = [] if close is None else _METRICS_BY_SYNONYM.get(close, [close])
+    if not candidates:
+        return suggest_name(name, known)
+    metric = next((each for each in candidates if each in known), candidates[0])
     hint = "" if metric == name else lazy_format("did you mean {}?", metric)
     has_market = any(METRICS[each].about != "visits" for each in known if each in METRICS)
     if metric in known or METRICS[metric].about == "visits" or has_market:

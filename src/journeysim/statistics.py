@@ -17,17 +17,17 @@ from journeysim.compiled import two_sided_p
 from journeysim.units import BoolArray, FloatArray
 
 CONFIDENCE = 0.95
-REAL_BELOW = 0.05
+SIGNIFICANCE_LEVEL = 0.05
 """A difference is real when its Holm-adjusted p lies below this."""
 
-FEWEST_ALIKE = 4
+MIN_IDENTICAL_REPLICATIONS = 4
 """Replications from which on a difference that is the same in all of them counts as having no variance.
 
 Its interval is then a point and p 0, and two or three replications of something counted can agree by chance.
 """
 
-_ROUNDING = 1e-12
-_AT_THE_EDGE = 1e-9
+_ROUNDING_TOLERANCE = 1e-12
+_INTERVAL_TOLERANCE = 1e-9
 """Sizes below which a spread, or a distance from the interval, is the rounding of floats."""
 
 
@@ -53,7 +53,7 @@ class Estimate:
         """
         if math.isnan(value) or not self.low <= self.high:
             return None
-        within = self.low - _AT_THE_EDGE <= value <= self.high + _AT_THE_EDGE
+        within = self.low - _INTERVAL_TOLERANCE <= value <= self.high + _INTERVAL_TOLERANCE
         return within if within or self.low < self.high else None
 
 
@@ -73,7 +73,7 @@ class Difference:
     variance_removed: float
 
 
-def estimate(values: FloatArray) -> Estimate:
+def estimate_mean(values: FloatArray) -> Estimate:
     """Mean and t-interval of a metric over replications.
 
     Parameters
@@ -84,19 +84,23 @@ def estimate(values: FloatArray) -> Estimate:
     ----------
     Law (2015), Simulation Modeling and Analysis, 5th ed., section 9.4.1 (replication approach).
     """
-    return estimates(values[np.newaxis])[0]
+    return estimate_means(values[np.newaxis])[0]
 
 
-def estimates(values: FloatArray) -> list[Estimate]:
-    """Estimate many metrics at once: ``values`` has the shape (metrics, replications); see `estimate`."""
+def estimate_means(values: FloatArray) -> list[Estimate]:
+    """Estimate many metrics at once: ``values`` has the shape (metrics, replications); see `estimate_mean`."""
     estimates = [Estimate(math.nan, math.nan, math.nan, 0)] * len(values)
-    for rows, (observed,) in _by_count(~np.isnan(values), values):
+    for rows, (observed,) in _group_by_count(~np.isnan(values), values):
         count = observed.shape[1]
-        mean = _mean(observed)
-        half = np.full(mean.shape, math.nan)
+        mean = _row_means(observed)
+        half_width = np.full(mean.shape, math.nan)
         if count > 1:
-            half = _t_quantile(count - 1) * _spread(observed, np.abs(observed).max(axis=1)) / math.sqrt(count)
-        ends = zip(rows, mean.tolist(), (mean - half).tolist(), (mean + half).tolist(), strict=True)
+            half_width = (
+                _t_quantile(count - 1) * _row_std(observed, np.abs(observed).max(axis=1)) / math.sqrt(count)
+            )
+        ends = zip(
+            rows, mean.tolist(), (mean - half_width).tolist(), (mean + half_width).tolist(), strict=True
+        )
         for row, middle, low, high in ends:
             estimates[row] = Estimate(middle, low, high, count)
     return estimates
@@ -125,7 +129,7 @@ def paired_difference(option: FloatArray, baseline: FloatArray) -> Difference:
 
 def paired_differences(option: FloatArray, baseline: FloatArray) -> list[Difference]:
     """Compare many metrics at once, both of the shape (metrics, replications); see `paired_difference`."""
-    return _paired(option - baseline, option, baseline)
+    return _estimate_differences(option - baseline, option, baseline)
 
 
 def difference_of_differences(
@@ -149,7 +153,7 @@ def differences_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> list[Difference]:
     """Contrast many metrics at once, each of the shape (metrics, replications)."""
-    return _paired((first - second) - (third - fourth), first, second, third, fourth)
+    return _estimate_differences((first - second) - (third - fourth), first, second, third, fourth)
 
 
 def ratio_of_means(numerator: FloatArray, denominator: FloatArray) -> Estimate:
@@ -168,65 +172,68 @@ def ratio_of_means(numerator: FloatArray, denominator: FloatArray) -> Estimate:
     Fieller (1954), Some problems in interval estimation.
     """
     both = ~(np.isnan(numerator) | np.isnan(denominator))
-    over, under = numerator[both], denominator[both]
-    count = int(over.size)
-    mean_over, mean_under = (
-        float(_mean(values[np.newaxis])[0]) if count else math.nan for values in (over, under)
+    numerators, denominators = numerator[both], denominator[both]
+    count = int(numerators.size)
+    mean_numerator, mean_denominator = (
+        float(_row_means(values[np.newaxis])[0]) if count else math.nan
+        for values in (numerators, denominators)
     )
-    ratio = mean_over / mean_under if mean_under else math.nan
+    ratio = mean_numerator / mean_denominator if mean_denominator else math.nan
     if count < 2:
         return Estimate(ratio, math.nan, math.nan, count)
-    scaled = np.cov(over, under) * _t_quantile(count - 1) ** 2 / count
+    scaled = np.cov(numerators, denominators) * _t_quantile(count - 1) ** 2 / count
     # |mean of (numerator - r denominator)| within t standard errors: a quadratic inequality in r.
-    a = mean_under**2 - float(scaled[1, 1])
-    b = mean_over * mean_under - float(scaled[0, 1])
-    c = mean_over**2 - float(scaled[0, 0])
+    a = mean_denominator**2 - float(scaled[1, 1])
+    b = mean_numerator * mean_denominator - float(scaled[0, 1])
+    c = mean_numerator**2 - float(scaled[0, 0])
     if not a > 0:
         return Estimate(ratio, math.nan, math.nan, count)
-    half = math.sqrt(max(0.0, b * b - a * c))
-    return Estimate(ratio, min((b - half) / a, ratio), max((b + half) / a, ratio), count)
+    half_width = math.sqrt(max(0.0, b * b - a * c))
+    return Estimate(ratio, min((b - half_width) / a, ratio), max((b + half_width) / a, ratio), count)
 
 
-def _paired(gaps: FloatArray, *options: FloatArray) -> list[Difference]:
-    """Means of ``gaps`` between options, replication by replication; NaN where an option has no value.
+def _estimate_differences(deltas: FloatArray, *options: FloatArray) -> list[Difference]:
+    """Means of ``deltas`` between options, replication by replication; NaN where an option has no value.
 
     Parameters
     ----------
-    gaps, options : shape (metrics, replications) each.
+    deltas, options : shape (metrics, replications) each.
     """
-    differences = [Difference(math.nan, math.nan, math.nan, math.nan, 0, math.nan)] * len(gaps)
-    for rows, (known_gaps, *known_options) in _by_count(~np.isnan(gaps), gaps, *options):
-        count, mean = known_gaps.shape[1], _mean(known_gaps).tolist()
+    differences = [Difference(math.nan, math.nan, math.nan, math.nan, 0, math.nan)] * len(deltas)
+    for rows, (known_deltas, *known_options) in _group_by_count(~np.isnan(deltas), deltas, *options):
+        count, mean = known_deltas.shape[1], _row_means(known_deltas).tolist()
         if count == 1:
             for row, middle in zip(rows, mean, strict=True):
                 differences[row] = Difference(middle, math.nan, math.nan, math.nan, 1, math.nan)
             continue
         scale = np.max([np.abs(values).max(axis=1) for values in known_options], axis=0)
-        spread = _spread(known_gaps, scale).tolist()
-        unpaired = zip(*(_spread(values, scale).tolist() for values in known_options), strict=True)
-        for row, *sizes in zip(rows, mean, spread, unpaired, scale.tolist(), strict=True):
-            differences[row] = _difference(count, *sizes)
+        std = _row_std(known_deltas, scale).tolist()
+        unpaired = zip(*(_row_std(values, scale).tolist() for values in known_options), strict=True)
+        for row, *sizes in zip(rows, mean, std, unpaired, scale.tolist(), strict=True):
+            differences[row] = _build_difference(count, *sizes)
     return differences
 
 
-def _difference(
-    count: int, mean: float, spread: float, unpaired: tuple[float, ...], scale: float
+def _build_difference(
+    count: int, mean: float, std: float, unpaired: tuple[float, ...], scale: float
 ) -> Difference:
     """Difference of one metric, from its mean, its spread, those of the options, and their largest value."""
-    variance = sum(option_spread**2 for option_spread in unpaired)
-    removed = 1 - spread**2 / variance if variance > 0 else math.nan
-    if spread == 0:
-        if abs(mean) <= _ROUNDING * scale:
+    variance = sum(option_std**2 for option_std in unpaired)
+    removed = 1 - std**2 / variance if variance > 0 else math.nan
+    if std == 0:
+        if abs(mean) <= _ROUNDING_TOLERANCE * scale:
             return Difference(mean, mean, mean, 1.0, count, removed)
-        if count < FEWEST_ALIKE:
+        if count < MIN_IDENTICAL_REPLICATIONS:
             return Difference(mean, math.nan, math.nan, math.nan, count, removed)
         return Difference(mean, mean, mean, 0.0, count, removed)
-    error = spread / math.sqrt(count)
-    half = _t_quantile(count - 1) * error
-    return Difference(mean, mean - half, mean + half, two_sided_p(mean / error, count - 1), count, removed)
+    error = std / math.sqrt(count)
+    half_width = _t_quantile(count - 1) * error
+    return Difference(
+        mean, mean - half_width, mean + half_width, two_sided_p(mean / error, count - 1), count, removed
+    )
 
 
-def holm(p: FloatArray) -> FloatArray:
+def adjust_holm(p: FloatArray) -> FloatArray:
     """Adjust p values of families of comparisons for their number.
 
     Parameters
@@ -246,17 +253,17 @@ def holm(p: FloatArray) -> FloatArray:
     # NaN comes last, and stays NaN.
     order = np.argsort(p, axis=-1, kind="stable")
     factors = np.count_nonzero(~np.isnan(p), axis=-1, keepdims=True) - np.arange(p.shape[-1])
-    growing = np.maximum.accumulate(np.take_along_axis(p, order, axis=-1) * factors, axis=-1)
-    np.put_along_axis(adjusted, order, np.minimum(1.0, growing), axis=-1)
+    monotone = np.maximum.accumulate(np.take_along_axis(p, order, axis=-1) * factors, axis=-1)
+    np.put_along_axis(adjusted, order, np.minimum(1.0, monotone), axis=-1)
     return adjusted
 
 
-def is_real(adjusted_p: FloatArray) -> BoolArray:
+def is_significant(adjusted_p: FloatArray) -> BoolArray:
     """Whether each difference is taken for real; False where its p is NaN."""
-    return np.asarray(adjusted_p < REAL_BELOW, dtype=np.bool_)
+    return np.asarray(adjusted_p < SIGNIFICANCE_LEVEL, dtype=np.bool_)
 
 
-def _by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
+def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
     """Rows with the same number of known values, and those values of each table: shape (rows, count)."""
     counts = np.count_nonzero(known, axis=1)
     for count in set(counts.tolist()) - {0}:
@@ -264,18 +271,18 @@ def _by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int]
         yield rows.tolist(), [table[rows][known[rows]].reshape(-1, count) for table in tables]
 
 
-def _mean(values: FloatArray) -> FloatArray:
+def _row_means(values: FloatArray) -> FloatArray:
     """Mean of each row, kept within its values where rounding would carry it out."""
     mean, low, high = values.sum(axis=1) / values.shape[1], values.min(axis=1), values.max(axis=1)
     return np.asarray(np.clip(mean, low, high), dtype=np.float64)
 
 
-def _spread(values: FloatArray, scale: FloatArray) -> FloatArray:
+def _row_std(values: FloatArray, scale: FloatArray) -> FloatArray:
     """Standard deviation of each row with n - 1, exactly 0 where all that varies is the rounding."""
     count = values.shape[1]
-    gaps = values - values.sum(axis=1, keepdims=True) / count
-    varies = values.max(axis=1) - values.min(axis=1) > _ROUNDING * scale
-    return np.where(varies, np.sqrt((gaps * gaps).sum(axis=1) / (count - 1)), 0.0)
+    deltas = values - values.sum(axis=1, keepdims=True) / count
+    varies = values.max(axis=1) - values.min(axis=1) > _ROUNDING_TOLERANCE * scale
+    return np.where(varies, np.sqrt((deltas * deltas).sum(axis=1) / (count - 1)), 0.0)
 
 
 @lru_cache(maxsize=4096)
@@ -290,11 +297,11 @@ def _t_quantile(degrees: int) -> float:
     return high
 
 
-def number_or_none(value: float) -> float | None:
+def finite_or_none(value: float) -> float | None:
     """JSON has no NaN: None where nothing was observed."""
     return value if math.isfinite(value) else None
 
 
-def ends_of(difference: Difference) -> tuple[float, float, float]:
+def to_interval_tuple(difference: Difference) -> tuple[float, float, float]:
     """A difference, and the ends of its interval."""
     return difference.difference, difference.low, difference.high

@@ -25,9 +25,9 @@ NEVER = 1 << 62
 MINUTES_PER_DAY = 24 * 60
 HALF_HOUR_MIN = 30
 WEEKDAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
-A_MONDAY = date(2027, 1, 4)
+REFERENCE_MONDAY = date(2027, 1, 4)
 """Stands, with the six dates after it, for the weekdays where a date is needed and none is given."""
-LONGEST = 3660 * MINUTES_PER_DAY * TICKS_PER_MINUTE
+MAX_DURATION_TICKS = 3660 * MINUTES_PER_DAY * TICKS_PER_MINUTE
 """Ticks in ten years, the longest duration that a map may give, so that sums of them stay inside 64 bits."""
 
 
@@ -37,9 +37,9 @@ def to_ticks(minutes: float) -> int:
 
 
 def array_to_ticks(minutes: FloatArray) -> IntArray:
-    """Nearest whole ticks to each of ``minutes``; anything longer than `LONGEST` becomes `NEVER`."""
+    """Nearest whole ticks to each of ``minutes``; anything longer than `MAX_DURATION_TICKS` becomes `NEVER`."""
     scaled = np.rint(minutes * TICKS_PER_MINUTE)
-    return np.where(scaled <= LONGEST, scaled, NEVER).astype(np.int64)
+    return np.where(scaled <= MAX_DURATION_TICKS, scaled, NEVER).astype(np.int64)
 
 
 def to_minutes(ticks: IntArray | int) -> FloatArray:
@@ -47,17 +47,17 @@ def to_minutes(ticks: IntArray | int) -> FloatArray:
     return np.asarray(ticks, dtype=np.float64) / TICKS_PER_MINUTE
 
 
-def show_time(minute: int) -> str:
+def format_time(minute: int) -> str:
     """``HH:MM`` by the clock of a minute after midnight; from 1440 on it is of the next morning."""
     return f"{minute // 60 % 24:02d}:{minute % 60:02d}"
 
 
-def show_end(minute: int) -> str:
+def format_end_time(minute: int) -> str:
     """The same of an end, where midnight is ``24:00``."""
-    return "24:00" if minute == MINUTES_PER_DAY else show_time(minute)
+    return "24:00" if minute == MINUTES_PER_DAY else format_time(minute)
 
 
-_LONGER_UNITS = (
+_DISPLAY_UNITS = (
     (MINUTES_PER_DAY, gettext_noop("{n} days"), 2),
     (60, gettext_noop("{n} h"), 2),
     (1, gettext_noop("{n} min"), 1),
@@ -65,10 +65,10 @@ _LONGER_UNITS = (
 """Minutes in each, its text, and the least of it that is said."""
 
 
-def duration_text(minutes: float) -> str:
+def format_duration(minutes: float) -> str:
     """A duration that somebody set, such as a target, in the unit that suits it: ``20 s``, ``1.5 min``."""
-    for unit_min, text, least in _LONGER_UNITS:
+    for unit_min, text, minimum in _DISPLAY_UNITS:
         number = minutes / unit_min
-        if number >= least and math.isclose(number, round(number, 2)):
+        if number >= minimum and math.isclose(number, round(number, 2)):
             return _(text).format(n=f"{number:g}")
     return _("{n} s").format(n=f"{minutes * 60:.6g}")

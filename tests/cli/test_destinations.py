@@ -11,7 +11,7 @@ from tests.support.commands import signals_restored
 from journeysim.answer.finished_run import run
 from journeysim.cli.guard import guard_command
 from journeysim.errors import StoppedEarly
-from journeysim.files import cannot_write
+from journeysim.files import make_write_error
 from journeysim.scenario.scenario_loader import load_scenario
 
 WAIT = ("--metric", "wait_mean_min")
@@ -99,10 +99,10 @@ def test_an_interruption_is_heard_and_says_no_more_than_is_true(capsys, interrup
 
 def test_only_a_run_says_that_something_is_kept(tmp_path, monkeypatch, shared_cli, kept):
     full = OSError(28, "No space left on device")
-    assert "what had finished" not in str(cannot_write(tmp_path / "a.html", full))
+    assert "what had finished" not in str(make_write_error(tmp_path / "a.html", full))
 
     def no_space(*_: object) -> None:
-        raise cannot_write(tmp_path / "tables", full)
+        raise make_write_error(tmp_path / "tables", full)
 
     monkeypatch.setattr("journeysim.running.store.RunFolder.write_table", no_space)
     with pytest.raises(StoppedEarly) as while_running:

@@ -13,7 +13,7 @@ from journeysim import InputError, load_scenario, read_log
 from journeysim.cli.app import translate_paragraphs
 from journeysim.cli.help_texts import COMMAND_HELP
 from journeysim.demo.lesson_page import FIRST_LESSON, load_lessons
-from journeysim.examples import KINDS, shipped_file, shipped_names
+from journeysim.examples import EXAMPLE_KINDS, find_shipped_file, list_shipped_names
 from journeysim.journey import load_journey
 from journeysim.language import LANGUAGES, Language, use_language
 
@@ -92,7 +92,7 @@ def test_a_map_or_folder_that_cannot_be_run_leads_to_one_that_can(tmp_path: Path
 
 
 def test_without_the_name_of_an_example_all_are_listed(tmp_path: Path) -> None:
-    names = {name for kind in KINDS for name in shipped_names(kind)}
+    names = {name for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)}
     listed = journeysim("new", "--example", folder=tmp_path)
     assert listed.returncode == 0
     assert names <= set(re.findall(r"[\w-]+", listed.stdout))
@@ -124,4 +124,4 @@ def test_help_names_only_what_an_empty_folder_can_run(language: Language) -> Non
             if command in {"run", "golden", "select", "staff", "sensitivity", "check", "draw", "demo"}:
                 named += [word for word in words[:1] if not word.startswith(("-", "RUN"))]
     assert len(named) > 15
-    assert [name for name in named if shipped_file(name) is None] == []
+    assert [name for name in named if find_shipped_file(name) is None] == []

@@ -198,7 +198,7 @@ def check_yaml(block: Block) -> None:
         assert (ROOT / "schemas" / named[1]).is_file(), block.place
         return
     found = parse_document(block.text, block.place).data
-    folder = Path(target).parent if target else examples.SHIPPED / "scenarios"
+    folder = Path(target).parent if target else examples.SHIPPED_DIR / "scenarios"
     if "lesson" in found:
         parse_lesson(parse_document(block.text, block.place, folder))
     elif found.get("journey") == ALL_BRANCHES:

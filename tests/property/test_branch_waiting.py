@@ -20,7 +20,7 @@ from tests.support.branch.days import (
 )
 
 from journeysim.branch import NONE, SimulatedDays, StepArrays, compute_metrics
-from journeysim.units import TICKS_PER_MINUTE, show_time
+from journeysim.units import TICKS_PER_MINUTE, format_time
 
 SERVICES: list[dict[str, Any]] = [
     {"exponential": {"mean": "4 min"}},
@@ -101,7 +101,7 @@ def steps_of(steps: StepArrays, first: int, last: int) -> StepArrays:
 @st.composite
 def rosters(draw: st.DrawFn) -> dict[str, int]:
     times = draw(st.lists(st.integers(541, 659), unique=True, max_size=4))
-    return {show_time(minute): draw(st.integers(0, 3)) for minute in [540, *sorted(times)]}
+    return {format_time(minute): draw(st.integers(0, 3)) for minute in [540, *sorted(times)]}
 
 
 def waits(batch: SimulatedDays) -> np.ndarray:

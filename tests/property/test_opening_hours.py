@@ -11,9 +11,9 @@ from numpy.testing import assert_allclose
 from tests.support.branch.days import journey_of, one_queue
 
 from journeysim.branch import ExpectedVisits, plan_day
-from journeysim.units import A_MONDAY, to_ticks
+from journeysim.units import REFERENCE_MONDAY, to_ticks
 
-WEEK = [A_MONDAY + timedelta(days=day) for day in range(7)]
+WEEK = [REFERENCE_MONDAY + timedelta(days=day) for day in range(7)]
 RATES = np.arange(1.0, 25.0)
 """Visits in each hour of the clock."""
 
@@ -58,7 +58,7 @@ def test_who_comes_and_who_finds_it_closed_are_all_who_would_come(
 def test_a_day_is_as_long_as_its_hours(opening: tuple[list[bool], str]) -> None:
     """Staff are paid, and customers come, as long as the doors are open."""
     is_open, hours = opening
-    plan = plan_day(journey_of(open_every_day(hours)), A_MONDAY)
+    plan = plan_day(journey_of(open_every_day(hours)), REFERENCE_MONDAY)
     assert plan is not None
     assert plan.sum_paid_ticks(0) == 2 * to_ticks(60) * sum(is_open)
     assert_allclose(plan.cumulative_arrivals[1][-1], RATES[is_open].sum())

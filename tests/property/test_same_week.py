@@ -14,7 +14,7 @@ import pytest
 from journeysim.branch import compute_weekly_paid_hours
 from journeysim.journey import Journey, get_step_value, parse_journey
 from journeysim.search.staffing import classify_days
-from journeysim.units import WEEKDAYS, show_time
+from journeysim.units import WEEKDAYS, format_time
 
 FOUR_WEEKS = [date(2027, 1, 4) + timedelta(number) for number in range(28)]
 PAY_DAYS = ["13th or before", "25th or before"]
@@ -68,7 +68,7 @@ class Week:
         yield {"shifts": {"more": {"people": 1, "on": self.busy, **shift}, **one_by_one}}
         written = journey_of({}, {"per_hour": 1}, {"shifts": together}, self.open, folder)
         steps = {
-            day: {show_time(minute): int(count) for minute, count in written.roster_on("tellers", date_)}
+            day: {format_time(minute): int(count) for minute, count in written.roster_on("tellers", date_)}
             for day, date_ in zip(self.open, FOUR_WEEKS, strict=False)
         }
         yield {"count": steps}

@@ -21,7 +21,7 @@ from journeysim.branch import (
     simulate_batches,
 )
 from journeysim.branch.theory.transient import Period, queue_day
-from journeysim.statistics import estimate
+from journeysim.statistics import estimate_mean
 from journeysim.units import TICKS_PER_MINUTE
 
 EXPERIMENTS = 4000
@@ -75,7 +75,7 @@ def truth_of(metric: str) -> float:
 def covered_share(experiments: np.ndarray, metric: str) -> float:
     """Share of the experiments whose 95% interval holds the exact value."""
     truth = truth_of(metric)
-    found = [estimate(values) for values in experiments[:, :, METRICS.index(metric)]]
+    found = [estimate_mean(values) for values in experiments[:, :, METRICS.index(metric)]]
     return float(np.mean([one.low <= truth <= one.high for one in found]))
 
 

@@ -30,12 +30,12 @@ from journeysim.branch.model.routing import HOLDS_SERVER
 from journeysim.branch.sampling.draws import STEP_STREAMS
 from journeysim.compiled import build, market_loops
 from journeysim.compiled.binding import _get_data_pointer, parse_struct_fields
-from journeysim.examples import KINDS, shipped_names
+from journeysim.examples import EXAMPLE_KINDS, list_shipped_names
 from journeysim.experience import HARM_CAUSES, KANO_CATEGORIES, SCORE_SCALE, ExperienceRules, ScoreSum
 from journeysim.experience.perception import EncounterSubject
 from journeysim.market.customers.satisfaction import LOYALTY_TIERS, VisitReaction
 from journeysim.market.dynamics.churn import ALL_REASONS, BASE_REASONS
-from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE
+from journeysim.units import MAX_DURATION_TICKS, NEVER, TICKS_PER_MINUTE
 
 HEADERS = "\n".join(path.read_text() for path in sorted(build.SOURCE_DIR.glob("*.[ch]")))
 
@@ -115,7 +115,7 @@ def test_both_engines_have_the_same_constants():
     assert "#define NEVER ((int64_t)1 << 62)" in HEADERS
     assert NEVER == 1 << 62
     assert f"#define TICKS_PER_MINUTE {TICKS_PER_MINUTE}.0" in HEADERS
-    assert LONGEST == 3660 * 24 * 60 << 20
+    assert MAX_DURATION_TICKS == 3660 * 24 * 60 << 20
 
 
 def test_sums_have_the_same_columns():
@@ -243,7 +243,7 @@ def test_a_wheel_runs_a_scenario_in_an_empty_environment(tmp_path):
         check=True,
     )
     assert "Report in " in done.stdout
-    examples = [f"{kind}/{name}" for kind in KINDS for name in shipped_names(kind)]
+    examples = [f"{kind}/{name}" for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)]
     check = [str(python), "-m", "journeysim", "check", *examples]
     subprocess.run(check, cwd=empty, env=clean, capture_output=True, check=True)
     where = [str(python), "-c", "import journeysim; print(journeysim.__file__)"]

@@ -12,7 +12,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
 from journeysim.answer.metric_columns import build_column
-from journeysim.metric_table import _MEANT_BY, METRICS, metric_names, suggest_metric
+from journeysim.metric_table import _METRICS_BY_SYNONYM, METRICS, list_metric_names, suggest_metric
 from journeysim.scenario import find_option_effect
 
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
@@ -91,11 +91,11 @@ def test_a_wrong_metric_name_suggests_the_right_one(market, name, meant):
 
 
 def test_every_synonym_means_a_metric():
-    assert {metric for metrics in _MEANT_BY.values() for metric in metrics} <= METRICS.keys()
+    assert {metric for metrics in _METRICS_BY_SYNONYM.values() for metric in metrics} <= METRICS.keys()
 
 
 def test_without_a_market_the_suggestion_is_a_metric_of_visits_or_asks_for_one():
-    known = metric_names(in_market=False)
+    known = list_metric_names(in_market=False)
     assert suggest_metric("nps", known) == "did you mean visit_promoter_score?"
     assert suggest_metric("churn", known).startswith("did you mean churn_per_year? It needs a market")
     assert suggest_metric("zzz", known) == ""

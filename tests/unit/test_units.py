@@ -13,7 +13,7 @@ from journeysim.language import use_language
 from journeysim.report import write_workbook
 from journeysim.report.notebook import notebook_html
 from journeysim.report.page import report_html
-from journeysim.units import duration_text
+from journeysim.units import format_duration
 
 
 @pytest.mark.parametrize(
@@ -26,9 +26,9 @@ from journeysim.units import duration_text
     ],
 )  # fmt: skip
 def test_a_duration_is_said_in_the_unit_that_suits_it(minutes, english, chinese):
-    assert duration_text(minutes) == english
+    assert format_duration(minutes) == english
     with use_language("zh"):
-        assert duration_text(minutes) == chinese
+        assert format_duration(minutes) == chinese
 
 
 @pytest.mark.parametrize(("language", "target"), [("en", "20 s"), ("zh", "20 秒")])

@@ -25,7 +25,7 @@ from journeysim.answer.results import OptionResult
 from journeysim.answer.uncertainty import NO_STAFF_PARAMETER, PayoffVerdict, get_parameter_guide
 from journeysim.language import _, gettext_noop, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL
-from journeysim.statistics import FEWEST_ALIKE
+from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
 
 _NPV_VERDICTS: Mapping[PayoffVerdict, str] = {
     "pays": gettext_noop("pays off"),
@@ -164,7 +164,7 @@ class Adviser(OptionDescriber):
 
     def _judge_best_option(self, best: OptionResult) -> Recommendation:
         lead, *details = self.describe(best)
-        if self.baseline.replications < FEWEST_ALIKE:
+        if self.baseline.replications < MIN_IDENTICAL_REPLICATIONS:
             return Recommendation(
                 None, (lead, *details, *self.advise_too_few_replications().sentences), best.name
             )

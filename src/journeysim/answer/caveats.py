@@ -40,8 +40,8 @@ from journeysim.language import _, gettext_noop, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import MIN_JACKKNIFE_DAYS
 from journeysim.scenario import Option, Scenario, list_journeys
-from journeysim.statistics import FEWEST_ALIKE
-from journeysim.units import HALF_HOUR_MIN, show_end, show_time
+from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
+from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _MEAN_WAIT = "wait_mean_min"
 _WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD = 0.5, 0.1
@@ -283,8 +283,8 @@ class _CaveatWriter(Adviser):
             starts, visits, before, after = (np.array(column) for column in zip(*span, strict=True))
             shares = [float(np.average(share, weights=visits)) for share in (before, after)]
             text = line.format(
-                start=show_time(int(starts[0])),
-                end=show_end(int(starts[-1]) + HALF_HOUR_MIN),
+                start=format_time(int(starts[0])),
+                end=format_end_time(int(starts[-1]) + HALF_HOUR_MIN),
                 target=self.target_label,
                 before=f"{shares[0]:.0%}",
                 after=f"{shares[1]:.0%}",
@@ -343,7 +343,11 @@ class _CaveatWriter(Adviser):
 
     def warn_few_replications(self) -> list[str]:
         """That there are too few replications to rely on, if so."""
-        if not self.others or not 1 < self.baseline.replications < FEWEST_ALIKE or self.run.recorded_days:
+        if (
+            not self.others
+            or not 1 < self.baseline.replications < MIN_IDENTICAL_REPLICATIONS
+            or self.run.recorded_days
+        ):
             return []
         return [
             _("so few runs can mislead: ask for more with --replications")

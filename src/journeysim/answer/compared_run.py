@@ -32,7 +32,7 @@ from journeysim.journey import Journey, get_nested, split_path
 from journeysim.language import get_translations
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
-from journeysim.statistics import number_or_none, paired_difference
+from journeysim.statistics import finite_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
 _ROUNDING_TOLERANCE = 1e-9
@@ -288,4 +288,4 @@ def _compute_share(part: BoolArray, total: BoolArray) -> float:
 
 
 def _replace_nan_with_none(metrics: Mapping[str, float]) -> dict[str, float | None]:
-    return {metric: number_or_none(value) for metric, value in metrics.items()}
+    return {metric: finite_or_none(value) for metric, value in metrics.items()}

@@ -19,8 +19,8 @@ from journeysim.language import _, gettext_noop
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
 from journeysim.scenario import Option, find_option_effect
-from journeysim.statistics import REAL_BELOW, paired_difference
-from journeysim.units import FloatArray, duration_text
+from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
+from journeysim.units import FloatArray, format_duration
 
 SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
     "wait_within_target_fraction",
@@ -94,7 +94,7 @@ class OptionComparer:
         self.definitions = {option.name: option for option in run.scenario.options}
         self.has_market = run.scenario.baseline_option.market is not None
         self.currency = journey.currency
-        self.target_label = duration_text(run.scenario.target_wait_min)
+        self.target_label = format_duration(run.scenario.target_wait_min)
 
     def get_result(self, name: str | None) -> OptionResult | None:
         """The results of an option by its name; None where none has it."""
@@ -196,7 +196,9 @@ class OptionComparer:
     ) -> bool:
         """Whether an option is clearly ahead of another, with Bonferroni's adjustment for all options."""
         difference = paired_difference(self.get_samples(option, metric), self.get_samples(other, metric))
-        return difference.difference >= min_difference and difference.p * len(self.others) < REAL_BELOW
+        return (
+            difference.difference >= min_difference and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
+        )
 
     def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
         """An option's values of a metric, from whose spread intervals come."""

@@ -13,7 +13,7 @@ from typing import Any
 from journeysim.answer.results import Comparison, ContrastResult, Estimates, OptionResult
 from journeysim.language import _, get_language, gettext_noop
 from journeysim.metric_table import METRICS
-from journeysim.statistics import REAL_BELOW, Difference, Estimate, ends_of
+from journeysim.statistics import SIGNIFICANCE_LEVEL, Difference, Estimate, to_interval_tuple
 
 MISSING_CELL = "-"
 
@@ -40,7 +40,7 @@ class MetricColumn:
 def build_column(metric: str, **changes: Any) -> MetricColumn:
     """Column for a metric, with heading and factor from the table of metrics."""
     entry = METRICS[metric]
-    return replace(MetricColumn(metric, entry.headings["en"], entry.factor), **changes)
+    return replace(MetricColumn(metric, entry.headings["en"], entry.display_factor), **changes)
 
 
 CONTACTS = build_column("contacts_per_case", only_if_seen=True, usual=1.0)
@@ -180,7 +180,7 @@ def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResu
     return [
         MISSING_CELL
         if difference is None
-        else format_difference(difference, column, "*" if difference.p < REAL_BELOW else " ")
+        else format_difference(difference, column, "*" if difference.p < SIGNIFICANCE_LEVEL else " ")
         for difference in differences
     ]
 
@@ -259,7 +259,7 @@ def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[Optio
         for option in options
         for metric in metrics
         if metric in option.versus_baseline
-        for end in ends_of(option.versus_baseline[metric].difference)
+        for end in to_interval_tuple(option.versus_baseline[metric].difference)
     ]
     amounts = [
         option.metrics[metric].mean for metric in metrics for option in options if metric in option.metrics

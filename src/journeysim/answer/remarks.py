@@ -21,7 +21,7 @@ from journeysim.branch import (
     TouchpointMeasurement,
     compare_with_measurements,
 )
-from journeysim.errors import show
+from journeysim.errors import preview_value
 from journeysim.journey import Journey, format_days_heading, get_nested
 from journeysim.language import (
     _,
@@ -42,8 +42,8 @@ from journeysim.market import (
     list_parameters,
 )
 from journeysim.scenario import Scenario
-from journeysim.statistics import CONFIDENCE, FEWEST_ALIKE
-from journeysim.units import FloatArray, duration_text
+from journeysim.statistics import CONFIDENCE, MIN_IDENTICAL_REPLICATIONS
+from journeysim.units import FloatArray, format_duration
 
 MIN_FIT_MONTHS = 4
 _MIN_TIME_CONSTANT, _MAX_TIME_CONSTANT = 0.02, 3.0
@@ -158,7 +158,7 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
         return ""
     if replications < 2:
         return _("One replication has no interval: nothing here can be told from chance")
-    if replications < FEWEST_ALIKE:
+    if replications < MIN_IDENTICAL_REPLICATIONS:
         return _(
             "{n} replications are few: with another seed, the intervals could look quite different, and a "
             "difference that is the same in all of them has no interval, because that may be chance"
@@ -177,7 +177,7 @@ def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
         comparison.difference.variance_removed
         for option in others
         if (comparison := option.versus_baseline.get("wait_mean_min")) is not None
-        and comparison.difference.n >= FEWEST_ALIKE
+        and comparison.difference.n >= MIN_IDENTICAL_REPLICATIONS
     ]
     known = sorted(value for value in removed if not math.isnan(value))
     if not known:
@@ -375,7 +375,9 @@ def _mark_scenario_override(parameter: BehaviourParameter, loaded: LoadedBehavio
         return parameter
     before = get_nested(loaded.base.data, loc)
     newly_set, overridden = SET_BY_SCENARIO
-    source = lazy_format(newly_set) if before is None else lazy_format(overridden, value=show(before))
+    source = (
+        lazy_format(newly_set) if before is None else lazy_format(overridden, value=preview_value(before))
+    )
     return replace(parameter, source=source)
 
 
@@ -402,7 +404,7 @@ def _describe_measured_gap(comparison: MeasurementComparison) -> str:
         "place": measurement.touchpoint.replace("_", " "),
         "measured": _format_measured_value(measurement, measurement.value),
         "found": _format_measured_value(measurement, comparison.simulated),
-        "target": duration_text(measurement.within_min),
+        "target": format_duration(measurement.within_min),
     }
     line = {
         MeasuredQuantity.WAIT: _("{place}: the mean wait was {measured}, but the map gives {found}"),
@@ -455,4 +457,4 @@ def _format_measured_value(measurement: TouchpointMeasurement, value: float) -> 
 
 def _format_mean_duration(minutes: float) -> str:
     """A mean duration, to the second below a minute and to a tenth of a minute above."""
-    return duration_text(round(60 * minutes) / 60 if minutes < 1 else round(minutes, 1))
+    return format_duration(round(60 * minutes) / 60 if minutes < 1 else round(minutes, 1))

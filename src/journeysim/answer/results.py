@@ -11,16 +11,16 @@ from typing import Any, NamedTuple
 import numpy as np
 import polars as pl
 
-from journeysim.metric_table import ByMetric
+from journeysim.metric_table import MetricDict
 from journeysim.scenario import Contrast
 from journeysim.statistics import (
     Difference,
     Estimate,
+    adjust_holm,
     differences_of_differences,
-    estimates,
-    holm,
-    is_real,
-    number_or_none,
+    estimate_means,
+    finite_or_none,
+    is_significant,
     paired_differences,
 )
 from journeysim.units import FloatArray
@@ -87,12 +87,12 @@ class OptionResult:
     @cached_property
     def metrics(self) -> dict[str, Estimate]:
         """Estimates over all visits, by metric name."""
-        return ByMetric({key.metric: estimate for key, estimate in self.estimates.items() if key.of_all})
+        return MetricDict({key.metric: estimate for key, estimate in self.estimates.items() if key.of_all})
 
     @cached_property
     def versus_baseline(self) -> dict[str, Comparison]:
         """Comparisons over all visits, by metric name; empty for the baseline itself."""
-        return ByMetric(
+        return MetricDict(
             {key.metric: comparison for key, comparison in self.comparisons.items() if key.of_all}
         )
 
@@ -112,7 +112,7 @@ class OptionResult:
         by_name: dict[str, dict[str, Estimate]] = {}
         for key, estimate in self.estimates.items():
             if key.scope == scope and key.month == 0:
-                by_name.setdefault(key.name, ByMetric())[key.metric] = estimate
+                by_name.setdefault(key.name, MetricDict())[key.metric] = estimate
         return by_name
 
     def by_month(self) -> dict[str, list[Estimate]]:
@@ -153,7 +153,7 @@ def summarise_options(
             name=option,
             description=descriptions.get(option, ""),
             replications=len(next(iter(by_metric.values()), ())) if replications is None else replications,
-            estimates=dict(zip(by_metric, estimates(np.array([*by_metric.values()])), strict=True)),
+            estimates=dict(zip(by_metric, estimate_means(np.array([*by_metric.values()])), strict=True)),
             comparisons=comparisons[option],
         )
         for option, by_metric in values.items()
@@ -224,9 +224,9 @@ def _serialise_estimates(estimates: Estimates) -> dict[str, Any]:
 def serialise_estimate(estimate: Estimate) -> dict[str, Any]:
     """An estimate in a JSON document; null where nothing was observed."""
     return {
-        "mean": number_or_none(estimate.mean),
-        "low": number_or_none(estimate.low),
-        "high": number_or_none(estimate.high),
+        "mean": finite_or_none(estimate.mean),
+        "low": finite_or_none(estimate.low),
+        "high": finite_or_none(estimate.high),
         "n": estimate.n,
     }
 
@@ -234,19 +234,19 @@ def serialise_estimate(estimate: Estimate) -> dict[str, Any]:
 def serialise_difference(difference: Difference) -> dict[str, Any]:
     """A difference in a JSON document; null where there is none."""
     return {
-        "difference": number_or_none(difference.difference),
-        "low": number_or_none(difference.low),
-        "high": number_or_none(difference.high),
-        "p": number_or_none(difference.p),
+        "difference": finite_or_none(difference.difference),
+        "low": finite_or_none(difference.low),
+        "high": finite_or_none(difference.high),
+        "p": finite_or_none(difference.p),
     }
 
 
 def serialise_comparison(comparison: Comparison) -> dict[str, Any]:
     """A comparison in a JSON document: the difference, with its p adjusted for the number of options."""
     return serialise_difference(comparison.difference) | {
-        "p_adjusted": number_or_none(comparison.p_adjusted),
+        "p_adjusted": finite_or_none(comparison.p_adjusted),
         "real": comparison.real,
-        "variance_removed_fraction": number_or_none(comparison.difference.variance_removed),
+        "variance_removed_fraction": finite_or_none(comparison.difference.variance_removed),
     }
 
 
@@ -298,8 +298,10 @@ def _compare_with_baseline(
         [changes[key].p if key in changes else math.nan for changes in differences.values()]
         for key in reference
     ]
-    adjusted = holm(np.array(p))
-    by_option = zip(differences.items(), adjusted.T.tolist(), is_real(adjusted).T.tolist(), strict=True)
+    adjusted = adjust_holm(np.array(p))
+    by_option = zip(
+        differences.items(), adjusted.T.tolist(), is_significant(adjusted).T.tolist(), strict=True
+    )
     return {baseline: {}} | {
         option: {
             key: Comparison(changes[key], p_adjusted, significant)

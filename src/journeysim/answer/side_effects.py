@@ -23,7 +23,7 @@ from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import FormattedRange, Scorecard
 from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
 from journeysim.branch import compare_slots, compute_daily_staff_cost
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 from journeysim.language import _, translate_plural
 from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
@@ -294,7 +294,7 @@ def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
     """The line of a scenario that pays people for hours that an option closes; empty if it pays them."""
     closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
     for branch, reference in zip(_list_own_branches(option), _list_own_branches(baseline), strict=True):
-        closes = _apply_baseline_hours(Same(branch.journey, reference.journey)) is not branch.journey
+        closes = _apply_baseline_hours(IdentityKey(branch.journey, reference.journey)) is not branch.journey
         (closing if closes else others).append((branch, reference))
     if not closing:
         return ""
@@ -317,7 +317,7 @@ def _compute_unpaid_wages(
     """What people would cost more until ``end`` if branches were open whenever they usually are."""
     days = [begin + timedelta(days=number) for number in range((end - begin).days)]
     by_day = [
-        _compute_wages(_apply_baseline_hours(Same(branch.on(day), reference.on(day))), day)
+        _compute_wages(_apply_baseline_hours(IdentityKey(branch.on(day), reference.on(day))), day)
         - _compute_wages(branch.on(day), day)
         for branch, reference in closing
         for day in days
@@ -342,7 +342,7 @@ def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
 
 
 @lru_cache(maxsize=64)
-def _apply_baseline_hours(maps: Same) -> Journey:
+def _apply_baseline_hours(maps: IdentityKey) -> Journey:
     """The first map, open when the second one is; itself if it is so already."""
     journey: Journey
     journey, reference = maps.objects

@@ -14,11 +14,11 @@ import numpy as np
 import polars as pl
 
 from journeysim.compiled import two_sided_p
-from journeysim.errors import in_shell
+from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop
 from journeysim.market import HYPERCUBE_SIZE
 from journeysim.scenario import Scenario
-from journeysim.statistics import FEWEST_ALIKE, REAL_BELOW
+from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS, SIGNIFICANCE_LEVEL
 from journeysim.units import FloatArray
 
 PayoffVerdict = Literal[
@@ -54,7 +54,7 @@ class ParameterGuide:
     @property
     def setting(self) -> str:
         """What to add to a command, so that it can be copied, or the command that measures it."""
-        return in_shell(("--set", f"{self.key}={self.example}")) if self.key else self.command
+        return format_shell_command(("--set", f"{self.key}={self.example}")) if self.key else self.command
 
 
 NO_STAFF_PARAMETER = "nobody"
@@ -176,7 +176,7 @@ class GainDistribution:
     @property
     def display_verdict(self) -> PayoffVerdict | None:
         """The same for people; None where there are hardly any worlds, or few that agree in a loss."""
-        if self.sample_count < FEWEST_ALIKE:
+        if self.sample_count < MIN_IDENTICAL_REPLICATIONS:
             return None
         if self.pays_off is None:
             is_loss = self.sample_count < HYPERCUBE_SIZE and self._is_nearly_all(self.loss_count)
@@ -238,7 +238,7 @@ def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -
     degrees_of_freedom = gains.size - 2
     t = math.sqrt(explained[best] * degrees_of_freedom / max(1 - explained[best], 1e-12))
     test_count = 1 if gains.size >= MIN_SAMPLES_FOR_INFLUENCE else len(names)
-    return best if two_sided_p(t, degrees_of_freedom) * test_count < REAL_BELOW else None
+    return best if two_sided_p(t, degrees_of_freedom) * test_count < SIGNIFICANCE_LEVEL else None
 
 
 def _is_measurable(name: str) -> bool:

@@ -28,8 +28,8 @@ from journeysim.answer.remarks import SIGNIFICANCE_NOTE, describe_sampling
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
 from journeysim.answer.variant_verdict import VariantChoice, VariantVerdict, find_choice, judge_choices
-from journeysim.errors import nearest
-from journeysim.files import json_text
+from journeysim.errors import suggest_name
+from journeysim.files import format_json
 from journeysim.journey import Journey
 from journeysim.language import _, use_language
 from journeysim.running import (
@@ -41,7 +41,7 @@ from journeysim.running import (
     open_variant_folder,
 )
 from journeysim.scenario import Scenario
-from journeysim.statistics import CONFIDENCE, number_or_none
+from journeysim.statistics import CONFIDENCE, finite_or_none
 
 if TYPE_CHECKING:
     from journeysim.answer.finished_run import Run
@@ -81,7 +81,7 @@ class VariantComparison:
     def __getitem__(self, variant: str) -> Run:
         """Return the run of one variant."""
         if variant not in self.runs:
-            raise KeyError(f"{variant}: no variant has this name; {nearest(str(variant), self.runs)}")
+            raise KeyError(f"{variant}: no variant has this name; {suggest_name(str(variant), self.runs)}")
         return self.runs[variant]
 
     def __iter__(self) -> Iterator[str]:
@@ -138,8 +138,8 @@ class VariantComparison:
                     change: tuple[float | bool | None, ...] = (None,) * 4
                     if (versus := option.versus_baseline.get(metric)) is not None:
                         ends = versus.difference.difference, versus.difference.low, versus.difference.high
-                        change = (*map(number_or_none, ends), versus.real)
-                    mean = number_or_none(option.metrics[metric].mean)
+                        change = (*map(finite_or_none, ends), versus.real)
+                    mean = finite_or_none(option.metrics[metric].mean)
                     rows.append(
                         (variant, option.name, metric, mean, *change, self.best[variant] == option.name)
                     )
@@ -181,7 +181,7 @@ class VariantComparison:
 
     def to_json(self) -> str:
         """Return the text of the document that ``--json`` prints."""
-        return json_text(self.document)
+        return format_json(self.document)
 
     def write_answer(self) -> str:
         """Return `answer` in the current language."""

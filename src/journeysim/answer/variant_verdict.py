@@ -18,7 +18,7 @@ from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.recommendation import recommend_option
 from journeysim.answer.results import MetricKey, group_values_by_option
 from journeysim.language import _, join_with_and, translate_lazy
-from journeysim.statistics import holm, is_real, paired_difference
+from journeysim.statistics import adjust_holm, is_significant, paired_difference
 
 VariantVerdict = Literal["same", "differs", "unclear", "no_choice"]
 _NPV = "worth_3_years"
@@ -58,7 +58,7 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
         best = scenario.baseline  # a short run also leaves an option open that has lost so far
     others = [name for name in candidates if not np.array_equal(npv[name], npv[best])]
     leads = [paired_difference(npv[best], npv[name]) for name in others]
-    significant = is_real(holm(np.array([lead.p for lead in leads])))
+    significant = is_significant(adjust_holm(np.array([lead.p for lead in leads])))
     tests = list(zip(others, leads, significant, strict=True))
     beaten = frozenset(name for name, lead, is_clear in tests if is_clear and lead.difference > 0)
     ties = sorted((lead.difference, name) for name, lead, is_clear in tests if not is_clear)

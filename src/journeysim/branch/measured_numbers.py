@@ -18,9 +18,9 @@ import numpy as np
 from journeysim.branch.model.day_plan import OpenDay, compute_expected_arrivals, list_open_days
 from journeysim.branch.simulate import simulate_replication
 from journeysim.errors import InputError
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Distribution, Journey, scale_distribution
-from journeysim.units import A_MONDAY
+from journeysim.units import REFERENCE_MONDAY
 
 _SERVICE_LEVEL_METRIC, _SERVICE_TIME_METRIC = "wait_within_target_fraction", "service_mean_min"
 _OPEN_DAYS_PER_MONTH = 20
@@ -88,14 +88,14 @@ class MeasurementComparison:
 
 def compare_with_measurements(journey: Journey) -> tuple[MeasurementComparison, ...]:
     """Compare a map with all that was measured, in the order in which it stands there."""
-    return _compare_with_measurements(Same(journey)) if journey.measured else ()
+    return _compare_with_measurements(IdentityKey(journey)) if journey.measured else ()
 
 
 @lru_cache(maxsize=16)
-def _compare_with_measurements(key: Same) -> tuple[MeasurementComparison, ...]:
+def _compare_with_measurements(key: IdentityKey) -> tuple[MeasurementComparison, ...]:
     journey: Journey = key.objects[0]
     month = list_open_days(
-        journey, A_MONDAY, _OPEN_DAYS_PER_MONTH if journey.arrivals.recorded is None else None
+        journey, REFERENCE_MONDAY, _OPEN_DAYS_PER_MONTH if journey.arrivals.recorded is None else None
     )
     visits = sum(compute_expected_arrivals(journey, day.date) for day in month)
     days = month[: max(round(len(month) * _TARGET_VISITS / max(visits, _TARGET_VISITS)), _MIN_DAYS)]

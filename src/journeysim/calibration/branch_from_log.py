@@ -52,7 +52,7 @@ from journeysim.calibration.validation.ratings import (
     estimate_satisfied_share,
 )
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_whole
+from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     Journey,
     Trust,
@@ -338,11 +338,11 @@ def _install_map(
             str(out), "somebody has just saved this map, so it was not changed", "", "run the command again"
         )
     if backup is not None:
-        write_whole(backup, out.read_bytes())
+        write_atomically(backup, out.read_bytes())
     for file in sorted(fitted_path.parent.rglob("*"), key=fitted_path.__eq__):  # the map last
         if file.is_file():
-            write_whole(out.parent / file.relative_to(fitted_path.parent), file.read_bytes())
-    write_whole(get_companion_path(out, "fitted"), written.encode())
+            write_atomically(out.parent / file.relative_to(fitted_path.parent), file.read_bytes())
+    write_atomically(get_companion_path(out, "fitted"), written.encode())
     return journey, merge, backup
 
 
@@ -362,5 +362,5 @@ def _write_recorded_days(journey: Journey, path: Path) -> Path:
     if is_bank_folder(path.parent):
         return path
     recorded = path.with_name(f"{path.stem}-recorded{path.suffix}")
-    write_whole(recorded, to_yaml(use_recorded_days(journey.document).data).encode())
+    write_atomically(recorded, to_yaml(use_recorded_days(journey.document).data).encode())
     return recorded

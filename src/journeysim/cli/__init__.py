@@ -44,7 +44,7 @@ def main() -> None:
         os.environ.setdefault(name, value)
     from journeysim.cli.app import build_app, run_app
     from journeysim.cli.guard import exit_on_error, replace_unencodable
-    from journeysim.control_characters import escaped_output
+    from journeysim.control_characters import escape_output
     from journeysim.errors import InputWarning
 
     warnings.simplefilter("ignore", InputWarning)  # commands say it in their own words
@@ -57,5 +57,5 @@ def main() -> None:
         # Pipes on Windows and old terminals lack some signs, the minus of a loss among them.
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(errors=replace_unencodable.__name__)
-    with escaped_output(), exit_on_error():
+    with escape_output(), exit_on_error():
         run_app(build_app(*sys.argv[1:2]))

@@ -52,10 +52,10 @@ def demo(
     """Show two branches on the same customers to a room: guess, watch, understand."""
     from journeysim.cli.terminal import progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons
-    from journeysim.files import refuse_unwritable_file
+    from journeysim.files import check_writable_file
 
     if file is not None:
-        refuse_unwritable_file(file)
+        check_writable_file(file)
     is_for_anybody = what is None and lang is None
     if is_for_anybody and sys.stdout.isatty():
         lang = detect_system_language()
@@ -87,7 +87,7 @@ def _write_page(
     from dataclasses import replace
 
     from journeysim.demo import LessonPage, add_translations
-    from journeysim.files import write_whole
+    from journeysim.files import write_atomically
 
     with bars:
         page = LessonPage([*add_translations(lessons)], start_progress)
@@ -96,7 +96,7 @@ def _write_page(
             lunch.simulate_years(lunch.plans, start_progress(_("Who eats at noon?"), "simulated years"))
         html = document.render_html()
     _show_notes(page)
-    write_whole(file, html.encode())
+    write_atomically(file, html.encode())
     print_stdout(
         translate_lazy(lazy_format("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6))
     )

@@ -19,16 +19,16 @@ from types import FrameType
 from typing import TYPE_CHECKING, Any, NoReturn, ParamSpec, TextIO, TypeVar
 
 from journeysim.errors import (
-    OUT_OF_MEMORY,
+    OUT_OF_MEMORY_MESSAGE,
     InputError,
     JourneySimError,
     Problem,
     RouteError,
     RuleError,
     StoppedEarly,
-    in_shell,
+    format_shell_command,
 )
-from journeysim.examples import found_file, is_shipped
+from journeysim.examples import is_shipped, resolve_file
 from journeysim.language import (
     LANGUAGES,
     Language,
@@ -119,10 +119,10 @@ def print_stdout(text: str) -> None:
 
 def print_json(document: Any) -> None:
     """Print plain data as JSON; in ASCII where stdout is not in UTF-8, so that every program can read it."""
-    from journeysim.files import json_text
+    from journeysim.files import format_json
 
     encoding = codecs.lookup(sys.stdout.encoding or "utf-8").name
-    print_stdout(json_text(document, ascii_only=encoding != "utf-8"))
+    print_stdout(format_json(document, ascii_only=encoding != "utf-8"))
 
 
 def print_result(
@@ -158,7 +158,7 @@ def format_command(*words: object) -> str:
 
     program = sys.argv[0]
     by_path = Path(program).stem == "journeysim" and shutil.which("journeysim") is None
-    return in_shell([program if by_path else "journeysim", *map(str, words)])
+    return format_shell_command([program if by_path else "journeysim", *map(str, words)])
 
 
 def check_not_example(path: Path) -> None:
@@ -246,7 +246,7 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
     except KeyboardInterrupt:
         stop(gettext_noop("stopped"))
     except MemoryError:
-        stop(OUT_OF_MEMORY)
+        stop(OUT_OF_MEMORY_MESSAGE)
     except UnicodeEncodeError as error:
         problem = lazy_format("names of files are in {} here", sys.getfilesystemencoding())
         hint = "give it another name, or set PYTHONUTF8=1"
@@ -308,7 +308,7 @@ def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
     ``max_files`` are read, as one may extend itself.
     """
     with contextlib.suppress(OSError, ValueError):
-        path = found_file(file)
+        path = resolve_file(file)
         if (path / "records").is_dir():
             maps = sorted(path.glob("*.yaml"))
             return next(
@@ -363,7 +363,9 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     from journeysim.compiled import exit_on_abort
 
-    message = render_message(choose_error_language(sys.argv[1:]), _append_stop_hint(OUT_OF_MEMORY, stop_hint))
+    message = render_message(
+        choose_error_language(sys.argv[1:]), _append_stop_hint(OUT_OF_MEMORY_MESSAGE, stop_hint)
+    )
     exit_on_abort(f"{message}\n", EXIT_STOPPED_EARLY)
 
 

@@ -40,7 +40,7 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
 )
-from journeysim.units import duration_text
+from journeysim.units import format_duration
 
 _MAX_SECTION_LINES = 12
 """Lines of one kind that are told; the rest are counted."""
@@ -203,7 +203,7 @@ def _describe_branch_change(month: BankMonth, finding: FlaggedBranch) -> str:
         text = _("{n} fewer customers a day are served within {target}; one more person would bring {more}.")
     effect = text.format(
         n=f"{abs(cost.lost_per_day):.0f}",
-        target=duration_text(month.month.target_min),
+        target=format_duration(month.month.target_min),
         more=f"{more or 0:.0f}",
     )
     return _("{branch}: {reason}. {effect}").format(
@@ -317,7 +317,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
             "a difference of {change} in a hundred ({low} to {high})."
         ).format(
             since=since,
-            target=duration_text(outcome.target_wait_min),
+            target=format_duration(outcome.target_wait_min),
             share=f"{effect.recorded:.0%}",
             without=f"{effect.counterfactual:.0%}",
             change=format_signed(100 * effect.change),
@@ -574,7 +574,7 @@ def _build_figures_table(month: BankMonth) -> SummaryTable | None:
     if len(both) > 1:
         now, before = (sum(figures, BranchFigures()) for figures in zip(*both.values(), strict=True))
         both = {_("all"): (now, before), **both}
-    target = duration_text(month.month.target_min)
+    target = format_duration(month.month.target_min)
     columns = {
         _(heading).format(target=target): [
             _format_with_previous(*map(formatter, pair)) for pair in both.values()

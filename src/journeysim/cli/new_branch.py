@@ -15,7 +15,7 @@ from journeysim.cli.guard import (
     read_language_setting,
 )
 from journeysim.errors import InputError
-from journeysim.examples import SHIPPED, shipped_file, shipped_names, with_named_files
+from journeysim.examples import SHIPPED_DIR, collect_referenced_files, find_shipped_file, list_shipped_names
 from journeysim.language import (
     Language,
     _,
@@ -62,7 +62,7 @@ def new(
     ] = None,
 ) -> None:
     """Write a map of your own branch and a first what-if."""
-    from journeysim.files import refuse_unwritable_folder
+    from journeysim.files import check_writable_folder
 
     if example == "":
         print_stdout(_format_example_list())
@@ -78,7 +78,7 @@ def new(
     if folder.exists():
         problem = "a folder that does not exist yet is required"
         raise InputError.at(str(folder), problem, "", "choose another name")
-    refuse_unwritable_folder(folder)
+    check_writable_folder(folder)
     if shipped is not None:
         _copy_example(shipped, folder, lang)
         return
@@ -97,9 +97,9 @@ def _format_example_list() -> str:
         return get_language() != "en" and read_language_setting(file) != get_language()
 
     lines: list[str] = []
-    width = max(len(name) for kind in _EXAMPLE_FOLDERS for name in shipped_names(kind)) + 4
+    width = max(len(name) for kind in _EXAMPLE_FOLDERS for name in list_shipped_names(kind)) + 4
     for kind in _EXAMPLE_FOLDERS:
-        files = [SHIPPED / kind / f"{name}.yaml" for name in shipped_names(kind)]
+        files = [SHIPPED_DIR / kind / f"{name}.yaml" for name in list_shipped_names(kind)]
         lines += ["", _(kind)] if lines else [_(kind)]
         for file in sorted(files, key=is_foreign):
             translated = file.with_suffix(f".{get_language()}.yaml")
@@ -112,7 +112,7 @@ def _format_example_list() -> str:
 
 def _find_example(name: str) -> Path:
     """The file of an example."""
-    file = shipped_file(name)
+    file = find_shipped_file(name)
     if file is None:
         print_stderr(_format_example_list())
         raise InputError.at(name, "the name of an example is required")
@@ -121,12 +121,12 @@ def _find_example(name: str) -> Path:
 
 def _copy_example(example: Path, folder: Path, lang: Language | None) -> None:
     """Copy an example with the files that it names, which keep their places beside it."""
-    from journeysim.files import make_folder, write_whole
+    from journeysim.files import make_folder, write_atomically
 
-    copies = [folder / file.relative_to(SHIPPED) for file in with_named_files(example)]
+    copies = [folder / file.relative_to(SHIPPED_DIR) for file in collect_referenced_files(example)]
     for copy in copies:
         make_folder(copy.parent)
-        write_whole(copy, (SHIPPED / copy.relative_to(folder)).read_bytes())
+        write_atomically(copy, (SHIPPED_DIR / copy.relative_to(folder)).read_bytes())
     language = guess_language([example], lang)
     translated = copies[0].with_suffix(f".{language}.yaml")
     first = translated if translated in copies else copies[0]

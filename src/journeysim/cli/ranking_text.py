@@ -10,7 +10,7 @@ from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _, gettext_noop, join_messages, join_with_and, lazy_format, translate_lazy
 from journeysim.search import BranchRanking, Offer, Spread
 from journeysim.statistics import Estimate
-from journeysim.units import duration_text
+from journeysim.units import format_duration
 
 
 def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
@@ -18,7 +18,7 @@ def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
 
     ``changed`` says what is other in the branches than a few weeks ago.
     """
-    target = duration_text(ranking.target_wait_min)
+    target = format_duration(ranking.target_wait_min)
     answer = [
         sentence for option in ranking.moves for sentence in _describe_transfer(ranking, option, target)
     ]
@@ -78,7 +78,7 @@ def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iter
 
 def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Sequence[str]) -> str:
     """In which branches to spend a sum, and what each part of it brings."""
-    target, money = duration_text(ranking.target_wait_min), format_currency(ranking.currency)
+    target, money = format_duration(ranking.target_wait_min), format_currency(ranking.currency)
     if not allocation.bought:
         return _format_page(ranking, changed, [_describe_unspent_budget(allocation, money)], None)
     answer = _(

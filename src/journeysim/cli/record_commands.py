@@ -26,7 +26,7 @@ from journeysim.cli.guard import (
     print_stderr,
     print_stdout,
 )
-from journeysim.errors import InputError, OpenQuestion
+from journeysim.errors import AmbiguousInputError, InputError
 from journeysim.language import (
     Language,
     _,
@@ -129,11 +129,11 @@ def fit(
     )
     from journeysim.cli.record_texts import format_fit
     from journeysim.cli.terminal import print_notes, show_stages
-    from journeysim.files import refuse_unwritable_file
+    from journeysim.files import check_writable_file
 
     if not logs and not customers:
         raise InputError.at(lazy_format("LOG"), "a log, or --customers with a file, is required")
-    refuse_unwritable_file(out)
+    check_writable_file(out)
     if customers:
         behaviour = out.with_name("behaviour.yaml")
         fitted = fit_customers(customers, **({"behaviour": behaviour} if behaviour.is_file() else {}))
@@ -247,12 +247,12 @@ def validate(
     )
     from journeysim.cli.record_texts import format_case_validation, format_validation
     from journeysim.cli.terminal import progress_bar
-    from journeysim.files import make_folder, refuse_unwritable_folder
+    from journeysim.files import check_writable_folder, make_folder
     from journeysim.journey import load_journey
     from journeysim.report import plot_backtest, plot_case_backtest, save_figure
 
     folder = journey.parent if out is None else out
-    refuse_unwritable_folder(folder)
+    check_writable_folder(folder)
     make_folder(folder)
     if write:
         check_not_example(journey)
@@ -331,7 +331,7 @@ class LogCommandOptions:
                 date_order=parse_date_order(self.date_order),
                 place=self.place,
             )
-        except OpenQuestion as question:
+        except AmbiguousInputError as question:
             if not is_interactive():
                 raise _add_command_hint(question) from None
             answer, folder = _prompt_for_answer(question), getattr(question, "folder", None)
@@ -355,7 +355,7 @@ def is_interactive() -> bool:
     return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
 
 
-def _add_command_hint(question: OpenQuestion) -> InputError:
+def _add_command_hint(question: AmbiguousInputError) -> InputError:
     """The same problems with a command to copy, for the likeliest answer."""
     *others, last = question.problems
     command = format_command(*sys.argv[1:], *question.answers[0])
@@ -363,7 +363,7 @@ def _add_command_hint(question: OpenQuestion) -> InputError:
     return InputError([*others, replace(last, hint=hint)])
 
 
-def _prompt_for_answer(question: OpenQuestion) -> Sequence[str]:
+def _prompt_for_answer(question: AmbiguousInputError) -> Sequence[str]:
     """The answer that somebody chooses; Enter takes the first."""
     language = choose_error_language(sys.argv[1:])
     for problem in question.problems:

@@ -33,7 +33,7 @@ from journeysim.cli.guard import (
     print_stderr,
     print_stdout,
 )
-from journeysim.errors import InputError, Problem, read_all
+from journeysim.errors import InputError, Problem, parse_all
 from journeysim.language import _, get_language, gettext_noop, lazy_format, translate_lazy, use_language
 
 if TYPE_CHECKING:
@@ -248,7 +248,7 @@ def sensitivity(
         read_scenario,
         show_search_progress,
     )
-    from journeysim.files import refuse_unwritable_file
+    from journeysim.files import check_writable_file
     from journeysim.running import RunFolder
     from journeysim.search import sensitivity as search, sensitivity_document, usual_metric
 
@@ -256,7 +256,7 @@ def sensitivity(
         from journeysim.report import get_image_format
 
         get_image_format(picture)
-        refuse_unwritable_file(picture)
+        check_writable_file(picture)
     finished = None
     if scenario.is_dir():
         scenario = choose_run_folder(scenario, lang)
@@ -403,7 +403,7 @@ def staff(
     from journeysim.search import parse_target, staff as search
 
     removed = {"group": group, "slot": slot, "shift-hours": shift_hours}
-    targets = read_all(parse_target, target or (), _check_removed_options(removed))
+    targets = parse_all(parse_target, target or (), _check_removed_options(removed))
     if write:
         check_not_example(scenario)
     rule = _build_shift_rule(

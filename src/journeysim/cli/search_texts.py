@@ -47,7 +47,7 @@ from journeysim.search import (
     unit_text,
     value_text,
 )
-from journeysim.statistics import CONFIDENCE, Difference, ends_of
+from journeysim.statistics import CONFIDENCE, Difference, to_interval_tuple
 
 _MAX_ROWS = 10
 """Rows of the table below an answer; ``--details`` prints all."""
@@ -345,7 +345,7 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
     )
     if gap is not None:
         change, *ends = (
-            format_signed(end * column.factor, column.decimals) for end in ends_of(gap.difference)
+            format_signed(end * column.factor, column.decimals) for end in to_interval_tuple(gap.difference)
         )
         against = (
             _("{choice}: {change} points ({low} to {high}) compared with {baseline}")

@@ -18,7 +18,7 @@ from journeysim.language import _, join_sentences
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
 from journeysim.search.staffing import RosterPlan
-from journeysim.units import WEEKDAYS, duration_text
+from journeysim.units import WEEKDAYS, format_duration
 
 ROSTER_PAGE = "week.html"
 """Page for the wall in the folder of a run that planned a week by date."""
@@ -237,7 +237,7 @@ def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, s
         if len(staffing.kinds) > 1:
             day = _format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
-        limit = duration_text(target.limit_min)
+        limit = format_duration(target.limit_min)
         target_text = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
         yield name, target_text, _format_percent_floor(today.mean), _format_percent_floor(with_shifts.mean)
 

@@ -18,7 +18,7 @@ from pydantic_core import PydanticCustomError
 from journeysim.cli.guard import format_command, print_stdout
 from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem
-from journeysim.files import make_folder, write_whole
+from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     Span,
     format_span,
@@ -51,7 +51,7 @@ from journeysim.tables import (
     find_typical_span,
     read_sheets,
 )
-from journeysim.units import show_end, show_time
+from journeysim.units import format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
 # Your branch. Change what is not so; every number here is a guess until you do.
@@ -186,8 +186,8 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
             shutil.copyfile(table, folder / table.name)
         name = folder.resolve().name.replace("-", " ").replace("_", " ").capitalize()
         journey, question = folder / "branch.yaml", folder / "what-if.yaml"
-        write_whole(journey, render_map(name, branch, customers).encode())
-        write_whole(question, render_what_if(branch, customers).encode())
+        write_atomically(journey, render_map(name, branch, customers).encode())
+        write_atomically(question, render_what_if(branch, customers).encode())
         summary = _(
             "{map}    your branch\n{what_if}   the question: who helps {when}?\n\nAnswer it:  {command}"
         )
@@ -219,7 +219,7 @@ def format_extra_shift_time(branch: StarterBranch) -> str:
     span = branch.extra_shift_span
     if _is_lunch(span):
         return _("at lunch")
-    return _("from {start} to {end}").format(start=show_time(span[0]), end=show_end(span[1]))
+    return _("from {start} to {end}").format(start=format_time(span[0]), end=format_end_time(span[1]))
 
 
 def _is_lunch(span: Span) -> bool:
@@ -466,7 +466,7 @@ def _ask_branch() -> StarterBranch:
     lengths = [later - minute for minute, later in pairwise([*weights, len(minutes)])]
     total = sum(weight * length / 60 for weight, length in zip(weights.values(), lengths, strict=True))
     rates = {minutes[opened]: round(customers * weight / total, 1) for opened, weight in weights.items()}
-    lines = "\n".join(f"    {show_time(minute)}: {rate:g}" for minute, rate in rates.items())
+    lines = "\n".join(f"    {format_time(minute)}: {rate:g}" for minute, rate in rates.items())
     arrivals = _(RATES_TEMPLATE).format(customers=customers, rates=lines)
     peak_rate = max(rates.values())
     return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), customers, peak_rate)

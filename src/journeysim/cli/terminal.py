@@ -19,10 +19,10 @@ from journeysim.cli.guard import (
     print_stdout,
 )
 from journeysim.cli.text_tables import wrap_text
-from journeysim.control_characters import escape_controls, escaped_output, raw_stderr
+from journeysim.control_characters import escape_controls, escape_output, get_raw_stderr
 from journeysim.errors import InputError, StoppedEarly
 from journeysim.examples import is_shipped
-from journeysim.files import refuse_unwritable_folder
+from journeysim.files import check_writable_folder
 from journeysim.journey import get_nested, read_document
 from journeysim.language import (
     Language,
@@ -104,14 +104,14 @@ def progress_bar(
         TextColumn("{task.description}", markup=False),
         BarColumn(bar_width=20),
         TextColumn("{task.fields[state]}", markup=False),
-        console=console or Console(file=raw_stderr()),
+        console=console or Console(file=get_raw_stderr()),
         auto_refresh=False,  # nothing moves but by what is told
         transient=True,
     )
     started = time.monotonic()
     pace = RemainingTimeEstimator()
     # The bar replaces stdout and stderr with streams of its own, which would pass escape sequences on.
-    with bar, escaped_output():
+    with bar, escape_output():
         task = bar.add_task(escape_controls(title), total=None, state="")
 
         def update_progress(done: int, total: int) -> None:
@@ -219,7 +219,7 @@ def print_notes(notes: Iterable[str]) -> None:
 
 def make_execution(out: Path, **options: Any) -> Execution:
     """How to carry out a search whose runs are kept in a folder, which is refused if it cannot be written."""
-    refuse_unwritable_folder(out)
+    check_writable_folder(out)
     return Execution(out=out, **options)
 
 

@@ -16,8 +16,8 @@ from pydantic import ValidationError
 
 from journeysim.demo.lesson import GAME_PAGE, GameFile, LessonFile, ShowFile
 from journeysim.demo.playback import CASE_METRICS, DAY_METRICS, TOLD_BAD
-from journeysim.errors import InputError, Problem, nearest
-from journeysim.examples import found_file
+from journeysim.errors import InputError, Problem, suggest_name
+from journeysim.examples import resolve_file
 from journeysim.journey import (
     Document,
     FilePosition,
@@ -34,7 +34,7 @@ from journeysim.journey import (
 from journeysim.language import LANGUAGES, Language, gettext_noop, lazy_format
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
-from journeysim.units import MINUTES_PER_DAY, show_time
+from journeysim.units import MINUTES_PER_DAY, format_time
 
 LESSON_KEY = "lesson"
 """The key by which a file is known to be a lesson."""
@@ -99,7 +99,7 @@ def load_lesson(path: str | Path, original: Lesson | None = None) -> Lesson:
     InputError
         Something is wrong with the lesson, its map or its changes; all problems at once.
     """
-    document, problems = read_leniently(found_file(path, "lessons"))
+    document, problems = read_leniently(resolve_file(path, "lessons"))
     return parse_lesson(document, problems, original)
 
 
@@ -261,7 +261,7 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
         return (
             None
             if rest in BASE_REASONS
-            else (gettext_noop("no reason to leave"), nearest(rest, BASE_REASONS))
+            else (gettext_noop("no reason to leave"), suggest_name(rest, BASE_REASONS))
         )
     is_median, comparison = kind == "median", f"{{{kind}:{name}}}"
     sides = f"{{median:{name}:today}}", f"{{median:{name}:changed}}"
@@ -271,7 +271,7 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
             gettext_noop("unknown placeholder"),
             lazy_format("for example {}", f"{{difference:{known[0]}}}"),
         ),
-        (name not in known, gettext_noop("nothing that is counted"), nearest(name, known)),
+        (name not in known, gettext_noop("nothing that is counted"), suggest_name(name, known)),
         (
             is_median and key == "year",
             gettext_noop("a year has no median"),
@@ -296,7 +296,7 @@ def _check_metric_names(document: Document) -> Iterator[Problem]:
     expected, known = document.data.get("expect"), get_page_metrics(document.data.get("page"))
     for name in expected if isinstance(expected, dict) else ():
         if name not in known:
-            hint = nearest(name, known)
+            hint = suggest_name(name, known)
             yield make_problem(
                 document, ("expect", name), gettext_noop("nothing that is counted"), name, hint, key=True
             )
@@ -312,7 +312,7 @@ def _check_next_lesson(document: Document) -> Iterator[Problem]:
         siblings = sorted({_strip_language_suffix(path) for path in document.folder.glob("*.yaml")})
         if then not in siblings:
             yield make_problem(
-                document, ("then",), "no lesson beside this one", then, nearest(then, siblings)
+                document, ("then",), "no lesson beside this one", then, suggest_name(then, siblings)
             )
 
 
@@ -327,12 +327,12 @@ def _check_against_map(document: Document, file: LessonFile, day: Scenario) -> I
     option = day.options[0]
     for name in file.fault:
         if name not in option.journey.touchpoints:
-            hint = nearest(name, option.journey.touchpoints)
+            hint = suggest_name(name, option.journey.touchpoints)
             yield make_problem(document, ("fault", name), "unknown touchpoint", name, hint, key=True)
     hours = option.journey.hours_on(option.days[0].date)
     if file.show is None or hours is None:
         return
     if not hours.open_min <= _compute_playback_span(file.show, option)[0] < hours.close_min:
         yield make_problem(
-            document, ("show", "from"), "the branch is closed then", show_time(file.show.from_)
+            document, ("show", "from"), "the branch is closed then", format_time(file.show.from_)
         )

@@ -24,7 +24,16 @@ from journeysim.language import lazy_format
 from journeysim.running import Progress
 from journeysim.scenario import Option, compute_run_id
 from journeysim.statistics import paired_difference
-from journeysim.units import NEVER, WEEKDAYS, BoolArray, FloatArray, IntArray, show_time, to_minutes, to_ticks
+from journeysim.units import (
+    NEVER,
+    WEEKDAYS,
+    BoolArray,
+    FloatArray,
+    IntArray,
+    format_time,
+    to_minutes,
+    to_ticks,
+)
 
 LUNCH_HOURS = (11, 12, 13, 14)
 """When a lunch can begin; it lasts an hour."""
@@ -152,7 +161,7 @@ def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> 
             (LUNCH_START_MIN <= minute < LUNCH_MIDDLE_MIN) - (LUNCH_MIDDLE_MIN <= minute < LUNCH_END_MIN)
         )
 
-    per_hour = {show_time(minute): get_step_value(steps, minute) * factor(minute) for minute in minutes}
+    per_hour = {format_time(minute): get_step_value(steps, minute) * factor(minute) for minute in minutes}
     others = ("counts", "from_log", "day_factor", "day_of_week")
     gone = [f"arrivals.{name}" for name in others if getattr(journey.arrivals, name) is not None]
     arrivals = journey.patched({"arrivals.per_hour": per_hour, "arrivals.scale": 1}, gone).arrivals
@@ -375,7 +384,7 @@ def _apply_lunch_plan(roster: Mapping[str, Mapping[str, int]], plan: LunchPlan) 
             {minute for minute, _count in steps} | {*range(LUNCH_START_MIN, LUNCH_END_MIN + 1, 60)}
         )
         counts = {time: int(get_step_value(steps, time)) - away.get(time // 60 * 60, 0) for time in times}
-        return {show_time(time): max(count, 0) for time, count in counts.items()}
+        return {format_time(time): max(count, 0) for time, count in counts.items()}
 
     return {day: on_duty(_to_roster_steps(counts)) for day, counts in roster.items()}
 
@@ -393,7 +402,9 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
         opens <= LUNCH_START_MIN and shuts >= LUNCH_END_MIN for opens, shuts in hours.spans
     ):
         raise _make_unplayable_error(
-            lazy_format("it is not open from {} to {}", show_time(LUNCH_START_MIN), show_time(LUNCH_END_MIN))
+            lazy_format(
+                "it is not open from {} to {}", format_time(LUNCH_START_MIN), format_time(LUNCH_END_MIN)
+            )
         )
     if list_warm_up_days(journey, day) or journey.arrivals.population is not None:
         raise _make_unplayable_error(lazy_format("customers have to be finished on the day they come"))
@@ -426,7 +437,7 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
 def _build_lunch_staff(journey: Journey, group: str, day: date) -> _LunchStaff:
     counts = journey.count_of(group)
     if counts is None:  # dates of one weekday differ
-        counts = {show_time(minute): int(count) for minute, count in journey.roster_on(group, day)}
+        counts = {format_time(minute): int(count) for minute, count in journey.roster_on(group, day)}
     is_by_day = any(isinstance(value, dict) for value in counts.values())
     steps = _to_roster_steps(counts.get(WEEKDAYS[day.weekday()], {}) if is_by_day else counts)
     count = int(min(get_step_value(steps, minute) for minute in range(LUNCH_START_MIN, LUNCH_END_MIN)))

@@ -26,7 +26,7 @@ from journeysim.demo.lesson_loader import (
     build_year_scenario,
 )
 from journeysim.errors import StoppedEarly
-from journeysim.files import make_folder, write_whole
+from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.running import Progress
@@ -201,7 +201,7 @@ def save_year(lesson: Lesson, year: Mapping[str, Any], name: str = "") -> None:
     file = lesson.folder / SAVED_YEARS_FILE
     with contextlib.suppress(StoppedEarly):
         make_folder(file.parent)
-        write_whole(file, ("{\n" + ",\n".join(lines) + "\n}\n").encode())
+        write_atomically(file, ("{\n" + ",\n".join(lines) + "\n}\n").encode())
 
 
 def _read_saved_years(lesson: Lesson) -> dict[str, Any]:

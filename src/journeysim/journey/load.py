@@ -12,8 +12,8 @@ from typing import Any, TypeVar
 
 from pydantic import BaseModel, ValidationError
 
-from journeysim.errors import InputError, Problem, closest
-from journeysim.examples import found_file
+from journeysim.errors import InputError, Problem, find_closest_name
+from journeysim.examples import resolve_file
 from journeysim.files import to_yaml
 from journeysim.journey.checks.check import check_journey
 from journeysim.journey.data_files import read_data_files
@@ -35,7 +35,7 @@ def load_journey(path: str | Path | Mapping[str, Any], name: str | None = None) 
 
     Parameters
     ----------
-    path : the YAML file, or the name of a map such as ``city-branch``; see `found_file`. Or the map itself as
+    path : the YAML file, or the name of a map such as ``city-branch``; see `resolve_file`. Or the map itself as
         plain data, whose data files lie in the working folder.
     name : what messages call it; by default the path as given.
 
@@ -57,7 +57,7 @@ def load_journey(path: str | Path | Mapping[str, Any], name: str | None = None) 
         except ValueError as error:
             raise InputError.at(name or "<map>", error.args[0]) from None
         return parse_journey(to_yaml(data), name or "<map>", Path())
-    document, problems = read_leniently(found_file(path, "journeys"), name)
+    document, problems = read_leniently(resolve_file(path, "journeys"), name)
     return build_journey(document, problems)
 
 
@@ -157,7 +157,7 @@ def _repair(data: Any, detail: Any, invalid_locs: set[Loc], root_model: type[Bas
     if loc[-1] == "[key]" and get_nested(data, loc) is None:
         loc = loc[:-1]
     invalid_locs.add(loc)
-    intended_key = closest(str(loc[-1]), get_model_fields(find_model(root_model, loc[:-1])))
+    intended_key = find_closest_name(str(loc[-1]), get_model_fields(find_model(root_model, loc[:-1])))
     if detail["type"] == "extra_forbidden" and intended_key is not None:
         invalid_locs.add((*loc[:-1], intended_key))
     while isinstance(loc[-1], int):

@@ -10,7 +10,7 @@ from statistics import fmean
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, translate_plural
 from journeysim.tables import CountGrid
-from journeysim.units import WEEKDAYS, show_time
+from journeysim.units import WEEKDAYS, format_time
 
 
 def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
@@ -39,7 +39,7 @@ def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
     from_days, days = _("from {n} days"), sum(map(bool, grid.counts.values()))
     lines = ["arrivals:", f"  per_hour:  # {from_days.format(n=days)}"]
     for weekday, by_minute in typical.items():
-        rates = {show_time(minute): count * 60 / grid.slot_min for minute, count in by_minute.items()}
+        rates = {format_time(minute): count * 60 / grid.slot_min for minute, count in by_minute.items()}
         written = ", ".join(f"{start}: {rate:.1f}" for start, rate in rates.items())
         lines.append(f"    {WEEKDAYS[weekday]}: {{{written}}}")
     ratios: dict[date, float] = {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from journeysim.errors import nearest
+from journeysim.errors import suggest_name
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.language import join_with_commas, lazy_format
@@ -50,7 +50,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
         own = _match_teams(roster.team, teams)
         for name in roster.team:
             if not _match_teams([name], teams):
-                hint = nearest(name, filter(None, teams)) or "add a column headed Team to the roster"
+                hint = suggest_name(name, filter(None, teams)) or "add a column headed Team to the roster"
                 raise DataFileError("team", "the roster has no such team", name, hint)
         return TeamAssignment(own, frozenset(teams) - own)
     named = [team for team in teams if team]

@@ -13,7 +13,7 @@ from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run
-from journeysim.errors import nearest
+from journeysim.errors import suggest_name
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
@@ -31,7 +31,7 @@ from journeysim.report.sheet import (
     select_estimates,
     wrap_label,
 )
-from journeysim.statistics import estimates
+from journeysim.statistics import estimate_means
 from journeysim.units import FloatArray
 
 Curves = Mapping[str, Sequence[FloatArray]]
@@ -113,7 +113,7 @@ def retention_curve(
     segments = [name for name in curves if name]
     if segment is not None and segment not in segments:
         raise ValueError(
-            f"segment: no segment has this name, found {segment}, hint: {nearest(segment, segments)}"
+            f"segment: no segment has this name, found {segment}, hint: {suggest_name(segment, segments)}"
         )
     with use_language(choose_language(run, language)):
         shown = [segment] if segment else list(curves)[: 1 if len(segments) == 1 else None]
@@ -171,7 +171,9 @@ def _estimate_retention(metrics: Run | pl.DataFrame) -> Mapping[str, Curves]:
     curves: dict[str, dict[str, Sequence[FloatArray]]] = {}
     for (name, option), rows in shares.drop_nulls("value").group_by("name", "option", maintain_order=True):
         by_month = rows.pivot("replication", index="month", values="value").sort("month")
-        means = [(each.mean, each.low, each.high) for each in estimates(by_month.drop("month").to_numpy())]
+        means = [
+            (each.mean, each.low, each.high) for each in estimate_means(by_month.drop("month").to_numpy())
+        ]
         mean, low, high = np.clip([(1.0, 1.0, 1.0), *means], 0, 1).T
         months = np.array([0, *by_month["month"]], dtype=np.float64)
         curves.setdefault(name, {})[option] = months, mean, np.fmin(low, mean), np.fmax(high, mean)

@@ -34,8 +34,8 @@ from journeysim.report.sheet import (
     set_number_formatter,
     wrap_label,
 )
-from journeysim.statistics import estimate
-from journeysim.units import FloatArray, IntArray, show_time
+from journeysim.statistics import estimate_mean
+from journeysim.units import FloatArray, IntArray, format_time
 
 _STEP_COLUMNS = ("option", "replication", "touchpoint", "joined_min", "started_min", "ended_min",
           "queue_length_seen", "outcome")  # fmt: skip
@@ -273,7 +273,7 @@ def _estimate_waits_by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatAr
     """Middle of each slot of the day, with the mean wait and both ends of its interval."""
     slots = []
     for (slot,), slot_rows in waits.sort("slot").group_by("slot", maintain_order=True):
-        wait = estimate(slot_rows["wait"].to_numpy())
+        wait = estimate_mean(slot_rows["wait"].to_numpy())
         ends = (wait.low, wait.high) if wait.n > 1 else (wait.mean, wait.mean)
         slots.append((float(str(slot)) + slot_min / 2, wait.mean, *ends))
     return tuple(np.array(slots).T)
@@ -286,7 +286,7 @@ def _format_wait_title(touchpoint: str | None, title: str) -> str:
 def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
     """Mark an axis of minutes after midnight with times of day."""
     axes.xaxis.set_major_locator(MultipleLocator(60 if last_min - first_min <= 60 * 12 else 120))
-    axes.xaxis.set_major_formatter(FuncFormatter(lambda minute, _: show_time(int(minute))))
+    axes.xaxis.set_major_formatter(FuncFormatter(lambda minute, _: format_time(int(minute))))
 
 
 _HOUR_MIN = 60.0

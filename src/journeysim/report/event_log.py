@@ -11,7 +11,7 @@ from functools import cached_property
 import polars as pl
 
 from journeysim.answer import Run
-from journeysim.errors import InputError, Problem, nearest
+from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import lazy_format
 from journeysim.market import OURS
@@ -167,7 +167,7 @@ def find_option(run: Run, name: str | None) -> Option:
     for option in run.scenario.options:
         if option.name == name:
             return option
-    hint = nearest(name, [option.name for option in run.scenario.options])
+    hint = suggest_name(name, [option.name for option in run.scenario.options])
     raise InputError(
         [Problem(_get_run_location(run), 0, 0, "--option", "no option has this name", name, hint)]
     )

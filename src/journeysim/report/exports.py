@@ -18,8 +18,8 @@ import polars as pl
 
 from journeysim.answer import MetricKey, OptionResult, Run, VariantComparison
 from journeysim.branch import visits_from_steps
-from journeysim.errors import InputError, JourneySimError, Problem, nearest
-from journeysim.files import make_folder, written_aside
+from journeysim.errors import InputError, JourneySimError, Problem, suggest_name
+from journeysim.files import make_folder, replace_atomically
 from journeysim.journey import Journey
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.report.event_log import (
@@ -156,7 +156,7 @@ def check_export_options(to: str, **values: object) -> None:
         With a problem for each of them.
     """
     if to not in FORMATS:
-        raise InputError.at("--format", "no format has this name", to, nearest(to, list(FORMATS)))
+        raise InputError.at("--format", "no format has this name", to, suggest_name(to, list(FORMATS)))
     if values.get("table") in TRACED_TABLES and to in _FORMATS_BY_PARAMETER["table"]:
         values.pop("replication", None)
     ignored = [
@@ -174,7 +174,7 @@ def _make_unused_option_problem(to: str, name: str, value: object) -> Problem:
 
 def _write_atomically(file: Path, write: Callable[[Path], object]) -> Path:
     make_folder(file.parent)
-    with written_aside(file) as temporary:
+    with replace_atomically(file) as temporary:
         write(temporary)
     return file
 
@@ -241,7 +241,7 @@ def _stack_variants(
 
 def _select_export_table(run: Run, name: str, option: str | None, replication: int | None) -> pl.LazyFrame:
     if name not in TABLES:
-        raise InputError.at("--table", "no table has this name", name, nearest(name, list(TABLES)))
+        raise InputError.at("--table", "no table has this name", name, suggest_name(name, list(TABLES)))
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
     if option is not None:

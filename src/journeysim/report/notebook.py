@@ -34,7 +34,7 @@ from journeysim.journey import Distribution, Journey, RosterFile, format_span, i
 from journeysim.language import _, join_sentences, use_language
 from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
-from journeysim.units import A_MONDAY, WEEKDAYS, show_time
+from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 
 _MAX_COLUMNS, _MAX_ROWS = 8, 30
 _MAX_TEXT_LENGTH = 240
@@ -192,7 +192,9 @@ def _render_journey(journey: Journey) -> str:
 
 def _format_opening_hours(journey: Journey) -> Iterator[str]:
     """Opening hours of a week; neighbouring days with the same hours share a text."""
-    for hours, days in groupby(range(7), lambda day: journey.hours_on(A_MONDAY + timedelta(days=day))):
+    for hours, days in groupby(
+        range(7), lambda day: journey.hours_on(REFERENCE_MONDAY + timedelta(days=day))
+    ):
         if hours is not None:
             names = [WEEKDAYS[day] for day in days]
             span = "\N{EN DASH}".join(dict.fromkeys([names[0], names[-1]]))
@@ -220,7 +222,7 @@ def _format_staff_count(journey: Journey, name: str) -> str:
     hours = journey.hours_on(journey.open_dates[0])
     assert hours is not None
     in_order = sorted(steps, key=lambda step: hours.minute(step[0]))
-    return ", ".join(f"{count} from {show_time(minute)}" for minute, count in in_order)
+    return ", ".join(f"{count} from {format_time(minute)}" for minute, count in in_order)
 
 
 def _render_block(*parts: str) -> str:

@@ -29,7 +29,7 @@ from journeysim.answer import (
     select_headline_columns,
 )
 from journeysim.calibration import EffectSummary, load_month_summary
-from journeysim.files import write_whole
+from journeysim.files import write_atomically
 from journeysim.language import Language, _, get_language, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.first_page import (
@@ -160,7 +160,7 @@ def write_report(run: Run | VariantComparison, path: str | Path, language: Langu
     """
     path = Path(path)
     # A name may hold half a surrogate pair, which UTF-8 cannot encode.
-    write_whole(path, report_html(run, language).encode("utf-8", errors="replace"))
+    write_atomically(path, report_html(run, language).encode("utf-8", errors="replace"))
     return path
 
 
@@ -252,7 +252,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
     month = load_month_summary(bank)
     effects = _build_effects_table(month.effects) if len(month.effects) >= _MIN_EFFECTS_FOR_TABLE else None
     page = load_template("month.html.j2").render(_=_, language=get_language(), month=month, effects=effects)
-    write_whole(path, f"{page}\n".encode(errors="replace"))
+    write_atomically(path, f"{page}\n".encode(errors="replace"))
     return path
 
 

@@ -41,7 +41,7 @@ from journeysim.report.page_sections import (
 from journeysim.report.sheet import list_unique_names, quiet_style
 from journeysim.report.visit_figures import emotion_curve
 from journeysim.statistics import Difference, Estimate
-from journeysim.units import show_time
+from journeysim.units import format_time
 
 MAX_FIGURES = 5
 MAX_LINES = 6
@@ -314,9 +314,9 @@ def _describe_waits(steps: pl.DataFrame) -> str:
                 "the mean wait is shortest from {quiet}, {shortest} min, and longest from {busy}, {longest} "
                 "min"
             ).format(
-                quiet=show_time(low),
+                quiet=format_time(low),
                 shortest=f"{hours[low]:.1f}",
-                busy=show_time(high),
+                busy=format_time(high),
                 longest=f"{hours[high]:.1f}",
             )
     return _join_option_texts(_("Waits by hour of joining"), texts)

@@ -30,7 +30,7 @@ from journeysim.answer import (
     list_permanent_options,
     warn_few_replications,
 )
-from journeysim.errors import Problem, whole
+from journeysim.errors import Problem, format_inline_value
 from journeysim.experience import ExperienceRules
 from journeysim.journey import get_nested
 from journeysim.language import _, get_language, gettext_noop, translate_lazy
@@ -215,7 +215,7 @@ def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> lis
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
     lines = [
-        *(f"{path}: {whole(value)}" for path, value in (document.get("set") or {}).items()),
+        *(f"{path}: {format_inline_value(value)}" for path, value in (document.get("set") or {}).items()),
         *(_("{path}: removed").format(path=path) for path in document.get("remove") or ()),
         _("only {days}").format(days=_format_period(period)) if period else "",
         _("half of the training is forgotten after {n} months").format(n=f"{months:g}") if months else "",

@@ -16,7 +16,7 @@ from xlsxwriter import Workbook
 
 from journeysim.answer import Run, join_names
 from journeysim.errors import InputError
-from journeysim.files import write_whole
+from journeysim.files import write_atomically
 from journeysim.journey import (
     DailyWork,
     Duties,
@@ -37,7 +37,7 @@ from journeysim.language import Language, _, get_language, use_language
 from journeysim.report.page_sections import load_template
 from journeysim.report.sheet import measure_display_width
 from journeysim.scenario import Option
-from journeysim.units import MINUTES_PER_DAY, show_end, show_time
+from journeysim.units import MINUTES_PER_DAY, format_end_time, format_time
 
 _ROSTER_DAYS = 28
 """Of which the usual ones are told."""
@@ -169,12 +169,12 @@ def _find_typical_duties(option: Option) -> dict[str, dict[str, Duties]]:
 
 def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
     """A duty in words: ``2 × 09:00-17:00, break 12:00 and 12:30``."""
-    line = f"{show_time(duty.start)}\N{EN DASH}{show_end(duty.end)}"
+    line = f"{format_time(duty.start)}\N{EN DASH}{format_end_time(duty.end)}"
     if not is_one:
         line = f"{duty.people} × {line}"
     if not duty.breaks:
         return line
-    times = join_names([show_time(start) for start, _ in duty.breaks], _("and"))
+    times = join_names([format_time(start) for start, _ in duty.breaks], _("and"))
     return _("{hours}, break {times}").format(hours=line, times=times)
 
 
@@ -199,7 +199,7 @@ def build_roster_table(option: Option) -> pl.DataFrame:
             counts = {name: int(get_step_value(roster, minute)) for name, roster in rosters.items()}
             # After midnight it is the next date, though the night belongs to this day.
             then = day + timedelta(days=minute // MINUTES_PER_DAY)
-            rows.append({"date": then, "from": show_time(minute), **counts})
+            rows.append({"date": then, "from": format_time(minute), **counts})
     return pl.DataFrame(rows, schema={"date": pl.Date, "from": pl.String, **dict.fromkeys(people, pl.Int64)})
 
 
@@ -268,7 +268,7 @@ def write_weekly_roster(
             content = render_weekly_roster(
                 week, None if before is None else build_roster_week(before, day), notes
             ).encode()
-    write_whole(path, content)
+    write_atomically(path, content)
     return path
 
 

@@ -34,7 +34,7 @@ from matplotlib.ticker import Formatter
 
 from journeysim.answer import Run
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_whole
+from journeysim.files import make_folder, write_atomically
 from journeysim.language import lazy_format
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.run_inputs import select_table
@@ -211,7 +211,7 @@ def save_figure(figure: Figure, path: Path, *further_pages: Figure) -> None:
         else:
             figure.savefig(buffer, format=kind, dpi=150, metadata=_REPRODUCIBLE_METADATA[kind])
     make_folder(path.parent)
-    write_whole(path, buffer.getvalue())
+    write_atomically(path, buffer.getvalue())
 
 
 WIDTH_IN = 7.2

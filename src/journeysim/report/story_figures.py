@@ -15,7 +15,7 @@ from matplotlib.gridspec import SubplotSpec
 from matplotlib.lines import Line2D
 
 from journeysim.answer import Run
-from journeysim.errors import nearest
+from journeysim.errors import suggest_name
 from journeysim.language import Language, _, use_language
 from journeysim.market import OUR_BANK_NAME, Market, Network, NetworkForm, add_months, list_person_ids
 from journeysim.report.caller_axes import AxesLike, get_target_axes
@@ -129,7 +129,7 @@ def _choose_story(run: Run, option: str | None, story: str | int | None) -> tupl
     options = {each.name: each for each in (run.scenario.baseline_option, *run.scenario.options)}
     if option is not None and option not in options:
         raise ValueError(
-            f"option: no option has this name, found {option}, hint: {nearest(option, list(options))}"
+            f"option: no option has this name, found {option}, hint: {suggest_name(option, list(options))}"
         )
     candidates = list(options.values()) if option is None else [options[option]]
     with_event: dict[str, Option] = {}
@@ -141,7 +141,7 @@ def _choose_story(run: Run, option: str | None, story: str | int | None) -> tupl
         return candidates[0], int(story)
     if story not in with_event and story not in _SIGNS:
         raise ValueError(
-            f"story: no event has this name, found {story}, hint: {nearest(story, [*with_event, *_SIGNS])}"
+            f"story: no event has this name, found {story}, hint: {suggest_name(story, [*with_event, *_SIGNS])}"
         )
     return with_event.get(story, candidates[0]), story
 

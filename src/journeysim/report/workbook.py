@@ -36,7 +36,7 @@ from journeysim.answer import (
     has_values_to_show,
     recommend_option,
 )
-from journeysim.files import write_whole
+from journeysim.files import write_atomically
 from journeysim.language import Language, _, get_language, gettext_noop, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.option_figures import plot_option_gains
@@ -97,7 +97,7 @@ def write_workbook(run: Run | VariantComparison, path: str | Path, language: Lan
     with use_language(journey.spoken(language)), Workbook(content, as_text) as book:
         book.set_properties({"title": title, "created": datetime(2000, 1, 1, tzinfo=UTC)})
         fill(book)
-    write_whole(path, content.getvalue())
+    write_atomically(path, content.getvalue())
     return path
 
 

@@ -19,7 +19,7 @@ from journeysim.language import _, translate_plural
 from journeysim.running.recorded_parts import compute_pseudovalue_deviations, is_leave_one_out_row
 from journeysim.running.store import Chunk, count_complete_replications
 from journeysim.scenario import StopRule
-from journeysim.statistics import estimate, number_or_none
+from journeysim.statistics import estimate_mean, finite_or_none
 from journeysim.units import FloatArray
 
 
@@ -100,7 +100,7 @@ class StopResult:
             "until": {
                 precision.metric: {
                     "asked": precision.asked,
-                    "half_width": number_or_none(precision.half_width),
+                    "half_width": finite_or_none(precision.half_width),
                     "option": precision.option,
                     "without_value": precision.missing,
                     "without_value_in": precision.missing_in,
@@ -210,7 +210,7 @@ class StopRuleMonitor:
         for option in self.options:
             known = self._values.get((option, metric), {})
             values = np.array([known.get(number, math.nan) for number in range(replications)])
-            half = estimate(by_part.get((option, metric), values)).half_width
+            half = estimate_mean(by_part.get((option, metric), values)).half_width
             half_widths.append(math.inf if math.isnan(half) else half)
             missing.append(int(np.isnan(values).sum()))
         widest, emptiest = int(np.argmax(half_widths)), int(np.argmax(missing))

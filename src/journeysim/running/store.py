@@ -33,16 +33,22 @@ import numpy as np
 import polars as pl
 from filelock import FileLock, SoftFileLock, Timeout
 
-from journeysim.errors import OUT_OF_MEMORY, InputError, StoppedEarly, in_shell, show
+from journeysim.errors import (
+    OUT_OF_MEMORY_MESSAGE,
+    InputError,
+    StoppedEarly,
+    format_shell_command,
+    preview_value,
+)
 from journeysim.files import (
-    cannot_write,
-    delete,
+    check_writable_folder,
+    delete_file,
     make_folder,
-    refuse_unwritable_folder,
-    remove_stale,
+    make_write_error,
+    remove_stale_temp_files,
+    write_atomically,
     write_json,
     write_parquet,
-    write_whole,
 )
 from journeysim.journey import Document, read_document
 from journeysim.language import gettext_noop, join_messages, lazy_format
@@ -175,11 +181,11 @@ class RunFolder:
                 )
             raise self.refusal(problem, hint) from None
         except OSError as error:
-            raise cannot_write(self.path / "lock", error) from error
+            raise make_write_error(self.path / "lock", error) from error
         try:
             for folder in (self.path, self.chunks, self.tables):
                 make_folder(folder)
-            remove_stale(self.path)
+            remove_stale_temp_files(self.path)
             yield
         finally:
             lock.release()
@@ -251,7 +257,7 @@ class RunFolder:
         for name, content in files.items():
             if not self.holds(name, content):
                 make_folder((self.path / name).parent)
-                write_whole(self.path / name, content)
+                write_atomically(self.path / name, content)
 
     def holds(self, name: str, content: bytes) -> bool:
         """Whether a file has this content."""
@@ -265,12 +271,12 @@ class RunFolder:
 
     def write_scenario(self, resolved: Mapping[str, Any]) -> None:
         """Write the resolved scenario."""
-        write_whole(self.scenario_path, format_saved_scenario(resolved).encode())
+        write_atomically(self.scenario_path, format_saved_scenario(resolved).encode())
 
     def reopen(self) -> None:
         """Say that the run is unfinished, before more replications are added."""
         with contextlib.suppress(FileNotFoundError):
-            delete(self.result_path)
+            delete_file(self.result_path)
 
     def commit(self, chunk: Chunk, metrics: pl.DataFrame, steps: pl.DataFrame | None) -> None:
         """Keep a finished chunk: its steps, then its metrics as the mark that it is done."""
@@ -289,7 +295,7 @@ class RunFolder:
             try:
                 read_chunk(path)
             except DamagedRunError:
-                delete(path)
+                delete_file(path)
                 self.reopen()
         notes = []
         for chunk in self.committed():
@@ -300,7 +306,7 @@ class RunFolder:
                 except DamagedRunError:
                     notes.append(lazy_format("{} cannot be read: its replications are simulated again", path))
                     # The mark that the chunk is done; steps without it go by themselves.
-                    delete(self.chunks / f"metrics-{chunk.label}.parquet")
+                    delete_file(self.chunks / f"metrics-{chunk.label}.parquet")
                     break
         return notes
 
@@ -322,7 +328,7 @@ class RunFolder:
         for chunk in self._list_chunks("steps"):
             if chunk not in done:
                 with contextlib.suppress(OSError):
-                    delete(self.chunks / f"steps-{chunk.label}.parquet")
+                    delete_file(self.chunks / f"steps-{chunk.label}.parquet")
 
     def read_metrics(self, replications: int) -> pl.DataFrame:
         """Metrics of the first replications of every option, in order of option and replication."""
@@ -473,7 +479,7 @@ def open_run_folder(
     header = RunHeader(
         identity, RESULTS, scenario.name, scenario.seed, engine, steps, get_package_versions(engine)
     )
-    refuse_unwritable_folder(folder.path)
+    check_writable_folder(folder.path)
     with folder.held(), _add_folder_to_errors(folder):
         existing = _recover_header(folder, header, resume=resume)
         notes: tuple[str, ...] = ()
@@ -528,7 +534,9 @@ def describe_earlier_version_runs(
             and folder.committed()
             and _has_same_scenario(folder, scenario)
         ):
-            yield lazy_format(EARLIER_VERSION_NOTE, path, in_shell(["journeysim", "run", str(path)]))
+            yield lazy_format(
+                EARLIER_VERSION_NOTE, path, format_shell_command(["journeysim", "run", str(path)])
+            )
 
 
 def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
@@ -552,7 +560,7 @@ def _recover_header(folder: RunFolder, requested: RunHeader, *, resume: bool) ->
             folder.path.parent, requested.scenario, requested.id
         ):
             raise
-        delete(folder.path / "run.json")
+        delete_file(folder.path / "run.json")
         existing = None
     if existing is None and folder.committed():
         return replace(requested, steps=folder.has_steps())
@@ -565,7 +573,7 @@ def _add_folder_to_errors(folder: RunFolder) -> Iterator[None]:
         yield
     except (StoppedEarly, MemoryError) as error:
         if isinstance(error, MemoryError):
-            reason = lazy_format(OUT_OF_MEMORY)
+            reason = lazy_format(OUT_OF_MEMORY_MESSAGE)
         elif error.kept_in is None:
             reason = lazy_format(error.args[0])
         else:
@@ -622,7 +630,7 @@ def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader
         problem = lazy_format(
             "another version made these numbers, so nothing can be added to them: {}", numbers
         )
-        shown = in_shell(["journeysim", "run", str(folder.path)])
+        shown = format_shell_command(["journeysim", "run", str(folder.path)])
         raise folder.refusal(
             problem,
             lazy_format("{} shows what is there; with another --out, everything is simulated again", shown),
@@ -679,4 +687,4 @@ def get_package_versions(engine: str) -> Mapping[str, str]:
 
 
 def _format_value(value: object) -> str:
-    return lazy_format("nothing") if value is None else show(value)
+    return lazy_format("nothing") if value is None else preview_value(value)

@@ -22,8 +22,8 @@ from typing import Any
 import polars as pl
 from pydantic import TypeAdapter
 
-from journeysim.errors import InputError, StoppedEarly, in_shell
-from journeysim.files import make_folder, refuse_unwritable_folder, write_json, write_whole
+from journeysim.errors import InputError, StoppedEarly, format_shell_command
+from journeysim.files import check_writable_folder, make_folder, write_atomically, write_json
 from journeysim.language import lazy_format
 from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
@@ -96,7 +96,7 @@ def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
     saved.refuse_links()
     folders = {name: folder / variant.folder for name, variant in index.variants.items()}
     if not all(RunFolder(path).result_path.exists() for path in folders.values()):
-        command = in_shell(["journeysim", "run", str(folder), "--resume"])
+        command = format_shell_command(["journeysim", "run", str(folder), "--resume"])
         raise saved.refusal("the run is unfinished", lazy_format("{} continues it", command))
     return folders
 
@@ -141,7 +141,7 @@ def open_variant_folder(
     resolved, files = scenario.resolve_with_variants()
     identity = compute_run_id(resolved, {**files, **extra_files})
     saved = RunFolder(out if has_variants(out) else out / format_folder_name(scenario.name, identity))
-    refuse_unwritable_folder(saved.path)
+    check_writable_folder(saved.path)
     with saved.held():
         with contextlib.suppress(OSError):
             saved.chunks.rmdir()  # only the variants have chunks
@@ -157,7 +157,7 @@ def open_variant_folder(
                 saved.reopen()
             for name, content in files.items():
                 make_folder((saved.path / name).parent)
-                write_whole(saved.path / name, content)
+                write_atomically(saved.path / name, content)
             saved.write_scenario(resolved)
             write_json(saved.path / _INDEX_FILE, asdict(index))
         try:

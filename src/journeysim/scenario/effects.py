@@ -15,7 +15,7 @@ from pydantic import BaseModel
 
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
 from journeysim.language import _, contains_message, gettext_noop, join_with_and, lazy_format, translate_lazy
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
@@ -79,11 +79,11 @@ class OptionEffect:
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
     """Return the keys in which an option differs from the baseline, split into effective and inert ones."""
-    return _find_effect(Same(option, baseline))
+    return _find_effect(IdentityKey(option, baseline))
 
 
 @lru_cache(maxsize=256)
-def _find_effect(options: Same) -> OptionEffect:
+def _find_effect(options: IdentityKey) -> OptionEffect:
     option, baseline = options.objects
     effective: dict[Loc, None] = {}
     inert: dict[Loc, InertKey] = {}
@@ -165,7 +165,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
     if option.market is None:
         yield from _compare(baseline.journey, option.journey, ())
         return
-    pairs: dict[Same, tuple[Journey, Journey]] = {}
+    pairs: dict[IdentityKey, tuple[Journey, Journey]] = {}
     for baseline_branch, branch in option.branches_beside(baseline):
         if baseline_branch.period is not None:
             yield from _compare(
@@ -178,7 +178,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
         if _is_outside_horizon(option):
             # A period does not limit prices.
             yield from (each for each in _compare(*maps.pop(), ()) if each[0][-1] in _PRICE_KEYS)
-        pairs |= {Same(*pair): pair for pair in maps}
+        pairs |= {IdentityKey(*pair): pair for pair in maps}
     for before, after in pairs.values():
         yield from _compare(before, after, ())
 

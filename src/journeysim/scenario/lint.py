@@ -29,7 +29,7 @@ from journeysim.market import (
 )
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.scenario import Option
-from journeysim.units import WEEKDAYS, show_end, show_time
+from journeysim.units import WEEKDAYS, format_end_time, format_time
 
 _DOMINANT_SHARE = 0.45
 _MIN_VISITS_PER_YEAR, _MAX_VISITS_PER_YEAR = 1 / 3, 40.0
@@ -282,7 +282,7 @@ def _find_assumed_rates(
                 continue
             rate = get_step_value(journey.per_hour_on(day), start)
             until = min([end, *(time for time in times if time > start)])
-            texts = {"start": show_time(start), "end": show_end(until)}
+            texts = {"start": format_time(start), "end": format_end_time(until)}
             if rate:
                 problem = gettext_noop(
                     "the map does not say how many come from {start} to {end}: it takes {rate} an hour"
@@ -302,9 +302,9 @@ def _format_rate_example(journey: Journey, day: date, start: int, end: int) -> s
     line = [key for key in get_day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
     written = get_value_for_date(per_hour, journey.calendar, day)
     if isinstance(written, Mapping):
-        return f"{join_path('arrivals', 'per_hour', *line, show_time(start))}: {_EXAMPLE_RATE}"
+        return f"{join_path('arrivals', 'per_hour', *line, format_time(start))}: {_EXAMPLE_RATE}"
     assert hours is not None
     opens = hours.open_min
     rates = {start: _EXAMPLE_RATE, end: written} if start == opens else {opens: written, start: _EXAMPLE_RATE}
-    shown = ", ".join(f"{show_time(time)}: {rate:g}" for time, rate in rates.items())
+    shown = ", ".join(f"{format_time(time)}: {rate:g}" for time, rate in rates.items())
     return f"{join_path('arrivals', 'per_hour', *line)}: {{{shown}}}"

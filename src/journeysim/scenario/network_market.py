@@ -9,7 +9,7 @@ from functools import cached_property
 
 import numpy as np
 
-from journeysim.errors import Problem, nearest
+from journeysim.errors import Problem, suggest_name
 from journeysim.journey import Document, Journey, Loc, make_problem
 from journeysim.language import lazy_format
 from journeysim.market import (
@@ -76,7 +76,7 @@ class MarketNetwork:
         known = [name for name, segment in journey.segments.items() if segment.share]
         for name in self.edges.segments:
             if name not in known:
-                yield self._build_problem("a node has an unknown segment", name, nearest(name, known))
+                yield self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
         """Yield a problem for each bank that is unknown or too small, or else for a market that is."""
@@ -85,7 +85,7 @@ class MarketNetwork:
         crowded = []
         for name, nodes in self.edges.banks.items():
             if name not in shares:
-                hint = nearest(name, [known or OUR_BANK_NAME for known in shares])
+                hint = suggest_name(name, [known or OUR_BANK_NAME for known in shares])
                 yield self._build_problem("a node has an unknown bank", name, hint)
             elif nodes.size > round(shares[name] * self.people):
                 crowded.append(name)

@@ -8,7 +8,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from journeysim.errors import InputError, show
+from journeysim.errors import InputError, preview_value
 from journeysim.journey import MAX_COUNT, Document, FilePosition, Journey, Patch, to_plain_data
 from journeysim.language import lazy_format
 from journeysim.market import attach_networks
@@ -93,5 +93,7 @@ def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | 
     listed = tuple(changes) if isinstance(changes, Iterable) and not isinstance(changes, str) else (changes,)
     if not all(isinstance(each, str) for each in listed):
         problem = "a mapping of paths to values is required"
-        raise InputError.at("changes", problem, show(listed), 'for example {"staff.tellers.count": 5}')
+        raise InputError.at(
+            "changes", problem, preview_value(listed), 'for example {"staff.tellers.count": 5}'
+        )
     return listed

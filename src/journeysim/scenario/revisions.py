@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.errors import InputError, Problem, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey import Document, FilePosition, Journey, NodePosition
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource
@@ -72,7 +72,7 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
     marks = {loc: mark for loc, mark in source.document.marks.items() if not loc or loc[0] not in written}
     marks |= {(key,): NodePosition(FilePosition(key)) for key in written}
     checked = validate_format(Document({"scenario": scenario.name, **written}, ""), problems)
-    refuse(problems)
+    raise_if_problems(problems)
     document = replace(
         source.document, data={**source.document.data, **written}, marks=marks, attached=attached
     )

@@ -14,7 +14,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import ALL_VISIT_SERVICE_LEVEL, Adviser, run_scenario
-from journeysim.errors import InputError, InputWarning, Problem, nearest, refuse
+from journeysim.errors import InputError, InputWarning, Problem, raise_if_problems, suggest_name
 from journeysim.journey import (
     Document,
     Limitation,
@@ -191,7 +191,7 @@ def rank_branches(
     InputError
         There is no such map, or none can do what is asked.
     """
-    refuse([] if budget is None else check_budget(budget))
+    raise_if_problems([] if budget is None else check_budget(budget))
     bank_question, changes = split_question_by_branch(question), tuple(changes)
     if "variants" in read_document(question).data:
         warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=2)
@@ -266,7 +266,7 @@ def _evaluate_branch(
         hint = "give two options: Today, and what you want to try"
         raise InputError.at(question.file, "an option beside the baseline is required", "", hint)
     journey = scenario.baseline_option.journey
-    refuse([] if budget is None else check_baseline(scenario, journey.document.file))
+    raise_if_problems([] if budget is None else check_baseline(scenario, journey.document.file))
     default_replications = None if "replications" in question.data else _DEFAULT_REPLICATIONS
     run = run_scenario(scenario.overridden(replications or default_replications, seed), Execution(jobs=1))
     baseline_metrics, adviser = run.baseline.metrics, Adviser(run)
@@ -346,7 +346,7 @@ def split_question_by_branch(question: Path) -> BankQuestion:
     for name in set().union(*named.values()):
         if make_branch_key(name) not in known:
             problem = "no branch beside the question has this name"
-            raise InputError.at(str(question), problem, name, nearest(name, names.values()))
+            raise InputError.at(str(question), problem, name, suggest_name(name, names.values()))
     questions = [_build_branch_question(document, path, name) for path, name in names.items()]
     ends = {name: end for path, name in names.items() if (end := _find_last_recorded_day(path, maps[path]))}
     closed = {name: end for name, end in ends.items() if max(ends.values()) - end > CLOSURE_THRESHOLD}

@@ -15,7 +15,7 @@ from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.search.ranking import claim_unique_name, reload_scenario
 from journeysim.search.staffing.targets import find_serving_groups
-from journeysim.units import HALF_HOUR_MIN, show_end, show_time
+from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"
 """Folder within that of a map's run for the run that tries them."""
@@ -65,7 +65,7 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
     hour, span = _find_worst_span(late, 60), _find_worst_span(late, _EXTRA_SHIFT_MIN)
     options: dict[str, Any] = {_(DEFAULT_OPTION_NAME): {}}
     shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
-    texts = {"group": group.replace("_", " "), "start": show_time(span[0]), "end": show_end(span[1])}
+    texts = {"group": group.replace("_", " "), "start": format_time(span[0]), "end": format_end_time(span[1])}
     for title, changes in (
         (
             _("One more of the {group} from {start} to {end}"),
@@ -80,7 +80,9 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
         "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
         "description": worst.format(
-            start=show_time(hour[0]), end=show_end(hour[1]), n=f"{_sum_late_customers(late, hour):.0f}"
+            start=format_time(hour[0]),
+            end=format_end_time(hour[1]),
+            n=f"{_sum_late_customers(late, hour):.0f}",
         ),
     }
     try:

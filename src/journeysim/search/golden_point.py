@@ -24,7 +24,7 @@ from journeysim.answer import (
     run_scenario,
     serialise_difference,
 )
-from journeysim.errors import InputError, Problem, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.language import Language, _, join_sentences, translate_plural, use_language
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
@@ -52,7 +52,7 @@ from journeysim.search.ranking import (
     serialise_folder,
     sign_of,
 )
-from journeysim.statistics import Difference, number_or_none, paired_difference
+from journeysim.statistics import Difference, finite_or_none, paired_difference
 
 DEFAULT_SCREENING = 4
 """Replications of every notch: a branch has about two dozen, which takes a minute or so on two cores."""
@@ -195,7 +195,7 @@ def golden(
     """
     file = get_scenario_label(scenario, name)
     loaded = execution.prepared(scenario, replications)
-    refuse(check_replications(min(loaded.replications, fresh)))
+    raise_if_problems(check_replications(min(loaded.replications, fresh)))
     with use_language(language):
         improvements, all_costs = price_improvements(loaded, file, costs, language)
         currency = format_currency(loaded.baseline_option.journey.currency)
@@ -263,7 +263,7 @@ def price_improvements(
         problem = "a market is required: without one no customer leaves and nothing is gained"
         hint = "give the scenario a market, for example market: {customers: 12000}"
         raise InputError.at(file, problem, hint=hint)
-    refuse(check_baseline_period(option, file))
+    raise_if_problems(check_baseline_period(option, file))
     if not earns_money(option):
         hint = "give the map's segments a margin_per_year"
         raise InputError.at(file, "no customer is worth anything, so nothing is gained", hint=hint)
@@ -511,7 +511,7 @@ def _serialise_gain(gain: Gain) -> dict[str, Any]:
         "cost_per_year": cost,
         NPV: serialise_change(gain.worth),
         ANNUAL_NET_VALUE: None if cost is None else serialise_change(gain.net_value),
-        "worth_per_cost": None if ratio is None else number_or_none(ratio),
+        "worth_per_cost": None if ratio is None else finite_or_none(ratio),
         "replications": gain.replications,
         "loses_successes": gain.loses_successes,
     }

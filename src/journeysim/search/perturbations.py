@@ -17,7 +17,7 @@ from pydantic_core import PydanticCustomError
 
 from journeysim.answer import collect_assumptions, get_representative_days
 from journeysim.branch import compute_weekly_paid_hours, plan_day
-from journeysim.errors import InputError, nearest, read_all, show
+from journeysim.errors import InputError, parse_all, preview_value, suggest_name
 from journeysim.experience import SELF_SERVICE_CHANNELS, ExperienceRules
 from journeysim.journey import (
     Journey,
@@ -266,11 +266,11 @@ def parse_ranges(
     are not ``known`` are looked up in the option's map, and move without what belongs to them.
     """
     by_path = {parameter.path: parameter for parameter in known}
-    return read_all(lambda setting: _parse_range(setting, by_path, option), settings)
+    return parse_all(lambda setting: _parse_range(setting, by_path, option), settings)
 
 
 def _parse_range(setting: str, known: dict[str, VariableParameter], option: Option) -> ParameterRange:
-    where = f"--vary {show(setting)}"
+    where = f"--vary {preview_value(setting)}"
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
     path, ends = (part.strip() for part in match.groups()) if match else (setting.strip(), "")
     try:
@@ -280,7 +280,7 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
         raise InputError.at(where, problem, hint=hint) from None
     if match is None:
         if isinstance(parameter, ExplicitValueParameter):
-            hint = nearest(path, list(known)) or "give LOW..HIGH"
+            hint = suggest_name(path, list(known)) or "give LOW..HIGH"
             problem = "there is no number that could be changed by itself"
             raise InputError.at(where, problem, path, hint)
         return build_default_range(parameter)
@@ -601,22 +601,22 @@ def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable
     Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``; a value with % is a share, one without a sum.
     """
     places = [(improvement.lever, improvement.place) for improvement in improvements]
-    return {**DEFAULT_COSTS, **dict(read_all(lambda setting: _parse_cost_rule(setting, places), settings))}
+    return {**DEFAULT_COSTS, **dict(parse_all(lambda setting: _parse_cost_rule(setting, places), settings))}
 
 
 def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
     """Read the cost of a lever, or of one of the places where it can be pulled."""
-    where, match = f"--cost {show(setting)}", _COST_PATTERN.fullmatch(setting)
+    where, match = f"--cost {preview_value(setting)}", _COST_PATTERN.fullmatch(setting)
     if match is None or not float(match.group(2)) <= _MAX_COST:
         hint = "service=5% of the yearly cost of those who serve there, or conditions=3000 a year"
         raise InputError.at(where, "LEVER=VALUE is required", hint=hint)
     name, value, percent = match.groups()
     lever, _, place = name.partition(".")
     if lever not in DEFAULT_COSTS:
-        hint = nearest(lever, list(DEFAULT_COSTS))
+        hint = suggest_name(lever, list(DEFAULT_COSTS))
         raise InputError.at(where, "no lever has this name", lever, hint)
     if place and (lever, place) not in places:
-        hint = nearest(place, [other for other_lever, other in places if other_lever == lever])
+        hint = suggest_name(place, [other for other_lever, other in places if other_lever == lever])
         raise InputError.at(where, lazy_format("nothing can be improved by {} there", lever), place, hint)
     return name, CostRule(float(value) / (100 if percent else 1), bool(percent))
 

@@ -30,10 +30,10 @@ from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, Scenario, format_saved_scenario, load_scenario, merge_option_changes
 from journeysim.statistics import (
     Difference,
+    adjust_holm,
     difference_of_differences,
-    holm,
-    is_real,
-    number_or_none,
+    finite_or_none,
+    is_significant,
     paired_difference,
 )
 from journeysim.units import FloatArray
@@ -183,10 +183,10 @@ def compare_perturbations(
     values = get_metric_samples(run, metric)
     base_values = [values[name] for name in base_options]
     gaps = [_compute_change([values[name] for name in names], base_values, metric) for names in perturbed]
-    adjusted = holm(np.array([gap.p for gap in gaps]))
+    adjusted = adjust_holm(np.array([gap.p for gap in gaps]))
     return [
         Comparison(gap, float(p), bool(significant))
-        for gap, p, significant in zip(gaps, adjusted, is_real(adjusted), strict=True)
+        for gap, p, significant in zip(gaps, adjusted, is_significant(adjusted), strict=True)
     ]
 
 
@@ -201,7 +201,7 @@ def sign_of(change: Difference) -> int:
 def serialise_change(change: Comparison) -> dict[str, Any]:
     """Return what a move changes as plain data."""
     return serialise_difference(change.difference) | {
-        "p_adjusted": number_or_none(change.p_adjusted),
+        "p_adjusted": finite_or_none(change.p_adjusted),
         "real": change.real,
     }
 

@@ -40,11 +40,11 @@ from journeysim.branch import (
     compute_expected_arrivals,
     detect_short_log,
 )
-from journeysim.errors import InputError, Problem, StoppedEarly, refuse
+from journeysim.errors import InputError, Problem, StoppedEarly, raise_if_problems
 from journeysim.journey import has_outcomes
 from journeysim.language import Language, _, lazy_format, translate_lazy, use_language
 from journeysim.market import OURS
-from journeysim.metric_table import METRICS, metric_problems
+from journeysim.metric_table import METRICS, check_metric_name
 from journeysim.running import (
     DEFAULT_EXECUTION,
     SELECTION_FILE,
@@ -71,7 +71,7 @@ from journeysim.scenario import (
 from journeysim.search.kim_nelson import Selection, SelectionRule
 from journeysim.search.perturbations import compute_annual_staff_costs
 from journeysim.search.ranking import describe_confirmation, get_scenario_label, serialise_folder
-from journeysim.statistics import Estimate, estimate
+from journeysim.statistics import Estimate, estimate_mean
 from journeysim.units import FloatArray
 
 _MARKER_FILES = {
@@ -155,7 +155,7 @@ class Selected:
     def _format_lead(self) -> str:
         """The smallest difference worth telling apart, in the unit of the metric."""
         metric = METRICS[self.metric]
-        lead = f"{self.rule.lead * metric.factor:,.10g}"
+        lead = f"{self.rule.lead * metric.display_factor:,.10g}"
         if metric.unit == "share":
             return _("{n} in a hundred").format(n=lead)
         return _("{n} min").format(n=lead) if self.metric.endswith("_min") else lead
@@ -235,12 +235,12 @@ def select(
     # Worlds that are spread evenly depend on each other, and the guarantee needs independent replications.
     loaded = execution.prepared(scenario).overridden(rule.first).with_worlds("random")
     has_market = loaded.baseline_option.market is not None
-    problems = metric_problems(metric, file, "--metric", in_market=has_market)
+    problems = check_metric_name(metric, file, "--metric", in_market=has_market)
     problems += [Problem(file, 0, 0, "", fault) for fault in rule.faults(len(loaded.options))]
     problems += (
         [] if rules is None else check_custom_rules(rules, list_journeys(loaded), in_market=has_market)
     )
-    refuse([*problems, *_check_log_length(loaded, file)])
+    raise_if_problems([*problems, *_check_log_length(loaded, file)])
     metric = get_comparable_metric(metric, loaded)
     # The note tells its folder from that of a run.
     files = {**loaded.files, **_MARKER_FILES}
@@ -345,7 +345,7 @@ def _summarise_candidates(
         min_difference = selection.rule.lead
         if by_part:  # recorded days may differ by more
             gaps = by_part[options[best].name] - by_part[option.name]
-            min_difference = max(min_difference, estimate(gaps).half_width)
+            min_difference = max(min_difference, estimate_mean(gaps).half_width)
         if behind < min_difference and index not in (best, *selection.equals) and option.name not in excluded:
             close.append(option.name)
     return candidates, close
@@ -363,7 +363,7 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
         There is no such metric, or it has no usual one.
     """
     market = scenario.baseline_option.market
-    refuse(metric_problems(metric, scenario.name, "--metric", in_market=market is not None))
+    raise_if_problems(check_metric_name(metric, scenario.name, "--metric", in_market=market is not None))
     if metric.endswith("_fraction"):
         return 0.01
     if metric.endswith("_min"):

@@ -27,7 +27,7 @@ from journeysim.answer import (
     serialise_estimate,
 )
 from journeysim.answer.uncertainty import affects_only_money, get_parameter_guide
-from journeysim.errors import InputError, Problem, nearest, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
 from journeysim.files import write_parquet
 from journeysim.journey import overlaps_any, split_path
 from journeysim.language import (
@@ -43,7 +43,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.market import HYPERCUBE_SIZE
-from journeysim.metric_table import METRICS, metric_problems
+from journeysim.metric_table import METRICS, check_metric_name
 from journeysim.running import DEFAULT_EXECUTION, Execution, RunFolder
 from journeysim.scenario import Option, Scenario
 from journeysim.search.compatibility import accept_found_keyword
@@ -76,7 +76,7 @@ from journeysim.search.ranking import (
     serialise_folder,
     sign_of,
 )
-from journeysim.statistics import Difference, Estimate, estimate, number_or_none, paired_difference
+from journeysim.statistics import Difference, Estimate, estimate_mean, finite_or_none, paired_difference
 
 DEFAULT_REPLICATIONS = 4
 """Replications of every end: under the same luck a few are enough to rank."""
@@ -257,7 +257,7 @@ def sensitivity(
     with use_language(language):
         ranges = select_ranges(loaded, metric, settings, behaviour, everything)
         plan = plan_sensitivity(loaded, base_options, ranges)
-    refuse(
+    raise_if_problems(
         Problem(file, 0, 0, f"--vary {skipped.title}", skipped.reason) for skipped in plan.skipped if settings
     )
     if not plan.ends:
@@ -355,11 +355,11 @@ def _select_base_options(
 ) -> tuple[Option, ...]:
     """The options that every end is simulated on: the baseline, and the one that is compared with it."""
     baseline = scenario.baseline_option
-    problems = metric_problems(metric, file, "--metric", in_market=baseline.market is not None)
+    problems = check_metric_name(metric, file, "--metric", in_market=baseline.market is not None)
     problems += check_replications(scenario.replications)
     others = {side.name: side for side in scenario.options if side.name != baseline.name}
     if option is not None and option not in others:
-        hint = nearest(option, list(others)) if others else "the scenario has the baseline alone"
+        hint = suggest_name(option, list(others)) if others else "the scenario has the baseline alone"
         problem = "the name of an option beside the baseline is required"
         problems.append(Problem(file, 0, 0, "--option", problem, option, hint))
     base_options = (baseline, *(side for name, side in others.items() if name == option))
@@ -368,7 +368,7 @@ def _select_base_options(
         for side in base_options
         if side.passes
     ]
-    refuse(problems)
+    raise_if_problems(problems)
     return base_options
 
 
@@ -441,7 +441,7 @@ def _build_result(
         first, *second = (values[name] for name in options)
         if second:
             return paired_difference(second[0], first)
-        mean = estimate(first)
+        mean = estimate_mean(first)
         return Difference(mean.mean, mean.low, mean.high, math.nan, mean.n, math.nan)
 
     changed = compare_perturbations(
@@ -581,7 +581,7 @@ def sensitivity_document(result: Sensitivity) -> dict[str, Any]:
                 "middle": swing.middle,
                 "low": _serialise_range_end(swing.low),
                 "high": _serialise_range_end(swing.high),
-                "most": number_or_none(swing.most),
+                "most": finite_or_none(swing.most),
             }
             for swing in result.swings
         ],
@@ -598,7 +598,7 @@ def _serialise_range_end(end: End | None) -> dict[str, Any] | None:
         "clipped": end.clipped,
         "value": _serialise_value(end.value),
         "change": serialise_difference(end.change)
-        | {"p_adjusted": number_or_none(end.p_adjusted), "real": end.real, "n": end.change.n},
+        | {"p_adjusted": finite_or_none(end.p_adjusted), "real": end.real, "n": end.change.n},
     }
 
 
@@ -697,4 +697,4 @@ def analyse_uncertain_parameters(run: Run, metric: str, option: str) -> Unknowns
         )
         numbers.append(Unknown(name, guide.description, next(iter(paths)), guide.setting, low, high))
     numbers.sort(key=lambda parameter: -parameter.gap)
-    return Unknowns(known.size, tuple(numbers), 2 * estimate(known).half_width)
+    return Unknowns(known.size, tuple(numbers), 2 * estimate_mean(known).half_width)

@@ -15,7 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables.column_names import get_known_names, normalise_name
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.spreadsheets import Cell
-from journeysim.units import A_MONDAY, WEEKDAYS
+from journeysim.units import REFERENCE_MONDAY, WEEKDAYS
 
 DateOrder = Literal["dmy", "mdy", "ymd"]
 AmbiguousDate = tuple[int, int, int]
@@ -85,7 +85,7 @@ class NoCountsError(DataFileError):
 
 
 def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
-    """Days that cells of a grid's edge name, by their place; a weekday is one of the week from `A_MONDAY`."""
+    """Days that cells of a grid's edge name, by their place; a weekday is one of the week from `REFERENCE_MONDAY`."""
     days: dict[int, date] = {}
     slashed: dict[int, AmbiguousDate] = {}
     for at, cell in enumerate(row):
@@ -98,7 +98,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
         if isinstance(cell, date):
             days[at] = cell.date() if isinstance(cell, datetime) else cell
         elif isinstance(cell, str) and (number := parse_weekday(cell)) is not None:
-            days[at] = A_MONDAY + timedelta(days=number)
+            days[at] = REFERENCE_MONDAY + timedelta(days=number)
         elif isinstance(cell, str) and (match := _SLASHED_DATE.search(cell) or _DASHED_DATE.search(cell)):
             slashed[at] = (int(match[1]), int(match[2]), _parse_year(match[3]))
         elif isinstance(cell, str) and (day := parse_loose_date(cell)):
@@ -133,7 +133,7 @@ def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
 
 def is_weekday_placeholder(day: date) -> bool:
     """Whether a day stands for its weekday; see `parse_day_headers`."""
-    return A_MONDAY <= day < A_MONDAY + timedelta(days=7)
+    return REFERENCE_MONDAY <= day < REFERENCE_MONDAY + timedelta(days=7)
 
 
 def format_day(day: date) -> str:

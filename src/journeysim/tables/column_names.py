@@ -12,7 +12,7 @@ from typing import Any, Literal
 import yaml
 
 from journeysim.errors import InputError
-from journeysim.files import write_whole
+from journeysim.files import write_atomically
 
 CUSTOM_NAMES_FILE = "journeysim-columns.yaml"
 """File with an analyst's own names, beside the records."""
@@ -94,7 +94,7 @@ def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
     )
     answered = {**load_column_answers(folder), **columns}
     lines = yaml.safe_dump({_ANSWERED_SECTION: answered}, allow_unicode=True, sort_keys=False)
-    write_whole(custom, f"{others.lstrip()}{lines}".encode())
+    write_atomically(custom, f"{others.lstrip()}{lines}".encode())
 
 
 def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:

@@ -11,7 +11,7 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.files import written_aside
+from journeysim.files import replace_atomically
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"
 """The start of a cell that a spreadsheet would run, after any apostrophes that already guard it."""
@@ -53,7 +53,7 @@ def write_csv(
                 pl.when(column < _EXCEL_PRECISION_LIMIT).then(digits).otherwise(pl.format('="{}"', digits))
             )
         columns.append(column.alias(_NEEDS_ESCAPE.sub(r"'\1", name)))
-    with written_aside(path) as temporary:
+    with replace_atomically(path) as temporary:
         rows.select(columns).sink_csv(temporary, **options)
 
 

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import polars as pl
 
-from journeysim.errors import show
+from journeysim.errors import preview_value
 
 
 class DataFileError(Exception):
@@ -38,4 +38,4 @@ def convert_read_errors() -> Iterator[None]:
         yield
     except (pl.exceptions.PolarsError, pl.exceptions.PanicException, OSError, ValueError) as error:
         reason = (str(error).splitlines() or ["unreadable"])[0].removeprefix("found ")
-        raise DataFileError("file", "the data file cannot be read", show(reason)) from None
+        raise DataFileError("file", "the data file cannot be read", preview_value(reason)) from None

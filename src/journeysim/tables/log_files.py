@@ -12,7 +12,7 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.errors import Problem, nearest, show
+from journeysim.errors import Problem, preview_value, suggest_name
 from journeysim.language import LazyMessage, gettext_noop, join_messages, lazy_format
 from journeysim.tables.cell_dates import DateOrder, find_possible_orders, infer_date_order
 from journeysim.tables.column_names import (
@@ -87,7 +87,7 @@ class AmbiguousDatesError(DataFileError):
         hint = "say which stands first with date_order: dmy or date_order: mdy"
         answers = [("--date-order", order) for order in ("dmy", "mdy")]
         super().__init__(
-            key, gettext_noop("day and month could be either way round"), show(first), hint, answers
+            key, gettext_noop("day and month could be either way round"), preview_value(first), hint, answers
         )
         self.example = first
 
@@ -320,8 +320,10 @@ class LogFileReader:
         self.names = names = self.find_columns(cells)
         for key, name in names.items():
             if name not in cells.columns:
-                hint = nearest(name, cells.columns)
-                self.faults.append(DataFileError(key, "the data file has no such column", show(name), hint))
+                hint = suggest_name(name, cells.columns)
+                self.faults.append(
+                    DataFileError(key, "the data file has no such column", preview_value(name), hint)
+                )
         if self.faults:
             raise self.faults.pop()
         self._check_required_column(names)
@@ -436,10 +438,15 @@ class LogFileReader:
         first = str(column.drop_nulls()[0])
         if not possible:
             problem = "some dates have the day first and others the month first"
-            raise DataFileError(key, problem, show(first), "ask for a new export, with dates as 2027-03-01")
+            raise DataFileError(
+                key, problem, preview_value(first), "ask for a new export, with dates as 2027-03-01"
+            )
         if given is not None and given != "ymd" and given not in possible:
             raise DataFileError(
-                key, _WRONG_ORDER_MESSAGES[given], show(first), "leave out the order: the dates show it"
+                key,
+                _WRONG_ORDER_MESSAGES[given],
+                preview_value(first),
+                "leave out the order: the dates show it",
             )
         if given is not None:
             return given
@@ -487,7 +494,7 @@ class LogFileReader:
             elif key == self._layout.required_role and raw[key].dtype != pl.String:
                 raise MissingDatesError(key, str(raw[key].dtype))
             elif key == self._layout.required_role and parsed is not None and parsed.kind == "clock":
-                raise MissingDatesError(key, show(raw[key].drop_nulls()[0]))
+                raise MissingDatesError(key, preview_value(raw[key].drop_nulls()[0]))
             else:
                 _check_truncated_times(key, raw[key])
                 timestamps[key], form = unknown, lazy_format("which holds no times")

@@ -13,7 +13,7 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.errors import Problem, nearest, show
+from journeysim.errors import Problem, preview_value, suggest_name
 from journeysim.language import lazy_format
 from journeysim.tables.cell_dates import infer_date_order
 from journeysim.tables.csv_files import unescape_cell
@@ -145,7 +145,7 @@ class RowReader:
         if order is None:
             first = str(column.drop_nulls()[0])
             raise DataFileError(
-                key, "a date that can be read in two ways", show(first), "write it as 2027-03-01"
+                key, "a date that can be read in two ways", preview_value(first), "write it as 2027-03-01"
             )
         read = parse_times(column, order=order, has_date_column="clock" in kinds)
         if read is not None and read.kind in kinds:
@@ -166,7 +166,7 @@ class RowReader:
         bad = indices.is_null()
         if bad.any():
             unknown = column.filter(bad).drop_nulls()
-            hint = nearest(str(unknown[0]), names) if len(unknown) else ""
+            hint = suggest_name(str(unknown[0]), names) if len(unknown) else ""
             self.report_rows(key, bad, lazy_format("an unknown {}", key), hint)
         array: IntArray = indices.fill_null(0).to_numpy().astype("int64")
         return array
@@ -220,7 +220,7 @@ def build_row_problems(
     """Problems with rows of a column: ``rows`` are (row from 0, what was found); the first ones are shown."""
     problems = []
     for row, cell in rows[:MAX_ROW_PROBLEMS]:
-        shown = lazy_format("nothing") if cell is None else show(cell)
+        shown = lazy_format("nothing") if cell is None else preview_value(cell)
         path = lazy_format("row {}, column {}", row + 1, column)
         line = file.line_of(row)
         problems.append(Problem(file.shown, line, 1 if line else 0, path, problem, shown, hint))
@@ -290,7 +290,10 @@ def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tup
         table.refuse_unclear(key, name)
         if name not in frame.columns:
             raise DataFileError(
-                key, "the data file has no such column", show(name), nearest(name, frame.columns)
+                key,
+                "the data file has no such column",
+                preview_value(name),
+                suggest_name(name, frame.columns),
             )
     # Spreadsheets leave rows of separators below a table.
     nothing = [pl.col(pl.String).str.strip_chars().fill_null("") == "", pl.exclude(pl.String).is_null()]

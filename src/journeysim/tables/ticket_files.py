@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 
 import polars as pl
 
-from journeysim.errors import in_shell
+from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.tables.cell_roles import (
     RARE_SHARE,
@@ -183,7 +183,7 @@ class TicketFileReader(LogFileReader):
                 tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
                 for unit in DURATION_UNITS
             ]
-            hint = lazy_format("say which: {}", join_messages(map(in_shell, answers), "{} or {}"))
+            hint = lazy_format("say which: {}", join_messages(map(format_shell_command, answers), "{} or {}"))
             problem = "minutes or seconds are required, and the column does not say which"
             raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
         for key, unit in units.items():
@@ -313,7 +313,7 @@ class TicketFileReader(LogFileReader):
         found = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
         proposal = self._matcher.proposal
         answer = tuple(part for key, name in proposal.items() for part in ("--column", f"{key}={name}"))
-        hint = lazy_format("judging by the numbers, try {}", in_shell(answer)) if answer else ""
+        hint = lazy_format("judging by the numbers, try {}", format_shell_command(answer)) if answer else ""
         problem = "no column seems to hold the time of arrival"
         raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
@@ -337,7 +337,7 @@ class TicketFileReader(LogFileReader):
         found = lazy_format(
             "{:,.0f} customers in {} days", sum(sum(day_counts.values()) for day_counts in days), len(days)
         )
-        command = in_shell(("journeysim", "new", path.stem, "--from", self.file.shown))
+        command = format_shell_command(("journeysim", "new", path.stem, "--from", self.file.shown))
         problem = "these are counts by time of day, not a row for each customer"
         raise DataFileError("file", problem, found, lazy_format("to make a map of these, use {}", command))
 

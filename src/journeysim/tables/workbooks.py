@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from xml.etree import ElementTree as ET
 from zipfile import BadZipFile, ZipFile
 
-from journeysim.errors import show
+from journeysim.errors import preview_value
 from journeysim.language import lazy_format
 from journeysim.tables.binary_workbooks import list_xlsb_sheets, measure_xls, measure_xlsb_sheet
 from journeysim.tables.faults import DataFileError, convert_read_errors
@@ -80,7 +80,7 @@ def read_workbook(
             return sheets
     except (CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError) as error:
         hint = "open it in Excel or WPS, and save it as .xlsx"
-        raise DataFileError("file", "the data file cannot be read", show(str(error)), hint) from None
+        raise DataFileError("file", "the data file cannot be read", preview_value(str(error)), hint) from None
 
 
 def _is_zip(path: Path) -> bool:

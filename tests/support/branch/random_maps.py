@@ -6,7 +6,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from journeysim.units import show_time
+from journeysim.units import format_time
 
 OPENING = 540
 _SPLITS = {1: [[1.0]], 2: [[0.5, 0.5], [0.9, 0.1], [1.0, 0.0]], 3: [[0.25, 0.5, 0.25], [0.6, 0.0, 0.4]]}
@@ -77,14 +77,14 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
     def steps(*values: Any) -> Any:
         if choose(True, False):
             return choose(*values)
-        return {show_time(minute): choose(*values) for minute in times}
+        return {format_time(minute): choose(*values) for minute in times}
 
     segment_shares, need_shares = choose(*_SPLITS[len(segments)]), choose(*_SPLITS[len(needs)])
     data: dict[str, Any] = {
         "journey": "Generated",
         "hours": {
-            "open": show_time(OPENING),
-            "close": show_time(OPENING + length),
+            "open": format_time(OPENING),
+            "close": format_time(OPENING + length),
             "at_close": choose("serve", "leave"),
         },
         "arrivals": {"per_hour": steps(10, 40, 90), "scale": choose(1.0, 1.0, 0.5)},

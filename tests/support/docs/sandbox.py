@@ -149,8 +149,8 @@ class Sandbox:
         write_records(folder)
         with (
             mock.patch.dict(os.environ, COLUMNS="100"),
-            mock.patch.object(examples, "SHIPPED", self.shipped),
-            mock.patch.object(new_branch, "SHIPPED", self.shipped),
+            mock.patch.object(examples, "SHIPPED_DIR", self.shipped),
+            mock.patch.object(new_branch, "SHIPPED_DIR", self.shipped),
             contextlib.chdir(folder),
         ):
             yield
@@ -167,7 +167,7 @@ class Sandbox:
     def smaller(self, arguments: list[str]) -> list[str]:
         """Arguments of a command made small; runs of files that a page has written stay as they are."""
         name = arguments[0]
-        shipped = [file for word in arguments[1:] if (file := examples.shipped_file(word))]
+        shipped = [file for word in arguments[1:] if (file := examples.find_shipped_file(word))]
         if name not in FEWER or not (shipped or name in SEARCHES):
             return arguments
         if name in SEARCHES:

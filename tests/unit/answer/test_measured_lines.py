@@ -12,7 +12,7 @@ from tests.support.small_branch import small_scenario
 from journeysim.answer.remarks import describe_measured_gaps
 from journeysim.branch import compare_with_measurements
 from journeysim.scenario.scenario_loader import parse_scenario
-from journeysim.units import duration_text
+from journeysim.units import format_duration
 
 SERVICE = "touchpoints.counter.service.gamma.mean"
 
@@ -28,7 +28,7 @@ def test_a_wait_is_explained_by_the_number_that_was_wrong():
     assert customers.after > 1.1
     (line,) = describe_measured_gaps(journey)
     assert line.startswith(f"counter: the mean wait was {true.simulated:.1f} min, but the map gives ")
-    assert f"if a service took {duration_text(round(service.after, 1))} instead of 5 min or if " in line
+    assert f"if a service took {format_duration(round(service.after, 1))} instead of 5 min or if " in line
 
 
 def test_seconds_are_said_in_seconds():

@@ -8,9 +8,9 @@ from scipy import stats
 
 from journeysim.statistics import (
     Estimate,
+    adjust_holm,
     difference_of_differences,
-    estimate,
-    holm,
+    estimate_mean,
     paired_difference,
     ratio_of_means,
 )
@@ -20,7 +20,7 @@ B = np.array([4.0, 5.9, 5.0, 6.1, 5.9])
 
 
 def test_estimate_is_the_t_interval():
-    estimated = estimate(A)
+    estimated = estimate_mean(A)
     low, high = stats.t.interval(0.95, 4, loc=A.mean(), scale=stats.sem(A))
     assert estimated.mean == pytest.approx(A.mean(), rel=1e-14)
     assert (estimated.low, estimated.high) == pytest.approx((low, high), rel=1e-12)
@@ -29,20 +29,20 @@ def test_estimate_is_the_t_interval():
 
 
 def test_replications_that_saw_nothing_are_left_out():
-    estimated = estimate(np.array([math.nan, 2.0, math.nan, 4.0]))
+    estimated = estimate_mean(np.array([math.nan, 2.0, math.nan, 4.0]))
     assert (estimated.mean, estimated.n) == (3.0, 2)
-    alone = estimate(np.array([2.0]))
+    alone = estimate_mean(np.array([2.0]))
     assert alone.mean == 2.0
     assert math.isnan(alone.low)
     assert alone.n == 1
-    nothing = estimate(np.array([math.nan]))
+    nothing = estimate_mean(np.array([math.nan]))
     assert math.isnan(nothing.mean)
     assert nothing.n == 0
 
 
 def test_estimate_without_variance_is_a_point():
     third = np.full(7, 0.1 + 0.2)
-    assert (estimate(third).low, estimate(third).high) == (third[0], third[0])
+    assert (estimate_mean(third).low, estimate_mean(third).high) == (third[0], third[0])
 
 
 def test_difference_is_the_paired_t_test():
@@ -94,13 +94,13 @@ def test_pairs_need_both_values():
 
 def test_holm_of_a_worked_example():
     p = np.array([0.01, 0.04, 0.03, 0.005, math.nan])
-    assert holm(p)[:4] == pytest.approx([0.03, 0.06, 0.06, 0.02])
-    assert math.isnan(holm(p)[4])
+    assert adjust_holm(p)[:4] == pytest.approx([0.03, 0.06, 0.06, 0.02])
+    assert math.isnan(adjust_holm(p)[4])
 
 
 def test_holm_never_exceeds_one():
-    assert holm(np.array([0.6, 0.7])).tolist() == [1.0, 1.0]
-    assert holm(np.array([0.02])).tolist() == [0.02]
+    assert adjust_holm(np.array([0.6, 0.7])).tolist() == [1.0, 1.0]
+    assert adjust_holm(np.array([0.02])).tolist() == [0.02]
 
 
 def test_intervals_cover_as_often_as_they_say():
@@ -108,7 +108,7 @@ def test_intervals_cover_as_often_as_they_say():
     generator = np.random.default_rng(5)
     covered = 0
     for _ in range(4000):
-        estimated = estimate(generator.normal(3.0, 1.0, size=10))
+        estimated = estimate_mean(generator.normal(3.0, 1.0, size=10))
         covered += estimated.low <= 3.0 <= estimated.high
     assert abs(covered / 4000 - 0.95) < 3.5 * math.sqrt(0.95 * 0.05 / 4000)
 

@@ -7,14 +7,14 @@ import polars as pl
 import pytest
 
 from journeysim.answer.uncertainty import GainDistribution, summarise_gains
-from journeysim.statistics import REAL_BELOW, paired_difference, paired_differences
+from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference, paired_differences
 
 COUNTS = 4, 8, 12, 14, 16, 32
 
 
 def summary_of(gains):
     difference = paired_difference(gains, np.zeros(gains.size))
-    return summarise_gains(gains, pl.DataFrame(), is_significant=difference.p < REAL_BELOW)
+    return summarise_gains(gains, pl.DataFrame(), is_significant=difference.p < SIGNIFICANCE_LEVEL)
 
 
 def invented_gains(benefit, runs):
@@ -34,7 +34,7 @@ def test_no_run_recommends_what_another_rules_out(benefit, sign):
         differences = paired_differences(gains[:, :count], np.zeros((len(gains), count)))
         answers.append(
             [
-                GainDistribution(row[:count], difference.p < REAL_BELOW).pays_off
+                GainDistribution(row[:count], difference.p < SIGNIFICANCE_LEVEL).pays_off
                 for row, difference in zip(gains, differences, strict=True)
             ]
         )

@@ -11,7 +11,7 @@ import journeysim
 from journeysim.answer import Adviser, describe_basis, open_run, recommend_option
 from journeysim.running import Execution, recorded_parts
 from journeysim.search import SelectionRule, select
-from journeysim.statistics import estimate
+from journeysim.statistics import estimate_mean
 
 COUNTS = (30, 42, 36, 60, 45, 33)
 SCENARIO = """\
@@ -68,7 +68,7 @@ def test_somebody_who_comes_on_some_recorded_days_has_to_be_paid(scenario):
 def test_an_interval_leaves_out_each_day_in_turn(scenario, tmp_path):
     run = journeysim.run(scenario, replications=1, steps=True, out=tmp_path, jobs=1, progress=None)
     assert run.recorded_days == len(COUNTS)
-    visits, today = run.baseline.metrics["visits_per_day"], estimate(np.array(COUNTS, np.float64))
+    visits, today = run.baseline.metrics["visits_per_day"], estimate_mean(np.array(COUNTS, np.float64))
     assert (visits.mean, visits.low, visits.n) == pytest.approx((today.mean, today.low, len(COUNTS)))
 
     def waits(option: str) -> np.ndarray:

@@ -13,13 +13,13 @@ from tests.support.small_branch import small_scenario
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
-from journeysim.metric_table import metric_names
+from journeysim.metric_table import list_metric_names
 from journeysim.running.stopping import StopRuleMonitor
 from journeysim.running.store import Chunk
 from journeysim.running.tasks import METRICS_SCHEMA
 from journeysim.scenario.scenario import StopRule
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
-from journeysim.statistics import estimate
+from journeysim.statistics import estimate_mean
 
 SCENARIO = small_scenario("""\
 days: 1
@@ -56,7 +56,7 @@ def watched(values, rule, **more):
 def spread(count, half):
     """Values +-1 scaled so that ``count`` of them have exactly this half-width about 10."""
     signs = np.resize([1.0, -1.0], count)
-    return 10 + signs * half / estimate(signs).half_width
+    return 10 + signs * half / estimate_mean(signs).half_width
 
 
 def test_looks_are_at_20_and_every_10_and_at_the_ceiling():
@@ -76,7 +76,7 @@ def test_it_stops_at_the_first_look_that_is_precise_enough(factor, stops):
     assert watch.stop.replications == stops
     assert watch.stop.reason == "reached"
     (precision,) = watch.stop.precisions
-    assert precision.half_width == estimate(more[:stops]).half_width <= 0.5
+    assert precision.half_width == estimate_mean(more[:stops]).half_width <= 0.5
 
 
 def test_what_ran_ahead_and_in_what_order_changes_nothing():
@@ -251,11 +251,11 @@ def test_a_market_stops_too(tmp_path):
     scenario = parse_scenario(text.replace("replications: 3", rule), "s.yaml", tmp_path)
     finished = run(scenario, jobs=1, steps=False, out=tmp_path / "runs")
     assert (finished.stop.replications, finished.stop.reason) == (16, "reached")
-    assert tuple(finished.options[0].metrics) == without_optional(metric_names(in_market=True))
+    assert tuple(finished.options[0].metrics) == without_optional(list_metric_names(in_market=True))
 
 
 def test_names_at_the_door_are_those_of_a_run(stopped):
-    assert tuple(stopped.options[0].metrics) == without_optional(metric_names(in_market=False))
+    assert tuple(stopped.options[0].metrics) == without_optional(list_metric_names(in_market=False))
 
 
 def without_optional(names):

@@ -48,7 +48,7 @@ def test_a_file_is_whole_or_the_old_one(tmp_path, monkeypatch):
 def test_a_file_is_written_aside_under_the_process_id(tmp_path, monkeypatch):
     names = []
     monkeypatch.setattr(files.os, "fsync", lambda _handle: names.extend(p.name for p in tmp_path.iterdir()))
-    files.write_whole(tmp_path / "b.txt", b"x")
+    files.write_atomically(tmp_path / "b.txt", b"x")
     assert names[0] == f".b.txt.{os.getpid()}.tmp"
 
 
@@ -73,9 +73,9 @@ def scanned(monkeypatch):
 
 
 def test_a_file_at_which_a_virus_scanner_looks_is_written_a_moment_later(tmp_path, scanned):
-    files.write_whole(tmp_path / "a.txt", b"new")
+    files.write_atomically(tmp_path / "a.txt", b"new")
     assert (tmp_path / "a.txt").read_bytes() == b"new"
-    files.delete(tmp_path / "a.txt")
+    files.delete_file(tmp_path / "a.txt")
     assert not list(tmp_path.iterdir())
     assert len(scanned) == 8
 
@@ -87,10 +87,10 @@ def test_a_file_that_stays_open_elsewhere_is_refused_before_the_work(tmp_path, m
         raise PermissionError(errno.EACCES, "Sharing violation")
 
     monkeypatch.setattr(files, "_IS_WINDOWS", True)
-    monkeypatch.setattr(files, "_PATIENCE_S", 0.0)
+    monkeypatch.setattr(files, "_LOCK_TIMEOUT_S", 0.0)
     monkeypatch.setattr(Path, "open", in_use)
     with pytest.raises(InputError, match="it is open in another program, hint: close it there"):
-        files.refuse_unwritable_file(tmp_path / "answer.xlsx")
+        files.check_writable_file(tmp_path / "answer.xlsx")
 
 
 def test_json_never_holds_nan(tmp_path):
@@ -113,14 +113,14 @@ def test_a_folder_that_cannot_be_made(tmp_path):
 
 
 def test_places_are_tried_and_nothing_is_left(tmp_path):
-    files.refuse_unwritable_file(tmp_path / "a.svg")
-    files.refuse_unwritable_folder(tmp_path / "deep" / "deeper")
+    files.check_writable_file(tmp_path / "a.svg")
+    files.check_writable_folder(tmp_path / "deep" / "deeper")
     assert not list(tmp_path.iterdir())
     with pytest.raises(InputError, match="the name of a file is required, found a folder"):
-        files.refuse_unwritable_file(tmp_path)
+        files.check_writable_file(tmp_path)
     with pytest.raises(InputError, match="found something that is no file"):
-        files.refuse_unwritable_file(Path(os.devnull))
-    for refuse in (files.refuse_unwritable_file, files.refuse_unwritable_folder):
+        files.check_writable_file(Path(os.devnull))
+    for refuse in (files.check_writable_file, files.check_writable_folder):
         with pytest.raises(InputError, match="File name too long"):
             refuse(tmp_path / ("a" * 300))
 
@@ -130,7 +130,7 @@ def test_a_folder_without_permission_is_refused(tmp_path, monkeypatch):
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(Path, "write_bytes", denied)
-    for refuse in (files.refuse_unwritable_file, files.refuse_unwritable_folder):
+    for refuse in (files.check_writable_file, files.check_writable_folder):
         with pytest.raises(
             InputError, match=r"a place that can be written to is required, .*Permission denied"
         ):
@@ -338,7 +338,7 @@ class Killed(BaseException):
 def kill_at_write(monkeypatch, number):
     """Die while the file of that number, from 0, is half written; returns the names of files written."""
     written = []
-    write_whole = files.write_whole
+    write_whole = files.write_atomically
 
     def write(path, content):
         if len(written) == number:
@@ -389,15 +389,15 @@ def test_a_run_killed_at_any_write_continues_to_the_same_end(two_options, tmp_pa
 
 
 def test_a_full_disk_stops_the_run_and_keeps_what_finished(two_options, tmp_path, monkeypatch):
-    write_whole = files.write_whole
+    write_whole = files.write_atomically
 
     def full(path, content):
         if path.name.startswith("metrics-0001"):
-            raise files.cannot_write(path, OSError(28, "No space left on device"))
+            raise files.make_write_error(path, OSError(28, "No space left on device"))
         write_whole(path, content)
 
     with monkeypatch.context() as patch:
-        patch.setattr("journeysim.files.write_whole", full)
+        patch.setattr("journeysim.files.write_atomically", full)
         with pytest.raises(StoppedEarly, match="No space left on device"):
             run(two_options, jobs=1, out=tmp_path)
     assert list(tmp_path.rglob("metrics-0000*.parquet"))

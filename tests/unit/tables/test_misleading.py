@@ -14,7 +14,7 @@ from tests.support.records.visits import Visit, measures, read, truth, visits, w
 
 from journeysim.calibration import kind_of_log, read_log, read_step_log
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS
-from journeysim.errors import InputError, OpenQuestion
+from journeysim.errors import AmbiguousInputError, InputError
 from journeysim.tables import CUSTOM_NAMES_FILE, check_data_file, split_by_branch
 
 HEAD = "Ticket,Service,Issued,Called,Finished,Counter"
@@ -174,7 +174,7 @@ def test_the_hint_for_columns_without_names_is_right_if_followed(tmp_path: Path)
             [visit.number, visit.arrived, called, called + timedelta(seconds=40 + (at * 37 % 101) ** 2 // 60)]
         )
     path = write(tmp_path / "log.csv", "A,B,C,D", rows)
-    with pytest.raises(OpenQuestion, match="judging by the numbers") as caught:
+    with pytest.raises(AmbiguousInputError, match="judging by the numbers") as caught:
         read_log(path)
     (answer,) = caught.value.answers
     assert answer[1::2] == ("arrived=B", "started=C", "ended=D")

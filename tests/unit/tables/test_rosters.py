@@ -8,7 +8,7 @@ import pytest
 import xlsxwriter
 
 from journeysim.tables import DataFileError, find_roster, is_weekday_placeholder, read_sheets
-from journeysim.units import show_time
+from journeysim.units import format_time
 
 ROSTERS = {
     "times in the cells": (
@@ -106,7 +106,7 @@ def test_people_on_duty_are_counted(name: str, tmp_path: Path) -> None:
     file.write_text(text, encoding="utf-8")
     counts = find_roster(read_sheets(file)).counts
     found = [
-        ", ".join(f"{show_time(at)} {people:g}" for at, people in day.items()) for day in counts.values()
+        ", ".join(f"{format_time(at)} {people:g}" for at, people in day.items()) for day in counts.values()
     ]
     assert found == on_duty
 
@@ -161,7 +161,7 @@ def test_all_that_nothing_explains_is_asked_for_at_once(tmp_path: Path) -> None:
     with file.open("a", encoding="utf-8") as roster:
         roster.write(hint.partition("such as ")[2] + "\n")
     counts = find_roster(read_sheets(file)).counts
-    assert [{show_time(at): n for at, n in day.items()} for day in counts.values()] == [
+    assert [{format_time(at): n for at, n in day.items()} for day in counts.values()] == [
         {"09:00": 2, "14:00": 1, "17:00": 0},
         {"09:00": 1, "14:00": 0},
     ]

@@ -20,7 +20,7 @@ from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.durations import DurationTable, draw_table_minutes
 from journeysim.branch.sampling.streams import ColumnArrays, RandomStreams
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
@@ -59,7 +59,7 @@ def draw_delays(
     follow_up : shape (visits,), number of the plan's follow-up that each leads to.
     contacts : has the days on which the run is open.
     """
-    tables = _build_delay_tables(Same(plan.follow_ups, plan.touchpoints))
+    tables = _build_delay_tables(IdentityKey(plan.follow_ups, plan.touchpoints))
     customer_class = origin.segment * len(plan.needs) + origin.need
     keys = tables.durations.make_keys(streams, [""])
 
@@ -99,7 +99,7 @@ class _DelayTables(NamedTuple):
 
 
 @lru_cache(maxsize=64)
-def _build_delay_tables(key: Same) -> _DelayTables:
+def _build_delay_tables(key: IdentityKey) -> _DelayTables:
     follow_ups: Sequence[FollowUp] = key.objects[0]
     table, delay, patience, acceptable = DurationTable(), [], [], []
     for rule in follow_ups:
@@ -116,12 +116,12 @@ def _build_delay_tables(key: Same) -> _DelayTables:
 
 def _to_calendar_days(journey: Journey, today: date, working_days: IntArray) -> IntArray:
     """Convert numbers of working days after today to calendar days, at most `MAX_WARM_UP_DAYS`."""
-    calendar_days = _list_working_day_offsets(Same(journey.calendar), today, int(working_days.max()))
+    calendar_days = _list_working_day_offsets(IdentityKey(journey.calendar), today, int(working_days.max()))
     return np.asarray(calendar_days[np.minimum(working_days, calendar_days.size) - 1])
 
 
 @lru_cache(maxsize=4096)
-def _list_working_day_offsets(key: Same, today: date, count: int) -> IntArray:
+def _list_working_day_offsets(key: IdentityKey, today: date, count: int) -> IntArray:
     """Return the calendar days until each of the next working days, followed by `MAX_WARM_UP_DAYS`."""
     (calendar,) = key.objects
     later = (n for n in range(1, MAX_WARM_UP_DAYS) if calendar.is_bank_day(today + timedelta(n)))

@@ -14,7 +14,7 @@ from journeysim.branch.model.plan import compile_map
 from journeysim.branch.model.routing import FollowUp
 from journeysim.branch.sampling.durations import draw_minutes
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import (
     Distribution,
     Journey,
@@ -62,11 +62,11 @@ def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
 
 def count_warm_up_days(journey: Journey) -> int:
     """Return the calendar days of warm-up that the slowest need requires; 0 for a map without delays."""
-    return _count_warm_up_days(Same(journey))
+    return _count_warm_up_days(IdentityKey(journey))
 
 
 @lru_cache(maxsize=64)
-def _count_warm_up_days(key: Same) -> int:
+def _count_warm_up_days(key: IdentityKey) -> int:
     (journey,) = key.objects
     if not compile_map(journey).follow_ups:
         return 0
@@ -93,7 +93,7 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
     """
     if journey.arrivals.recorded is None or not has_outcomes(journey) or not days:
         return None
-    lengths = ShortLog(days[-1].number - days[0].number + 1, _estimate_case_days(Same(journey)))
+    lengths = ShortLog(days[-1].number - days[0].number + 1, _estimate_case_days(IdentityKey(journey)))
     return lengths if lengths.log_days <= lengths.warm_up_days else None
 
 
@@ -105,7 +105,7 @@ def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
     """
     if journey.arrivals.recorded is None or not journey.outcomes:
         return None
-    case_days = _estimate_case_days(Same(journey))
+    case_days = _estimate_case_days(IdentityKey(journey))
     complete = [day.number for day in days if day.number + case_days <= days[-1].number]
     if not case_days or not complete:
         return None
@@ -113,7 +113,7 @@ def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
 
 
 @lru_cache(maxsize=64)
-def _estimate_case_days(key: Same) -> int:
+def _estimate_case_days(key: IdentityKey) -> int:
     (journey,) = key.objects
     return _compute_coverage_days(journey, _MAX_SHORTFALL_IN_LOG, _count_closed_weekdays(journey))
 

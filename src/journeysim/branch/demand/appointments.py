@@ -18,7 +18,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import group_dates_by_plan, plan_day
 from journeysim.branch.model.plan import BranchPlan, compile_map
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Appointments, BookedArrivals, Journey
 from journeysim.units import FloatArray
 
@@ -65,11 +65,13 @@ def compare_slots(
     ----------
     days : on which slots are counted; those that are left out are closed.
     """
-    return _compare_slots(Same(baseline, option), tuple(days)) if days else None
+    return _compare_slots(IdentityKey(baseline, option), tuple(days)) if days else None
 
 
 @lru_cache(maxsize=64)
-def _compare_slots(maps: Same, days: tuple[date, ...]) -> tuple[AppointmentSlots, AppointmentSlots] | None:
+def _compare_slots(
+    maps: IdentityKey, days: tuple[date, ...]
+) -> tuple[AppointmentSlots, AppointmentSlots] | None:
     if any(_get_slot_interval_min(journey) is None for journey in maps.objects):
         return None
     first, counted = min(days), set(days)
@@ -113,11 +115,11 @@ def compile_plan_with_bookings(baseline: Journey, option: Journey, days: Collect
     ----------
     days : on which slots are counted.
     """
-    return _compile_plan_with_bookings(Same(baseline, option), tuple(days))
+    return _compile_plan_with_bookings(IdentityKey(baseline, option), tuple(days))
 
 
 @lru_cache(maxsize=64)
-def _compile_plan_with_bookings(maps: Same, days: tuple[date, ...]) -> BranchPlan:
+def _compile_plan_with_bookings(maps: IdentityKey, days: tuple[date, ...]) -> BranchPlan:
     baseline, option = maps.objects
     plan, rule, slots = (
         compile_map(option),

@@ -19,7 +19,7 @@ from journeysim.branch.demand.appointments import compare_bookings, get_segment_
 from journeysim.branch.demand.paths import compute_reach_share
 from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints
 from journeysim.branch.model.day_plan import DayPlan, compute_expected_arrivals, get_calendar_cache, plan_day
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey, Span
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
@@ -68,7 +68,7 @@ class ExpectedVisits:
         another_time : share who come at another time when theirs is closed, 0..1.
         passes : whether the option is as the baseline before or after these days.
         """
-        return _compute_expected_visits(Same(baseline, option), tuple(days), another_time, passes)
+        return _compute_expected_visits(IdentityKey(baseline, option), tuple(days), another_time, passes)
 
     @classmethod
     def in_a_week(
@@ -199,7 +199,7 @@ def shift_visits_to_open_days(
 
 @lru_cache(maxsize=512)
 def _compute_expected_visits(
-    maps: Same, days: tuple[date, ...], reschedule_share: float, is_temporary: bool
+    maps: IdentityKey, days: tuple[date, ...], reschedule_share: float, is_temporary: bool
 ) -> ExpectedVisits:
     baseline, option = maps.objects
     # With other segments an option has the same people, told apart otherwise.
@@ -272,7 +272,7 @@ class _DayComparison:
 
 
 @lru_cache(maxsize=512)
-def _compare_day(maps: Same, day: date) -> _DayComparison:
+def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
     baseline, option = maps.objects
     unstaffed = find_unstaffed_touchpoints(baseline, option, day)
     return _DayComparison(
@@ -290,12 +290,12 @@ def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
     """A date of each kind that both maps tell apart, and how many there are of it."""
-    cached = get_calendar_cache(Same(baseline.calendar, option.calendar))
+    cached = get_calendar_cache(IdentityKey(baseline.calendar, option.calendar))
     if days not in cached:
         equivalent = Counter[date]()
         for day in days:
             plans = plan_day(baseline, day), plan_day(option, day)
-            kind: tuple[Hashable, ...] = (Same(*plans), day.weekday())
+            kind: tuple[Hashable, ...] = (IdentityKey(*plans), day.weekday())
             if _get_opening_ticks(baseline, plans[0]) != _get_opening_ticks(option, plans[1]):
                 # Who finds a night open hangs on the days beside it, too.
                 kind += (

@@ -11,7 +11,7 @@ from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE
 from journeysim.branch.sampling.arrivals import ArrivalArrays
 from journeysim.branch.sampling.draws import Draws
 from journeysim.branch.sampling.streams import RandomStreams
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -37,7 +37,7 @@ def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatA
     if not touchpoints:
         return np.zeros(len(journey.segments))
     shares = np.diff(compile_map(journey).need_shares, axis=1, prepend=0.0)
-    return np.asarray((shares * _compute_reach_by_class(Same(journey), touchpoints)).sum(axis=1))
+    return np.asarray((shares * _compute_reach_by_class(IdentityKey(journey), touchpoints)).sum(axis=1))
 
 
 def compute_queueing_share(journey: Journey) -> float:
@@ -49,11 +49,13 @@ def compute_queueing_share(journey: Journey) -> float:
     if log is not None and log.need is not None:
         needs = np.bincount(log.need, minlength=needs.shape[1]) / log.need.size
     with_queue = frozenset(name for name, point in journey.touchpoints.items() if point.queue is not None)
-    return float((segments[:, None] * needs * _compute_reach_by_class(Same(journey), with_queue)).sum())
+    return float(
+        (segments[:, None] * needs * _compute_reach_by_class(IdentityKey(journey), with_queue)).sum()
+    )
 
 
 @lru_cache(maxsize=64)
-def _compute_reach_by_class(key: Same, touchpoints: frozenset[str]) -> FloatArray:
+def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> FloatArray:
     """The same of each kind of customer, shape (segments, needs)."""
     plan = compile_map(key.objects[0])
     segments, needs = plan.need_shares.shape

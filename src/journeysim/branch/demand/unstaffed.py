@@ -10,7 +10,7 @@ from functools import lru_cache
 
 from journeysim.branch.model.day_plan import plan_day
 from journeysim.branch.model.plan import compile_map
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 
 
@@ -26,14 +26,16 @@ def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) ->
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
     """Whether any touchpoint is `find_unstaffed_touchpoints` on some of the dates."""
     # Plausible worlds change numbers of a map, and neither its rosters nor its document.
-    cached = _get_result_cache(Same(baseline.document, baseline.staff, option.document, option.staff), days)
+    cached = _get_result_cache(
+        IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days
+    )
     if not cached:
         cached.append(any(find_unstaffed_touchpoints(baseline, option, day) for day in days))
     return cached[0]
 
 
 @lru_cache(maxsize=256)
-def _get_result_cache(maps: Same, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
+def _get_result_cache(maps: IdentityKey, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
     """Where the answer is kept for the next replication."""
     return []
 
@@ -41,11 +43,15 @@ def _get_result_cache(maps: Same, days: tuple[date, ...]) -> list[bool]:  # noqa
 def _find_staffed_touchpoints(journey: Journey, day: date) -> frozenset[str]:
     """Touchpoints where customers are served on a date: without a queue, or with staff at some time."""
     day_plan = plan_day(journey, day)
-    return frozenset() if day_plan is None else _find_staffed_in_plan(Same(compile_map(journey), day_plan))
+    return (
+        frozenset()
+        if day_plan is None
+        else _find_staffed_in_plan(IdentityKey(compile_map(journey), day_plan))
+    )
 
 
 @lru_cache(maxsize=256)
-def _find_staffed_in_plan(plans: Same) -> frozenset[str]:
+def _find_staffed_in_plan(plans: IdentityKey) -> frozenset[str]:
     plan, day = plans.objects
     on_duty = [max(roster.counts) > 0 for roster in day.rosters]
     served = [any(on_duty[group] for group in line.groups) for line in plan.queue_plans]

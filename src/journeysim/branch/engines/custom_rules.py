@@ -19,7 +19,7 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field
 from types import FunctionType
 
-from journeysim.errors import Problem, nearest
+from journeysim.errors import Problem, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import lazy_format
 
@@ -149,7 +149,7 @@ def _check_rule_touchpoints(rules: OwnRules, journeys: Iterable[Journey]) -> lis
         return [Problem("", 0, 0, where, "several names are required", repr(rules.asked_at), hint)]
     known = {name: None for journey in journeys for name in journey.touchpoints}
     return [
-        Problem("", 0, 0, where, "no touchpoint has this name", repr(name), nearest(name, known))
+        Problem("", 0, 0, where, "no touchpoint has this name", repr(name), suggest_name(name, known))
         for name in rules.asked_at or ()
         if name not in known
     ]
@@ -179,7 +179,7 @@ def _check_rule_methods(rules: OwnRules, in_market: bool) -> list[Problem]:
 def _suggest_rule_name(name: str, known: Collection[str]) -> str:
     if name in MARKET_RULE_NAMES:
         return lazy_format("derive the class from journeysim.MarketRules")
-    close = nearest(name, known)
+    close = suggest_name(name, known)
     if close.endswith("?"):
         return lazy_format("{} methods of your own begin with _", close)
     return lazy_format("{}; methods of your own begin with _", close)

@@ -21,7 +21,7 @@ from journeysim.branch.sampling.draws import Draws, compile_durations
 from journeysim.branch.sampling.durations import NO_DURATION, DurationTable
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.compiled import EngineInputs, EngineStatus, StructArray
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Queue
 from journeysim.units import IntArray
 
@@ -120,14 +120,14 @@ def _build_engine_inputs(
     arrivals, draw_id = draws.arrivals, draws.arrivals.draw_id
     table, durations = compile_durations(plan)
     distributions, values = table.arrays
-    changes = _build_capacity_changes(Same(draws.capacity))
+    changes = _build_capacity_changes(IdentityKey(draws.capacity))
     balks_at_wait = any(queue.balks_at_expected_wait for queue in plan.queue_plans)
     return EngineInputs(
-        **_pack_rules(Same(plan.touchpoint_plans, plan.queue_plans, plan.group_plans, durations)),
+        **_pack_rules(IdentityKey(plan.touchpoint_plans, plan.queue_plans, plan.group_plans, durations)),
         distributions=distributions,
         values=values,
         class_count=len(plan.segments) * len(plan.needs),
-        keys=_make_stream_keys(draws.streams.seed, Same(table), occurrences),
+        keys=_make_stream_keys(draws.streams.seed, IdentityKey(table), occurrences),
         streams=len(table.stream_names),
         occurrences=occurrences,
         replication=draws.streams.replication,
@@ -171,7 +171,7 @@ def _pack_service_quantiles(draws: Draws) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=64)
-def _make_stream_keys(seed: int, key: Same, occurrences: int) -> StructArray:
+def _make_stream_keys(seed: int, key: IdentityKey, occurrences: int) -> StructArray:
     table: DurationTable = key.objects[0]
     return table.make_keys(RandomStreams(seed, 0), [str(time) for time in range(occurrences)])
 
@@ -196,7 +196,7 @@ class _CapacityChanges:
 
 
 @lru_cache(maxsize=64)
-def _build_capacity_changes(key: Same) -> _CapacityChanges:
+def _build_capacity_changes(key: IdentityKey) -> _CapacityChanges:
     """Replications share their changes where nothing breaks down."""
     return _CapacityChanges(*key.objects)
 
@@ -206,7 +206,7 @@ def _to_columns(rows: Sequence[tuple[int, ...]], width: int) -> IntArray:
 
 
 @lru_cache(maxsize=64)
-def _pack_rules(key: Same) -> dict[str, Any]:
+def _pack_rules(key: IdentityKey) -> dict[str, Any]:
     """The rules of a map, as the fields of `EngineInputs` that hold them."""
     points, queues, groups, durations = key.objects
     point_queues = _RaggedArray(point.queues for point in points)

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value
 from journeysim.units import MINUTES_PER_DAY, BoolArray, FloatArray, IntArray, array_to_ticks, to_ticks
 
@@ -148,7 +148,7 @@ NO_DAY = DayPlan(0, 0, (), True, (), (), (), (), ())
 
 def plan_day(journey: Journey, day: date) -> DayPlan | None:
     """Hours, rates and rosters of a date; None where the branch is closed."""
-    plans = _get_plan_cache(Same(journey))
+    plans = _get_plan_cache(IdentityKey(journey))
     if day not in plans:
         kind = journey.kind_of(day)
         if kind not in plans:
@@ -164,14 +164,14 @@ def is_open_overnight(journey: Journey, day: date) -> bool:
 
 
 @lru_cache(maxsize=256)
-def _get_plan_cache(key: Same) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
+def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
     """Plans by date and by kind of day: a market asks for the same ones again and again."""
     return {}
 
 
 def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple[date, int], ...]:
     """The first of some dates with each plan, and how many have it; closed ones are left out."""
-    cached, key = get_calendar_cache(Same(journey.calendar)), tuple(days)
+    cached, key = get_calendar_cache(IdentityKey(journey.calendar)), tuple(days)
     if key not in cached:
         plans = {day: plan for day in key if (plan := plan_day(journey, day)) is not None}
         first = {id(plan): day for day, plan in reversed(plans.items())}
@@ -183,7 +183,7 @@ def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple
 
 
 @lru_cache(maxsize=256)
-def get_calendar_cache(calendars: Same) -> dict[Hashable, Any]:  # noqa: ARG001
+def get_calendar_cache(calendars: IdentityKey) -> dict[Hashable, Any]:  # noqa: ARG001
     """What was worked out of days, for all maps that differ in numbers alone: these share their calendars."""
     return {}
 
@@ -354,12 +354,12 @@ def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
     index = years_before * _MAX_SEARCH_DAYS
     start = day.date - timedelta(days=day.number + index)
     years = years_before + 1 + max(day.number, 0) // _MAX_SEARCH_DAYS
-    opened = _accumulate_open_ticks(Same(journey), start, years)
+    opened = _accumulate_open_ticks(IdentityKey(journey), start, years)
     return int(opened[index + day.number] - opened[index])
 
 
 @lru_cache(maxsize=64)
-def _accumulate_open_ticks(key: Same, first: date, years: int) -> IntArray:
+def _accumulate_open_ticks(key: IdentityKey, first: date, years: int) -> IntArray:
     (journey,) = key.objects
     dates = (first + timedelta(days=number) for number in range(years * _MAX_SEARCH_DAYS))
     hours = [journey.hours_on(day) for day in dates]

@@ -17,7 +17,7 @@ import numpy as np
 from journeysim.branch.model.day_plan import NO_DAY, DayPlan
 from journeysim.branch.model.funnel import list_possible_exits
 from journeysim.branch.model.routing import LEAVE, FollowUp, RouteTable, compile_route, find_follow_ups
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import (
     Appointments,
     BookedArrivals,
@@ -32,7 +32,7 @@ from journeysim.journey import (
     find_skippable_touchpoints,
     flag_tracked_needs,
 )
-from journeysim.units import LONGEST, BoolArray, FloatArray, IntArray, to_ticks
+from journeysim.units import MAX_DURATION_TICKS, BoolArray, FloatArray, IntArray, to_ticks
 
 
 class StepOutcome(IntEnum):
@@ -183,7 +183,7 @@ class BranchPlan:
     def candidates_key(self) -> Hashable:
         """All that the points of arrivals depend on: plans with equal keys have equal points."""
         day, shares = self.day, tuple(self.segment_share.tolist())
-        recorded = None if self.recorded is None else (Same(self.recorded), self.scale)
+        recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
         return self.segments, shares, self.day_cv, recorded, times
 
@@ -198,11 +198,11 @@ class BranchPlan:
 
 def compile_map(journey: Journey) -> BranchPlan:
     """Compile the parts of a map that are the same on all days, once; ``day`` is `NO_DAY`."""
-    return _compile_map(Same(journey))
+    return _compile_map(IdentityKey(journey))
 
 
 @lru_cache(maxsize=64)
-def _compile_map(key: Same) -> BranchPlan:
+def _compile_map(key: IdentityKey) -> BranchPlan:
     (journey,) = key.objects
     follow_ups = find_follow_ups(journey)
     expected = compute_arrival_mix(journey).ravel() * compute_case_steps(journey)
@@ -330,7 +330,7 @@ def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: st
         case "priority":
             level = journey.priority_of(segment, need)
         case "shortest_service":
-            level = min(to_ticks(point.service.mean_min(segment, need)), LONGEST)
+            level = min(to_ticks(point.service.mean_min(segment, need)), MAX_DURATION_TICKS)
     return Rank(level, to_ticks(journey.segments[segment].head_start or 0.0))
 
 
@@ -358,7 +358,7 @@ def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected
     weights = expected[sharing]
     if not weights.any():
         weights = np.ones_like(means)
-    return min(to_ticks(float((weights * means).sum() / weights.sum())), LONGEST)
+    return min(to_ticks(float((weights * means).sum() / weights.sum())), MAX_DURATION_TICKS)
 
 
 def _find_adjacent_lines(journey: Journey, group: str) -> tuple[int, ...]:

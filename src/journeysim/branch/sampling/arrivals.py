@@ -20,7 +20,7 @@ from journeysim.branch.model.day_plan import DayPlan, OpenDay
 from journeysim.branch.model.plan import BranchPlan, StartingLine
 from journeysim.branch.sampling.durations import compute_family_quantiles, encode_gamma
 from journeysim.branch.sampling.streams import ColumnArrays, DrawId, RandomStreams, hash_name, normal_quantile
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Appointments, BookedArrivals, RecordedArrivals
 from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
@@ -186,7 +186,7 @@ def generate_candidates(
     factor = _draw_day_factors(plan, day_number, streams)
     max_factor = factor.max(initial=0.0) * rate_factor * np.ones(len(plan.segments))
     segment, hour, layer = _list_strips(
-        Same(plan.day), tuple(plan.segment_share.tolist()), tuple(max_factor.tolist())
+        IdentityKey(plan.day), tuple(plan.segment_share.tolist()), tuple(max_factor.tolist())
     )
     tags = np.array([hash_name(f"{branch}{name}") for name in plan.segments], dtype=np.uint32)
     strip = np.tile(np.arange(segment.size), day_number.size)
@@ -235,7 +235,7 @@ def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStr
 
 @lru_cache(maxsize=64)
 def _list_strips(
-    key: Same, shares: tuple[float, ...], factors: tuple[float, ...]
+    key: IdentityKey, shares: tuple[float, ...], factors: tuple[float, ...]
 ) -> tuple[IntArray, IntArray, IntArray]:
     """Segment, hour and layer of every strip into which the rates of a day's plan reach.
 

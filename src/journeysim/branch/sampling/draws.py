@@ -32,9 +32,17 @@ from journeysim.branch.sampling.durations import (
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.compiled import StructArray
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Distribution, Journey
-from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, array_to_ticks
+from journeysim.units import (
+    MAX_DURATION_TICKS,
+    NEVER,
+    TICKS_PER_MINUTE,
+    BoolArray,
+    FloatArray,
+    IntArray,
+    array_to_ticks,
+)
 
 STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 """Numbers drawn for a step, each from a stream of its own."""
@@ -44,7 +52,7 @@ STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 class StepDraws:
     """Draws for the k-th time at a touchpoint, for every visit of the batch."""
 
-    service: IntArray  # shape (visits,), ticks; `LONGEST` where a heavy tail gave more
+    service: IntArray  # shape (visits,), ticks; `MAX_DURATION_TICKS` where a heavy tail gave more
     wrap_up: IntArray  # shape (visits,), ticks for which the server is busy after the customer has gone
     patience: IntArray  # shape (visits,), ticks until the customer gives up; `NEVER` where nobody does
     # fails, balks: shape (visits,), whether the service fails, whether one who considers balking does
@@ -87,7 +95,7 @@ class Draws:
     @cached_property
     def acceptable_wait(self) -> IntArray:
         """Acceptable wait of each visit in ticks; `NEVER` where the map says nothing."""
-        table, by_class = _compile_acceptable_waits(Same(self.plan.acceptable_wait))
+        table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
         return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
 
     @cached_property
@@ -163,8 +171,10 @@ class Draws:
             number = np.array(durations.service)[self.customer_class[recorded]]
             service[recorded] = array_to_ticks(look_up_minutes(table, number, quantile[recorded]))
         return StepDraws(
-            service=np.minimum(service, LONGEST),
-            wrap_up=np.where(self._has_duration(durations.wrap_up), np.minimum(wrap_up, LONGEST), 0),
+            service=np.minimum(service, MAX_DURATION_TICKS),
+            wrap_up=np.where(
+                self._has_duration(durations.wrap_up), np.minimum(wrap_up, MAX_DURATION_TICKS), 0
+            ),
             patience=self._draw_ticks(table, keys, durations.patience),
             fails=self._draw_bernoulli(f"failure\0{stream_suffix}", point.fails),
             balks=self._draw_bernoulli(f"balking\0{stream_suffix}", self._get_balk_probability(point)),
@@ -195,18 +205,18 @@ class Draws:
 
 
 @lru_cache(maxsize=64)
-def _compile_acceptable_waits(by_class: Same) -> tuple[DurationTable, list[int]]:
+def _compile_acceptable_waits(by_class: IdentityKey) -> tuple[DurationTable, list[int]]:
     table = DurationTable()
     return table, table.add_by_class(by_class.objects[0], table.add_stream("acceptable wait"))
 
 
 def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
     """The durations of all touchpoints, worked out once for all days of a map."""
-    return _compile_durations(Same(plan.touchpoints, plan.touchpoint_plans))
+    return _compile_durations(IdentityKey(plan.touchpoints, plan.touchpoint_plans))
 
 
 @lru_cache(maxsize=64)
-def _compile_durations(names_and_plans: Same) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
+def _compile_durations(names_and_plans: IdentityKey) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
     table, durations = DurationTable(), []
     for name, point in zip(*names_and_plans.objects, strict=True):
         first, *_ = [table.add_stream(f"{stream}\0{name}\0") for stream in STEP_STREAMS]
@@ -231,7 +241,7 @@ def draw_capacities(
     full_rosters = dict(zip(plan.groups, plan.day.rosters, strict=True))
     after_absence = rosters_after_absence(journey, full_rosters, days, streams)
     if not after_absence and all(group.breakdown is None for group in plan.group_plans):
-        return _repeat_rosters(Same(*plan.day.rosters), len(days))
+        return _repeat_rosters(IdentityKey(*plan.day.rosters), len(days))
     begins = [count_prior_open_ticks(journey, day) for day in days]
     groups = [
         after_absence.get(name, [roster] * len(days))
@@ -243,7 +253,7 @@ def draw_capacities(
 
 
 @lru_cache(maxsize=1024)
-def _repeat_rosters(rosters: Same, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
+def _repeat_rosters(rosters: IdentityKey, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
     """The same rosters on all days: one object for all replications."""
     return (rosters.objects,) * days
 
@@ -310,7 +320,7 @@ def draw_machine_transitions(
     while True:
         draw_id = DrawId.of(np.repeat(number, cycles), tag, np.tile(np.arange(cycles), machines))
         up, down = (
-            np.minimum(array_to_ticks(minutes), LONGEST).reshape(machines, cycles)
+            np.minimum(array_to_ticks(minutes), MAX_DURATION_TICKS).reshape(machines, cycles)
             for minutes in (
                 draw_minutes(uptime, "uptime", draw_id, streams),
                 draw_minutes(repair, "repair", draw_id, streams),

@@ -15,7 +15,7 @@ import numpy as np
 from journeysim import compiled
 from journeysim.branch.sampling.streams import DrawId, RandomStreams
 from journeysim.compiled import DISTRIBUTION_DTYPE, Family, StructArray
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Distribution
 from journeysim.units import FloatArray, IntArray
 
@@ -34,7 +34,7 @@ class DurationTable:
         self.stream_names: list[tuple[str, str]] = []
         self._rows: list[tuple[float, ...]] = []
         self._values: list[FloatArray] = []
-        self._offsets: dict[Same, int] = {}
+        self._offsets: dict[IdentityKey, int] = {}
         self._size = 0
 
     def add_stream(self, prefix: str, suffix: str = "") -> int:
@@ -91,7 +91,7 @@ class DurationTable:
 
     def _add_values(self, values: FloatArray) -> int:
         """Where they begin; distributions of one shape share them, and so a processor's cache."""
-        key = Same(values)
+        key = IdentityKey(values)
         if key not in self._offsets:
             self._offsets[key] = self._size
             self._values.append(values)

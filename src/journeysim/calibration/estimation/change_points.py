@@ -20,7 +20,7 @@ from journeysim.calibration.estimation.arrival_rates import (
 from journeysim.calibration.estimation.likelihoods import MIN_SAMPLE_SIZE
 from journeysim.journey import WEEKDAY_PLURALS, Journey, get_step_value
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.units import FloatArray, IntArray, show_end, show_time
+from journeysim.units import FloatArray, IntArray, format_end_time, format_time
 
 _MIN_DAYS = 5
 """Days that a change has to last."""
@@ -114,8 +114,8 @@ class ChangePoint:
             abs(self.after / self.before - 1) if self.before else math.inf,
         )
         values: Mapping[ChangePointKind, tuple[object, ...]] = {
-            ChangePointKind.OPENING: (show_time(int(self.after)),),
-            ChangePointKind.CLOSING: (show_end(int(self.after)),),
+            ChangePointKind.OPENING: (format_time(int(self.after)),),
+            ChangePointKind.CLOSING: (format_end_time(int(self.after)),),
             ChangePointKind.PEOPLE: (int(self.after), int(self.before)),
             ChangePointKind.NEED: (relative_change, self.need),
         }

@@ -35,8 +35,8 @@ from journeysim.calibration.logs.ticket_rules import (
     check_unusable_rows,
     find_column_ambiguity,
 )
-from journeysim.errors import InputError, OpenQuestion, Problem, nearest
-from journeysim.examples import found_records
+from journeysim.errors import AmbiguousInputError, InputError, Problem, suggest_name
+from journeysim.examples import resolve_records_file
 from journeysim.journey import (
     MAX_KINDS,
     get_holiday_name,
@@ -177,7 +177,7 @@ def read_log(
     if unknown:
         problem = "no column of a log has this meaning"
         raise InputError(
-            [Problem("", 0, 0, f"columns.{key}", problem, "", nearest(key, known)) for key in unknown]
+            [Problem("", 0, 0, f"columns.{key}", problem, "", suggest_name(key, known)) for key in unknown]
         )
     last = parse_date_argument("until", until)
     with TemporaryDirectory() as folder:
@@ -258,7 +258,7 @@ def read_files(
             files.append(path)
             continue
         try:
-            file = found_records(path)
+            file = resolve_records_file(path)
             if not file.is_file():
                 raise DataFileError("file", "there is no such file")
             files.append(check_data_file(file, str(path), path.name))
@@ -279,7 +279,7 @@ def read_files(
         open_answers = {fault.answers for _, fault in error.faults}
         if problems or error.problems or len(open_answers) != 1 or open_answers == {()}:
             raise InputError([*problems, *log_problems]) from None
-        raise OpenQuestion(log_problems, open_answers.pop()) from None
+        raise AmbiguousInputError(log_problems, open_answers.pop()) from None
     if problems or rows is None:
         raise InputError(problems or [Problem("", 0, 0, "", "a log is required")])
     return rows
@@ -317,7 +317,9 @@ def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
                 "--place", 0, 0, "", problem, found, hint or "if a column has it, add --column place=NAME"
             )
         ]
-        raise OpenQuestion(problems, fault.answers) if fault.answers else InputError(problems) from None
+        raise (
+            AmbiguousInputError(problems, fault.answers) if fault.answers else InputError(problems)
+        ) from None
 
 
 def _clean_tickets(

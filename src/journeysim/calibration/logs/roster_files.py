@@ -21,7 +21,7 @@ from journeysim.calibration.estimation.presence import (
     count_covering_intervals,
 )
 from journeysim.calibration.logs.records import COLUMN_HINT, read_files
-from journeysim.errors import InputError, show
+from journeysim.errors import InputError, preview_value
 from journeysim.language import contains_message, gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
     CountGrid,
@@ -204,7 +204,7 @@ def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[li
     """Read rows that give a team's number of people from a moment on; also return how many were usable."""
     people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
-        raise InputError.at(str(path), "a number of people is required", show(wrong[0]))
+        raise InputError.at(str(path), "a number of people is required", preview_value(wrong[0]))
     usable = rows.select("team", "from", people).drop_nulls()
     changes: dict[str, dict[date, dict[int, float]]] = {}
     for team, moment, count in usable.iter_rows():

@@ -27,7 +27,7 @@ from journeysim.calibration.logs.records import (
     pool_rare_names,
     read_files,
 )
-from journeysim.errors import InputError, Problem, nearest
+from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.language import describe_os_error, gettext_noop, lazy_format
 from journeysim.tables import (
     MAX_FILE_BYTES,
@@ -418,7 +418,7 @@ def read_own_steps(
     columns = [name for name in (*STEPS_COLUMNS, "branch") if name != CASE_OUTCOME]
     if outcome is not None:
         if not all(outcome in part.columns for part in parts):
-            hint = nearest(outcome, parts[0].columns)
+            hint = suggest_name(outcome, parts[0].columns)
             raise InputError.at(str(paths[0]), "the data file has no such column", outcome, hint)
         result = pl.col(outcome).cast(pl.String).replace("other", None)  # the name of an unnamed exit
         parts = [part.with_columns(rename_built_in(result).alias(CASE_OUTCOME)) for part in parts]

@@ -15,7 +15,7 @@ import polars as pl
 
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S, ROUNDING_S
 from journeysim.calibration.estimation.skills import infer_lines_by_need
-from journeysim.errors import InputError, OpenQuestion, Problem
+from journeysim.errors import AmbiguousInputError, InputError, Problem
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
     CALLED_AGAIN,
@@ -380,13 +380,13 @@ class ColumnAmbiguity:
             "the columns may mean something else. Taken: {}. Also possible: {}", self.taken, self.rather
         )
 
-    def question(self) -> OpenQuestion:
+    def question(self) -> AmbiguousInputError:
         """The same as a question, for somebody who can answer it."""
         problem = Problem(self.file, 0, 0, "", "which meaning of the columns is right?")
         return ColumnQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
 
 
-class ColumnQuestion(OpenQuestion):
+class ColumnQuestion(AmbiguousInputError):
     """A question whose answer is kept in a folder of records; ``sentences`` say what each answer means."""
 
     def __init__(

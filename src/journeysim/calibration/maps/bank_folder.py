@@ -19,7 +19,7 @@ from filelock import SoftFileLock, Timeout
 from pydantic import Field, ValidationError
 
 from journeysim.errors import InputError
-from journeysim.files import cannot_write, make_folder, write_whole
+from journeysim.files import make_folder, make_write_error, write_atomically
 from journeysim.journey import PositiveDuration, StrictModel, convert_validation_error, read_document
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
@@ -177,9 +177,9 @@ def lock_bank_folder(bank: Path) -> Iterator[None]:
         )
         raise InputError.at(str(bank), problem, "", hint) from None
     except OSError as error:
-        raise cannot_write(lock_path, error) from error
+        raise make_write_error(lock_path, error) from error
     try:
-        write_whole(owner_path, _describe_lock_owner().encode(errors="replace"))
+        write_atomically(owner_path, _describe_lock_owner().encode(errors="replace"))
         yield
     finally:
         with contextlib.suppress(OSError):

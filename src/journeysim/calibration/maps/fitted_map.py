@@ -35,7 +35,7 @@ from journeysim.calibration.maps.map_values import (
 )
 from journeysim.calibration.maps.usual_rosters import build_typical_rosters
 from journeysim.errors import InputError
-from journeysim.files import make_folder, write_whole
+from journeysim.files import make_folder, write_atomically
 from journeysim.journey import (
     LIMITATION_TEXTS,
     TRUST_TEXTS,
@@ -48,7 +48,7 @@ from journeysim.journey import (
 )
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
-from journeysim.units import FloatArray, show_time
+from journeysim.units import FloatArray, format_time
 
 T = TypeVar("T")
 _COMMENT_WIDTH = 108
@@ -102,7 +102,7 @@ def write_map(
             name = Path(stem).name.replace("-", " ").replace("_", " ").capitalize()
             name = _(name) if name == _DEFAULT_NAME else name
         text = MapRenderer(fit, name, sources, stem, recorded is not None, trust, rating)
-        write_whole(path, str(text).encode())
+        write_atomically(path, str(text).encode())
         return path
 
 
@@ -125,7 +125,7 @@ def write_trust(path: Path, trust: Trust) -> None:
         raise InputError.at(
             str(path), "a map with each section on its own line is required", "", f"trust: {trust}"
         )
-    write_whole(path, new.encode())
+    write_atomically(path, new.encode())
 
 
 @dataclass(frozen=True)
@@ -320,7 +320,7 @@ class MapRenderer:
             rates = days.per_hour[weekdays[0]]
             customers = sum(rate.n for rate in rates.values())
             widest = max((rate.high - rate.value) / rate.value for rate in rates.values() if rate.value > 0)
-            numbers = ", ".join(f"{show_time(minute)}: {rate.value:.1f}" for minute, rate in rates.items())
+            numbers = ", ".join(f"{format_time(minute)}: {rate.value:.1f}" for minute, rate in rates.items())
             above.append(
                 "# " + _("{:,} customers; each number within {:.0%} or less").format(customers, widest)
             )

@@ -17,7 +17,7 @@ from journeysim.calibration.estimation.presence import (
 )
 from journeysim.journey import Span, format_weekdays_key, group_weekdays
 from journeysim.language import _
-from journeysim.units import IntArray, show_end, show_time
+from journeysim.units import IntArray, format_end_time, format_time
 
 _MIN_HEADCOUNT_DIFFERENCE = 0.35
 """People by which the mean roster of a weekday differs where it gets a line of its own."""
@@ -101,12 +101,10 @@ def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -
         for shift in infer_shifts(counts):
             is_whole = shift.span == (0, counts.size)
             start, end = (opened + 30 * at for at in shift.span)
-            text = "" if is_whole else f", hours: {show_time(start)}-{show_end(end)}"
+            text = "" if is_whole else f", hours: {format_time(start)}-{format_end_time(end)}"
             if shift.break_length:
                 first, last = (opened + 30 * at for at in shift.break_window)
-                text += (
-                    f", break: {30 * shift.break_length} min, between: {show_time(first)}-{show_end(last)}"
-                )
+                text += f", break: {30 * shift.break_length} min, between: {format_time(first)}-{format_end_time(last)}"
             name = _("full day") if is_whole else _("part of the day")
             worked.setdefault((name, f"{{people: {shift.people}, on: %s{text}}}"), []).extend(similar_days)
     value, names = "", Counter[str]()

@@ -57,7 +57,7 @@ from journeysim.calibration.validation.prediction import (
     validate_map,
 )
 from journeysim.calibration.validation.ratings import classify_ratings
-from journeysim.errors import InputError, nearest
+from journeysim.errors import InputError, suggest_name
 from journeysim.files import write_json
 from journeysim.journey import Limitation, Trust, load_journey, read_document
 from journeysim.language import LANGUAGES, Language, get_language, gettext_noop, lazy_format, use_language
@@ -332,7 +332,9 @@ def review_bank_month(
         if missing:
             known = [name for of in tables.values() for table in of.tables for name in table.columns]
             problem = "no export has such a column"
-            raise InputError.at("--column", problem, missing[0], nearest(missing[0], [*dict.fromkeys(known)]))
+            raise InputError.at(
+                "--column", problem, missing[0], suggest_name(missing[0], [*dict.fromkeys(known)])
+            )
         with open_pool(None) as pool:
 
             def collect_results(futures: Mapping[str, Future[T]]) -> dict[str, T]:

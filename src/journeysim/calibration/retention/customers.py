@@ -27,8 +27,8 @@ from journeysim.calibration.retention.life_tables import (
     read_life_tables,
 )
 from journeysim.calibration.retention.tenure_fit import RetentionFit, fit_retention
-from journeysim.errors import InputError, Problem, refuse, show
-from journeysim.files import write_whole
+from journeysim.errors import InputError, Problem, preview_value, raise_if_problems
+from journeysim.files import write_atomically
 from journeysim.journey import parse_document, read_document
 from journeysim.language import Language, gettext_noop, lazy_format, translate_lazy, use_language
 from journeysim.market import (
@@ -44,7 +44,7 @@ from journeysim.market import (
     load_behaviour,
     load_behaviour_document,
 )
-from journeysim.statistics import estimate, ratio_of_means
+from journeysim.statistics import estimate_mean, ratio_of_means
 from journeysim.tables import (
     Cell,
     DataFileError,
@@ -183,7 +183,7 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
             "table; or one row per customer, with tenure_months and churned"
         )
         problems.append(Problem(_describe_source(given[0]), 0, 0, "", problem, "", hint))
-    refuse(problems)
+    raise_if_problems(problems)
     base = str(Path(behaviour).resolve() if is_file_name(str(behaviour)) else behaviour)
     if not any(table.lost.any() for table in tables):
         return CustomerFit(tuple(by_month.values()), tuple(notes), None, base)
@@ -278,13 +278,13 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
         ):
             continue
         if month is None:
-            shown = lazy_format("nothing") if cells["month"] is None else show(cells["month"])
+            shown = lazy_format("nothing") if cells["month"] is None else preview_value(cells["month"])
             problem = lazy_format("row {}: a month is required", number)
             raise DataFileError("file", problem, shown, "for example 2027-01")
         counts = {name: parse_number(cells.get(name)) for name in _NUMERIC_COLUMNS}
         if wrong := [name for name, value in counts.items() if value is None]:
             raise DataFileError(
-                "file", lazy_format("row {}: a number is required", number), show(cells[wrong[0]])
+                "file", lazy_format("row {}: a number is required", number), preview_value(cells[wrong[0]])
             )
         rows.append((month, str(cells.get("segment") or ""), *counts.values()))
     schema = {"month": pl.Date, "segment": pl.String, **dict.fromkeys(_NUMERIC_COLUMNS, pl.Float64)}
@@ -407,7 +407,7 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
             problem = lazy_format("{}: a share or a percentage is required", name)
             raise DataFileError("file", problem, f"{values.min():g}")
         mean, span = (
-            estimate(_annualise(values) if name == "churn" else values),
+            estimate_mean(_annualise(values) if name == "churn" else values),
             _format_month_range(known["month"]),
         )
         sentence, interval = lazy_format(meaning, mean.mean * (100 if name == "promoter_score" else 1)), ""
@@ -513,7 +513,7 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     except InputError as error:
         hint = "write each constant on its own line, or name another file"
         raise InputError.at(str(path), "the counts cannot be added to this file", "", hint) from error
-    write_whole(path, text.encode())
+    write_atomically(path, text.encode())
     return load_behaviour_document(read_document(path), path)
 
 

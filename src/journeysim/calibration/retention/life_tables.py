@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.errors import show
+from journeysim.errors import preview_value
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import BLANK_MARKERS, Cell, DataFileError, Sheet, format_cell
@@ -215,11 +215,13 @@ def _read_customers(
         for cell in (cells[0], cells[2] or 0.0):
             if not isinstance(cell, int | float) or not 0 <= cell < math.inf:
                 raise DataFileError(
-                    "file", lazy_format("row {}: a tenure of 0 or more is required", number), show(cell)
+                    "file",
+                    lazy_format("row {}: a tenure of 0 or more is required", number),
+                    preview_value(cell),
                 )
         if (has_churned := _parse_churned(cells[1])) is None:
             problem = lazy_format("row {}: whether the customer left is required", number)
-            raise DataFileError("file", problem, show(cells[1]), "write 1 or 0, or yes or no")
+            raise DataFileError("file", problem, preview_value(cells[1]), "write 1 or 0, or yes or no")
         values.append((cells[0], has_churned, cells[2] or 0.0))
     if blank:
         notes.append(lazy_format("{}: {:,} rows without a tenure or a status are left out.", file, blank))

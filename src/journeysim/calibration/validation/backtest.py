@@ -36,7 +36,7 @@ from journeysim.calibration.estimation.skills import (
 )
 from journeysim.calibration.logs.records import OTHER_CATEGORY
 from journeysim.calibration.logs.roster_files import read_roster_presence
-from journeysim.errors import InputError, Problem, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey import (
     Journey,
     RecordedArrivals,
@@ -395,7 +395,7 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
                 lazy_format("{} customers whose {} is not in the map", left_out, lazy_format(column))
             )
         tickets = known
-    refuse(problems)
+    raise_if_problems(problems)
     days = ((day, journey.hours_on(day)) for day in tickets["date"].unique())
     opened = [(day, hours.open_min, hours.close_min) for day, hours in days if hours is not None]
     schema = {"date": pl.Date, "opens": pl.Int64, "closes": pl.Int64}

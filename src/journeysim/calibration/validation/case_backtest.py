@@ -39,7 +39,7 @@ from journeysim.calibration.validation.judgement import (
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
 from journeysim.language import gettext_noop, join_with_and, lazy_format, list_translations
-from journeysim.statistics import Estimate, number_or_none
+from journeysim.statistics import Estimate, finite_or_none
 from journeysim.units import FloatArray
 
 COUNT, TOTAL = range(2)
@@ -337,4 +337,4 @@ class CaseVerdict:
     def _build_row(self, row: int) -> dict[str, Any]:
         error = self.off_by(row)
         values = self._compute_means(row) | {"off_by": error.mean, "low": error.low, "high": error.high}
-        return {name: number_or_none(value) for name, value in values.items()}
+        return {name: finite_or_none(value) for name, value in values.items()}

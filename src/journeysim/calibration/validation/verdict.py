@@ -18,7 +18,7 @@ from journeysim.calibration.validation.judgement import (
 )
 from journeysim.journey import format_date_range
 from journeysim.language import gettext_noop, join_with_and, lazy_format
-from journeysim.statistics import number_or_none
+from journeysim.statistics import finite_or_none
 from journeysim.units import FloatArray
 
 _MINUTES_THRESHOLD_S = 120
@@ -193,7 +193,7 @@ class Verdict(BacktestAssessment):
             "days": len(test.dates),
             "customers": int(test.came.sum()),
             **{name: _closeness_to_dict(Closeness.of(test, which)) for name, which in self.measures.items()},
-            "waited_while_somebody_was_free_fraction": number_or_none(test.free),
+            "waited_while_somebody_was_free_fraction": finite_or_none(test.free),
             "service_level": test.service_level,
             "cause": self.cause,
             "against_usual_day": None if test.usual is None else asdict(test.usual),
@@ -219,7 +219,7 @@ class Verdict(BacktestAssessment):
         return [
             {key: name, "customers": int(arrivals[at])}
             | {
-                measure: {source: number_or_none(float(mean[at])) for source, mean in by_source.items()}
+                measure: {source: finite_or_none(float(mean[at])) for source, mean in by_source.items()}
                 for measure, by_source in means.items()
             }
             for at, name in enumerate(names)
@@ -233,7 +233,7 @@ def _closeness_to_dict(measure: Closeness) -> dict[str, Any]:
         "observed": measure.observed,
         "simulated": measure.simulated,
         "off_by": measure.off_by.mean,
-        "low": number_or_none(measure.off_by.low),
-        "high": number_or_none(measure.off_by.high),
-        "error_by_hour": {name: number_or_none(error) for name, error in errors.items()},
+        "low": finite_or_none(measure.off_by.low),
+        "high": finite_or_none(measure.off_by.high),
+        "error_by_hour": {name: finite_or_none(error) for name, error in errors.items()},
     }

@@ -36,7 +36,7 @@ from journeysim.journey.yaml.scalars import (
 )
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_weekday
-from journeysim.units import A_MONDAY, MINUTES_PER_DAY, WEEKDAYS, show_end, show_time
+from journeysim.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 """Anything but a time of day: which names of days there are, the map itself says."""
@@ -81,7 +81,7 @@ DayKeys = Annotated[
 AtClose = Literal["serve", "leave"]
 
 _DAY = timedelta(days=1)
-REFERENCE_WEEK = tuple(A_MONDAY + number * _DAY for number in range(7))
+REFERENCE_WEEK = tuple(REFERENCE_MONDAY + number * _DAY for number in range(7))
 """Dates that stand for weekdays where none is given."""
 _MAX_SEARCH_DAYS = 62
 """Longest stretch without a bank day that ``or before``, ``after`` and the like look across."""
@@ -335,7 +335,7 @@ class _DayKeyScope:
         own_predicates, other_predicates = (
             [_compile_date_predicate(term) for term in named._terms] for named in (self, other)
         )
-        days = [A_MONDAY + number * _DAY for number in range(366)]
+        days = [REFERENCE_MONDAY + number * _DAY for number in range(366)]
         return any(
             first is None or second is None or any(first(day) and second(day) for day in days)
             for first in own_predicates
@@ -409,7 +409,7 @@ def normalise_spans(text: str) -> str | None:
 
 def format_span(span: Span) -> str:
     """A span as a map writes it."""
-    return f"{show_time(span[0])}-{show_end(span[1])}"
+    return f"{format_time(span[0])}-{format_end_time(span[1])}"
 
 
 def parse_spans(value: object) -> tuple[Span, ...]:

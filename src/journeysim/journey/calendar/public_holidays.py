@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 from zoneinfo import TZPATH
 
 from journeysim.language import get_language
-from journeysim.units import A_MONDAY
+from journeysim.units import REFERENCE_MONDAY
 
 if TYPE_CHECKING:
     from holidays import HolidayBase
@@ -152,7 +152,7 @@ def compute_days_per_workday(code: str) -> float:
     code = (
         code if code and is_supported_country(code) else ""
     )  # a map is checked further despite an unknown country
-    return 7 / sum(not is_weekend(code, A_MONDAY + number * _DAY) for number in range(7))
+    return 7 / sum(not is_weekend(code, REFERENCE_MONDAY + number * _DAY) for number in range(7))
 
 
 def is_working_day(code: str, day: date) -> bool:

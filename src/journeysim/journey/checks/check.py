@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 
-from journeysim.errors import Problem, show
+from journeysim.errors import Problem, preview_value
 from journeysim.journey.checks.check_days import check_days, warn_of_unserved_queues
 from journeysim.journey.checks.day_texts import describe_dates
 from journeysim.journey.checks.outcomes import check_outcomes, check_working_days, warn_of_uncounted_outcomes
@@ -475,7 +475,7 @@ def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -
             )
         if line.patience_form != first.patience_form and checker.is_valid("queues", lines[0], "patience"):
             patience = get_nested(checker.document.data, (*loc, "patience"))
-            shown = lazy_format("none given") if patience is None else show(patience)
+            shown = lazy_format("none given") if patience is None else preview_value(patience)
             checker.error(
                 (*loc, "patience"), "all lines of a group need the same patience", shown, hint, key=True
             )

@@ -9,7 +9,7 @@ from datetime import date, timedelta
 from itertools import groupby, pairwise
 from typing import Any
 
-from journeysim.errors import Problem, closest, nearest, show
+from journeysim.errors import Problem, find_closest_name, preview_value, suggest_name
 from journeysim.journey.calendar.days import (
     COUNTRY_DAY_TERMS,
     REFERENCE_WEEK,
@@ -36,7 +36,7 @@ from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
 from journeysim.journey.yaml.reader import Loc, get_nested
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import Span, parse_loose_date
-from journeysim.units import A_MONDAY, WEEKDAYS, show_end, show_time
+from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 MAX_PER_HOUR = 100_000
 """Most arrivals an hour, factors included: more is a slip of the pen, and would take hours to simulate."""
@@ -123,13 +123,13 @@ def _check_day_key(
             checker.error(
                 loc,
                 "this is neither a day nor a name under days",
-                show(term),
+                preview_value(term),
                 _build_days_hint(term, [*calendar.names, *others], checker.journey.country),
                 key=not key_is_value,
             )
 
 
-_YEAR = A_MONDAY.year
+_YEAR = REFERENCE_MONDAY.year
 _DAY_WORD_TERMS = {"工作日": "周一至周五"} | {
     name[:end].lower(): f"{_YEAR}-{month:02}-01..{_YEAR}-{month:02}-{monthrange(_YEAR, month)[1]}"
     for month, name in enumerate(month_name)
@@ -158,7 +158,7 @@ def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
         return lazy_format("write {}", suggestion)
     named = re.sub("^(after|before) ", "", term)
     known = [*names, *map(str.lower, day_name), "mon-fri", "every day", "last day"]
-    if (close_name := closest(named, known, cutoff=0.7)) is not None:
+    if (close_name := find_closest_name(named, known, cutoff=0.7)) is not None:
         return lazy_format("did you mean {}{}?", term.removesuffix(named), close_name)
     if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
         return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name under days")
@@ -206,7 +206,7 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
         before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
         if before is not None and hours is not None and before.close_min > hours.open_min + _MIDNIGHT:
             weekday = lazy_format(WEEKDAY_NAMES[day.weekday()])
-            opens, ends = show_time(hours.open_min), show_time(before.close_min)
+            opens, ends = format_time(hours.open_min), format_time(before.close_min)
             checker.warn(
                 ("hours",),
                 lazy_format(
@@ -261,7 +261,7 @@ def _check_roster_times(checker: MapChecker) -> None:
             if not profile:
                 checker.error((*loc, *key), "at least one time is required", "{}", "for example {09:00: 3}")
             outside = [
-                show_end(time)
+                format_end_time(time)
                 for time in profile
                 if not any(
                     opening <= hours.minute(time) < closing or hours.holds_at_opening([*profile]) == time
@@ -276,7 +276,7 @@ def _check_roster_times(checker: MapChecker) -> None:
                     ", ".join(outside),
                     lazy_format(
                         "the hours are {hours}",
-                        hours=lazy_format("{} to {}", show_time(opening), show_end(closing)),
+                        hours=lazy_format("{} to {}", format_time(opening), format_end_time(closing)),
                     ),
                 )
 
@@ -372,8 +372,8 @@ def _check_staff_names(checker: MapChecker) -> None:
     for loc, people in named:
         for name in people:
             if name not in names:
-                hint = nearest(name, names) or lazy_format("add {} under people", name)
-                checker.error(loc, "nobody has this name", show(name), hint)
+                hint = suggest_name(name, names) or lazy_format("add {} under people", name)
+                checker.error(loc, "nobody has this name", preview_value(name), hint)
 
 
 def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
@@ -443,7 +443,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
             weekdays = sorted({day.weekday() for day in days})
             every = recorded is None and sum(day.weekday() in weekdays for day in dates) == len(days)
             when = describe_weekdays(weekdays) if every else str(days[0])
-            texts = {"days": when, "start": show_time(begin), "end": show_end(end)}
+            texts = {"days": when, "start": format_time(begin), "end": format_end_time(end)}
             problem = lazy_format("nobody serves it on {days} from {start} to {end}", **texts)
             if len(gap_days) == 2:
                 problem = lazy_format("{gap}, and at 1 other time", gap=problem)
@@ -458,7 +458,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
                 if end == journey.hours_of(days[:1])[days[0]].close_min
                 else lazy_format(
                     "customers who come then wait until {end}; with {setting} they leave at once",
-                    end=show_time(end),
+                    end=format_time(end),
                     setting="balk: {expected_wait: true}",
                 )
             )

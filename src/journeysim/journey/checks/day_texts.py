@@ -24,7 +24,7 @@ from journeysim.journey.calendar.public_holidays import (
 from journeysim.journey.checks.workload import list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, get_language, gettext_noop, join_with_commas, lazy_format
-from journeysim.units import WEEKDAYS, show_time
+from journeysim.units import WEEKDAYS, format_time
 
 GroupKey = TypeVar("GroupKey", bound=Hashable)
 
@@ -220,6 +220,6 @@ def _format_roster(name: str, steps: StepFunction, hours: OpeningHours) -> str:
     parts = [f"{before:g}"]
     for minute, count in steps:
         if hours.open_min < minute < hours.close_min and count != before:
-            parts.append(_("{n} from {time}").format(n=f"{count:g}", time=show_time(minute)))
+            parts.append(_("{n} from {time}").format(n=f"{count:g}", time=format_time(minute)))
             before = count
     return f"{name} {_(', ').join(parts)}"

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import yaml
 
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey.checks.outcomes import (
     flag_needs_reaching_outcomes,
     iter_reachable_rules,
@@ -68,11 +68,11 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
     -------
     The touchpoints at which these cases end; empty if the option can be ranked.
     """
-    return tuple(dict.fromkeys(name for name, _need in _find_changed_exits(Same(baseline, option))))
+    return tuple(dict.fromkeys(name for name, _need in _find_changed_exits(IdentityKey(baseline, option))))
 
 
 @lru_cache(maxsize=256)
-def _find_changed_exits(maps: Same) -> tuple[tuple[str, str], ...]:
+def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
     """Return the touchpoint and the need of each changed exit."""
     baseline, option = maps.objects
     has_delays = any(
@@ -231,7 +231,9 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
     baseline : the map.
     options : the maps of the options that cannot be ranked, by name.
     """
-    changed = [pair for option in options.values() for pair in _find_changed_exits(Same(baseline, option))]
+    changed = [
+        pair for option in options.values() for pair in _find_changed_exits(IdentityKey(baseline, option))
+    ]
     if not changed:
         return []
     needs = {need for _, need in changed}

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 import numpy as np
 
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.schema.touchpoints import RoutingRule
@@ -23,11 +23,13 @@ def compute_retained_share(rule: RoutingRule, segment: str, need: str, country: 
     A working day counts as its mean length in the country, such as 7/5 days, and no contact waits for the
     next open day.
     """
-    return 1.0 if rule.patience is None else _compute_retained_share(Same(rule), segment, need, country)
+    return (
+        1.0 if rule.patience is None else _compute_retained_share(IdentityKey(rule), segment, need, country)
+    )
 
 
 @lru_cache(maxsize=1024)
-def _compute_retained_share(key: Same, segment: str, need: str, country: str) -> float:
+def _compute_retained_share(key: IdentityKey, segment: str, need: str, country: str) -> float:
     (rule,) = key.objects
     after = (
         rule.after

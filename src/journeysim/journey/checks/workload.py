@@ -17,7 +17,7 @@ from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint
 from journeysim.language import lazy_format
-from journeysim.units import FloatArray, show_end, show_time
+from journeysim.units import FloatArray, format_end_time, format_time
 
 
 @dataclass(frozen=True, eq=False)
@@ -213,7 +213,7 @@ class Overload:
     @property
     def description(self) -> str:
         """How much too much, and when."""
-        start, end = show_time(self.span[0]), show_end(self.span[1])
+        start, end = format_time(self.span[0]), format_end_time(self.span[1])
         if self.load == math.inf:
             return lazy_format("nobody on duty from {start} to {end}", start=start, end=end)
         load = f"{self.load:.2f}"

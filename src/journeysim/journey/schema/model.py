@@ -18,7 +18,7 @@ from typing import Annotated, Any, ClassVar, Literal, Self, TypeVar, cast
 import numpy as np
 from pydantic import BaseModel, Field, PrivateAttr, model_validator
 
-from journeysim.errors import Problem, counted
+from journeysim.errors import Problem, pluralise
 from journeysim.files import to_yaml
 from journeysim.journey.calendar.days import (
     Calendar,
@@ -62,7 +62,7 @@ from journeysim.journey.yaml.scalars import (
     Trust,
 )
 from journeysim.language import Language, MapLanguage
-from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, show_time
+from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, format_time
 
 Part = TypeVar("Part", bound=BaseModel)
 
@@ -402,7 +402,7 @@ class Journey(StrictModel):
             "touchpoint": len(self.touchpoints),
             "staff group": len(self.staff),
         }
-        return ", ".join(counted(count, noun) for noun, count in counts.items())
+        return ", ".join(pluralise(count, noun) for noun, count in counts.items())
 
     def __repr__(self) -> str:
         return f"Journey({self.name!r}: {self.size})"
@@ -560,8 +560,8 @@ class Journey(StrictModel):
         counts_by_weekday: dict[str, dict[str, int]] = {}
         for day, hours in self.hours_of(self.open_dates).items():
             steps = self.staff[group].roster_on(self.calendar, day, hours, with_absent=True)
-            counts = {show_time(minute): int(count) for minute, count in steps if minute < hours.close_min}
-            counts = counts or {show_time(hours.open_min): 0}
+            counts = {format_time(minute): int(count) for minute, count in steps if minute < hours.close_min}
+            counts = counts or {format_time(hours.open_min): 0}
             if counts_by_weekday.setdefault(WEEKDAYS[day.weekday()], counts) != counts:
                 return None
         first, *others = counts_by_weekday.values()

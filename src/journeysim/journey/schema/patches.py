@@ -23,7 +23,7 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from journeysim.errors import InputError, Problem, nearest, show
+from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.journey.calendar.days import find_overriding_keys
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import get_entry_type, get_model_fields, iter_model_types
@@ -108,7 +108,7 @@ def parse_setting(setting: str) -> Patch:
         There is no ``=``, or the value is not strict YAML.
     """
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
-    file = f"--set {show(setting)}".encode("utf-8", "replace").decode("utf-8")
+    file = f"--set {preview_value(setting)}".encode("utf-8", "replace").decode("utf-8")
     if not match:
         raise InputError.at(file, "PATH=VALUE is required", hint="for example staff.tellers.count=5")
     if not match.group(2).strip():
@@ -233,7 +233,7 @@ class _Patcher:
             if not isinstance(section, dict | list):
                 raise _PathError(
                     lazy_format("there is nothing below {} here", format_loc(loc)),
-                    show(section),
+                    preview_value(section),
                     "set it as a whole",
                 )
         key = _resolve_path_part(section, kind, parts[-1], loc, last=True)
@@ -357,7 +357,7 @@ def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
     if isinstance(old, bool) or not isinstance(old, int | float):
         raise _PathError(
             "there is no number here that could change by a percentage",
-            lazy_format("nothing") if old is None else show(old),
+            lazy_format("nothing") if old is None else preview_value(old),
             "give the path of a number",
         )
     return float(f"{old * factor:.10g}")
@@ -375,7 +375,7 @@ def _add_to_value(old: Any, amount: float) -> Any:
             if amount < 0
             else gettext_noop("there is no number to add to")
         )
-        raise _PathError(problem, lazy_format("nothing") if old is None else show(old))
+        raise _PathError(problem, lazy_format("nothing") if old is None else preview_value(old))
     return old + amount if amount > 0 else max(old + amount, 0)
 
 
@@ -477,7 +477,7 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
     if part in current or part in keys:
         return part
     if get_entry_type(kind, part) is None:
-        raise _PathError("unknown path", part, nearest(part, keys))
+        raise _PathError("unknown path", part, suggest_name(part, keys))
     if not last:
         replace_all = (
             lazy_format("set {} as a whole, such as 08:30-18:00", part)
@@ -485,7 +485,9 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
             else lazy_format("set {} as a whole", part)
         )
         raise _PathError(
-            "unknown path", part, replace_all if loc == ("hours",) else nearest(part, current) or replace_all
+            "unknown path",
+            part,
+            replace_all if loc == ("hours",) else suggest_name(part, current) or replace_all,
         )
     return part
 
@@ -508,7 +510,7 @@ def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
     hint = (
         "write the name of the rule, or its `to`, instead of a number"
         if part.isdigit()
-        else nearest(part, known) or "give the rule a name, and write that name here"
+        else suggest_name(part, known) or "give the rule a name, and write that name here"
     )
     raise _PathError("unknown rule", part, hint)
 

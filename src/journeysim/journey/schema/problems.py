@@ -14,8 +14,8 @@ from unicodedata import normalize
 from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
-from journeysim.errors import InputError, Problem, closest, nearest, show
-from journeysim.examples import shipped_file
+from journeysim.errors import InputError, Problem, find_closest_name, preview_value, suggest_name
+from journeysim.examples import find_shipped_file
 from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
 from journeysim.journey.schema.model import Journey
@@ -43,7 +43,7 @@ def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Docum
     A name without an ending, such as ``city-branch``, may also mean a map that ships.
     """
     path, shown = (document.folder or Path()) / name, Path(document.file).parent / name
-    shipped = shipped_file(path.stem, "journeys")
+    shipped = find_shipped_file(path.stem, "journeys")
     if shipped and not path.suffix and not path.exists():
         return read_leniently(shipped)
     try:
@@ -130,18 +130,18 @@ class MapChecker:
         """Note an error if ``name`` is neither defined in a section nor one of ``also``."""
         names = [*self.list_names(section), *also]
         if name not in names:
-            hint = nearest(name, names)
+            hint = suggest_name(name, names)
             several = re.split(r"\s*[,;，、；]\s*", name)
             if len(several) > 1 and set(several) <= set(names):
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
-            elif section == "queues" and closest(name, names, cutoff=0.8) is None:
+            elif section == "queues" and find_closest_name(name, names, cutoff=0.8) is None:
                 # A queue needs nothing but its name, and names of queues are alike: most end in line.
-                closest_name = closest(name, names)
+                closest_name = find_closest_name(name, names)
                 hint = lazy_format("add {}: {{}} under queues", name)
                 if closest_name:
                     hint = lazy_format("did you mean {}? If not, {}", closest_name, hint)
-            self.error(loc, _UNKNOWN_NAME_MESSAGES[section], show(name), hint, key=key)
+            self.error(loc, _UNKNOWN_NAME_MESSAGES[section], preview_value(name), hint, key=key)
 
     def check_sum_is_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
         """Note an error if the sum of some shares is not 1."""
@@ -178,7 +178,7 @@ def convert_validation_error(
     misspelt = {
         (
             *strip_union_tags(detail["loc"])[:-1],
-            closest(str(detail["loc"][-1]), _list_unused_keys(detail, document, model)),
+            find_closest_name(str(detail["loc"][-1]), _list_unused_keys(detail, document, model)),
         )
         for detail in details
         if detail["type"] == "extra_forbidden"
@@ -225,9 +225,11 @@ def _convert_error_detail(
     if kind == "extra_forbidden":
         name, free = str(loc[-1]), _list_unused_keys(detail, document, model)
         # A key that is there already may come from a preset, and be the one that was meant.
-        known = free if closest(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
+        known = (
+            free if find_closest_name(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
+        )
         is_change = "set" in free and "." in name
-        hint = "put changes of the map under set" if is_change else nearest(name, known)
+        hint = "put changes of the map under set" if is_change else suggest_name(name, known)
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
@@ -235,12 +237,16 @@ def _convert_error_detail(
             document, loc[:-1], lazy_format("the key {} is missing", loc[-1]), hint=hint, key=True
         )
     # A whole document, or an empty mapping, shows nothing that helps.
-    found = "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else show(value)
+    found = (
+        "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else preview_value(value)
+    )
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
     hint = build_example_hint(model, detail["loc"]) if loc and kind == "model_type" else _get_hint(context)
     if kind == "literal_error" and isinstance(value, str):
-        closest_word = closest(normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"]))
+        closest_word = find_closest_name(
+            normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"])
+        )
         hint = lazy_format("did you mean {}?", closest_word) if closest_word else ""
     if kind == "dict_type" and isinstance(value, list):
         hint = "leave out the - before each name"
@@ -318,10 +324,10 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
         if field_info.examples
     }
     if loc[-1] in examples:
-        return lazy_format("for example {}: {}", loc[-1], show(examples[str(loc[-1])]))
+        return lazy_format("for example {}: {}", loc[-1], preview_value(examples[str(loc[-1])]))
     needed = [item for item in get_model_fields(find_model(model, loc)).items() if item[1].is_required()]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
-        return lazy_format("for example {}", f"{{{needed[0][0]}: {show(needed[0][1].examples[0])}}}")
+        return lazy_format("for example {}", f"{{{needed[0][0]}: {preview_value(needed[0][1].examples[0])}}}")
     return ""
 
 

@@ -11,7 +11,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PrivateAttr, Strict
 
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey.calendar.days import (
     Calendar,
     DayKey,
@@ -462,7 +462,7 @@ class StaffGroup(StrictModel):
     def is_planned(self, calendar: Calendar, day: date) -> bool:
         """Whether somebody wrote down who works in the week of a date, from Monday on."""
         monday = day - timedelta(days=day.weekday())
-        planned = _get_planned_weeks_cache(Same(calendar, self.shifts, self._named_table))
+        planned = _get_planned_weeks_cache(IdentityKey(calendar, self.shifts, self._named_table))
         if monday not in planned:
             week = [monday + timedelta(days=number) for number in range(_DAYS_PER_WEEK)]
             table, shifts = self._named_table, (self.shifts or {}).values()
@@ -556,7 +556,7 @@ class StaffGroup(StrictModel):
 
 
 @lru_cache(maxsize=256)
-def _get_planned_weeks_cache(key: Same) -> dict[date, bool]:  # noqa: ARG001
+def _get_planned_weeks_cache(key: IdentityKey) -> dict[date, bool]:  # noqa: ARG001
     """Whether weeks are planned, by their Monday: asked for each day of a year, of every shift on the map."""
     return {}
 

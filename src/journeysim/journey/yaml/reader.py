@@ -18,8 +18,8 @@ from typing import Any, NamedTuple, NoReturn
 
 import yaml
 
-from journeysim.errors import InputError, Problem, closest, refuse
-from journeysim.examples import KINDS, found_file, shipped_names, with_recorded_days
+from journeysim.errors import InputError, Problem, find_closest_name, raise_if_problems
+from journeysim.examples import EXAMPLE_KINDS, list_shipped_names, resolve_file, resolve_recorded_map
 from journeysim.journey.yaml.hints import (
     SyntaxMistake,
     are_day_keys,
@@ -138,14 +138,14 @@ def read_document(path: str | Path) -> Document:
         The file cannot be read, is too large, is no UTF-8, or is not strict YAML; all problems at once.
     """
     document, problems = read_leniently(path)
-    refuse(problems)
+    raise_if_problems(problems)
     return document
 
 
 def parse_document(text: str | bytes, file_name: str, folder: Path | None = None) -> Document:
     """Read YAML strictly from text; see `read_document`."""
     document, problems = parse_leniently(text, file_name, folder)
-    refuse(problems)
+    raise_if_problems(problems)
     return document
 
 
@@ -156,7 +156,7 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
 
     Parameters
     ----------
-    path : the file, or the name of one; see `found_file`.
+    path : the file, or the name of one; see `resolve_file`.
     name : what messages call it, where another file names it; then only the path itself is looked for.
 
     Raises
@@ -164,12 +164,12 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
     InputError
         Nothing of the file makes sense.
     """
-    path = with_recorded_days(Path(path)) if name is not None else found_file(path)
+    path = resolve_recorded_map(Path(path)) if name is not None else resolve_file(path)
     display_text = name if name is not None else str(path)
     display_text = display_text.encode("utf-8", "replace").decode("utf-8")
     try:
         if path.is_dir():
-            maps = (file for kind in (".", *KINDS) for file in sorted((path / kind).glob("*.yaml")))
+            maps = (file for kind in (".", *EXAMPLE_KINDS) for file in sorted((path / kind).glob("*.yaml")))
             example = next((lazy_format("for example {}", file) for file in maps), "")
             raise InputError.at(display_text, "a file is required", lazy_format("a folder"), example)
         with path.open("rb") as stream:
@@ -187,9 +187,9 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
 
 def _suggest_file_name(path: Path) -> str:
     """Hint that names a file beside a missing one, or one that ships, if its name is much like it."""
-    known = {name: name for kind in KINDS for name in shipped_names(kind)}
+    known = {name: name for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)}
     known |= {file.stem: str(file) for file in path.parent.glob("*.yaml")}
-    close = closest(path.stem, known)
+    close = find_closest_name(path.stem, known)
     return "" if close is None else lazy_format("did you mean {}?", known[close])
 
 

@@ -34,7 +34,7 @@ from pydantic_core import CoreSchema, PydanticCustomError
 from journeysim.errors import InputError
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import parse_time_of_day
-from journeysim.units import show_end
+from journeysim.units import format_end_time
 
 
 class FieldConstraint(NamedTuple):
@@ -188,7 +188,7 @@ def parse_time(value: object) -> int:
     if match:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
     normalised = parse_time_of_day(str(value)) if isinstance(value, str | float | int) else None
-    hint = "for example 09:00" if normalised is None else lazy_format("write {}", show_end(normalised))
+    hint = "for example 09:00" if normalised is None else lazy_format("write {}", format_end_time(normalised))
     raise make_value_error("a time of day HH:MM is required", hint)
 
 

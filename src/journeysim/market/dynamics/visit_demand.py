@@ -16,7 +16,7 @@ from journeysim.branch import (
     is_accepting_customers,
     shift_visits_to_open_days,
 )
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.market.settings import MarketBranch, TimelineMonth
 from journeysim.units import FloatArray
 
@@ -169,9 +169,9 @@ def _compare_month(
     is_temporary: bool,
 ) -> ExpectedVisits:
     """Compare the maps of a branch, which may hold on some days only; see `ExpectedVisits.between`."""
-    days_by_maps: dict[Same, list[date]] = {}
+    days_by_maps: dict[IdentityKey, list[date]] = {}
     for _, day in month.days:
-        days_by_maps.setdefault(Same(baseline.on(day), branch.on(day)), []).append(day)
+        days_by_maps.setdefault(IdentityKey(baseline.on(day), branch.on(day)), []).append(day)
     return ExpectedVisits.together(
         [
             ExpectedVisits.between(

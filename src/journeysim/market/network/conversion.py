@@ -14,7 +14,7 @@ from typing import Any
 
 import polars as pl
 
-from journeysim.errors import InputError, show
+from journeysim.errors import InputError, preview_value
 from journeysim.language import lazy_format
 from journeysim.market.network.files import STRENGTHS
 from journeysim.tables import to_polars
@@ -97,7 +97,7 @@ def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataF
     ids = _convert_ids(graph.nodes)
     if ids.n_unique() < ids.len():
         twice = ids.filter(ids.is_duplicated())[0]
-        raise InputError.at(_KEY, "two nodes have the same id when written as text", show(twice))
+        raise InputError.at(_KEY, "two nodes have the same id when written as text", preview_value(twice))
     number = {node: position for position, node in enumerate(graph.nodes)}
     edges = list(graph.edges(data=True))
     ties = {
@@ -106,7 +106,7 @@ def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataF
     }
     present = {name for *_, attributes in edges for name in attributes}
     if weight is not None and weight not in present:
-        raise InputError.at(f"{_KEY}.strength", "no edge has this attribute", show(weight))
+        raise InputError.at(f"{_KEY}.strength", "no edge has this attribute", preview_value(weight))
     if weight := weight or next((name for name in _WEIGHTS if name in present), None):
         values = [attributes.get(weight) for *_, attributes in edges]
         default = "strong" if any(value in STRENGTHS for value in values if isinstance(value, str)) else True
@@ -121,7 +121,7 @@ def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[
     for key, name in names.items():
         if name is not None and name not in columns:
             hint = lazy_format("known: {}", ", ".join(columns))
-            raise InputError.at(f"{_KEY}.{key}", "the table has no such column", show(name), hint)
+            raise InputError.at(f"{_KEY}.{key}", "the table has no such column", preview_value(name), hint)
     weight = names["strength"] or next((name for name in _WEIGHTS if name in columns), None)
     others = [name for name in columns if name != weight]
     usual = next((pair for pair in (["source", "target"], ["from", "to"]) if {*pair} <= {*columns}), others)
@@ -188,7 +188,7 @@ def _convert_strengths(values: Sequence[Any]) -> pl.Series:
         return pl.Series(plain, dtype=pl.String)
     for value in plain:
         if not (isinstance(value, Real) and 0 <= float(value) < float("inf")):
-            raise InputError.at(_KEY, "a weight of 0 or more is required", show(value))
+            raise InputError.at(_KEY, "a weight of 0 or more is required", preview_value(value))
     return pl.Series([float(value) for value in plain], dtype=pl.Float64)
 
 

@@ -14,7 +14,7 @@ from typing import Annotated, Any, Final, Literal
 from pydantic import BeforeValidator, Field, TypeAdapter, ValidationError, WithJsonSchema
 from pydantic.fields import FieldInfo
 
-from journeysim.errors import Problem, show
+from journeysim.errors import Problem, preview_value
 from journeysim.experience import ExperienceRules, Score
 from journeysim.journey import (
     SHARES_TOLERANCE,
@@ -385,19 +385,21 @@ def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Proble
                 culprit = place[-1] if len(place) > len(loc) else lower
                 limit = upper if culprit == lower else lower
                 bound = get_nested(document.data, (*loc, limit))
-                problem = lazy_format("at least {} ({}) is required", format_loc((*loc, limit)), show(bound))
+                problem = lazy_format(
+                    "at least {} ({}) is required", format_loc((*loc, limit)), preview_value(bound)
+                )
                 if limit == upper:
                     problem = lazy_format(
-                        "at most {} ({}) is required", format_loc((*loc, limit)), show(bound)
+                        "at most {} ({}) is required", format_loc((*loc, limit)), preview_value(bound)
                     )
-                yield make_problem(document, place, problem, show(get_nested(document.data, place)))
+                yield make_problem(document, place, problem, preview_value(get_nested(document.data, place)))
 
 
 def _check_below_one(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
     for loc in _BELOW_ONE_KEYS:
         values = _get_numbers(document, loc[:-1], (str(loc[-1]),), invalid)
         if values is not None and values[0] >= 1:
-            yield make_problem(document, loc, "a number below 1 is required", show(values[0]))
+            yield make_problem(document, loc, "a number below 1 is required", preview_value(values[0]))
 
 
 def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:

@@ -20,7 +20,7 @@ from typing import Any
 from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
-from journeysim.errors import InputError, Problem, nearest, show
+from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.journey import (
     Document,
     Loc,
@@ -193,7 +193,9 @@ def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Pro
         return _read_behaviour_choice(scenario, loc, value)
     problem = "a preset, a file or a mapping is required"
     return None, [
-        make_problem(scenario, loc, problem, show(value), lazy_format("for example {}", DEFAULT_PRESET))
+        make_problem(
+            scenario, loc, problem, preview_value(value), lazy_format("for example {}", DEFAULT_PRESET)
+        )
     ]
 
 
@@ -295,7 +297,7 @@ def _describe_preset_value(loc: Loc) -> str:
     value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
         return lazy_format("a preset with `set` beside it needs only what differs")
-    return lazy_format("{} has {}: {}", DEFAULT_PRESET, loc[-1], show(value))
+    return lazy_format("{} has {}: {}", DEFAULT_PRESET, loc[-1], preview_value(value))
 
 
 @functools.cache
@@ -311,8 +313,8 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
         return BehaviourSource(document, text=text, is_inline=is_inline)
     preset, problems, warnings = data.get("preset") or _find_preset_by_title(data.get(BEHAVIOUR_KEY)), [], []
     if preset not in PRESETS:
-        hint = nearest(str(preset), PRESETS)
-        problems.append(make_problem(document, ("preset",), "unknown preset", show(preset), hint))
+        hint = suggest_name(str(preset), PRESETS)
+        problems.append(make_problem(document, ("preset",), "unknown preset", preview_value(preset), hint))
         preset = DEFAULT_PRESET
     removed = [loc for loc in find_unknown_keys(data, Behaviour) if find_replacement(format_loc(loc))]
     chosen = [
@@ -323,7 +325,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
             document,
             loc,
             _REMOVED_MESSAGE,
-            show(get_nested(data, loc)),
+            preview_value(get_nested(data, loc)),
             lazy_format("now {}", find_replacement(format_loc(loc))),
         )
         for loc in chosen
@@ -400,7 +402,7 @@ def _read_behaviour_choice(
 ) -> tuple[BehaviourSource | None, list[Problem]]:
     """Find what a mapping ``{preset | file, set}`` names."""
     problems = [
-        make_problem(scenario, (*loc, key), "unknown key", "", nearest(key, _CHOICE_KEYS), key=True)
+        make_problem(scenario, (*loc, key), "unknown key", "", suggest_name(key, _CHOICE_KEYS), key=True)
         for key in value
         if key not in _CHOICE_KEYS
     ]
@@ -408,14 +410,14 @@ def _read_behaviour_choice(
     if not isinstance(changes, dict):
         problem = "a mapping of paths to values is required"
         hint = "for example {telling.told_bad: 12}"
-        problems.append(make_problem(scenario, (*loc, "set"), problem, show(changes), hint))
+        problems.append(make_problem(scenario, (*loc, "set"), problem, preview_value(changes), hint))
     if "preset" in value and "file" in value:
         problems.append(make_problem(scenario, (*loc, "file"), "a preset or a file, not both", key=True))
     key = "file" if "file" in value else "preset"
     name = value.get(key, DEFAULT_PRESET)
     if not isinstance(name, str):
         problem = "a file is required" if key == "file" else "a preset's name is required"
-        problems.append(make_problem(scenario, (*loc, key), problem, show(name)))
+        problems.append(make_problem(scenario, (*loc, key), problem, preview_value(name)))
         return None, problems
     source, more = _read_preset_or_file(
         scenario, (*loc, key) if key in value else loc, name, is_file=key == "file"
@@ -432,10 +434,14 @@ def _read_preset_or_file(
     if not is_file:
         if name in PRESETS:
             return _read_preset(name), []
-        hint = nearest(name, PRESETS)
+        hint = suggest_name(name, PRESETS)
         return None, [
             make_problem(
-                scenario, loc, "unknown preset", show(name), lazy_format("{} A file ends in .yaml", hint)
+                scenario,
+                loc,
+                "unknown preset",
+                preview_value(name),
+                lazy_format("{} A file ends in .yaml", hint),
             )
         ]
     document, problems = read_referenced_file(scenario, loc, name)
@@ -485,7 +491,7 @@ class BehaviourParameter:
     @property
     def text(self) -> str:
         """The value as a table shows it."""
-        return show(self.value)
+        return preview_value(self.value)
 
 
 def list_parameters(

@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 
 from journeysim.branch import ServerSchedule, compute_daily_staff_cost, plan_day
-from journeysim.identity_key import Same
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
 from journeysim.market.projection.money import NPV_MONTHS
 from journeysim.market.settings import (
@@ -72,7 +72,7 @@ def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market
         for part in (journey.document, journey.staff)
     ]  # fmt: skip
     limits = branch.period, branch.fading, baseline.period, baseline.fading
-    cached = _get_cache_slot(Same(*parts), *limits, market.first_day, market.months, market.closed)
+    cached = _get_cache_slot(IdentityKey(*parts), *limits, market.first_day, market.months, market.closed)
     if not cached:
         months = [_list_dates(market, month) for month in find_calendar_months(branch, market)]
         cached.append(
@@ -144,13 +144,13 @@ def _is_open(branch: MarketBranch, baseline: MarketBranch, day: date) -> bool:
 def _differs_on_day(journey: Journey, other: Journey, day: date) -> bool:
     if journey is other:
         return False
-    return _differs_every_day(Same(journey, other)) or _summarise_day(journey, day) != _summarise_day(
+    return _differs_every_day(IdentityKey(journey, other)) or _summarise_day(journey, day) != _summarise_day(
         other, day
     )
 
 
 @lru_cache(maxsize=256)
-def _differs_every_day(maps: Same) -> bool:
+def _differs_every_day(maps: IdentityKey) -> bool:
     """Whether two maps differ in what holds on all days."""
     lasting, others = (_drop_daily_sections(journey.document.data) for journey in maps.objects)
     return bool(lasting != others)

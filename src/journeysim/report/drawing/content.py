@@ -17,7 +17,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import OptionResult, Run, group_values_by_metric
-from journeysim.errors import InputError, Problem, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey import Journey
 from journeysim.language import (
     _,
@@ -37,7 +37,7 @@ from journeysim.report.drawing.planned import (
 )
 from journeysim.scenario import DEFAULT_OPTION_NAME
 from journeysim.statistics import Estimate, paired_difference
-from journeysim.units import FloatArray, show_time
+from journeysim.units import FloatArray, format_time
 
 NAN = math.nan
 MAX_STARS = 3
@@ -151,7 +151,7 @@ def build_drawing_content(
         name = run.scenario.baseline if option is None else option
         result = next((result for result in run.options if result.name == name), None)
         problems += _find_run_mismatches(run, name, result, journey)
-    refuse(problems)
+    raise_if_problems(problems)
     caption = _("As planned")
     if option not in (None, DEFAULT_OPTION_NAME):
         caption = _("{option}, as planned").format(option=option)
@@ -443,7 +443,7 @@ def _describe_lost_visit(visit: LostVisit) -> str:
     )
     return template.format(
         day=f"{visit.day:%Y-%m-%d}",
-        time=show_time(int(visit.arrival_min)),
+        time=format_time(int(visit.arrival_min)),
         ending=describe_visit_outcome(visit),
         n=visit.similar_visits,
         touchpoint=format_display_name(visit.touchpoint),

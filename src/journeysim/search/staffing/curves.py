@@ -22,7 +22,7 @@ from journeysim.running import Execution
 from journeysim.scenario import Option, Scenario
 from journeysim.search.staffing.shifts import RosterDayKind, classify_days
 from journeysim.search.staffing.targets import ServingGroups, Target, find_serving_groups, resolve_targets
-from journeysim.units import HALF_HOUR_MIN, FloatArray, IntArray, show_time
+from journeysim.units import HALF_HOUR_MIN, FloatArray, IntArray, format_time
 
 STAFFING_LEVELS = (-1, 0, 1, 2, 4)
 """People beyond those who are busy on average, with whom the branch is simulated."""
@@ -91,7 +91,7 @@ def measure_curves(
             count: dict[str, Any] = {"every day": max(int(duty[name, kind.name].max()) for kind in kinds)}
             for kind in kinds:
                 numbers = duty[name, kind.name].tolist()
-                count[kind.name] = dict(zip(map(show_time, kind.slots), numbers, strict=True))
+                count[kind.name] = dict(zip(map(format_time, kind.slots), numbers, strict=True))
             groups[name] = {"count": count, **group}
         return groups
 

@@ -18,7 +18,7 @@ import numpy as np
 
 from journeysim.answer import Run, serialise_estimate
 from journeysim.branch import compute_weekly_paid_hours
-from journeysim.errors import InputError, nearest
+from journeysim.errors import InputError, suggest_name
 from journeysim.journey import (
     MAX_WORKDAYS_PER_WEEK,
     DailyWork,
@@ -208,7 +208,7 @@ def list_planning_dates(
     """The open dates of seven days, or the one on which somebody is ill; refuses to plan without any."""
     if absence is not None and absence.name not in journey.people:
         problem = "the name of somebody on the map is required"
-        raise InputError.at("--ill", problem, absence.name, nearest(absence.name, journey.people))
+        raise InputError.at("--ill", problem, absence.name, suggest_name(absence.name, journey.people))
     week = _list_week_dates(first) if absence is None else [absence.day]
     dates = [day for day in week if journey.hours_on(day) and day.isoformat() not in closed]
     if not dates:

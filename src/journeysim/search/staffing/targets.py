@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from journeysim.errors import InputError, Problem, nearest, refuse
+from journeysim.errors import InputError, Problem, raise_if_problems, suggest_name
 from journeysim.journey import Journey, find_skippable_touchpoints, parse_duration_option
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.statistics import Estimate
@@ -129,7 +129,7 @@ def resolve_targets(
     by_name = {"": Target(DEFAULT_SERVICE_LEVEL, default_limit_min)} | {
         target.touchpoint: target for target in targets
     }
-    refuse(_report_invalid_targets(journey, by_name.keys() - {"", *known}, known))
+    raise_if_problems(_report_invalid_targets(journey, by_name.keys() - {"", *known}, known))
     return tuple(replace(by_name.get(name, by_name[""]), touchpoint=name) for name in known)
 
 
@@ -139,5 +139,5 @@ def _report_invalid_targets(
     for name in sorted(names):
         exists = name in journey.touchpoints
         problem = "nobody waits for people here" if exists else "no touchpoint has this name"
-        hint = lazy_format("one of {}", ", ".join(known)) if exists else nearest(name, known)
+        hint = lazy_format("one of {}", ", ".join(known)) if exists else suggest_name(name, known)
         yield Problem("--target", 0, 0, "", problem, name, hint)

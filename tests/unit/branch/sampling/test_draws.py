@@ -11,7 +11,7 @@ from scipy import stats
 from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue
 
 from journeysim.branch import LEAVE, Draws, SimulatedDays, StepDraws
-from journeysim.units import LONGEST, NEVER, TICKS_PER_MINUTE, to_ticks
+from journeysim.units import MAX_DURATION_TICKS, NEVER, TICKS_PER_MINUTE, to_ticks
 
 DOOR, MACHINE, COUNTER, ADVICE, FORM = range(5)
 
@@ -208,8 +208,8 @@ def test_the_heaviest_tails_that_a_map_may_ask_for_run_to_the_end(heavy: dict[st
     )
     batch, draws = drawn(data)
     step = draws.get_step_draws(0, 0)
-    assert 0 <= step.service.min() <= step.service.max() <= LONGEST
-    assert ((step.patience <= LONGEST) | (step.patience == NEVER)).all()
+    assert 0 <= step.service.min() <= step.service.max() <= MAX_DURATION_TICKS
+    assert ((step.patience <= MAX_DURATION_TICKS) | (step.patience == NEVER)).all()
     totals = batch.compute_totals(5)
     assert totals.sums.min() >= 0
     assert totals.staff.min() >= 0

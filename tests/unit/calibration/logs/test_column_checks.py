@@ -9,7 +9,7 @@ import pytest
 from tests.support.records.visits import measures, truth, visits, write
 
 from journeysim.calibration import maps_from_log, read_log
-from journeysim.errors import InputError, OpenQuestion
+from journeysim.errors import AmbiguousInputError, InputError
 from journeysim.tables import CUSTOM_NAMES_FILE, save_column_answers
 
 SERVED = [visit for visit in visits() if visit.came]
@@ -40,7 +40,7 @@ def test_another_meaning_of_the_columns_is_told_and_the_answer_kept(calls: Path)
     assert rather["called"] == "Xq"
     assert measures(read_log(calls, columns=rather).tickets)[:4] == truth(lambda visit: visit.came)[:4]
     assert read_log(calls, columns=taken).doubt is None  # somebody says so
-    with pytest.raises(OpenQuestion, match="which meaning of the columns is right"):
+    with pytest.raises(AmbiguousInputError, match="which meaning of the columns is right"):
         maps_from_log(calls, may_ask=True)
     own = calls.parent / CUSTOM_NAMES_FILE
     own.write_text("# ours\ntickets: {need: Reason}\n", encoding="utf-8")
