@@ -1,6 +1,6 @@
 """Command of the benchmark; see the package.
 
-It fails if engines disagree, if eight times as much takes more than `MOST` times as long, if a command has
+It fails if engines disagree, if eight times as much takes more than `MAX_TIME_RATIO` times as long, if a command has
 become slower than in the last release, or if the main example is less precise than required.
 """
 
@@ -22,26 +22,26 @@ from typing import Any
 import polars as pl
 
 from bench import machine, own, speed_page, textbook_ciw, textbook_simpy
-from bench.agreement import Estimate, disagreements, estimates
+from bench.agreement import RatioEstimate, estimate_metrics, find_disagreements
 from bench.market import SIZES, measure_market, print_markets
-from bench.models import STEPS_SCHEMA, Bank, read_bank
+from bench.models import STEPS_SCHEMA, BenchmarkModel, load_model
 from bench.own_rules import measure_rules, print_rules
 from bench.precision import compare_with_release
 from bench.records import ROWS, measure_fits, print_fits
 from bench.release import LAST_RELEASE
-from bench.scaling import MOST, measure_scaling, print_scaling
+from bench.scaling import MAX_TIME_RATIO, measure_scaling, print_scaling
 from bench.targets import measure_runs, measure_targets, print_runs, print_targets
 from bench.trainers_page import FRAME_TARGET_MS, has_browser, measure_frames
 from journeysim.branch.theory.transient import Period, queue_day
 
-Engine = Callable[[Bank, int, int], pl.DataFrame]
+Engine = Callable[[BenchmarkModel, int, int], pl.DataFrame]
 ENGINES: dict[str, Engine] = {
     "textbook SimPy": textbook_simpy.run,
     "Ciw": textbook_ciw.run,
     "journeysim": own.run,
 }
 HELP_TARGET_S = 0.3
-BUSY = 0.7
+BUSY_LOAD_THRESHOLD = 0.7
 """Load from which on a measurement is not to be trusted."""
 TITLES = {
     "a": "Model A: M/M/5 at load 0.9, around the clock",
@@ -50,13 +50,13 @@ TITLES = {
 
 
 @dataclass(frozen=True)
-class Measured:
+class EngineTiming:
     """What one engine took for one model, and what it told."""
 
     seconds: list[float]
     customers: int
     steps: int
-    estimates: dict[str, Estimate]
+    estimates: dict[str, RatioEstimate]
 
     @property
     def customers_per_s(self) -> float:
@@ -66,26 +66,28 @@ class Measured:
 
 def main() -> int:
     """Measure, compare, print, keep; 1 if anything is wrong."""
-    options = _options()
-    print(f"{machine.processor()}, {machine.description()['cores']} cores, Python {sys.version.split()[0]}")
-    load = machine.others_at_work()
-    if load > BUSY:
+    options = _parse_arguments()
+    print(
+        f"{machine.get_processor_name()}, {machine.describe_machine()['cores']} cores, Python {sys.version.split()[0]}"
+    )
+    load = machine.get_load_average()
+    if load > BUSY_LOAD_THRESHOLD:
         print(f"The machine is busy (load {load:.1f}): these numbers are too low, and ratios uncertain.")
-    results, wrong = {}, []
+    results, mismatches = {}, []
     for name in options.models:
-        bank = read_bank(name)
+        bank = load_model(name)
         days = {"a": options.days_a, "b": options.days_b}[name]
-        results[name] = measure(bank, days, options.repeats)
-        truth = exact_waits(bank) if name == "a" else {}
-        wrong += disagreements({engine: m.estimates for engine, m in results[name].items()}, truth)
-        print_model(name, bank, days, results[name], truth)
-    targets = measure_targets(read_bank("b"), options.days) if options.days else []
-    runs = measure_runs(read_bank("b")) if options.days else []
-    ruled = measure_rules(read_bank("b")) if options.days else []
+        results[name] = measure_engines(bank, days, options.repeats)
+        exact = compute_exact_waits(bank) if name == "a" else {}
+        mismatches += find_disagreements({engine: m.estimates for engine, m in results[name].items()}, exact)
+        print_model(name, bank, days, results[name], exact)
+    targets = measure_targets(load_model("b"), options.days) if options.days else []
+    runs = measure_runs(load_model("b")) if options.days else []
+    rule_overheads = measure_rules(load_model("b")) if options.days else []
     scaling = measure_scaling() if options.days else []
     if targets:
         print_targets(targets)
-        print_rules(ruled)
+        print_rules(rule_overheads)
         print_runs(runs)
         print_scaling(scaling)
     help_s = [time_help() for _ in range(max(3, options.repeats))]
@@ -101,20 +103,20 @@ def main() -> int:
         people, page_ms["frame_ms"] = measure_frames()
         print(f"The trainer's page, medians: a frame with {people} people", end=" ")
         print(f"{page_ms['frame_ms']:.1f} ms (target {FRAME_TARGET_MS} ms at most)")
-    for line in wrong:
+    for line in mismatches:
         print(f"DISAGREE {line}")
-    if not wrong:
+    if not mismatches:
         print("All engines agree on every mean wait and share.")
     today = datetime.now(UTC).date().isoformat()
     document = {
         "date": today,
-        "machine": machine.description(),
+        "machine": machine.describe_machine(),
         "days": {"a": options.days_a, "b": options.days_b},
         "repeats": options.repeats,
         "load_before": None if math.isnan(load) else round(load, 2),
-        "models": {name: _model_document(measured) for name, measured in results.items()},
+        "models": {name: _build_model_document(measured) for name, measured in results.items()},
         "targets": [asdict(target) for target in targets],
-        "own_rules": [asdict(rule) for rule in ruled],
+        "own_rules": [asdict(rule) for rule in rule_overheads],
         "runs": [asdict(run) for run in runs],
         "scaling": [asdict(scaled) for scaled in scaling],
         "markets": [
@@ -129,8 +131,8 @@ def main() -> int:
         "help_s": [round(value, 4) for value in help_s],
         **{name: round(value, 2) for name, value in page_ms.items()},
     }
-    path: Path = options.out / machine.file_name(today)
-    failed = [scaled.what for scaled in scaling if scaled.times > MOST]
+    path: Path = options.out / machine.make_results_file_name(today)
+    failed = [scaled.what for scaled in scaling if scaled.ratio > MAX_TIME_RATIO]
     for what in failed:
         print(f"SLOWER AND SLOWER with more {what}")
     if options.days:
@@ -141,10 +143,10 @@ def main() -> int:
         print(f"Kept in {path}")
         if targets and markets and len(results) == len(TITLES):
             speed_page.main()
-    return 1 if wrong or failed else 0
+    return 1 if mismatches or failed else 0
 
 
-def measure(bank: Bank, days: int, repeats: int) -> dict[str, Measured]:
+def measure_engines(bank: BenchmarkModel, days: int, repeats: int) -> dict[str, EngineTiming]:
     """Time the engines in turn, so that a slow minute of the machine meets them all."""
     seconds: dict[str, list[float]] = {engine: [] for engine in ENGINES}
     steps: dict[str, list[pl.DataFrame]] = {engine: [] for engine in ENGINES}
@@ -159,17 +161,17 @@ def measure(bank: Bank, days: int, repeats: int) -> dict[str, Measured]:
             steps[name].append(numbered.select(list(STEPS_SCHEMA)))
     first = next(iter(bank.servers))
     return {
-        name: Measured(
+        name: EngineTiming(
             seconds=seconds[name],
             customers=int((table["touchpoint"] == first).sum()),
             steps=table.height,
-            estimates=estimates(table),
+            estimates=estimate_metrics(table),
         )
         for name, table in ((name, pl.concat(tables)) for name, tables in steps.items())
     }
 
 
-def exact_waits(bank: Bank) -> dict[str, float]:
+def compute_exact_waits(bank: BenchmarkModel) -> dict[str, float]:
     """Tell the exact mean wait of model A on days that open empty."""
     hours, (_, per_min) = bank.open_for_min / 60.0, bank.arrivals_until[0]
     day = queue_day([Period(hours, 60.0 * per_min, bank.servers["teller"])], bank.service_mean_min["teller"])
@@ -184,7 +186,7 @@ def time_help() -> float:
 
 
 def print_model(
-    name: str, bank: Bank, days: int, measured: dict[str, Measured], truth: dict[str, float]
+    name: str, bank: BenchmarkModel, days: int, measured: dict[str, EngineTiming], exact: dict[str, float]
 ) -> None:
     """Print speeds, then what the engines tell."""
     print(f"\n{TITLES[name]}: {days} days of {bank.customers_per_day:,.0f} customers")
@@ -196,16 +198,16 @@ def print_model(
         median = statistics.median(result.seconds)
         print(f"{engine:18}{result.customers_per_s:14,.0f}{steps_per_s:12,.0f}{median:10.2f}{note}")
     print(
-        "\n" + f"{'':42}" + "".join(f"{engine:>18}" for engine in [*measured, *(["theory"] if truth else [])])
+        "\n" + f"{'':42}" + "".join(f"{engine:>18}" for engine in [*measured, *(["theory"] if exact else [])])
     )
     for what in next(iter(measured.values())).estimates:
         values = [result.estimates[what] for result in measured.values() if what in result.estimates]
         row = [f"{value.mean:.4f} ± {value.half_width:.4f}" for value in values]
-        row += [f"{truth[what]:.4f}"] if what in truth else []
+        row += [f"{exact[what]:.4f}"] if what in exact else []
         print(f"{what:42}" + "".join(f"{text:>18}" for text in row))
 
 
-def _model_document(measured: dict[str, Measured]) -> dict[str, Any]:
+def _build_model_document(measured: dict[str, EngineTiming]) -> dict[str, Any]:
     """What each engine took for a model, as it is kept."""
     fastest = measured["journeysim"].customers_per_s
     return {
@@ -221,7 +223,7 @@ def _model_document(measured: dict[str, Measured]) -> dict[str, Any]:
     }
 
 
-def _options() -> argparse.Namespace:
+def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench", description=__doc__)
     parser.add_argument("--models", nargs="*", choices=["a", "b"], default=["a", "b"])
     parser.add_argument("--days-a", type=int, default=20, help="days of model A (at least 2)")

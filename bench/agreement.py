@@ -10,12 +10,12 @@ import numpy as np
 import polars as pl
 from scipy.special import ndtr, stdtrit
 
-BY_LUCK = float(ndtr(-3.5))
+TAIL_PROBABILITY = float(ndtr(-3.5))
 """How often luck alone may bring about a gap so wide, to each side: one time in four thousand."""
 
 
 @dataclass(frozen=True)
-class Estimate:
+class RatioEstimate:
     """A mean over customers and its standard error from so many independent days."""
 
     mean: float
@@ -25,10 +25,10 @@ class Estimate:
     @property
     def half_width(self) -> float:
         """Half the 95% confidence interval."""
-        return _errors_wide(self.days, 0.025) * self.standard_error
+        return _t_critical_value(self.days, 0.025) * self.standard_error
 
 
-def estimates(steps: pl.DataFrame) -> dict[str, Estimate]:
+def estimate_metrics(steps: pl.DataFrame) -> dict[str, RatioEstimate]:
     """Estimate the mean wait and the share that gave up, by touchpoint and segment.
 
     Parameters
@@ -36,30 +36,32 @@ def estimates(steps: pl.DataFrame) -> dict[str, Estimate]:
     steps : columns of `bench.models.STEPS_SCHEMA`; days numbered through all repeats.
     """
     until = pl.coalesce("started_min", "ended_min")
-    of_day = steps.group_by("touchpoint", "segment", "day").agg(
+    daily = steps.group_by("touchpoint", "segment", "day").agg(
         steps=pl.len(),
         wait_min=(until - pl.col("joined_min")).sum(),
         reneged=(pl.col("outcome") == "reneged").sum(),
     )
-    by_name: dict[str, Estimate] = {}
-    for (touchpoint, segment), group in sorted(of_day.group_by("touchpoint", "segment")):
+    by_name: dict[str, RatioEstimate] = {}
+    for (touchpoint, segment), group in sorted(daily.group_by("touchpoint", "segment")):
         where = f"{touchpoint}, {segment}"
         count = group["steps"].to_numpy().astype(float)
-        by_name[f"wait_mean_min of {where}"] = ratio(group["wait_min"].to_numpy(), count)
+        by_name[f"wait_mean_min of {where}"] = estimate_ratio(group["wait_min"].to_numpy(), count)
         if group["reneged"].sum():
-            by_name[f"reneged_fraction of {where}"] = ratio(group["reneged"].to_numpy(), count)
+            by_name[f"reneged_fraction of {where}"] = estimate_ratio(group["reneged"].to_numpy(), count)
     return by_name
 
 
-def ratio(sums: np.ndarray, counts: np.ndarray) -> Estimate:
+def estimate_ratio(sums: np.ndarray, counts: np.ndarray) -> RatioEstimate:
     """Ratio of sums over days, its error by the delta method; inputs of shape (days,)."""
     mean = float(sums.sum() / counts.sum())
     residuals = sums - mean * counts
     error = math.sqrt(float(residuals @ residuals) * sums.size / (sums.size - 1)) / float(counts.sum())
-    return Estimate(mean, error, sums.size)
+    return RatioEstimate(mean, error, sums.size)
 
 
-def disagreements(by_engine: Mapping[str, Mapping[str, Estimate]], truth: Mapping[str, float]) -> list[str]:
+def find_disagreements(
+    by_engine: Mapping[str, Mapping[str, RatioEstimate]], truth: Mapping[str, float]
+) -> list[str]:
     """Say where an engine differs from the first, or from an exact value, by more than luck explains."""
     engines = list(by_engine)
     reference = by_engine[engines[0]]
@@ -72,17 +74,20 @@ def disagreements(by_engine: Mapping[str, Mapping[str, Estimate]], truth: Mappin
             estimate, other = values[what], reference[what]
             error = math.hypot(estimate.standard_error, other.standard_error)
             days = min(estimate.days, other.days)
-            if abs(estimate.mean - other.mean) > _errors_wide(days, BY_LUCK) * error:
+            if abs(estimate.mean - other.mean) > _t_critical_value(days, TAIL_PROBABILITY) * error:
                 differences.append(
                     f"{what}: {estimate.mean:.4f} in {engine}, {other.mean:.4f} in {engines[0]}"
                 )
         for what, exact in truth.items():
             estimate = values[what]
-            if abs(estimate.mean - exact) > _errors_wide(estimate.days, BY_LUCK) * estimate.standard_error:
+            if (
+                abs(estimate.mean - exact)
+                > _t_critical_value(estimate.days, TAIL_PROBABILITY) * estimate.standard_error
+            ):
                 differences.append(f"{what}: {estimate.mean:.4f} in {engine}, {exact:.4f} in theory")
     return differences
 
 
-def _errors_wide(days: int, beyond: float) -> float:
-    """Standard errors that a mean of so many days exceeds with probability ``beyond``, by Student's t."""
-    return float(stdtrit(days - 1, 1.0 - beyond))
+def _t_critical_value(days: int, tail_probability: float) -> float:
+    """Standard errors that a mean of so many days exceeds with probability ``tail_probability``, by Student's t."""
+    return float(stdtrit(days - 1, 1.0 - tail_probability))

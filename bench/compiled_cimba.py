@@ -9,20 +9,20 @@ import time
 import cimba as cb
 import numpy as np
 
-from bench.models import read_bank
+from bench.models import load_model
 
 # Numba reads these once, when it compiles.
-BANK = read_bank("b")
+BANK = load_model("b")
 UNTIL = np.array([until for until, _ in BANK.arrivals_until])
 PER_MIN = np.array([per_min for _, per_min in BANK.arrivals_until])
-HIGHEST = float(PER_MIN.max())
+PEAK_RATE = float(PER_MIN.max())
 OPEN_MIN = float(BANK.open_for_min)
 VIP_SHARE = BANK.share["vip"]
 VIP_PATIENCE, PATIENCE = BANK.patience_mean_min["vip"], BANK.patience_mean_min["regular"]
 GREETING, AT_KIOSK, AT_TELLER, ADVICE = (
     BANK.service_mean_min[name] for name in ("greeter", "kiosk", "teller", "adviser")
 )
-TO_KIOSK, TO_ADVISER = BANK.goes_on["greeter"]["kiosk"], BANK.goes_on["kiosk"]["adviser"]
+TO_KIOSK, TO_ADVISER = BANK.routing["greeter"]["kiosk"], BANK.routing["kiosk"]["adviser"]
 
 
 class Customer(cb.Model):
@@ -79,14 +79,14 @@ class Branch(cb.Model):
     @cb.process
     def arrivals(self):  # noqa: D102
         while True:
-            cb.hold(cb.random.exponential(1.0 / HIGHEST))
+            cb.hold(cb.random.exponential(1.0 / PEAK_RATE))
             now = cb.now()
             if now >= OPEN_MIN:
                 return
             hour = 0
             while now >= UNTIL[hour]:
                 hour += 1
-            if cb.random.uniform(0.0, 1.0) * HIGHEST < PER_MIN[hour]:
+            if cb.random.uniform(0.0, 1.0) * PEAK_RATE < PER_MIN[hour]:
                 self.came += 1
                 if cb.random.uniform(0.0, 1.0) < VIP_SHARE:
                     cb.spawn(Customer, branch=self, priority=2, patience=VIP_PATIENCE)
@@ -94,7 +94,7 @@ class Branch(cb.Model):
                     cb.spawn(Customer, branch=self, priority=1, patience=PATIENCE)
 
 
-def customers_per_s(days: int) -> tuple[float, float]:
+def measure_throughput(days: int) -> tuple[float, float]:
     """Customers a second of processor time on one core, compiled before, and the share that is served."""
     model = Branch()
 
@@ -110,4 +110,4 @@ def customers_per_s(days: int) -> tuple[float, float]:
 
 
 if __name__ == "__main__":
-    print(*customers_per_s(int(sys.argv[1])))
+    print(*measure_throughput(int(sys.argv[1])))

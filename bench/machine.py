@@ -14,7 +14,7 @@ from pathlib import Path
 PACKAGES = ("journeysim", "simpy", "ciw", "numpy", "polars", "numba", "pydantic", "typer")
 
 
-def processor() -> str:
+def get_processor_name() -> str:
     """Model of the processor, as the system tells it."""
     listing = Path("/proc/cpuinfo")
     if listing.exists():
@@ -27,28 +27,28 @@ def processor() -> str:
     return platform.processor() or platform.machine()
 
 
-def others_at_work() -> float:
+def get_load_average() -> float:
     """Programs that have lately competed for the processor, on average over a minute; NaN where untold."""
     return os.getloadavg()[0] if hasattr(os, "getloadavg") else math.nan
 
 
-def peak_mb() -> float:
+def get_peak_memory_mb() -> float:
     """Most memory that this process has held, MB.
 
     Linux tells a program what its parent held before it, in ``ru_maxrss``; ``VmHWM`` is the program's own.
     """
     status = Path("/proc/self/status")
     if status.exists():
-        most = re.search(r"^VmHWM:\s*(\d+) kB$", status.read_text(), re.MULTILINE)
-        if most:
-            return int(most[1]) / 1024
+        match = re.search(r"^VmHWM:\s*(\d+) kB$", status.read_text(), re.MULTILINE)
+        if match:
+            return int(match[1]) / 1024
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
 
 
-def description() -> dict[str, object]:
+def describe_machine() -> dict[str, object]:
     """Tell processor, cores, system, Python and package versions."""
     return {
-        "processor": processor(),
+        "processor": get_processor_name(),
         "cores": os.cpu_count(),
         "system": f"{platform.system()} {platform.machine()}",
         "python": platform.python_version(),
@@ -56,7 +56,7 @@ def description() -> dict[str, object]:
     }
 
 
-def file_name(date: str) -> str:
+def make_results_file_name(date: str) -> str:
     """Name of the file of a day's results: ``2027-01-04-intel-xeon-processor-2-cores.json``."""
-    name = re.sub(r"\((r|tm)\)", "", f"{processor()} {os.cpu_count()} cores", flags=re.IGNORECASE)
+    name = re.sub(r"\((r|tm)\)", "", f"{get_processor_name()} {os.cpu_count()} cores", flags=re.IGNORECASE)
     return f"{date}-{re.sub(r'[^a-z0-9]+', '-', name.lower()).strip('-')}.json"

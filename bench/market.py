@@ -15,7 +15,7 @@ from typing import Any
 
 import numpy as np
 
-from bench.machine import peak_mb
+from bench.machine import get_peak_memory_mb
 from journeysim.journey import load_journey
 from journeysim.market import Bank, Market, MarketBranch, MarketOption, default_behaviour
 from journeysim.market.dynamics import banks
@@ -27,15 +27,15 @@ from journeysim.market.settings import DEFAULT_NETWORK
 MAP = Path(__file__).parents[1] / "journeys" / "measured-branch.yaml"
 SIZES = (10_000, 100_000, 1_000_000)
 OUR_SHARE = 0.35
-CUSTOMERS_OF_MAP = 12_000
+MAP_CUSTOMERS = 12_000
 """The map's arrivals are those of a branch with so many customers."""
 MONTHS = 12
-PEOPLE_YEARS = 300_000
+MIN_PERSON_YEARS = 300_000
 """At least so many are measured: a small market's year is over before memory has been touched once."""
 
 
 @dataclass(frozen=True)
-class MarketMeasured:
+class MarketTiming:
     """What years of a market took, burn-ins apart.
 
     Attributes
@@ -78,18 +78,18 @@ class MarketMeasured:
         return self.visits / self.visits_s
 
 
-def measure_market(people: int) -> MarketMeasured:
+def measure_market(people: int) -> MarketTiming:
     """Measure in a process of its own, without the peers that are measured beside it."""
     command = [sys.executable, "-m", "bench.market", str(people)]
     done = subprocess.run(command, cwd=MAP.parents[1], capture_output=True, text=True, check=True)
-    return MarketMeasured(**json.loads(done.stdout))
+    return MarketTiming(**json.loads(done.stdout))
 
 
-def market_of(people: int) -> MarketOption:
+def build_market(people: int) -> MarketOption:
     """A market with as many branches as its customers fill."""
     customers = round(people * OUR_SHARE)
-    count = max(round(customers / CUSTOMERS_OF_MAP), 1)
-    scale = customers / count / CUSTOMERS_OF_MAP
+    count = max(round(customers / MAP_CUSTOMERS), 1)
+    scale = customers / count / MAP_CUSTOMERS
     journey = load_journey(MAP).patched({"arrivals.scale": scale})
     sizes = [customers // count + (k < customers % count) for k in range(count)]
     names = [""] if count == 1 else [f"Branch {k + 1}" for k in range(count)]
@@ -114,57 +114,57 @@ def market_of(people: int) -> MarketOption:
     return MarketOption("Today", market, default_behaviour())
 
 
-def _measure(people: int) -> MarketMeasured:
-    option = market_of(people)
-    began = time.perf_counter()
-    clock = _Clock()
-    years = max(PEOPLE_YEARS // people, 1)
-    own = everybody = 0.0
-    with _timed(clock):
+def _measure(people: int) -> MarketTiming:
+    option = build_market(people)
+    started = time.perf_counter()
+    clock = _Stopwatch()
+    years = max(MIN_PERSON_YEARS // people, 1)
+    own_visits = all_visits = 0.0
+    with _instrument(clock):
         for replication in range(years):
             done = project_options([option], 0, seed=7, replication=replication, target_wait_min=10.0)
             clock.stop()
-            own += sum(record["visits"] for record in done[0].months)
-            everybody += sum(record["visits_all_banks"] for record in done[0].months)
-    return MarketMeasured(
+            own_visits += sum(record["visits"] for record in done[0].months)
+            all_visits += sum(record["visits_all_banks"] for record in done[0].months)
+    return MarketTiming(
         people=people,
         branches=len(option.market.banks[0].branches),
         years=years,
-        visits=int(everybody),
-        own_visits=int(own),
+        visits=int(all_visits),
+        own_visits=int(own_visits),
         seconds=clock.seconds["horizon"],
         engine_s=clock.seconds["engine"],
         visits_s=clock.seconds["visits"] - clock.seconds["engine"],
-        before_s=time.perf_counter() - began - clock.seconds["horizon"],
-        peak_mb=peak_mb(),
+        before_s=time.perf_counter() - started - clock.seconds["horizon"],
+        peak_mb=get_peak_memory_mb(),
     )
 
 
-class _Clock:
+class _Stopwatch:
     """Seconds in the horizons, and of them by kind of work."""
 
     def __init__(self) -> None:
         self.seconds = dict.fromkeys(("horizon", "engine", "visits"), 0.0)
-        self._begun: float | None = None
+        self._started: float | None = None
 
     def start(self) -> None:
         """Let a horizon begin."""
-        self._begun = time.perf_counter()
+        self._started = time.perf_counter()
 
     def stop(self) -> None:
         """Let it end."""
-        assert self._begun is not None
-        self.seconds["horizon"] += time.perf_counter() - self._begun
-        self._begun = None
+        assert self._started is not None
+        self.seconds["horizon"] += time.perf_counter() - self._started
+        self._started = None
 
     def add(self, kind: str, seconds: float) -> None:
         """Note work, which counts in a horizon alone."""
-        if self._begun is not None:
+        if self._started is not None:
             self.seconds[kind] += seconds
 
 
 @contextmanager
-def _timed(clock: _Clock) -> Iterator[None]:
+def _instrument(clock: _Stopwatch) -> Iterator[None]:
     """Note when the days of a branch are simulated and scored, and when visits are worked on."""
 
     def timed(kind: str, call: Any) -> Any:
@@ -180,8 +180,8 @@ def _timed(clock: _Clock) -> Iterator[None]:
 
     def days(*args: Any, **kwargs: Any) -> Iterator[Any]:
         batches = simulate(*args, **kwargs)
-        following = timed("engine", lambda: next(batches, None))
-        while (batch := following()) is not None:
+        next_batch = timed("engine", lambda: next(batches, None))
+        while (batch := next_batch()) is not None:
             yield batch
 
     def begin(*args: Any, **kwargs: Any) -> OptionState:
@@ -207,7 +207,7 @@ def _timed(clock: _Clock) -> Iterator[None]:
             setattr(owner, name, old)
 
 
-def print_markets(markets: list[MarketMeasured]) -> None:
+def print_markets(markets: list[MarketTiming]) -> None:
     """Print one line for each size."""
     print("\nMarket: years of branch days, every visit simulated, one process; start and burn-in apart")
     print(

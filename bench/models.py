@@ -26,7 +26,7 @@ STEPS_SCHEMA = {
 
 
 @dataclass(frozen=True)
-class Bank:
+class BenchmarkModel:
     """A model's parameters as a textbook would name them; all times in minutes, opening is minute 0."""
 
     journey: Journey
@@ -39,7 +39,7 @@ class Bank:
     patience_mean_min: dict[str, float | None]
     service_mean_min: dict[str, float]
     servers: dict[str, int]
-    goes_on: dict[str, dict[str, float]]
+    routing: dict[str, dict[str, float]]
     """Probability of going on to another touchpoint; the rest leave."""
 
     @property
@@ -52,24 +52,24 @@ class Bank:
         return customers
 
 
-def read_bank(name: str) -> Bank:
+def load_model(name: str) -> BenchmarkModel:
     """Read ``model_<name>.yaml``: exponential everything, one group for each touchpoint, one need."""
     journey = load_journey(FOLDER / f"model_{name}.yaml")
     hours = journey.hours_on(MONDAY)
     assert hours is not None
     rates = journey.per_hour_on(MONDAY)
     changes = [minute - hours.open_min for minute, _ in rates[1:]] + [hours.close_min - hours.open_min]
-    group_of = {group.serves[0]: group for group in journey.staff.values()}
-    goes_on: dict[str, dict[str, float]] = {}
+    group_by_queue = {group.serves[0]: group for group in journey.staff.values()}
+    routing: dict[str, dict[str, float]] = {}
     for touchpoint, station in journey.touchpoints.items():
-        left, moves = 1.0, {}
+        remaining, moves = 1.0, {}
         for rule in station.next:
             for target, share in rule.targets:
                 if target != "leave":
-                    moves[target] = left * rule.probability * share
-            left *= 1.0 - rule.probability
-        goes_on[touchpoint] = moves
-    return Bank(
+                    moves[target] = remaining * rule.probability * share
+            remaining *= 1.0 - rule.probability
+        routing[touchpoint] = moves
+    return BenchmarkModel(
         journey=journey,
         opening_min=hours.open_min,
         open_for_min=hours.close_min - hours.open_min,
@@ -84,8 +84,8 @@ def read_bank(name: str) -> Bank:
         },
         service_mean_min={name: station.service.mean_min() for name, station in journey.touchpoints.items()},
         servers={
-            name: group_of[station.queue or ""].roster_steps()[0][1]
+            name: group_by_queue[station.queue or ""].roster_steps()[0][1]
             for name, station in journey.touchpoints.items()
         },
-        goes_on=goes_on,
+        routing=routing,
     )

@@ -6,13 +6,13 @@ from datetime import date
 
 import polars as pl
 
-from bench.models import Bank
+from bench.models import BenchmarkModel
 from journeysim.branch import list_open_days, simulate_replication
 
 TARGET_WAIT_MIN = 10.0
 
 
-def run(bank: Bank, days: int, seed: int, engine: str = "auto") -> pl.DataFrame:
+def run(bank: BenchmarkModel, days: int, seed: int, engine: str = "auto") -> pl.DataFrame:
     """Simulate so many days that open empty and serve all who came; one row a step."""
     calendar = list_open_days(bank.journey, date(2027, 1, 4), days)
     result = simulate_replication(

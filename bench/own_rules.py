@@ -7,28 +7,28 @@ import time
 from dataclasses import dataclass
 from datetime import date
 
-from bench.models import Bank
+from bench.models import BenchmarkModel
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import OwnRules, VisitSoFar, list_open_days, simulate_replication
 
 DAYS = 60
 
 
-class EveryService(OwnRules):
+class EveryServiceRule(OwnRules):
     """Asked at every service, and leaves it to the map."""
 
     def service_min(self, visit: VisitSoFar, touchpoint: str) -> None:
         """Say nothing."""
 
 
-class OneTouchpoint(EveryService):
+class OneTouchpointRule(EveryServiceRule):
     """Likewise where a quarter of the customers come."""
 
     asked_at = ("adviser",)
 
 
 @dataclass(frozen=True)
-class Ruled:
+class RuleOverhead:
     """Processor time with a rule, in multiples of that without, and how many these may be."""
 
     what: str
@@ -36,20 +36,22 @@ class Ruled:
     most: float
 
 
-def measure_rules(bank: Bank, repeats: int = 9) -> list[Ruled]:
+def measure_rules(bank: BenchmarkModel, repeats: int = 9) -> list[RuleOverhead]:
     """Measure model B with a rule at every service, and with one at a single touchpoint."""
-    _seconds(bank, EveryService())
+    _time_replication(bank, EveryServiceRule())
 
-    def times(rules: OwnRules) -> float:
-        return statistics.median(_seconds(bank, rules) / _seconds(bank, None) for _ in range(repeats))
+    def measure_ratio(rules: OwnRules) -> float:
+        return statistics.median(
+            _time_replication(bank, rules) / _time_replication(bank, None) for _ in range(repeats)
+        )
 
     return [
-        Ruled("a rule at every service", times(EveryService()), 5.0),
-        Ruled("a rule at one touchpoint", times(OneTouchpoint()), 1.5),
+        RuleOverhead("a rule at every service", measure_ratio(EveryServiceRule()), 5.0),
+        RuleOverhead("a rule at one touchpoint", measure_ratio(OneTouchpointRule()), 1.5),
     ]
 
 
-def print_rules(measured: list[Ruled]) -> None:
+def print_rules(measured: list[RuleOverhead]) -> None:
     """Print each ratio, and MISSED beside those that are too high."""
     print(f"\nOwn rules{'times as long':>51}{'at most':>9}")
     for rule in measured:
@@ -57,7 +59,7 @@ def print_rules(measured: list[Ruled]) -> None:
         print(f"{rule.what:46}{rule.times:14.2f}{rule.most:9.1f}{verdict}")
 
 
-def _seconds(bank: Bank, rules: OwnRules | None) -> float:
+def _time_replication(bank: BenchmarkModel, rules: OwnRules | None) -> float:
     days = list_open_days(bank.journey, date(2027, 1, 4), DAYS)
     start = time.process_time()
     simulate_replication(

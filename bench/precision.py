@@ -18,12 +18,12 @@ from typing import Any
 import numpy as np
 
 from bench import machine, speed_page
-from bench.goals import MOST_SD, find_noisy_options
+from bench.goals import MAX_SD, find_noisy_options
 from bench.release import (
     LAST_RELEASE,
     MAIN_RUN,
     ROOT,
-    Pair,
+    PairedTiming,
     check_out,
     find_slowdowns,
     measure_pairs,
@@ -40,7 +40,7 @@ FIRST_ANSWER_SEEDS = range(1, 11)
 
 
 @dataclass(frozen=True)
-class Noise:
+class MonteCarloNoise:
     """The Monte Carlo noise in one replication's NPV difference between an option and the baseline."""
 
     mean: float
@@ -48,7 +48,7 @@ class Noise:
     cpu_s: float  # of one replication of all options
 
     @classmethod
-    def from_samples(cls, differences: list[list[float]], cpu_s: float) -> Noise:
+    def from_samples(cls, differences: list[list[float]], cpu_s: float) -> MonteCarloNoise:
         """Summarise differences by parameter sample, then seed."""
         variance = np.var(differences, axis=1, ddof=1).mean()
         return cls(round(float(np.mean(differences))), round(float(np.sqrt(variance))), round(cpu_s, 3))
@@ -74,7 +74,7 @@ def measure_noise(scenario: Path, samples: int, seeds: int, release: Path) -> li
     rows = []
     for option in now["differences"]:
         current, released = (
-            Noise.from_samples(each["differences"][option], each["cpu_s"]) for each in (now, before)
+            MonteCarloNoise.from_samples(each["differences"][option], each["cpu_s"]) for each in (now, before)
         )
         rows.append(
             {
@@ -106,7 +106,7 @@ def measure_first_answers() -> dict[str, float]:
         )
 
 
-def measure(revision: str, *, only_main_run: bool) -> dict[str, Any]:
+def measure_precision(revision: str, *, only_main_run: bool) -> dict[str, Any]:
     """Measure CPU times, noise and first answers; takes about ten CPU minutes."""
     with check_out(revision) as release:
         pairs = measure_pairs(release, only_main_run=only_main_run)
@@ -118,7 +118,7 @@ def measure(revision: str, *, only_main_run: bool) -> dict[str, Any]:
     print(f"\nNPV of the VIP window after {FIRST_ANSWER_REPLICATIONS} replications, by seed: {first_answers}")
     return {
         "date": datetime.now(UTC).date().isoformat(),
-        "machine": machine.description(),
+        "machine": machine.describe_machine(),
         "release": revision,
         "pairs": [asdict(pair) for pair in pairs],
         "noise": noise,
@@ -138,9 +138,9 @@ def print_noise(noise: list[dict[str, Any]]) -> None:
 
 def find_failures(results: dict[str, Any]) -> list[str]:
     """Describe the slowdowns and the missed requirements in some results."""
-    failures = find_slowdowns([Pair(**pair) for pair in results["pairs"]])
+    failures = find_slowdowns([PairedTiming(**pair) for pair in results["pairs"]])
     for row in find_noisy_options(results):
-        failures.append(f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MOST_SD:,}")
+        failures.append(f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MAX_SD:,}")
     failures += [
         f"seed {seed}: the VIP window loses money at first"
         for seed, npv in results["first_answers"].items()
@@ -151,9 +151,9 @@ def find_failures(results: dict[str, Any]) -> list[str]:
 
 def compare_with_release(revision: str, folder: Path | None, *, only_main_run: bool = False) -> list[str]:
     """Measure, print and keep the results in a folder, if there is one; return the failures."""
-    results = measure(revision, only_main_run=only_main_run)
+    results = measure_precision(revision, only_main_run=only_main_run)
     if folder is not None:
-        path = folder / speed_page.BESIDE_RELEASE / machine.file_name(results["date"])
+        path = folder / speed_page.RELEASE_RESULTS_FOLDER / machine.make_results_file_name(results["date"])
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(json.dumps(results, indent=1, allow_nan=False) + "\n")
         print(f"Kept in {path}")

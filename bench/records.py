@@ -10,19 +10,19 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 
-from bench.targets import processor_time
+from bench.targets import measure_cpu_time
 
 ROWS = (250_000, 1_250_000)
-MOST_TIMES = 5
+MAX_TIME_RATIO = 5
 """Times as long as the smallest log that one with five times the rows may take."""
-MOST_MB = 4000
+MAX_MEMORY_MB = 4000
 _COUNTERS = 28
-_PER_DAY = 1600
+_TICKETS_PER_DAY = 1600
 _READ_AND_SORT = "import polars, sys; polars.read_csv(sys.argv[1], try_parse_dates=True).sort('arrived')"
 
 
 @dataclass(frozen=True)
-class Fitted:
+class FitTiming:
     """What a log took.
 
     Attributes
@@ -39,42 +39,42 @@ class Fitted:
     peak_mb: float
 
 
-def measure_fits(sizes: list[int]) -> list[Fitted]:
+def measure_fits(sizes: list[int]) -> list[FitTiming]:
     """Measure logs of several sizes, each in processes of its own."""
     fits = []
     for rows in sizes:
         with tempfile.TemporaryDirectory() as folder:
             log, out = Path(folder) / "log.csv", Path(folder) / "map.yaml"
-            tickets(rows).write_csv(log, datetime_format="%Y-%m-%d %H:%M:%S")
-            polars_s, _ = processor_time([sys.executable, "-c", _READ_AND_SORT, str(log)])
+            generate_tickets(rows).write_csv(log, datetime_format="%Y-%m-%d %H:%M:%S")
+            polars_s, _ = measure_cpu_time([sys.executable, "-c", _READ_AND_SORT, str(log)])
             fit = [sys.executable, "-m", "journeysim", "fit", str(log), "-o", str(out)]
-            seconds, peak_mb = processor_time(fit)
-        fits.append(Fitted(rows, seconds, polars_s, peak_mb))
+            seconds, peak_mb = measure_cpu_time(fit)
+        fits.append(FitTiming(rows, seconds, polars_s, peak_mb))
     return fits
 
 
-def print_fits(fits: list[Fitted]) -> None:
+def print_fits(fits: list[FitTiming]) -> None:
     """Print each log, and MISSED beside those that take too long or too much memory."""
     print(f"\nA map of a log{'processor s':>19}{'x polars':>10}{'x first':>9}{'at most':>9}{'peak MB':>9}")
     for fitted in fits:
-        times, most = fitted.seconds / fits[0].seconds, MOST_TIMES / 5 * fitted.rows / fits[0].rows
-        verdict = "" if times <= max(most, 1) and fitted.peak_mb <= MOST_MB else "   MISSED"
+        ratio, max_ratio = fitted.seconds / fits[0].seconds, MAX_TIME_RATIO / 5 * fitted.rows / fits[0].rows
+        verdict = "" if ratio <= max(max_ratio, 1) and fitted.peak_mb <= MAX_MEMORY_MB else "   MISSED"
         print(
             f"{fitted.rows:12,} rows{fitted.seconds:16.1f}{fitted.seconds / fitted.polars_s:10.1f}"
-            f"{times:9.1f}{most:9.1f}{fitted.peak_mb:9,.0f}{verdict}"
+            f"{ratio:9.1f}{max_ratio:9.1f}{fitted.peak_mb:9,.0f}{verdict}"
         )
 
 
-def tickets(rows: int) -> pl.DataFrame:
+def generate_tickets(rows: int) -> pl.DataFrame:
     """Tickets of a busy branch from 9 to 17 o'clock; everybody is served in turn by whoever is free first."""
-    luck = np.random.default_rng(1)
-    days = -(-rows // _PER_DAY)
-    arrived = np.sort(luck.uniform(9 * 3600, 17 * 3600, (days, _PER_DAY)), axis=1)
-    is_advice = luck.random(arrived.shape) < 0.3
-    service = luck.lognormal(np.log(np.where(is_advice, 850, 210)), 0.5)
+    rng = np.random.default_rng(1)
+    days = -(-rows // _TICKETS_PER_DAY)
+    arrived = np.sort(rng.uniform(9 * 3600, 17 * 3600, (days, _TICKETS_PER_DAY)), axis=1)
+    is_advice = rng.random(arrived.shape) < 0.3
+    service = rng.lognormal(np.log(np.where(is_advice, 850, 210)), 0.5)
     started, counter = np.empty_like(arrived), np.empty(arrived.shape, np.int64)
     free, every = np.zeros((days, _COUNTERS)), np.arange(days)
-    for turn in range(_PER_DAY):  # of all days at once
+    for turn in range(_TICKETS_PER_DAY):  # of all days at once
         counter[:, turn] = free.argmin(axis=1)
         started[:, turn] = np.maximum(arrived[:, turn], free[every, counter[:, turn]])
         free[every, counter[:, turn]] = started[:, turn] + service[:, turn]

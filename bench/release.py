@@ -27,7 +27,7 @@ MAIN_RUN = "lunch-hour, the whole run"
 
 
 @dataclass(frozen=True)
-class Finished:
+class ProcessResult:
     """The CPU time of a process and its children, in seconds, and its standard output."""
 
     cpu_s: float
@@ -35,7 +35,7 @@ class Finished:
 
 
 @dataclass(frozen=True)
-class Pair:
+class PairedTiming:
     """The CPU seconds of one command with this checkout and with the last release."""
 
     what: str
@@ -66,7 +66,7 @@ def check_out(revision: str) -> Iterator[Path]:
         yield release
 
 
-def run_python(arguments: Sequence[str], checkout: Path = ROOT, core: int | None = None) -> Finished:
+def run_python(arguments: Sequence[str], checkout: Path = ROOT, core: int | None = None) -> ProcessResult:
     """Run Python with the sources of a checkout, in an empty folder and optionally on one core."""
     environment = os.environ | {"PYTHONPATH": str(checkout / "src")}
     with tempfile.TemporaryDirectory() as folder:
@@ -82,10 +82,10 @@ def run_python(arguments: Sequence[str], checkout: Path = ROOT, core: int | None
         process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode:
         raise subprocess.CalledProcessError(process.returncode, process.args, output)
-    return Finished(used.ru_utime + used.ru_stime, output)
+    return ProcessResult(used.ru_utime + used.ru_stime, output)
 
 
-def run_pair(arguments: Sequence[str], release: Path) -> tuple[Finished, Finished]:
+def run_pair(arguments: Sequence[str], release: Path) -> tuple[ProcessResult, ProcessResult]:
     """Run Python with this checkout and with the release at the same time, on one core where possible."""
     core = max(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else None
     with ThreadPoolExecutor(2) as threads:
@@ -95,7 +95,7 @@ def run_pair(arguments: Sequence[str], release: Path) -> tuple[Finished, Finishe
     return current, released
 
 
-def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[Pair]:
+def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[PairedTiming]:
     """Time whole commands with both versions, on the release's input files."""
     days = release / "days.yaml"
     # With an option of its own, the command does not also simulate its own suggestions.
@@ -119,16 +119,16 @@ def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[Pair]:
     for what, arguments in commands.items():
         if what == MAIN_RUN or not only_main_run:
             both = run_pair(["-m", "journeysim", "run", *map(str, arguments), "--jobs", "1"], release)
-            pairs.append(Pair(what, *(round(each.cpu_s, 2) for each in both)))
+            pairs.append(PairedTiming(what, *(round(each.cpu_s, 2) for each in both)))
     return pairs
 
 
-def find_slowdowns(pairs: Sequence[Pair]) -> list[str]:
+def find_slowdowns(pairs: Sequence[PairedTiming]) -> list[str]:
     """Describe the commands that take clearly longer than with the release."""
     return [f"{pair.what}: {pair.ratio:.2f} times the release" for pair in pairs if pair.ratio > TOLERANCE]
 
 
-def print_pairs(pairs: Sequence[Pair]) -> None:
+def print_pairs(pairs: Sequence[PairedTiming]) -> None:
     """Print the CPU times of both versions."""
     print(f"\n{'CPU seconds':40}{'now':>9}{'release':>9}{'ratio':>8}")
     for pair in pairs:

@@ -12,20 +12,20 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import journeysim
-from bench.market import market_of
+from bench.market import build_market
 from bench.models import FOLDER
-from bench.records import tickets
+from bench.records import generate_tickets
 from journeysim.calibration import maps_from_log
 from journeysim.market.projection.replication import project_options
 
-TIMES = 8
-MOST = 16.0
+SCALE_FACTOR = 8
+MAX_TIME_RATIO = 16.0
 """Times as long as the smaller size that the larger one may take."""
 
 
 @dataclass(frozen=True)
-class Scaled:
-    """Processor time of a size, and of `TIMES` as much.
+class ScalingTiming:
+    """Processor time of a size, and of `SCALE_FACTOR` as much.
 
     Attributes
     ----------
@@ -40,66 +40,71 @@ class Scaled:
     seconds_of_more: float
 
     @property
-    def times(self) -> float:
+    def ratio(self) -> float:
         """How many times as long more takes."""
         return self.seconds_of_more / self.seconds
 
 
-def measure_scaling(part: float = 1.0) -> list[Scaled]:
-    """Measure each kind of size; ``part`` of the usual ones, for tests."""
+def measure_scaling(fraction: float = 1.0) -> list[ScalingTiming]:
+    """Measure each kind of size; ``fraction`` of the usual ones, for tests."""
     sizes: dict[str, tuple[Callable[[int], object], int]] = {
-        "days": (lambda days: _run(days=days), 600),
-        "replications": (lambda replications: _run(replications=replications), 50),
-        "people": (_project, 25_000),
+        "days": (lambda days: _run_days(days=days), 600),
+        "replications": (lambda replications: _run_days(replications=replications), 50),
+        "people": (_project_market, 25_000),
         "touchpoints": (_run_touchpoints, 10),
     }
-    scaled = [_scaled(what, work, max(round(part * size), 2)) for what, (work, size) in sizes.items()]
+    scaled = [
+        _measure_growth(what, work, max(round(fraction * size), 2)) for what, (work, size) in sizes.items()
+    ]
     with tempfile.TemporaryDirectory() as folder:
-        return [*scaled, _scaled("rows of a log", _fitted_in(Path(folder)), round(part * 50_000))]
+        return [
+            *scaled,
+            _measure_growth("rows of a log", _make_fit_task(Path(folder)), round(fraction * 50_000)),
+        ]
 
 
-def print_scaling(measured: list[Scaled]) -> None:
+def print_scaling(measured: list[ScalingTiming]) -> None:
     """Print each size, and MISSED beside those that take too long."""
-    print(f"\n{TIMES} times as much{'from':>14}{'seconds':>9}{'of more':>9}{'times':>7}{'at most':>9}")
+    print(f"\n{SCALE_FACTOR} times as much{'from':>14}{'seconds':>9}{'of more':>9}{'times':>7}{'at most':>9}")
     for scaled in measured:
-        verdict = "" if scaled.times <= MOST else "   MISSED"
+        verdict = "" if scaled.ratio <= MAX_TIME_RATIO else "   MISSED"
         print(
             f"{scaled.what:15}{scaled.size:14,}{scaled.seconds:9.2f}{scaled.seconds_of_more:9.2f}"
-            f"{scaled.times:7.1f}{MOST:9.0f}{verdict}"
+            f"{scaled.ratio:7.1f}{MAX_TIME_RATIO:9.0f}{verdict}"
         )
 
 
-def _scaled(what: str, work: Callable[[int], object], size: int) -> Scaled:
+def _measure_growth(what: str, work: Callable[[int], object], size: int) -> ScalingTiming:
     work(size)  # what is only done once
     # The smaller one twice, as it is the one that noise changes more.
-    seconds = min(_seconds(work, size) for _ in range(2))
-    return Scaled(what, size, seconds, _seconds(work, TIMES * size))
+    seconds = min(_time_work(work, size) for _ in range(2))
+    return ScalingTiming(what, size, seconds, _time_work(work, SCALE_FACTOR * size))
 
 
-def _seconds(work: Callable[[int], object], size: int) -> float:
+def _time_work(work: Callable[[int], object], size: int) -> float:
     began = time.process_time()
     work(size)
     return time.process_time() - began
 
 
-def _run(days: int = 20, replications: int = 1, journey: object = FOLDER / "model_b.yaml") -> object:
+def _run_days(days: int = 20, replications: int = 1, journey: object = FOLDER / "model_b.yaml") -> object:
     scenario = journeysim.what_if(journey, {}, days=days, replications=replications)
     return journeysim.run(scenario, jobs=1, steps=False, progress=None).metrics
 
 
-def _project(people: int) -> object:
-    return project_options([market_of(people)], 0, seed=7, replication=0, target_wait_min=10.0)
+def _project_market(people: int) -> object:
+    return project_options([build_market(people)], 0, seed=7, replication=0, target_wait_min=10.0)
 
 
 def _run_touchpoints(count: int) -> object:
     """Days on which everybody passes so many touchpoints, each with somebody who serves there."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "map.yaml"
-        path.write_text("\n".join(_map_of(count)), encoding="utf-8")
-        return _run(days=100, journey=path)
+        path.write_text("\n".join(_generate_map_lines(count)), encoding="utf-8")
+        return _run_days(days=100, journey=path)
 
 
-def _map_of(count: int) -> Iterator[str]:
+def _generate_map_lines(count: int) -> Iterator[str]:
     yield "journey: Many touchpoints"
     yield "hours: {open: 09:00, close: 17:00}"
     yield "segments: {all: {share: 1}}"
@@ -115,13 +120,13 @@ def _map_of(count: int) -> Iterator[str]:
         yield f"  p{number}: {{stage: Transact, queue: q{number}, service: {{constant: 1 min}}{onward}}}"
 
 
-def _fitted_in(folder: Path) -> Callable[[int], object]:
+def _make_fit_task(folder: Path) -> Callable[[int], object]:
     """Makes maps of logs, which lie there ready."""
 
-    def fitted(rows: int) -> object:
+    def fit_log(rows: int) -> object:
         log = folder / f"{rows}.csv"
         if not log.exists():
-            tickets(rows).write_csv(log, datetime_format="%Y-%m-%d %H:%M:%S")
+            generate_tickets(rows).write_csv(log, datetime_format="%Y-%m-%d %H:%M:%S")
         return maps_from_log(log, folder / f"{rows}.yaml")
 
-    return fitted
+    return fit_log

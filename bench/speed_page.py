@@ -11,32 +11,32 @@ from typing import Any
 import matplotlib as mpl
 from matplotlib.figure import Figure
 
-from bench.goals import MOST_SD, find_noisy_options, goals_of
+from bench.goals import MAX_SD, find_noisy_options, list_goals
 from bench.models import FOLDER
-from bench.release import TOLERANCE, Pair
+from bench.release import TOLERANCE, PairedTiming
 from journeysim.report import quiet_style
 from journeysim.report.sheet import COLOURS
 
 PAGE = FOLDER.parent / "docs" / "explanation" / "speed.md"
 PICTURE = FOLDER.parent / "docs" / "pictures" / "speed.svg"
 
-_WORLD = (
+_REPLICATION_COST = (
     "Half of a world's time is C, which goes through every visit and everybody in town each month, and half "
     "is hundreds of small steps of NumPy, none of which takes a fiftieth"
 )
-LIMITS = {
+MISSED_GOAL_REASONS = {
     "the whole command": "The days themselves take half of the time, as one event waits for another, the "
     "scores of visits a fifth, and the start of Python a tenth.",
     "the whole command with --steps": "Nearly half of the time goes to making and compressing the table, "
     "whose rows and columns stay as they are.",
-    "the first answer to the main scenario, two cores": f"{_WORLD}. Each core simulates two worlds, after "
+    "the first answer to the main scenario, two cores": f"{_REPLICATION_COST}. Each core simulates two worlds, after "
     "Python has started and read the scenario.",
-    "the whole of it: 4 options, 16 worlds, 24 months": f"{_WORLD}. With fewer worlds answers "
+    "the whole of it: 4 options, 16 worlds, 24 months": f"{_REPLICATION_COST}. With fewer worlds answers "
     "would be less sure.",
 }
 """Why a goal cannot be reached, where that is known."""
 
-RULES = """
+RULES_TEMPLATE = """
 The SimPy engine, and [rules of your own](../how-to/analyst.md#add-a-rule-of-your-own):
 
 | What | Measured |
@@ -44,7 +44,7 @@ The SimPy engine, and [rules of your own](../how-to/analyst.md#add-a-rule-of-you
 {rows}
 """
 
-TEXT = """\
+PAGE_TEMPLATE = """\
 # How fast it is
 
 A branch day of 1,000 customers takes {day_ms} ms of one core.
@@ -77,10 +77,10 @@ Measured on {date} on an {machine}, with Python {python}. `make bench` repeats a
 the programs agree on waits and shares, and writes this page.
 {precision}"""
 
-BESIDE_RELEASE = "beside-release"
+RELEASE_RESULTS_FOLDER = "beside-release"
 """The folder, among the results, of the comparisons with the last release."""
 
-PRECISION = """
+PRECISION_TEMPLATE = """
 ## Precision per CPU second
 
 A simulation is only as fast as it is precise: half the standard deviation is worth four times as many
@@ -118,26 +118,28 @@ Measured on {date} on an {machine}. `python -m bench.precision` repeats these tw
 
 def main() -> None:
     """Write the page and its picture."""
-    results = newest_results()
-    PAGE.write_text(speed_page(results), encoding="utf-8")
+    results = load_newest_results()
+    PAGE.write_text(render_speed_page(results), encoding="utf-8")
     with quiet_style(), mpl.rc_context({"svg.hashsalt": "journeysim"}):
-        speed_figure(results).savefig(PICTURE, metadata={"Date": None})
+        plot_speeds(results).savefig(PICTURE, metadata={"Date": None})
 
 
-def newest_results(folder: Path = FOLDER / "results") -> dict[str, Any]:
+def load_newest_results(folder: Path = FOLDER / "results") -> dict[str, Any]:
     """Read the results that were kept last; empty without any."""
     files = sorted(folder.glob("*.json"))
     results: dict[str, Any] = json.loads(files[-1].read_text(encoding="utf-8")) if files else {}
     return results
 
 
-def speed_page(results: dict[str, Any]) -> str:
+def render_speed_page(results: dict[str, Any]) -> str:
     """Text of the page."""
-    machine, missed = results["machine"], [f"- {goal}" for goal in _missed_goals(results)]
-    return TEXT.format(
+    machine, missed = results["machine"], [f"- {goal}" for goal in _describe_missed_goals(results)]
+    return PAGE_TEMPLATE.format(
         day_ms=f"{1e6 / results['targets'][0]['customers_per_s']:.1f}",
-        speeds="\n".join(_speeds(results)),
-        rules=RULES.format(rows="\n".join(_rules(results))) if "own_rules" in results else "",
+        speeds="\n".join(_format_speed_rows(results)),
+        rules=RULES_TEMPLATE.format(rows="\n".join(_format_rule_rows(results)))
+        if "own_rules" in results
+        else "",
         runs="\n".join(
             f"| {run['what']} | {run['seconds']:.1f} | {run['customers']:,.0f} |" for run in results["runs"]
         ),
@@ -150,50 +152,50 @@ def speed_page(results: dict[str, Any]) -> str:
         date=results["date"],
         machine=f"{machine['processor']} with {machine['cores']} cores",
         python=machine["python"],
-        precision=precision_sections(newest_results(FOLDER / "results" / BESIDE_RELEASE)),
+        precision=render_precision_sections(load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)),
     )
 
 
-def precision_sections(results: dict[str, Any]) -> str:
+def render_precision_sections(results: dict[str, Any]) -> str:
     """Return the sections on precision and on the last release; empty without results."""
     if not results:
         return ""
     first_answers = list(results["first_answers"].values())
     missed = ", ".join(row["option"] for row in find_noisy_options(results))
-    return PRECISION.format(
-        most=_thousands(MOST_SD),
+    return PRECISION_TEMPLATE.format(
+        most=_format_thousands(MAX_SD),
         verdict=f"It is missed by: {missed}." if missed else "It is met.",
         release=results["release"],
-        noise="\n".join(map(_noise_row, results["noise"])),
+        noise="\n".join(map(_format_noise_row, results["noise"])),
         losing=sum(npv < 0 for npv in first_answers) or "none",
         seeds=len(first_answers),
-        lowest=_thousands(min(first_answers)),
-        highest=_thousands(max(first_answers)),
+        lowest=_format_thousands(min(first_answers)),
+        highest=_format_thousands(max(first_answers)),
         tolerance=TOLERANCE,
         pairs="\n".join(
             f"| {pair.what} | {pair.cpu_s:.1f} | {pair.release_cpu_s:.1f} | {pair.ratio:.2f} |"
-            for pair in (Pair(**each) for each in results["pairs"])
+            for pair in (PairedTiming(**each) for each in results["pairs"])
         ),
         date=results["date"],
         machine=f"{results['machine']['processor']} with {results['machine']['cores']} cores",
     )
 
 
-def _noise_row(row: dict[str, Any]) -> str:
+def _format_noise_row(row: dict[str, Any]) -> str:
     now, before = row["now"], row["release"]
-    money = (f"{_thousands(now[key])} ({_thousands(before[key])})" for key in ("mean", "sd"))
+    money = (f"{_format_thousands(now[key])} ({_format_thousands(before[key])})" for key in ("mean", "sd"))
     precision = f"{now['precision_per_s']:,.0f} ({before['precision_per_s']:,.0f})"
     size = f"{row['samples']} × {row['seeds']}"
     return f"| {' | '.join((row['option'], size, *money, precision))} |"
 
 
-def _thousands(money: float) -> str:
+def _format_thousands(money: float) -> str:
     return f"{money / 1000:,.0f}k".replace("-", "\N{MINUS SIGN}")
 
 
-def speed_figure(results: dict[str, Any]) -> Figure:
+def plot_speeds(results: dict[str, Any]) -> Figure:
     """Bars of customers a second, the fastest on top."""
-    speeds = sorted(customers_per_s(results).items(), key=itemgetter(1))
+    speeds = sorted(compute_throughputs(results).items(), key=itemgetter(1))
     figure = Figure(figsize=(7.2, 2.4), layout="constrained")
     axes = figure.subplots()
     colours = [COLOURS[0] if name.startswith("journeysim") else "#999999" for name, _ in speeds]
@@ -206,24 +208,24 @@ def speed_figure(results: dict[str, Any]) -> Figure:
     return figure
 
 
-def customers_per_s(results: dict[str, Any]) -> dict[str, float]:
+def compute_throughputs(results: dict[str, Any]) -> dict[str, float]:
     """Customers a second of processor time, by program."""
     ours = {f"journeysim, {target['what']}": target["customers_per_s"] for target in results["targets"][:3]}
     textbook = results["targets"][0]["customers_per_s"] / results["targets"][0]["times"]
     model_b = results["models"]["b"]
     times_ciw = model_b["textbook SimPy"]["customers_per_s"] / model_b["Ciw"]["customers_per_s"]
     others = {"textbook SimPy": textbook, "Ciw": textbook / times_ciw}
-    beside = [target["wanted"] for target in results["targets"] if "cimba" in target["what"]]
-    return ours | ({"cimba": beside[0] * textbook} if beside else {}) | others
+    cimba_ratios = [target["wanted"] for target in results["targets"] if "cimba" in target["what"]]
+    return ours | ({"cimba": cimba_ratios[0] * textbook} if cimba_ratios else {}) | others
 
 
-def _speeds(results: dict[str, Any]) -> Iterator[str]:
-    speeds = customers_per_s(results)
+def _format_speed_rows(results: dict[str, Any]) -> Iterator[str]:
+    speeds = compute_throughputs(results)
     for name, speed in speeds.items():
         yield f"| {name} | {speed:,.0f} | {speed / speeds['textbook SimPy']:.1f} |"
 
 
-def _rules(results: dict[str, Any]) -> Iterator[str]:
+def _format_rule_rows(results: dict[str, Any]) -> Iterator[str]:
     for target in results["targets"]:
         if target["what"].startswith("the engine to read"):
             yield f"| {target['what']} | {target['times']:.2f} times as fast as textbook SimPy |"
@@ -231,10 +233,10 @@ def _rules(results: dict[str, Any]) -> Iterator[str]:
         yield f"| {rule['what']} | a simulation takes {rule['times']:.1f} times as long |"
 
 
-def _missed_goals(results: dict[str, Any]) -> Iterator[str]:
-    for goal in goals_of(results):
+def _describe_missed_goals(results: dict[str, Any]) -> Iterator[str]:
+    for goal in list_goals(results):
         if goal.missed_by > 0:
-            yield f"{goal.text}. {LIMITS.get(goal.what, '')}".rstrip()
+            yield f"{goal.text}. {MISSED_GOAL_REASONS.get(goal.what, '')}".rstrip()
 
 
 if __name__ == "__main__":

@@ -19,16 +19,16 @@ from pathlib import Path
 
 import journeysim
 from bench import own, textbook_simpy
-from bench.models import FOLDER, Bank, read_bank
+from bench.models import FOLDER, BenchmarkModel, load_model
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import list_open_days, simulate_replication
 
 DAYS = 100
-DAYS_A_REPLICATION = 20
+DAYS_PER_REPLICATION = 20
 
 
 @dataclass(frozen=True)
-class Target:
+class SpeedTarget:
     """A speed, and the one that is wanted.
 
     Attributes
@@ -50,7 +50,7 @@ class Target:
 
 
 @dataclass(frozen=True)
-class Run:
+class RunTiming:
     """What a whole run takes, and what it may take at most.
 
     Attributes
@@ -73,16 +73,18 @@ class Run:
         return self.customers <= self.most
 
 
-def measure_runs(bank: Bank) -> list[Run]:
+def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
     """Measure the main scenario, the first run after an installation, and a city of a million people."""
-    textbook = _fastest(lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10)
+    textbook = _measure_best_rate(
+        lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
+    )
     small = ["run", "journeys/classic-bank.yaml", "--replications", "2", "--jobs", "1"]
     city = ["scenarios/city.yaml", "--set", "market.branches.Branch.count=100", "--replications", "1"]
-    first_s, whole_s, peak_mb = min((_answers() for _ in range(2)), key=lambda answers: answers[1])
-    city_s, city_mb = _time_of(["run", *city, "--jobs", "1"])
+    first_s, whole_s, peak_mb = min((_time_answers() for _ in range(2)), key=lambda answers: answers[1])
+    city_s, city_mb = _time_command(["run", *city, "--jobs", "1"])
     measured = [
-        Run(what, seconds, seconds * textbook, most, mb)
-        for what, seconds, most, mb in (
+        RunTiming(what, seconds, seconds * textbook, max_customers, mb)
+        for what, seconds, max_customers, mb in (
             ("the first answer to the main scenario, two cores", first_s, 60_000, peak_mb),
             ("the whole of it: 4 options, 16 worlds, 24 months", whole_s, 200_000, peak_mb),
             ("100 branches, 1,000,000 people, 12 months", city_s, 2_000_000, city_mb),
@@ -92,15 +94,15 @@ def measure_runs(bank: Bank) -> list[Run]:
     first, warm = [], []
     for _ in range(5):
         with tempfile.TemporaryDirectory() as nothing_compiled:
-            first.append(_time_of(small, {"PYTHONPYCACHEPREFIX": nothing_compiled}))
-        warm.append(_time_of(small))
-    more = max(min(first)[0] - min(warm)[0], 0.0)
+            first.append(_time_command(small, {"PYTHONPYCACHEPREFIX": nothing_compiled}))
+        warm.append(_time_command(small))
+    extra_s = max(min(first)[0] - min(warm)[0], 0.0)
     what = "more for a first run, Python files not compiled"
-    measured.append(Run(what, more, more * textbook, 30_000, min(first)[1]))
+    measured.append(RunTiming(what, extra_s, extra_s * textbook, 30_000, min(first)[1]))
     return measured
 
 
-def print_runs(runs: list[Run]) -> None:
+def print_runs(runs: list[RunTiming]) -> None:
     """Print each run, and MISSED beside those that take too long."""
     print(f"\nWhole runs{'processor s':>51}{'SimPy customers':>17}{'at most':>12}{'peak MB':>9}")
     for run in runs:
@@ -110,27 +112,27 @@ def print_runs(runs: list[Run]) -> None:
         )
 
 
-def _answers() -> tuple[float, float, float]:
+def _time_answers() -> tuple[float, float, float]:
     """Seconds until a terminal shows the first answer to the main scenario, and the last; peak memory, MB."""
     import pty
 
-    ours, theirs = pty.openpty()
+    controller, terminal = pty.openpty()
     with tempfile.TemporaryDirectory() as folder:
         began, first_s, shown = time.monotonic(), None, b""
         command = [sys.executable, "-m", "journeysim", "run", "scenarios/lunch-hour.yaml", "--jobs", "2"]
         process = subprocess.Popen(
             [*command, "--lang", "en", "--out", folder],
-            **dict.fromkeys(("stdin", "stdout", "stderr"), theirs),
+            **dict.fromkeys(("stdin", "stdout", "stderr"), terminal),
             cwd=FOLDER.parent,
             env=os.environ | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
         )
-        os.close(theirs)
+        os.close(terminal)
         with contextlib.suppress(OSError):  # as it ends
-            while read := os.read(ours, 1 << 16):
+            while read := os.read(controller, 1 << 16):
                 shown = shown[-100:] + read
                 if first_s is None and b"First answer" in shown:
                     first_s = time.monotonic() - began
-        os.close(ours)
+        os.close(controller)
         _, status, used = os.wait4(process.pid, 0)
         whole_s = time.monotonic() - began
     assert status == 0
@@ -138,14 +140,14 @@ def _answers() -> tuple[float, float, float]:
     return first_s, whole_s, used.ru_maxrss / 1024
 
 
-def _time_of(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
-    """Processor time and memory of a ``journeysim`` command that keeps its run; see `processor_time`."""
+def _time_command(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
+    """Processor time and memory of a ``journeysim`` command that keeps its run; see `measure_cpu_time`."""
     with tempfile.TemporaryDirectory() as folder:
         command = [sys.executable, "-m", "journeysim", *arguments, "--out", folder]
-        return processor_time(command, environment)
+        return measure_cpu_time(command, environment)
 
 
-def processor_time(command: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
+def measure_cpu_time(command: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
     """Processor time of a command and its workers, seconds, and the peak memory of one, MB."""
     script = (
         "import resource as r, subprocess as s, sys; s.run(sys.argv[1:], check=True, stdout=s.DEVNULL);"
@@ -163,36 +165,41 @@ def processor_time(command: list[str], environment: dict[str, str] | None = None
     return seconds, peak_kb / 1024
 
 
-def measure_targets(bank: Bank, days: int) -> list[Target]:
+def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
     """Measure model B in several ways.
 
     Parameters
     ----------
     days : that the whole command simulates; with steps, which fill the memory, a fifth.
     """
-    textbook = _fastest(lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10)
-    engine = engine_customers_per_s(bank)
+    textbook = _measure_best_rate(
+        lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
+    )
+    engine = measure_engine_rate(bank)
     targets = [
-        Target("branch days alone", engine, engine / textbook, 111),
+        SpeedTarget("branch days alone", engine, engine / textbook, 111),
         *(
-            Target(f"the whole command{with_steps}", speed, speed / textbook, wanted)
+            SpeedTarget(f"the whole command{with_steps}", speed, speed / textbook, wanted)
             for with_steps, options, part, wanted in (("", [], 1, 70), (" with --steps", ["--steps"], 5, 25))
-            for speed in [max(_command(bank, max(days // part, 1), options) for _ in range(2))]
+            for speed in [max(_measure_command_rate(bank, max(days // part, 1), options) for _ in range(2))]
         ),
-        Target("a changed day, from what_if to its table", *_what_if(bank, textbook), 1),
-        *(_engine_to_read(read_bank(name), name, wanted) for name, wanted in (("a", 0.8), ("b", 1.0))),
+        SpeedTarget("a changed day, from what_if to its table", *_measure_what_if_rate(bank, textbook), 1),
+        *(
+            _measure_reference_engine(load_model(name), name, wanted)
+            for name, wanted in (("a", 0.8), ("b", 1.0))
+        ),
     ]
     if importlib.util.find_spec("cimba") is None:
         print("cimba is not here: pip install cimba")
         return targets
     command = [sys.executable, "-m", "bench.compiled_cimba", str(DAYS)]
     printed = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    theirs, served = map(float, printed.split())
-    print(f"cimba: {theirs:,.0f} customers a second of processor time, {served:.1%} served")
-    return [*targets, Target("the same, beside cimba", engine, engine / textbook, theirs / textbook)]
+    cimba_rate, served = map(float, printed.split())
+    print(f"cimba: {cimba_rate:,.0f} customers a second of processor time, {served:.1%} served")
+    return [*targets, SpeedTarget("the same, beside cimba", engine, engine / textbook, cimba_rate / textbook)]
 
 
-def print_targets(targets: list[Target]) -> None:
+def print_targets(targets: list[SpeedTarget]) -> None:
     """Print each speed, and MISSED beside those that are too slow."""
     print(f"\nModel B on one core{'customers/s':>41}{'x SimPy':>10}{'target':>9}")
     for target in targets:
@@ -202,7 +209,7 @@ def print_targets(targets: list[Target]) -> None:
         )
 
 
-def _fastest(run: Callable[[], object], customers: float, repeats: int = 3) -> float:
+def _measure_best_rate(run: Callable[[], object], customers: float, repeats: int = 3) -> float:
     """Customers a second of the quickest of several runs; the first only warms up."""
     run()
     taken = []
@@ -213,7 +220,7 @@ def _fastest(run: Callable[[], object], customers: float, repeats: int = 3) -> f
     return customers / min(taken)
 
 
-def engine_customers_per_s(bank: Bank, repeats: int = 3) -> float:
+def measure_engine_rate(bank: BenchmarkModel, repeats: int = 3) -> float:
     """Customers a second of luck, engine and totals; as in a run, replications share the open days."""
     days = list_open_days(bank.journey, date(2027, 1, 4), DAYS)
 
@@ -222,23 +229,23 @@ def engine_customers_per_s(bank: Bank, repeats: int = 3) -> float:
             bank.journey, days, seed=1, replication=0, target_wait_min=TARGET_WAIT_MIN
         ).metrics
 
-    return _fastest(replication, bank.customers_per_day * DAYS, repeats)
+    return _measure_best_rate(replication, bank.customers_per_day * DAYS, repeats)
 
 
-def _engine_to_read(bank: Bank, name: str, wanted: float) -> Target:
+def _measure_reference_engine(bank: BenchmarkModel, name: str, wanted: float) -> SpeedTarget:
     """The engine on SimPy, which is written to be read, from the map to its table as textbook SimPy."""
-    customers = bank.customers_per_day * DAYS_A_REPLICATION
+    customers = bank.customers_per_day * DAYS_PER_REPLICATION
     ours, textbook = (
-        _fastest(run, customers)
+        _measure_best_rate(run, customers)
         for run in (
-            lambda: own.run(bank, DAYS_A_REPLICATION, 1, engine="simpy"),
-            lambda: textbook_simpy.run(bank, DAYS_A_REPLICATION, 1),
+            lambda: own.run(bank, DAYS_PER_REPLICATION, 1, engine="simpy"),
+            lambda: textbook_simpy.run(bank, DAYS_PER_REPLICATION, 1),
         )
     )
-    return Target(f"the engine to read, on model {name.upper()}", ours, ours / textbook, wanted)
+    return SpeedTarget(f"the engine to read, on model {name.upper()}", ours, ours / textbook, wanted)
 
 
-def _command(bank: Bank, days: int, options: list[str]) -> float:
+def _measure_command_rate(bank: BenchmarkModel, days: int, options: list[str]) -> float:
     """Customers a second of ``journeysim run``, from its start to its end."""
     with tempfile.TemporaryDirectory() as folder:
         scenario = Path(folder) / "scenario.yaml"
@@ -246,11 +253,11 @@ def _command(bank: Bank, days: int, options: list[str]) -> float:
         # An option with a name of its own, or the command also simulates two ideas of what to change.
         option = "options: {As it is: {}}"
         scenario.write_text(f"scenario: Model B\n{journey}\ndays: {days}\nreplications: 1\n{option}\n")
-        seconds, _ = _time_of(["run", str(scenario), "--jobs", "1", *options])
+        seconds, _ = _time_command(["run", str(scenario), "--jobs", "1", *options])
     return days * bank.customers_per_day / seconds
 
 
-def _what_if(bank: Bank, textbook: float) -> tuple[float, float]:
+def _measure_what_if_rate(bank: BenchmarkModel, textbook: float) -> tuple[float, float]:
     """Changed days a second, and in multiples of the time that textbook SimPy takes for 1,000 customers."""
     tellers = iter(range(1, 100))
 
@@ -259,5 +266,5 @@ def _what_if(bank: Bank, textbook: float) -> tuple[float, float]:
         scenario = journeysim.what_if(bank.journey, {"Changed": changed}, days=1, replications=1)
         return journeysim.run(scenario, jobs=1, progress=None).metrics
 
-    per_s = _fastest(ask, 1)
+    per_s = _measure_best_rate(ask, 1)
     return per_s, per_s * 1000 / textbook

@@ -7,19 +7,19 @@ from itertools import pairwise
 import ciw
 import polars as pl
 
-from bench.models import STEPS_SCHEMA, Bank
+from bench.models import STEPS_SCHEMA, BenchmarkModel
 
 OUTCOMES = {"service": "served", "renege": "reneged"}
 
 
-def run(bank: Bank, days: int, seed: int) -> pl.DataFrame:
+def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:
     """Simulate so many days that open empty and serve all who came; one row a step."""
     ciw.seed(seed)
     touchpoints = list(bank.servers)
     steps: list[tuple[object, ...]] = []
     for day in range(days):
         # A network is built for each day, since Ciw draws the arrivals of changing rates when it is built.
-        simulation = ciw.Simulation(network(bank))
+        simulation = ciw.Simulation(build_network(bank))
         simulation.simulate_until_max_time(2.0 * bank.open_for_min)
         steps += [
             (
@@ -36,10 +36,10 @@ def run(bank: Bank, days: int, seed: int) -> pl.DataFrame:
     return pl.DataFrame(steps, schema=STEPS_SCHEMA, orient="row")
 
 
-def network(bank: Bank) -> ciw.network.Network:
+def build_network(bank: BenchmarkModel) -> ciw.network.Network:
     """Describe the model; it stays open for one day's arrivals."""
     service = [ciw.dists.Exponential(1.0 / mean) for mean in bank.service_mean_min.values()]
-    moves = [[after.get(name, 0.0) for name in bank.servers] for after in bank.goes_on.values()]
+    moves = [[after.get(name, 0.0) for name in bank.servers] for after in bank.routing.values()]
     never = [None] * (len(service) - 1)
     ranks = sorted(set(bank.priority.values()))
     patience = {
@@ -47,7 +47,9 @@ def network(bank: Bank) -> ciw.network.Network:
         for name, mean in bank.patience_mean_min.items()
     }
     return ciw.create_network(
-        arrival_distributions={name: [arrivals(bank, share), *never] for name, share in bank.share.items()},
+        arrival_distributions={
+            name: [build_arrivals(bank, share), *never] for name, share in bank.share.items()
+        },
         service_distributions=dict.fromkeys(bank.share, service),
         routing=dict.fromkeys(bank.share, moves),
         number_of_servers=list(bank.servers.values()),
@@ -56,7 +58,7 @@ def network(bank: Bank) -> ciw.network.Network:
     )
 
 
-def arrivals(bank: Bank, share: float) -> ciw.dists.Distribution:
+def build_arrivals(bank: BenchmarkModel, share: float) -> ciw.dists.Distribution:
     """Describe the arrivals of one segment."""
     rates = [share * per_min for _, per_min in bank.arrivals_until]
     ends = [until for until, _ in bank.arrivals_until]

@@ -12,14 +12,14 @@ from typing import Any
 import polars as pl
 import simpy
 
-from bench.models import STEPS_SCHEMA, Bank
+from bench.models import STEPS_SCHEMA, BenchmarkModel
 
 Steps = list[tuple[object, ...]]
 Staff = dict[str, Any]
 Process = Generator[simpy.Event, Any, None]
 
 
-def run(bank: Bank, days: int, seed: int) -> pl.DataFrame:
+def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:
     """Simulate so many days that open empty and serve all who came; one row a step."""
     random.seed(seed)
     customer = impatient_customer if len(bank.servers) > 1 else patient_customer
@@ -34,7 +34,12 @@ def run(bank: Bank, days: int, seed: int) -> pl.DataFrame:
 
 
 def arrivals(
-    env: simpy.Environment, bank: Bank, staff: Staff, customer: Callable[..., Process], steps: Steps, day: int
+    env: simpy.Environment,
+    bank: BenchmarkModel,
+    staff: Staff,
+    customer: Callable[..., Process],
+    steps: Steps,
+    day: int,
 ) -> Process:
     """Let customers come by a Poisson process whose rate changes: thinning, as in Law & Kelton."""
     highest = max(per_min for _, per_min in bank.arrivals_until)
@@ -50,7 +55,7 @@ def arrivals(
 
 
 def patient_customer(
-    env: simpy.Environment, bank: Bank, staff: Staff, steps: Steps, day: int, segment: str
+    env: simpy.Environment, bank: BenchmarkModel, staff: Staff, steps: Steps, day: int, segment: str
 ) -> Process:
     """One visit of model A: wait for a teller, be served, leave."""
     joined = env.now
@@ -62,7 +67,7 @@ def patient_customer(
 
 
 def impatient_customer(
-    env: simpy.Environment, bank: Bank, staff: Staff, steps: Steps, day: int, segment: str
+    env: simpy.Environment, bank: BenchmarkModel, staff: Staff, steps: Steps, day: int, segment: str
 ) -> Process:
     """One visit of model B: touchpoint after touchpoint, giving up where the wait gets too long."""
     touchpoint = "greeter"
@@ -82,10 +87,10 @@ def impatient_customer(
         touchpoint = next_touchpoint(bank, touchpoint)
 
 
-def next_touchpoint(bank: Bank, touchpoint: str) -> str:
+def next_touchpoint(bank: BenchmarkModel, touchpoint: str) -> str:
     """Draw where a customer goes on to; empty: home."""
     left = random.random()
-    for after, probability in bank.goes_on[touchpoint].items():
+    for after, probability in bank.routing[touchpoint].items():
         left -= probability
         if left < 0.0:
             return after

@@ -23,10 +23,10 @@ from journeysim.market.parameters.presets import default_behaviour
 
 FRAME_TARGET_MS = 8
 CITY = Path(__file__).parents[1] / "journeys" / "city-branch.yaml"
-FULL = {"arrivals.scale": 2.15, "staff.tellers.count": 8, "staff.advisers.count": 4}
+BUSY_DAY_CHANGES = {"arrivals.scale": 2.15, "staff.tellers.count": 8, "staff.advisers.count": 4}
 """Changes with which some 660 people come to the city branch."""
 BROWSER = Path("/usr/bin/chromium")
-OPENS, CLOSES, SECONDS = 540, 1020, 40
+OPENS_MIN, CLOSES_MIN, PLAYBACK_S = 540, 1020, 40
 """The day that is shown, minutes after midnight, and how long it takes on the wall."""
 
 _TASK, _FRAME = "ThreadControllerImpl::RunTask", "FireAnimationFrame"
@@ -39,7 +39,7 @@ def has_browser() -> bool:
 
 
 @contextmanager
-def _opened(address: str) -> Iterator[tuple[Any, Any]]:
+def _open_page(address: str) -> Iterator[tuple[Any, Any]]:
     """The browser, and its tab with the page."""
     from playwright.sync_api import sync_playwright
 
@@ -54,26 +54,26 @@ def _opened(address: str) -> Iterator[tuple[Any, Any]]:
 
 def measure_frames() -> tuple[int, float]:
     """People of the day, and the median frame's milliseconds of processor time."""
-    page, people = _page()
+    page, people = _build_page()
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "page.html"
         file.write_text(page, encoding="utf-8")
-        with _opened(file.as_uri()) as (browser, tab):
-            events = _trace(browser, tab)
-    return people, statistics.median(_work_of_frames(events))
+        with _open_page(file.as_uri()) as (browser, tab):
+            events = _record_trace(browser, tab)
+    return people, statistics.median(_compute_frame_times(events))
 
 
-def _trace(browser: Any, tab: Any) -> Any:
+def _record_trace(browser: Any, tab: Any) -> Any:
     """What the browser did from noon on."""
     tab.keyboard.press(" ")
     # By then the piles are half full.
-    tab.wait_for_timeout(1000 * SECONDS / 3)
+    tab.wait_for_timeout(1000 * PLAYBACK_S / 3)
     browser.start_tracing(page=tab, categories=["toplevel", "devtools.timeline"])
-    tab.wait_for_timeout(1000 * SECONDS / 4)
+    tab.wait_for_timeout(1000 * PLAYBACK_S / 4)
     return json.loads(browser.stop_tracing())["traceEvents"]
 
 
-def _work_of_frames(events: Sequence[Mapping[str, Any]]) -> list[float]:
+def _compute_frame_times(events: Sequence[Mapping[str, Any]]) -> list[float]:
     """Milliseconds that the page's main thread works from each frame to the next.
 
     Processor time, so that a busy machine changes little.
@@ -89,10 +89,10 @@ def _work_of_frames(events: Sequence[Mapping[str, Any]]) -> list[float]:
     return work[1:-1]
 
 
-def _page() -> tuple[str, int]:
+def _build_page() -> tuple[str, int]:
     """A lesson of two full days, shown from opening to closing."""
-    fewer = {**FULL, "staff.tellers.count": 7}
-    scenario = journeysim.what_if(load_journey(CITY), {"Full": FULL, "Fewer": fewer})
+    fewer = {**BUSY_DAY_CHANGES, "staff.tellers.count": 7}
+    scenario = journeysim.what_if(load_journey(CITY), {"Full": BUSY_DAY_CHANGES, "Fewer": fewer})
     days = [
         simulate_playback_day(
             option.journey, default_behaviour(), list_open_days(option.journey, date(2027, 1, 4), 1)[0], 1
@@ -116,7 +116,7 @@ def _page() -> tuple[str, int]:
         "then": "",
         "pack": 0,
         "map": build_map_data(scenario.options[0].journey, scenario.options[0].days[0].date, {}),
-        "show": {"from_min": OPENS, "until_min": CLOSES, "seconds": SECONDS, "pile": "gave_up"},
+        "show": {"from_min": OPENS_MIN, "until_min": CLOSES_MIN, "seconds": PLAYBACK_S, "pile": "gave_up"},
         "each_day": (),
         "usual_day": (),
     }

@@ -25,7 +25,7 @@ from journeysim.running import build_run_data
 
 ROOT = Path(__file__).resolve().parents[1]
 RUNS = ROOT / "runs" / "answers"
-WORLDS = 4, 8, 12, 14, 16, 32
+REPLICATION_COUNTS = 4, 8, 12, 14, 16, 32
 
 
 @dataclass(frozen=True)
@@ -42,35 +42,35 @@ class Answer:
     ruled_out: frozenset[str]
 
 
-def smaller(whole: Run, worlds: int, *, reverse: bool = False) -> Run:
+def truncate_run(full_run: Run, replications: int, *, reverse: bool = False) -> Run:
     """The run as it had been with its first worlds alone, or with its options in the opposite order."""
-    scenario = whole.scenario.overridden(worlds)
+    scenario = full_run.scenario.overridden(replications)
     options = scenario.options[::-1] if reverse else scenario.options
-    metrics = whole.metrics.filter(pl.col("replication") < worlds)
-    return build_run_data(Run, replace(scenario, options=options), metrics, engine=whole.engine)
+    metrics = full_run.metrics.filter(pl.col("replication") < replications)
+    return build_run_data(Run, replace(scenario, options=options), metrics, engine=full_run.engine)
 
 
-def answer_of(part: Run) -> Answer:
+def extract_answer(part: Run) -> Answer:
     """What a run recommends, and what it rules out: all options where it keeps the baseline."""
     advice, adviser = recommend_option(part), Adviser(part)
-    is_kept = advice.option is None and advice.undecided is None
+    keeps_baseline = advice.option is None and advice.undecided is None
     ruled_out = {
         option.name
         for option in adviser.ranked_options
-        if is_kept or (adviser.has_market and adviser.get_gain_distribution(option).pays_off is False)
+        if keeps_baseline or (adviser.has_market and adviser.get_gain_distribution(option).pays_off is False)
     }
     recommended = frozenset[str]() if advice.option is None else frozenset({advice.option})
     return Answer(recommended, frozenset(ruled_out))
 
 
-def answers_of(whole: Run) -> Iterator[Answer]:
+def extract_all_answers(full_run: Run) -> Iterator[Answer]:
     """The answers of all runs that a run of 32 worlds holds."""
-    for worlds in WORLDS:
+    for replications in REPLICATION_COUNTS:
         for reverse in (False, True):
-            yield answer_of(smaller(whole, worlds, reverse=reverse))
+            yield extract_answer(truncate_run(full_run, replications, reverse=reverse))
 
 
-def faults(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
+def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
     """What is wrong with the answers of a scenario: options both recommended and ruled out, winners left out.
 
     A clear winner is an option that is ahead in every world of all runs.
@@ -79,7 +79,7 @@ def faults(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
         against = sum(name in answer.ruled_out for answer in answers)
         if against:
             yield f"{name}: recommended by some of the answers, ruled out by {against}"
-    advisers = [Adviser(whole) for whole in runs]
+    advisers = [Adviser(full_run) for full_run in runs]
     if not advisers[0].has_market:
         return
     for option in advisers[0].ranked_options:
@@ -100,34 +100,34 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--seeds", nargs="+", type=int, default=[1, 2, 3, 4, 5])
     parser.add_argument("--jobs", type=int, default=1, help="processes")
     parser.add_argument("--runs", type=Path, default=RUNS, help="folder that keeps the runs")
-    asked = parser.parse_args(arguments)
-    wrong = 0
-    for name in asked.scenarios:
+    args = parser.parse_args(arguments)
+    contradictions = 0
+    for name in args.scenarios:
         path = Path(name) if name.endswith(".yaml") else ROOT / "scenarios" / f"{name}.yaml"
         runs = [
             run(
                 path,
-                replications=WORLDS[-1],
+                replications=REPLICATION_COUNTS[-1],
                 seed=seed,
-                jobs=asked.jobs,
-                out=asked.runs,
+                jobs=args.jobs,
+                out=args.runs,
                 resume=True,
                 steps=False,
             )
-            for seed in asked.seeds
+            for seed in args.seeds
         ]
-        answers = [answer for whole in runs for answer in answers_of(whole)]
+        answers = [answer for full_run in runs for answer in extract_all_answers(full_run)]
         recommended = Counter(name for answer in answers for name in answer.recommended)
         ruled_out = Counter(name for answer in answers for name in answer.ruled_out)
         print(f"\n{name}: {len(answers)} answers\n{'recommended':>13}{'ruled out':>11}")
         for option in Adviser(runs[0]).ranked_options:
             print(f"{recommended[option.name]:13}{ruled_out[option.name]:11}  {option.name}")
-        for fault in faults(runs, answers):
-            wrong += 1
+        for fault in find_contradictions(runs, answers):
+            contradictions += 1
             print(f"WRONG: {fault}")
         sys.stdout.flush()
-    print(f"\n{wrong} wrong" if wrong else "\nNo answer contradicts another.")
-    return int(wrong > 0)
+    print(f"\n{contradictions} wrong" if contradictions else "\nNo answer contradicts another.")
+    return int(contradictions > 0)
 
 
 if __name__ == "__main__":

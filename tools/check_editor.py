@@ -20,7 +20,7 @@ from typing import IO, Any
 ROOT = Path(__file__).resolve().parent.parent
 SERVER_HOME = ROOT / "build" / "editor"
 SERVER_PACKAGE = "yaml-language-server@2.0.0"
-ANSWER_WITHIN_S = 30.0
+RESPONSE_TIMEOUT_S = 30.0
 
 Json = dict[str, Any]
 
@@ -29,7 +29,7 @@ class EditorError(Exception):
     """The server did not do what an editor's user relies on."""
 
 
-class Client:
+class LanguageClient:
     """Speaks the Language Server Protocol over the pipes of a running server.
 
     Parameters
@@ -63,13 +63,13 @@ class Client:
         self._send({"method": "textDocument/didOpen", "params": {"textDocument": document}})
         return uri
 
-    def diagnostics(self, uri: str) -> list[Json]:
+    def wait_for_diagnostics(self, uri: str) -> list[Json]:
         """Wait for what the server has to say against a document that was opened."""
         while uri not in self._diagnostics:
             self._handle(self._receive(f"diagnostics for {uri}"))
         return self._diagnostics[uri]
 
-    def completions(self, uri: str, line: int, column: int) -> set[str]:
+    def request_completions(self, uri: str, line: int, column: int) -> set[str]:
         """Labels offered at a place (line and column from 0)."""
         answer = self.request(
             "textDocument/completion",
@@ -106,9 +106,9 @@ class Client:
 
     def _receive(self, awaited: str) -> Json:
         try:
-            return self._incoming.get(timeout=ANSWER_WITHIN_S)
+            return self._incoming.get(timeout=RESPONSE_TIMEOUT_S)
         except queue.Empty:
-            message = f"no answer from the server within {ANSWER_WITHIN_S:.0f} s: {awaited}"
+            message = f"no answer from the server within {RESPONSE_TIMEOUT_S:.0f} s: {awaited}"
             raise EditorError(message) from None
 
     def _listen(self, output: IO[bytes]) -> None:
@@ -123,14 +123,14 @@ class Client:
 
 
 @contextmanager
-def language_server(node: str) -> Iterator[Client]:
+def run_language_server(node: str) -> Iterator[LanguageClient]:
     """Run the server for as long as the block lasts."""
     program = SERVER_HOME / "node_modules" / "yaml-language-server" / "bin" / "yaml-language-server"
     process = subprocess.Popen(
         [node, str(program), "--stdio"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=SERVER_HOME
     )
     try:
-        client = Client(process)
+        client = LanguageClient(process)
         client.start()
         yield client
     finally:
@@ -150,30 +150,30 @@ def install_server(npm: str) -> None:
     subprocess.run([*command, SERVER_PACKAGE], check=True, cwd=SERVER_HOME)
 
 
-def expect_no_complaint(client: Client, path: Path) -> None:
+def expect_no_diagnostics(client: LanguageClient, path: Path) -> None:
     """A shipped file names its schema and draws no diagnostic."""
     text = path.read_text(encoding="utf-8")
     if not text.startswith("# yaml-language-server: $schema="):
         raise EditorError(f"{path.relative_to(ROOT)}:1: names no schema")
-    complaints = client.diagnostics(client.open(path.parent, text))
-    if complaints:
-        line = complaints[0]["range"]["start"]["line"] + 1
-        raise EditorError(f"{path.relative_to(ROOT)}:{line}: {complaints[0]['message']}")
+    diagnostics = client.wait_for_diagnostics(client.open(path.parent, text))
+    if diagnostics:
+        line = diagnostics[0]["range"]["start"]["line"] + 1
+        raise EditorError(f"{path.relative_to(ROOT)}:{line}: {diagnostics[0]['message']}")
     print(f"  no complaint about {path.relative_to(ROOT)}")
 
 
-def expect_complaint(client: Client, path: Path, right: str, wrong: str) -> None:
+def expect_diagnostic(client: LanguageClient, path: Path, right: str, wrong: str) -> None:
     """The first line that starts with ``right``, mistyped as ``wrong``, draws a diagnostic."""
     lines = path.read_text(encoding="utf-8").splitlines()
     at = next(number for number, line in enumerate(lines) if line.startswith(right))
     lines[at] = wrong + lines[at].removeprefix(right)
-    complaints = client.diagnostics(client.open(path.parent, "\n".join(lines) + "\n"))
-    if at not in [complaint["range"]["start"]["line"] for complaint in complaints]:
+    diagnostics = client.wait_for_diagnostics(client.open(path.parent, "\n".join(lines) + "\n"))
+    if at not in [diagnostic["range"]["start"]["line"] for diagnostic in diagnostics]:
         raise EditorError(f"{path.relative_to(ROOT)}:{at + 1}: no complaint about {wrong.strip()!r}")
     print(f"  a complaint about {wrong.strip()!r}")
 
 
-def expect_completion(client: Client, path: Path, written: Sequence[str], wanted: set[str]) -> None:
+def expect_completion(client: LanguageClient, path: Path, written: Sequence[str], wanted: set[str]) -> None:
     """Where the last of the ``written`` lines ends, the keys ``wanted`` are offered.
 
     The first written line is a section of the map at ``path``, and the others are put at its head; a single
@@ -188,7 +188,7 @@ def expect_completion(client: Client, path: Path, written: Sequence[str], wanted
         lines[section : section + 1] = written
         cursor = section + len(written) - 1
     uri = client.open(path.parent, "\n".join(lines) + "\n")
-    offered = client.completions(uri, cursor, len(written[-1]))
+    offered = client.request_completions(uri, cursor, len(written[-1]))
     where = " > ".join(line.strip(" :") for line in written[:-1]) or "the map itself"
     if missing := wanted - offered:
         found = ", ".join(sorted(offered)) or "nothing"
@@ -196,16 +196,16 @@ def expect_completion(client: Client, path: Path, written: Sequence[str], wanted
     print(f"  {where}: offered {', '.join(sorted(offered))}")
 
 
-def check_editor(client: Client) -> None:
+def check_editor(client: LanguageClient) -> None:
     """Hold the server to everything that a person who writes a map in an editor relies on."""
     for folder in (ROOT / "journeys", ROOT / "scenarios"):
         for path in sorted(folder.glob("*.yaml")):
-            expect_no_complaint(client, path)
+            expect_no_diagnostics(client, path)
 
     city = ROOT / "journeys" / "city-branch.yaml"
-    expect_complaint(client, city, "    service:", "    servise:")
-    expect_complaint(client, city, "segments:", "segmets:")
-    expect_complaint(client, ROOT / "scenarios" / "lunch-hour.yaml", "options:", "optoins:")
+    expect_diagnostic(client, city, "    service:", "    servise:")
+    expect_diagnostic(client, city, "segments:", "segmets:")
+    expect_diagnostic(client, ROOT / "scenarios" / "lunch-hour.yaml", "options:", "optoins:")
 
     expect_completion(client, city, [""], {"hours", "segments", "needs", "arrivals", "staff", "touchpoints"})
     expect_completion(client, city, ["staff:", "  new:", "    "], {"count", "serves", "cost_per_hour"})
@@ -226,7 +226,7 @@ def main() -> int:
     install_server(npm)
     print(f"check-editor: {SERVER_PACKAGE}")
     try:
-        with language_server(node) as client:
+        with run_language_server(node) as client:
             check_editor(client)
     except EditorError as error:
         print(f"check-editor: {error}", file=sys.stderr)

@@ -21,8 +21,8 @@ from tests.support.commands import journeysim as command
 import journeysim
 from journeysim import calibration, formulas, report, search
 
-LIST = Path(__file__).resolve().parent.parent / "docs/reference/interface.txt"
-HEAD = """\
+INTERFACE_FILE = Path(__file__).resolve().parent.parent / "docs/reference/interface.txt"
+HEADER = """\
 # What programs may use of journeysim. Nothing goes from this list; `make reference` adds what is new.
 # 1 and 2 are arguments in order; ! marks what is required, = what has a value, * names of your own.
 """
@@ -45,7 +45,7 @@ journey: map.yaml
 replications: 2
 options: {Today: {}, One more: {set: {staff.tellers.count: 3}}}
 """
-ANSWERS = (
+JSON_COMMANDS = (
     "run days.yaml --steps --jobs 1",
     "run market.yaml --jobs 1",
     "golden market.yaml --jobs 1 --replications 2 --fresh 2",
@@ -60,11 +60,11 @@ ANSWERS = (
 Schema = dict[str, Any]
 Interface = dict[str, set[str]]
 """Words by place."""
-Words = Iterator[tuple[str, str]]
+Entries = Iterator[tuple[str, str]]
 """Places, each with one of its words."""
 
 
-def interface() -> Interface:
+def collect_interface() -> Interface:
     """What the program offers now."""
     from journeysim.demo.lesson import build_lesson_schema
     from journeysim.journey import build_journey_schema, to_json_schema
@@ -77,22 +77,30 @@ def interface() -> Interface:
         "lesson": build_lesson_schema(),
         "behaviour": to_json_schema(Behaviour, "behaviour"),
     }
-    found: Interface = {}
+    current: Interface = {}
     for place, word in [
-        *_commands(),
-        *(pair for module in (journeysim, report, calibration, formulas, search) for pair in _names(module)),
-        *(pair for kind, schema in schemas.items() for pair in _keys(schema, schema["$defs"], kind)),
-        *_answers(),
+        *_list_commands(),
+        *(
+            pair
+            for module in (journeysim, report, calibration, formulas, search)
+            for pair in _list_public_names(module)
+        ),
+        *(
+            pair
+            for kind, schema in schemas.items()
+            for pair in _list_schema_keys(schema, schema["$defs"], kind)
+        ),
+        *_list_output_keys(),
     ]:
-        words = found.setdefault(place, set())
+        words = current.setdefault(place, set())
         # What one form requires and another does not can be left out.
         if word.removesuffix("!") not in words:
             words.discard(f"{word}!")
             words.add(word)
-    return found
+    return current
 
 
-def _commands() -> Words:
+def _list_commands() -> Entries:
     import typer
 
     from journeysim.cli.app import build_app
@@ -115,29 +123,29 @@ def _commands() -> Words:
                     yield f"journeysim {name}", f"{parameter.opts[0]}={choice}"
 
 
-def _names(module: ModuleType) -> Words:
+def _list_public_names(module: ModuleType) -> Entries:
     """Public names of a module, what functions take and what objects have."""
     place = "journeysim" if module is journeysim else f"journeysim.{module.__name__.rpartition('.')[2]}"
     for name in module.__all__:
         yield place, name
         value = getattr(module, name)
         if inspect.isfunction(value):
-            yield from _parameters(f"{place}.{name}()", value)
+            yield from _list_parameters(f"{place}.{name}()", value)
         elif inspect.isclass(value):
-            for member in sorted(DOCUMENTED.get(name) or _members(value)):
+            for member in sorted(DOCUMENTED.get(name) or _list_members(value)):
                 yield f"{place}.{name}", member
                 method = getattr(value, member, None)
                 if inspect.isfunction(method) or inspect.ismethod(method):
-                    yield from _parameters(f"{place}.{name}.{member}()", method)
+                    yield from _list_parameters(f"{place}.{name}.{member}()", method)
 
 
-def _members(kind: type) -> set[str]:
+def _list_members(kind: type) -> set[str]:
     own = [one for one in kind.__mro__ if one.__module__.startswith("journeysim")]
     names = {name for one in own for name in (*vars(one), *vars(one).get("__annotations__", ()))}
     return {name for name in names if not name.startswith("_")}
 
 
-def _parameters(place: str, function: Any) -> Words:
+def _list_parameters(place: str, function: Any) -> Entries:
     parameters = [one for one in inspect.signature(function).parameters.values() if one.name != "self"]
     for number, one in enumerate(parameters, 1):
         if one.kind is one.VAR_KEYWORD:
@@ -147,9 +155,9 @@ def _parameters(place: str, function: Any) -> Words:
         yield place, f"{order}{one.name}{'!' if one.default is one.empty else ''}"
 
 
-def _keys(
+def _list_schema_keys(
     node: Schema, kinds: Schema, place: str, within: tuple[str, ...] = (), *, required: bool = True
-) -> Words:
+) -> Entries:
     """Keys of a format and the words that it knows; a kind of mapping within itself is listed once.
 
     Of several forms none is ``required``, nor is what it requires.
@@ -157,23 +165,23 @@ def _keys(
     if "$ref" in node:
         kind = node["$ref"].rsplit("/", 1)[1]
         if kind not in within:
-            yield from _keys(kinds[kind], kinds, place, (*within, kind), required=required)
+            yield from _list_schema_keys(kinds[kind], kinds, place, (*within, kind), required=required)
     for word in [*node.get("enum", ()), *([node["const"]] if "const" in node else ())]:
         yield place, f"={word}"
     forms = node.get("anyOf", [])
     for form in forms:
-        yield from _keys(form, kinds, place, within, required=len(forms) == 1)
+        yield from _list_schema_keys(form, kinds, place, within, required=len(forms) == 1)
     for key, value in node.get("properties", {}).items():
         yield place, f"{key}!" if required and key in node.get("required", ()) else key
-        yield from _keys(value, kinds, f"{place}.{key}", within)
+        yield from _list_schema_keys(value, kinds, f"{place}.{key}", within)
     for value in [*node.get("patternProperties", {}).values(), node.get("additionalProperties")]:
         if isinstance(value, dict):
-            yield from _keys(value, kinds, f"{place}.*", within)
+            yield from _list_schema_keys(value, kinds, f"{place}.*", within)
     if "items" in node:
-        yield from _keys(node["items"], kinds, place, within, required=required)
+        yield from _list_schema_keys(node["items"], kinds, place, within, required=required)
 
 
-def _answers() -> Words:
+def _list_output_keys() -> Entries:
     """Keys of what commands print with ``--json``, metrics among them, and columns of a run's tables."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -186,78 +194,84 @@ def _answers() -> Words:
             log.append(f"2027-02-{day:02},09:{minute:02},09:{minute + day % 3:02},09:{minute + 5:02}")
         (folder / "log.csv").write_text("\n".join(log), encoding="utf-8")
         documents = {}
-        for line in ANSWERS:
+        for line in JSON_COMMANDS:
             done = command(*line.split(), "--json", folder=folder)
             if done.returncode:
                 raise SystemExit(f"journeysim {line}: {done.stderr}")
             documents[line] = json.loads(done.stdout)
-        for line in ANSWERS[:2]:
+        for line in JSON_COMMANDS[:2]:
             run = journeysim.open_run(folder / documents[line]["run"])
             details = ("steps", "visits") if run.has_steps else ("months",)
             for table in ("metrics", "summary", "differences", *details):
                 for column in getattr(run, table).columns:
                     yield f"journeysim.Run.{table}", column
-    metrics = documents[ANSWERS[1]]["options"][0]["metrics"].keys()
+    metrics = documents[JSON_COMMANDS[1]]["options"][0]["metrics"].keys()
     for line, document in documents.items():
-        yield from _document_keys(document, f"journeysim {line.split()[0]} --json", metrics)
+        yield from _list_document_keys(document, f"journeysim {line.split()[0]} --json", metrics)
 
 
-def _document_keys(node: Any, place: str, metrics: Container[str]) -> Words:
+def _list_document_keys(node: Any, place: str, metrics: Container[str]) -> Entries:
     """Keys of a document; what is said of each metric is listed once."""
     if isinstance(node, list):
         for inner in node:
-            yield from _document_keys(inner, place, metrics)
+            yield from _list_document_keys(inner, place, metrics)
     elif isinstance(node, dict) and not place.endswith(".set"):
         for key, inner in node.items():
             named = place.rpartition(".")[2].startswith("by_")
             yield place, "*" if named else key
-            yield from _document_keys(inner, f"{place}.{'*' if named or key in metrics else key}", metrics)
+            yield from _list_document_keys(
+                inner, f"{place}.{'*' if named or key in metrics else key}", metrics
+            )
 
 
-def read() -> Interface:
+def read_interface() -> Interface:
     """The list as it is kept."""
-    lines = LIST.read_text(encoding="utf-8").removeprefix(HEAD).replace("\n    ", " ").splitlines()
+    lines = (
+        INTERFACE_FILE.read_text(encoding="utf-8").removeprefix(HEADER).replace("\n    ", " ").splitlines()
+    )
     return {place: set(words.split()) for place, words in (line.split(": ", 1) for line in lines)}
 
 
-def text(listed: Interface) -> str:
+def format_interface(listed: Interface) -> str:
     """The list as it is kept, a line for each place."""
     lines = (f"{place}: {' '.join(sorted(words))}" for place, words in sorted(listed.items()))
     wrap = textwrap.TextWrapper(110, subsequent_indent="    ", break_long_words=False, break_on_hyphens=False)
-    return HEAD + "".join(f"{wrap.fill(line)}\n" for line in lines)
+    return HEADER + "".join(f"{wrap.fill(line)}\n" for line in lines)
 
 
-def broken(listed: Interface, now: Interface) -> list[str]:
+def find_breaking_changes(listed: Interface, now: Interface) -> list[str]:
     """What is listed and gone, and what has to be given now that could be left out."""
-    found = []
+    breaks = []
     for place, words in listed.items():
         there = now.get(place, set())
-        found += [f"{place}: {word}" for word in sorted(_names_of(words) - _names_of(there))]
+        breaks += [
+            f"{place}: {word}" for word in sorted(_strip_required_marks(words) - _strip_required_marks(there))
+        ]
         demanded = sorted(word.removesuffix("!") for word in there - words if word.endswith("!"))
-        found += [f"{place}: {word} is required" for word in demanded]
-    return found
+        breaks += [f"{place}: {word} is required" for word in demanded]
+    return breaks
 
 
-def grown(listed: Interface, now: Interface) -> Interface:
+def merge_interfaces(listed: Interface, now: Interface) -> Interface:
     """The list with what is new, which may be left out where the place is not new, and all that was on it."""
-    together = dict(now)
+    merged = dict(now)
     for place, words in listed.items():
-        new = _names_of(now.get(place, set()) - words)
-        together[place] = {word for word in words if word.removesuffix("!") not in new} | new
-    return together
+        new = _strip_required_marks(now.get(place, set()) - words)
+        merged[place] = {word for word in words if word.removesuffix("!") not in new} | new
+    return merged
 
 
-def _names_of(words: set[str]) -> set[str]:
+def _strip_required_marks(words: set[str]) -> set[str]:
     return {word.removesuffix("!") for word in words}
 
 
-BROKEN = (
+BREAKING_CHANGE_HINT = (
     "Programs use this, so it goes on working: put back what is gone, if only as another name for what "
     "replaced it, and give a default to what is required."
 )
 
 if __name__ == "__main__":
-    before, offered = read(), interface()
-    LIST.write_text(text(grown(before, offered)), encoding="utf-8")
-    if lost := broken(before, offered):
-        raise SystemExit("\n".join([*lost, BROKEN]))
+    before, offered = read_interface(), collect_interface()
+    INTERFACE_FILE.write_text(format_interface(merge_interfaces(before, offered)), encoding="utf-8")
+    if lost := find_breaking_changes(before, offered):
+        raise SystemExit("\n".join([*lost, BREAKING_CHANGE_HINT]))

@@ -47,7 +47,7 @@ COMMANDS = (
 """Arguments of each call; ``{run}`` stands for the saved run of the market."""
 
 
-def install() -> Path:
+def install_lowest_versions() -> Path:
     """Create the environment and return its ``journeysim`` program."""
     shutil.rmtree(ENVIRONMENT, ignore_errors=True)
     uv = Path(sys.executable).with_name("uv")
@@ -59,7 +59,7 @@ def install() -> Path:
 
 def main() -> None:
     """Run all commands, and exit with an error if any fails."""
-    program, failed = install(), 0
+    program, failed = install_lowest_versions(), 0
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "counts.csv").write_text(COUNTS, encoding="utf-8")
         Path(folder, "market.yaml").write_text(MARKET, encoding="utf-8")

@@ -21,18 +21,18 @@ from journeysim.scenario import RESULTS
 
 ROOT = Path(__file__).resolve().parents[1]
 FOLDER = ROOT / "notebooks"
-SECONDS = 600
+CELL_TIMEOUT_S = 600
 """A cell that takes longer is given up."""
 
-AT_A_TIME = 2
+MAX_PARALLEL = 2
 
 
-def notebooks() -> list[Path]:
+def list_notebooks() -> list[Path]:
     """The notebooks, in order."""
     return sorted(FOLDER.glob("*.ipynb"))
 
 
-def executed(path: Path) -> Any:
+def execute_notebook(path: Path) -> Any:
     """Run a notebook from a clean kernel, as it stands, and return it with its outputs.
 
     Raises
@@ -43,7 +43,7 @@ def executed(path: Path) -> Any:
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     client = NotebookClient(
         notebook,
-        timeout=SECONDS,
+        timeout=CELL_TIMEOUT_S,
         kernel_name="python3",
         resources={"metadata": {"path": str(path.parent)}},
         record_timing=False,
@@ -51,8 +51,8 @@ def executed(path: Path) -> Any:
     client.execute()
     for cell in notebook.cells:
         if cell.cell_type == "code":
-            cell.outputs = [output for output in cell.outputs if not _is_left_out(output)]
-            cell.metadata = _tags(cell.metadata)
+            cell.outputs = [output for output in cell.outputs if not _needs_kernel(output)]
+            cell.metadata = _keep_only_tags(cell.metadata)
     notebook.metadata = {
         "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
         "language_info": {"name": "python"},
@@ -61,7 +61,7 @@ def executed(path: Path) -> Any:
     return notebook
 
 
-def shown_texts(notebook: Any) -> list[str]:
+def extract_text_outputs(notebook: Any) -> list[str]:
     """Everything that the cells print and show, but for pictures: what must be the same on every machine."""
     texts = []
     for cell in notebook.cells:
@@ -78,14 +78,14 @@ def shown_texts(notebook: Any) -> list[str]:
 
 def main(names: list[str]) -> None:
     """Run notebooks and store them."""
-    paths = [Path(name).resolve() for name in names] or notebooks()
-    with ThreadPoolExecutor(AT_A_TIME) as threads:
-        for path, notebook in zip(paths, threads.map(executed, paths), strict=True):
+    paths = [Path(name).resolve() for name in names] or list_notebooks()
+    with ThreadPoolExecutor(MAX_PARALLEL) as threads:
+        for path, notebook in zip(paths, threads.map(execute_notebook, paths), strict=True):
             nbformat.write(notebook, path)  # type: ignore[no-untyped-call]
             print(f"{path.name}: {path.stat().st_size / 1024:.0f} kB")
 
 
-def _is_left_out(output: Any) -> bool:
+def _needs_kernel(output: Any) -> bool:
     """Whether there is nothing in an output to be seen without a kernel."""
     data = output.get("data")
     if data is None:
@@ -93,7 +93,7 @@ def _is_left_out(output: Any) -> bool:
     return "application/vnd.jupyter.widget-view+json" in data or not any(data.values())
 
 
-def _tags(metadata: Any) -> dict[str, Any]:
+def _keep_only_tags(metadata: Any) -> dict[str, Any]:
     return {"tags": list(metadata["tags"])} if "tags" in metadata else {}
 
 

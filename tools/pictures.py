@@ -33,7 +33,7 @@ from journeysim.search import golden, golden_answer
 ROOT = Path(__file__).resolve().parent.parent
 PICTURES = ROOT / "docs" / "pictures"
 GALLERY = ROOT / "docs" / "figures.md"
-MOST_BYTES = 100_000
+MAX_BYTES = 100_000
 
 
 def main() -> None:
@@ -44,28 +44,28 @@ def main() -> None:
     (ROOT / "build").mkdir(exist_ok=True)
     # A month of the branch says when people wait; the year would only repeat it.
     month = ("market.months=1", "market.burn_in_months=1")
-    found = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=month), replications=20)
-    figure = wait_by_time(found.steps, "counter", title="Wait for the counter, by time of day")
-    save(figure, PICTURES / "lunch-hour.svg")
+    result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=month), replications=20)
+    figure = wait_by_time(result.steps, "counter", title="Wait for the counter, by time of day")
+    save_figure(figure, PICTURES / "lunch-hour.svg")
     draw_first_page()
     draw_windows()
     draw_city_branch()
-    for name, figure in gallery(GALLERY.read_text(encoding="utf-8")):
-        save(figure, ROOT / "docs" / name)
+    for name, figure in render_gallery(GALLERY.read_text(encoding="utf-8")):
+        save_figure(figure, ROOT / "docs" / name)
 
 
-def gallery(page: str) -> Iterator[tuple[str, Figure]]:
+def render_gallery(page: str) -> Iterator[tuple[str, Figure]]:
     """Run the page's Python from top to bottom; yield each figure with the name of the picture below it."""
-    known: dict[str, object] = {}
+    namespace: dict[str, object] = {}
     for code, picture in re.findall(r"```python\n(.*?)```(?:\n\n!\[[^]]*\]\((.*?)\))?", page, re.DOTALL):
-        exec(code, known)
+        exec(code, namespace)
         if picture:
-            figure = known.pop("figure")
+            figure = namespace.pop("figure")
             assert isinstance(figure, Figure)
             yield picture, figure
 
 
-def save(figure: Figure, path: Path) -> None:
+def save_figure(figure: Figure, path: Path) -> None:
     """Write a picture for the page, the same at every run, and one to look at in build/."""
     with mpl.rc_context({"svg.hashsalt": "journeysim"}):
         figure.savefig(path, metadata={"Date": None})
@@ -73,14 +73,14 @@ def save(figure: Figure, path: Path) -> None:
         few_colours = Image.open(path).convert("RGB").quantize(32, Image.Quantize.MAXCOVERAGE, kmeans=2)
         few_colours.save(path, optimize=True)
     figure.savefig(ROOT / "build" / f"{path.stem}.png", dpi=110)
-    if path.stat().st_size > MOST_BYTES:
-        raise SystemExit(f"{path}: at most {MOST_BYTES} bytes are wanted, found {path.stat().st_size}")
+    if path.stat().st_size > MAX_BYTES:
+        raise SystemExit(f"{path}: at most {MAX_BYTES} bytes are wanted, found {path.stat().st_size}")
 
 
 def draw_first_page() -> None:
     """What the Chinese guide shows of a report."""
-    found = run(load_scenario(ROOT / "scenarios" / "yanglaojin.yaml"), steps=False)
-    report = write_report(found, ROOT / "build" / "yanglaojin.html")
+    result = run(load_scenario(ROOT / "scenarios" / "yanglaojin.yaml"), steps=False)
+    report = write_report(result, ROOT / "build" / "yanglaojin.html")
     with sync_playwright() as driver:
         browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 800, "height": 1000}, color_scheme="light")
@@ -94,20 +94,20 @@ def draw_first_page() -> None:
 
 def draw_windows() -> None:
     """The menu and an answer as a window on an office PC shows them, in English and in Chinese."""
-    look = "margin: 0; padding: 14px 18px; background: #0c0c0c; color: #f2f2f2; width: max-content"
+    style = "margin: 0; padding: 14px 18px; background: #0c0c0c; color: #f2f2f2; width: max-content"
     font = 'font: 14px/1.35 "Noto Sans Mono CJK SC"'
     with sync_playwright() as driver:
         browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 1000, "height": 800})
-        for name, language, ending in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
-            found = run(load_scenario(ROOT / "scenarios" / f"{name}.yaml"), steps=False)
+        for name, language, suffix in (("vip-window", "en", ""), ("yanglaojin", "zh", ".zh")):
+            result = run(load_scenario(ROOT / "scenarios" / f"{name}.yaml"), steps=False)
             with use_language(language):
-                answer = format_answer(found)
+                answer = format_answer(result)
             os.environ["JOURNEYSIM_LANG"] = language
             menu = runpy.run_path(str(ROOT / "tools" / "windows" / "start" / "menu.py"))["CHOICES"]
             for window, text in (("start", menu), ("answer", answer)):
-                page.set_content(f"<pre style='{look}; {font}'>{escape(text)}</pre>")
-                save_screenshot(page.locator("pre").screenshot(), PICTURES / f"windows-{window}{ending}.png")
+                page.set_content(f"<pre style='{style}; {font}'>{escape(text)}</pre>")
+                save_screenshot(page.locator("pre").screenshot(), PICTURES / f"windows-{window}{suffix}.png")
         browser.close()
 
 
@@ -120,12 +120,12 @@ def save_screenshot(screenshot: bytes, path: Path) -> None:
 def draw_city_branch() -> None:
     """The journey after a run, with the golden point that half a year of the market finds."""
     journey = load_journey(ROOT / "journeys" / "city-branch.yaml")
-    found = run(journey, replications=30, steps=False)
+    result = run(journey, replications=30, steps=False)
     scenario = load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=("market.months=6",))
     search = golden(scenario, replications=4, fresh=6)
     point = search.point
     improved = () if point is None else point.notch.touches
-    content = build_drawing_content(journey, found, golden=improved, notes=[golden_answer(search)])
+    content = build_drawing_content(journey, result, golden=improved, notes=[golden_answer(search)])
     save_drawing(content, PICTURES / "city-branch.svg")
 
 
@@ -145,40 +145,40 @@ def draw_lessons() -> None:
         view = browser.new_context(
             viewport={"width": 1280, "height": 720}, device_scale_factor=0.75, reduced_motion="reduce"
         )
-        room = view.new_page()
-        room.goto(page_file.as_uri())
-        room.evaluate("journeysim.ready")
-        for language, ending in (("en", ""), ("zh", ".zh")):
-            photograph(room, language, ending)
+        tab = view.new_page()
+        tab.goto(page_file.as_uri())
+        tab.evaluate("journeysim.ready")
+        for language, suffix in (("en", ""), ("zh", ".zh")):
+            take_lesson_screenshots(tab, language, suffix)
         browser.close()
 
 
-def photograph(room: Page, language: str, ending: str) -> None:
-    """Draw some moments of a day; ``ending`` stands behind their names."""
+def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
+    """Draw some moments of a day; ``suffix`` stands behind their names."""
 
     def go_to(lesson: str, step: str, *keys: str) -> None:
-        room.evaluate("to => journeysim.open(...to)", [lesson, "", language])
+        tab.evaluate("to => journeysim.open(...to)", [lesson, "", language])
         for key in keys:
-            room.keyboard.press(key)
-        while room.evaluate("journeysim.state.step") != step:
-            room.keyboard.press("PageDown")
-        room.wait_for_timeout(500)
+            tab.keyboard.press(key)
+        while tab.evaluate("journeysim.state.step") != step:
+            tab.keyboard.press("PageDown")
+        tab.wait_for_timeout(500)
 
     def save(name: str) -> None:
-        save_screenshot(room.screenshot(), PICTURES / "lessons" / f"{name}{ending}.png")
+        save_screenshot(tab.screenshot(), PICTURES / "lessons" / f"{name}{suffix}.png")
 
-    room.evaluate("() => { journeysim.state.round = -1; }")  # then comes the first of its days
+    tab.evaluate("() => { journeysim.state.round = -1; }")  # then comes the first of its days
     # Three tables, of which the first shares the hours and the last eats at noon; then one, to know its year.
     go_to("who-eats-at-noon", "stand", "3", "PageDown", *"123433442223")
     save("who-eats-at-noon")
     go_to("who-eats-at-noon", "price", "1", "PageDown", *"2223")
     go_to("one-teller-ill", "reveal", *"2223")
     save("one-teller-ill")
-    room.evaluate("() => { journeysim.state.shown = journeysim.lessons().map(({ key }) => key); }")
+    tab.evaluate("() => { journeysim.state.shown = journeysim.lessons().map(({ key }) => key); }")
     go_to("six-calls", "street")
     for _ in range(4):
-        room.keyboard.press("PageDown")
-    room.wait_for_timeout(500)
+        tab.keyboard.press("PageDown")
+    tab.wait_for_timeout(500)
     save("street")
 
 

@@ -18,16 +18,16 @@ PAGES = {
     "commands": ROOT / "docs" / "reference" / "cli.md",
     "metrics": ROOT / "docs" / "reference" / "metrics.md",
 }
-ELSEWHERE = {"BehaviourChoice": "behaviour-keys.md", "Behaviour": "behaviour-keys.md"}
+SEPARATE_PAGES = {"BehaviourChoice": "behaviour-keys.md", "Behaviour": "behaviour-keys.md"}
 """Kinds of mappings that have a page of their own."""
-IN_FORMS = {"Distribution", "NetworkForm"}
+VARIANT_MODELS = {"Distribution", "NetworkForm"}
 """Kinds of mappings with one of several forms, whose keys stand in one table, as most forms share them."""
-TOLD_WHERE_USED = {
+INLINE_MODELS = {
     "RecordedArrivalsSection", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
     "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin", "StopRuleForm", "QueueThreshold",
 }  # fmt: skip
 """Kinds of mappings with a key or two, which the line of the key that takes them explains and shows."""
-RANGES = {
+RANGE_REWRITES = {
     r" +\[required\]": "",
     r" +\[(?:0<=x<=9223372036854775807|x>=0)\]": "",
     r" +\[(?:x>=1|1<=x<=1000000)\]": "",
@@ -37,7 +37,7 @@ RANGES = {
     r" +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r" Default: \1.",
 }
 """What typer writes behind a parameter, in words."""
-NEED_NO_WORDS = {
+SELF_EXPLANATORY_KEYS = {
     "column", "file", "high", "low", "mean", "median", "mode", "of", "sd", "share", "values",
 }  # fmt: skip
 """Keys of forms that the lines of the forms show and explain."""
@@ -45,11 +45,11 @@ NEED_NO_WORDS = {
 Schema = dict[str, Any]
 
 
-def reference(schema: Schema) -> str:
+def render_schema_reference(schema: Schema) -> str:
     """Markdown page with one list of keys for each kind of mapping in a format."""
     kinds = schema["$defs"]
-    parts = dict(_parts(schema))
-    titles = _titles(schema, parts)
+    parts = dict(_iter_models(schema))
+    titles = _build_titles(schema, parts)
     lines = [
         f"# Keys of a {schema['title'].removeprefix('journeysim ')}",
         "",
@@ -61,34 +61,34 @@ def reference(schema: Schema) -> str:
             lines += ["", f"## {title}", ""]
             # What stands under one key is described there.
             lines += [part["description"], ""] if title[0].isupper() else []
-        lines += _keys(part, kinds, titles).values()
-        if name in IN_FORMS:
+        lines += _format_keys(part, kinds, titles).values()
+        if name in VARIANT_MODELS:
             inner: dict[str, str] = {}
-            for form in _forms(part):
-                inner |= _keys(kinds[form] | {"required": []}, kinds, titles)
+            for form in _list_variants(part):
+                inner |= _format_keys(kinds[form] | {"required": []}, kinds, titles)
             lines += ["", "Their keys:", ""]
-            lines += [line for key, line in inner.items() if key.split(":")[0] not in NEED_NO_WORDS]
+            lines += [line for key, line in inner.items() if key.split(":")[0] not in SELF_EXPLANATORY_KEYS]
     return "\n".join(lines).replace("``", "`") + "\n"
 
 
-def _titles(schema: Schema, parts: Container[str]) -> dict[str, str]:
+def _build_titles(schema: Schema, parts: Container[str]) -> dict[str, str]:
     """Headings of kinds of mappings: the key that takes one, if no other does."""
     keys: dict[str, set[str]] = {}
     for kind in [schema, *schema["$defs"].values()]:
         for key, value in kind.get("properties", {}).items():
-            for name in _references(value):
+            for name in _iter_references(value):
                 keys.setdefault(name, set()).add(key)
     titles: dict[str, str] = {}
-    for name, taking in keys.items():
-        title = min(taking)
-        if len(taking) > 1 or title in titles.values():
+    for name, parent_keys in keys.items():
+        title = min(parent_keys)
+        if len(parent_keys) > 1 or title in titles.values():
             title = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name).capitalize()
         if name in parts:
             titles[name] = title
     return titles
 
 
-_BEHAVIOUR = """\
+_BEHAVIOUR_INTRO = """\
 # Keys of a behaviour
 
 How people judge, tell, leave and choose. A scenario names a preset (`behaviour: evidence`), a file beside it
@@ -106,7 +106,7 @@ is in `evidence` what only service training teaches. Scores and satisfaction run
 """
 
 
-def behaviour_reference() -> str:
+def render_behaviour_reference() -> str:
     """Markdown page of every constant of a behaviour, with the presets' values and their sources."""
     from journeysim.journey import to_json_schema
     from journeysim.market import PRESETS, Behaviour, find_parameter_sources, list_parameters, load_preset
@@ -115,16 +115,16 @@ def behaviour_reference() -> str:
         list_parameters(preset.behaviour, find_parameter_sources(preset))
         for preset in map(load_preset, PRESETS)
     ]
-    lines = [_BEHAVIOUR.rstrip()]
+    lines = [_BEHAVIOUR_INTRO.rstrip()]
     schema = to_json_schema(Behaviour, "behaviour")
     for section, rows in groupby(zip(*listed, strict=True), lambda row: row[0].path.split(".")[0]):
         kind = schema["properties"][section]["$ref"].rsplit("/", 1)[1]
         lines += ["", f"## {section}", "", schema["$defs"][kind]["description"], ""]
         for row in rows:
-            first, *others = dict.fromkeys(constant.text for constant in row)
+            first, *others = dict.fromkeys(parameter.text for parameter in row)
             value = " or ".join(f"`{text}`" for text in [f"{row[0].path}: {first}", *others])
             mark = "**" if others else ""
-            origins = dict.fromkeys(constant.source for constant in row)
+            origins = dict.fromkeys(parameter.source for parameter in row)
             if not others:
                 for assumed in ["assumption", *(f"assumption; {origin}" for origin in list(origins))]:
                     origins.pop(assumed, None)
@@ -133,14 +133,14 @@ def behaviour_reference() -> str:
     return "\n".join(lines) + "\n"
 
 
-_METRICS = """\
+_METRICS_INTRO = """\
 # Metrics
 
 The names used by `--metric`, by `replications: {until: …}`, in `--json` and in tables in Python. `journeysim
 run --details` prints most of them, also by segment, touchpoint and staff group. Each comes from all days of a
 replication together, and is then a mean over replications. `_fraction` is a share, `_min` are minutes.
 """
-_OF_METRICS = {
+_METRIC_GROUP_INTROS = {
     "visits": 'Waits of a visit are added up over its queues. For a touchpoint, read "step" for "visit".',
     "customers": "With a `market` in the scenario. `lost` and `acquired` leave out whom an option loses or "
     "wins [on its first day](../explanation/market.md#who-comes-in-an-option).",
@@ -149,53 +149,55 @@ _OF_METRICS = {
 """What holds for all metrics about the same."""
 
 
-def metric_reference() -> str:
+def render_metric_reference() -> str:
     """Markdown page of all metrics, from the table that they have in the program."""
     from journeysim.metric_table import METRICS
 
-    lines = [_METRICS.rstrip()]
-    for about, introduction in _OF_METRICS.items():
+    lines = [_METRICS_INTRO.rstrip()]
+    for about, introduction in _METRIC_GROUP_INTROS.items():
         lines += ["", f"## {about.capitalize()}", "", introduction, ""]
         lines += [f"- `{name}`: {entry.meaning}" for name, entry in METRICS.items() if entry.about == about]
     return "\n".join(lines) + "\n"
 
 
-def _parts(schema: Schema) -> Iterator[tuple[str, Schema]]:
+def _iter_models(schema: Schema) -> Iterator[tuple[str, Schema]]:
     """The whole format, then every kind of mapping in it, in the order in which they are met."""
-    waiting, met = [("The file", schema)], {"The file", *ELSEWHERE}
-    while waiting:
-        name, part = waiting.pop(0)
-        if name not in TOLD_WHERE_USED:
+    pending, seen = [("The file", schema)], {"The file", *SEPARATE_PAGES}
+    while pending:
+        name, part = pending.pop(0)
+        if name not in INLINE_MODELS:
             yield name, part
-        forms = _forms(part) if name in IN_FORMS else []
-        met |= set(forms)
-        for inner in _references([part["properties"], *(schema["$defs"][form] for form in forms)]):
-            if inner not in met:
-                met.add(inner)
-                waiting.append((inner, schema["$defs"][inner]))
+        forms = _list_variants(part) if name in VARIANT_MODELS else []
+        seen |= set(forms)
+        for inner in _iter_references([part["properties"], *(schema["$defs"][form] for form in forms)]):
+            if inner not in seen:
+                seen.add(inner)
+                pending.append((inner, schema["$defs"][inner]))
 
 
-def _forms(part: Schema) -> list[str]:
+def _list_variants(part: Schema) -> list[str]:
     """Kinds of mappings that are the forms of another."""
-    return [name for name in dict.fromkeys(_references(part["properties"])) if name not in IN_FORMS]
+    return [
+        name for name in dict.fromkeys(_iter_references(part["properties"])) if name not in VARIANT_MODELS
+    ]
 
 
-def _references(node: Any) -> Iterator[str]:
-    return (leaf["$ref"].rsplit("/", 1)[1] for leaf in _leaves(node) if "$ref" in leaf)
+def _iter_references(node: Any) -> Iterator[str]:
+    return (leaf["$ref"].rsplit("/", 1)[1] for leaf in _iter_leaves(node) if "$ref" in leaf)
 
 
-def _leaves(node: Any) -> Iterator[Schema]:
+def _iter_leaves(node: Any) -> Iterator[Schema]:
     """Everything in a schema that says what a single value may be."""
     if isinstance(node, dict):
         if node.keys() & {"$ref", "const", "enum"} or node.get("type") in {"number", "integer", "string"}:
             yield node
         else:
-            yield from (leaf for inner in node.values() for leaf in _leaves(inner))
+            yield from (leaf for inner in node.values() for leaf in _iter_leaves(inner))
     elif isinstance(node, list):
-        yield from (leaf for inner in node for leaf in _leaves(inner))
+        yield from (leaf for inner in node for leaf in _iter_leaves(inner))
 
 
-def _keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict[str, str]:
+def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict[str, str]:
     """Lines of a list with the keys of a mapping, by what each says.
 
     A key stands there as in a file, with an example of each form. Behind what it says stands what an example
@@ -205,43 +207,43 @@ def _keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict[str, s
     lines = {}
     for key, value in part.get("properties", {}).items():
         # A key without words of its own says what its kind of mapping says.
-        said = value.get("description") or kinds[next(_references(value))]["description"]
-        leaves = list(_leaves(value))
+        description = value.get("description") or kinds[next(_iter_references(value))]["description"]
+        leaves = list(_iter_leaves(value))
         words = [word for leaf in leaves for word in leaf.get("enum", [leaf.get("const")]) if word]
         examples = value.get("examples", [])[: None if "anyOf" in value else 1]
         if words and not any("$ref" in leaf for leaf in leaves):
             examples = []
-        first, *others = [_flow(example) for example in examples] or [""]
+        first, *others = [_format_flow_yaml(example) for example in examples] or [""]
         shown = " or ".join(f"`{text}`" for text in [f"{key}: {first}".removesuffix(": "), *others])
-        notes = [] if examples or f"`{words[0]}`" in said else [f"`{word}`" for word in words]
-        notes += dict.fromkeys(filter(None, map(_limits, leaves)))
-        for name in _references(value):
-            if name in titles or name in ELSEWHERE:
+        notes = [] if examples or f"`{words[0]}`" in description else [f"`{word}`" for word in words]
+        notes += dict.fromkeys(filter(None, map(_format_limits, leaves)))
+        for name in _iter_references(value):
+            if name in titles or name in SEPARATE_PAGES:
                 anchor = titles.get(name, "").lower().replace(" ", "-")
-                shown = f"[{shown}]({ELSEWHERE.get(name, f'#{anchor}')})"
+                shown = f"[{shown}]({SEPARATE_PAGES.get(name, f'#{anchor}')})"
                 break
         mark = "**" if key in required else ""
-        lines[f"{key}: {said}"] = " ".join([f"- {mark}{shown}{mark}:", said, *notes])
+        lines[f"{key}: {description}"] = " ".join([f"- {mark}{shown}{mark}:", description, *notes])
     return lines
 
 
-def _limits(leaf: Schema) -> str:
+def _format_limits(leaf: Schema) -> str:
     """Limits of a number, where one would not expect them."""
     low, high = leaf.get("minimum", leaf.get("exclusiveMinimum")), leaf.get("maximum")
     return "" if high is None or high > 10_000 or (low, high) == (0, 1) else f"({low:g}…{high:g})"
 
 
-def _flow(example: Any) -> str:
+def _format_flow_yaml(example: Any) -> str:
     """Write an example as a YAML flow value."""
     if isinstance(example, dict):
-        return "{" + ", ".join(f"{key}: {_flow(inner)}" for key, inner in example.items()) + "}"
+        return "{" + ", ".join(f"{key}: {_format_flow_yaml(inner)}" for key, inner in example.items()) + "}"
     if isinstance(example, list):
-        return "[" + ", ".join(_flow(inner) for inner in example) + "]"
+        return "[" + ", ".join(_format_flow_yaml(inner) for inner in example) + "]"
     plain = isinstance(example, str) and not set(example) & set(",[]{}")
     return str(example) if plain else json.dumps(example, ensure_ascii=False)
 
 
-_COMMANDS = """\
+_COMMANDS_INTRO = """\
 # Commands
 
 `journeysim --help` lists them, and `journeysim COMMAND --help` says what stands here. What is **bold** is
@@ -250,7 +252,7 @@ stdout, progress and messages to stderr.
 """
 
 
-def command_reference() -> str:
+def render_command_reference() -> str:
     """Markdown page of every command with its arguments, options and examples, as its ``--help`` has them."""
     import typer
 
@@ -258,19 +260,19 @@ def command_reference() -> str:
     from journeysim.cli.help_texts import EXIT_CODES_HELP
 
     commands = typer.main.get_group(build_app()).commands
-    usages = {name: _usage(name, command) for name, command in commands.items()}
-    having = Counter(line for usage in usages.values() for line in usage.values())
-    shared = [line for line in dict.fromkeys([*usages["run"].values(), *having]) if having[line] > 1]
-    lines = [_COMMANDS.rstrip(), EXIT_CODES_HELP]
+    usages = {name: _format_usage(name, command) for name, command in commands.items()}
+    counts = Counter(line for usage in usages.values() for line in usage.values())
+    shared = [line for line in dict.fromkeys([*usages["run"].values(), *counts]) if counts[line] > 1]
+    lines = [_COMMANDS_INTRO.rstrip(), EXIT_CODES_HELP]
     for name, command in commands.items():
         also = [f"`{option}`" for option, line in usages[name].items() if line in shared]
-        lines += ["", f"## {name}", "", *_help(command), ""]
+        lines += ["", f"## {name}", "", *_format_help(command), ""]
         lines += [line for line in usages[name].values() if line not in shared]
         lines += [f"- also {', '.join(also)}"] if also else []
     return "\n".join([*lines, "", "## Options of several commands", "", *shared]) + "\n"
 
 
-def _help(command: Any) -> Iterator[str]:
+def _format_help(command: Any) -> Iterator[str]:
     r"""Paragraphs of a help; those that begin with ``\b`` keep their lines, their commands are a block."""
     paragraphs = (command.help or "").strip().split("\n\n")
     for number, paragraph in enumerate(paragraphs):
@@ -278,49 +280,49 @@ def _help(command: Any) -> Iterator[str]:
             yield ""
         lines = paragraph.removeprefix("\b\n").splitlines()
         shown = [line.strip() for line in lines if line.startswith("  ")]
-        yield from (_plain(line) for line in lines if not line.startswith(("  ", "Examples:")))
+        yield from (_escape_markdown(line) for line in lines if not line.startswith(("  ", "Examples:")))
         if shown:
             kinds = {"#": "yaml", "journeysim": "sh"}
             yield from [f"```{kinds.get(shown[0].split()[0], 'text')}", *shown, "```"]
 
 
-def _plain(text: str) -> str:
+def _escape_markdown(text: str) -> str:
     """Keep what Markdown would take for its own: options as code, dashes, angles."""
-    text = re.sub(r"(`[^`]+`)|(?<!\w)(--[a-z-]+)", lambda found: found[1] or f"`{found[2]}`", text)
+    text = re.sub(r"(`[^`]+`)|(?<!\w)(--[a-z-]+)", lambda match: match[1] or f"`{match[2]}`", text)
     return text.replace("<", "\\<").replace("*", "\\*")
 
 
-def _usage(name: str, command: Any) -> dict[str, str]:
+def _format_usage(name: str, command: Any) -> dict[str, str]:
     """Lines of a list with the arguments and options, by their names."""
     context = command.make_context(name, [], resilient_parsing=True)
     usage = {}
     for parameter in command.params:
         if parameter.hidden:
             continue
-        shown, said = parameter.get_help_record(context)
+        shown, description = parameter.get_help_record(context)
         is_argument = parameter.param_type_name == "argument"
         shown = f"`{shown.split()[0] if is_argument else shown}`"
-        for pattern, words in RANGES.items():
-            said = re.sub(pattern, words, said)
+        for pattern, words in RANGE_REWRITES.items():
+            description = re.sub(pattern, words, description)
         mark = "**" if parameter.required else ""
-        usage[parameter.opts[-1]] = f"- {mark}{shown}{mark}: {_plain(said)}"
+        usage[parameter.opts[-1]] = f"- {mark}{shown}{mark}: {_escape_markdown(description)}"
     return usage
 
 
-def pages() -> dict[str, str]:
+def render_pages() -> dict[str, str]:
     """Text of every page that is made here, by its key in ``PAGES``."""
     from journeysim.journey import build_journey_schema
     from journeysim.scenario.scenario import build_scenario_schema
 
     return {
-        "journey": reference(build_journey_schema()),
-        "scenario": reference(build_scenario_schema()),
-        "behaviour": behaviour_reference(),
-        "commands": command_reference(),
-        "metrics": metric_reference(),
+        "journey": render_schema_reference(build_journey_schema()),
+        "scenario": render_schema_reference(build_scenario_schema()),
+        "behaviour": render_behaviour_reference(),
+        "commands": render_command_reference(),
+        "metrics": render_metric_reference(),
     }
 
 
 if __name__ == "__main__":
-    for key, text in pages().items():
+    for key, text in render_pages().items():
         PAGES[key].write_text(text, encoding="utf-8")

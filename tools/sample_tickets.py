@@ -56,14 +56,14 @@ def main() -> None:
         scenario = Path(folder) / "weeks.yaml"
         scenario.write_text(SCENARIO, encoding="utf-8")
         steps = journeysim.run(scenario, jobs=1, progress=None).steps
-    tickets = machine_log(steps)
+    tickets = build_ticket_log(steps)
     rows = tickets.write_csv(separator=";", include_header=False).splitlines()
-    TARGET.write_text("\n".join([";".join(tickets.columns), *with_faults(rows)]) + "\n", encoding="utf-8")
-    chinese_log(steps, tickets).write_csv(FOLDER / "quhao.csv")
+    TARGET.write_text("\n".join([";".join(tickets.columns), *inject_faults(rows)]) + "\n", encoding="utf-8")
+    build_chinese_log(steps, tickets).write_csv(FOLDER / "quhao.csv")
     print(f"{TARGET.name}, quhao.csv: {len(rows)} tickets")
 
 
-def machine_log(steps: pl.DataFrame) -> pl.DataFrame:
+def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
     """Steps as a ticket machine notes them: who left is called, and does not come."""
 
     def clock(column: str) -> pl.Expr:
@@ -91,7 +91,7 @@ def machine_log(steps: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFrame:
+def build_chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFrame:
     """The same tickets as a machine in a Chinese branch notes them; every third customer taps a rating."""
     served = pl.col("counter").is_not_null()
     score = steps.sort("date", "joined_min")["visit_score"]
@@ -119,7 +119,7 @@ def chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def with_faults(rows: list[str]) -> list[str]:
+def inject_faults(rows: list[str]) -> list[str]:
     """Rows with what goes wrong in every log: see the page on a bank's own records."""
     rows = list(rows)
     rows[100] = rows[100].replace(".2027;", ".2012;")

@@ -29,42 +29,42 @@ TESTS = (
     "tests/cli/test_demo.py",
 )
 """No page runs `demo`, or `fit` on a bank's months."""
-CALLS = 30
+MAX_TRACED_CALLS = 30
 """How often a function is looked at line by line in each command: always would take many times as long."""
 
 
-def record(file: str) -> None:
+def trace_lines(file: str) -> None:
     """Write down which lines of functions run, in this process and in copies of it."""
     source, out = str(SOURCE), os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
     calls: defaultdict[CodeType, int] = defaultdict(int)
     lines: set[tuple[str, int]] = set()
 
-    def at_line(frame: FrameType, _event: str, _: Any) -> Any:
+    def on_line(frame: FrameType, _event: str, _: Any) -> Any:
         line = (frame.f_code.co_filename, frame.f_lineno)
         if line not in lines:
             lines.add(line)
             os.write(out, f"{line[0]}:{line[1]}\n".encode())
-        return at_line
+        return on_line
 
-    def at_call(frame: FrameType, event: str, _: Any) -> Any:
+    def on_call(frame: FrameType, event: str, _: Any) -> Any:
         code = frame.f_code
         if code.co_name == "main":  # of the next command
             calls.clear()
         is_function = code.co_flags & inspect.CO_NEWLOCALS
-        if not (is_function and code.co_filename.startswith(source)) or calls[code] >= CALLS:
+        if not (is_function and code.co_filename.startswith(source)) or calls[code] >= MAX_TRACED_CALLS:
             return None
         calls[code] += 1
-        return at_line(frame, event, None)
+        return on_line(frame, event, None)
 
-    threading.settrace(at_call)
-    sys.settrace(at_call)
+    threading.settrace(on_call)
+    sys.settrace(on_call)
 
 
-def lines_run() -> set[str]:
+def collect_executed_lines() -> set[str]:
     """Run the pages, and return each line of a function that ran, as ``file:line``."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "lines")
-        begin = f"from tools.unused import record\nrecord({str(file)!r})\n"
+        begin = f"from tools.unused import trace_lines\ntrace_lines({str(file)!r})\n"
         Path(folder, "sitecustomize.py").write_text(begin, encoding="utf-8")
         python = [sys.executable, "-m", "pytest", "-q", *TESTS]
         environment = os.environ | {"PYTHONPATH": os.pathsep.join((folder, str(ROOT), str(SOURCE.parent)))}
@@ -73,7 +73,7 @@ def lines_run() -> set[str]:
         return set(file.read_text(encoding="utf-8").splitlines())
 
 
-def statements(function: ast.AST) -> Iterator[range]:
+def iter_statements(function: ast.AST) -> Iterator[range]:
     """Lines of each statement of a function, without those of statements inside it and of docstrings."""
     for node in ast.walk(function):
         is_text = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
@@ -83,25 +83,25 @@ def statements(function: ast.AST) -> Iterator[range]:
             yield range(node.lineno, max(end, node.lineno + 1))
 
 
-def functions(file: Path) -> dict[str, ast.AST]:
+def find_functions(file: Path) -> dict[str, ast.AST]:
     """Functions and methods of a file by name, without those inside of others."""
     tree = ast.parse(file.read_text(encoding="utf-8"))
-    found: dict[str, ast.AST] = {}
+    by_name: dict[str, ast.AST] = {}
     for node in tree.body:
         inside = node.body if isinstance(node, ast.ClassDef) else [node]
         prefix = f"{node.name}." if isinstance(node, ast.ClassDef) else ""
-        found |= {f"{prefix}{inner.name}": inner for inner in inside if isinstance(inner, ast.FunctionDef)}
-    return found
+        by_name |= {f"{prefix}{inner.name}": inner for inner in inside if isinstance(inner, ast.FunctionDef)}
+    return by_name
 
 
 def main() -> None:
     """Print it by package, with the largest first."""
-    run, total = lines_run(), Counter[str]()
+    run, total = collect_executed_lines(), Counter[str]()
     packages: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
     for file in SOURCE.rglob("*.py"):
         place = file.relative_to(SOURCE)
-        for name, function in functions(file).items():
-            every = list(statements(function))
+        for name, function in find_functions(file).items():
+            every = list(iter_statements(function))
             never = [lines.start for lines in every if not any(f"{file}:{line}" in run for line in lines)]
             total[place.parts[0]] += len(every)
             if never:

@@ -35,19 +35,19 @@ REPLICATIONS = 25
 Rows = Iterator[list[str]]
 
 
-def _point(service: dict[str, Any], **others: Any) -> dict[str, Any]:
+def _make_touchpoint(service: dict[str, Any], **others: Any) -> dict[str, Any]:
     return {"stage": "Transact", "queue": "line", "service": service} | others
 
 
-def _tellers(count: Any) -> dict[str, Any]:
+def _make_tellers(count: Any) -> dict[str, Any]:
     return {"tellers": {"count": count, "serves": ["line"]}}
 
 
-def _patience(mean: str) -> dict[str, Any]:
+def _make_segments(mean: str) -> dict[str, Any]:
     return {"all": {"share": 1, "patience": {"exponential": {"mean": mean}}}}
 
 
-def _patient_day(tellers: int) -> ArrivalWaits:
+def _solve_day_with_patience(tellers: int) -> ArrivalWaits:
     return queue_day([Period(8, 40, tellers)], 6, patience_mean_min=21).day
 
 
@@ -57,8 +57,8 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
     "one teller": (
         {
             "arrivals": {"per_hour": 10},
-            "staff": _tellers(1),
-            "touchpoints": {"counter": _point({"exponential": {"mean": "4 min"}})},
+            "staff": _make_tellers(1),
+            "touchpoints": {"counter": _make_touchpoint({"exponential": {"mean": "4 min"}})},
         },
         200,
         lambda: queue_day([Period(8, 10, 1)], 4).day,
@@ -66,8 +66,8 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
     "one teller, every service equally long": (
         {
             "arrivals": {"per_hour": 9},
-            "staff": _tellers(1),
-            "touchpoints": {"counter": _point({"constant": "4 min"})},
+            "staff": _make_tellers(1),
+            "touchpoints": {"counter": _make_touchpoint({"constant": "4 min"})},
         },
         200,
         lambda: single_server_day(8, 9, 4, 0),
@@ -75,31 +75,31 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
     "one teller, services that vary much (cv 1.5)": (
         {
             "arrivals": {"per_hour": 9},
-            "staff": _tellers(1),
-            "touchpoints": {"counter": _point({"gamma": {"mean": "4 min", "cv": 1.5}})},
+            "staff": _make_tellers(1),
+            "touchpoints": {"counter": _make_touchpoint({"gamma": {"mean": "4 min", "cv": 1.5}})},
         },
         400,
         lambda: single_server_day(8, 9, 4, 1.5),
     ),
-    "five tellers": ({"staff": _tellers(5)}, 100, lambda: queue_day([Period(8, 40, 5)], 6).day),
+    "five tellers": ({"staff": _make_tellers(5)}, 100, lambda: queue_day([Period(8, 40, 5)], 6).day),
     "three tellers, room for four": (
-        {"staff": _tellers(3), "queues": {"line": {"capacity": 4}}},
+        {"staff": _make_tellers(3), "queues": {"line": {"capacity": 4}}},
         80,
         lambda: queue_day([Period(8, 40, 3)], 6, waiting_places=4).day,
     ),
     **{
         f"{count} tellers, patience of 21 min": (
-            {"segments": _patience("21 min"), "staff": _tellers(count)},
+            {"segments": _make_segments("21 min"), "staff": _make_tellers(count)},
             80,
-            partial(_patient_day, count),
+            partial(_solve_day_with_patience, count),
         )
         for count in (3, 4, 5)
     },
     "arrivals and roster that change, patience of 15 min": (
         {
-            "segments": _patience("15 min"),
+            "segments": _make_segments("15 min"),
             "arrivals": {"per_hour": {"09:00": 24, "10:30": 60, "12:30": 30}},
-            "staff": _tellers({"09:00": 3, "10:30": 5, "12:30": 3}),
+            "staff": _make_tellers({"09:00": 3, "10:30": 5, "12:30": 3}),
         },
         100,
         lambda: (
@@ -109,7 +109,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
     "a tenth come back to the same queue": (
         {
             "touchpoints": {
-                "counter": _point(
+                "counter": _make_touchpoint(
                     {"exponential": {"mean": "5 min"}}, next=[{"to": {"counter": 0.1, "leave": 0.9}}]
                 )
             }
@@ -131,13 +131,13 @@ def queues() -> Rows:
     for name, (parts, days, exact_day) in QUEUES.items():
         journey = parse_journey(json.dumps(test.eight_hours(**parts)), name)
         opened, exact = list_open_days(journey, date(2027, 1, 4), days), exact_day()
-        found: dict[str, list[float]] = {"wait_mean_min": [], "waited_fraction": []}
+        samples: dict[str, list[float]] = {"wait_mean_min": [], "waited_fraction": []}
         for replication in range(REPLICATIONS):
             done = simulate_replication(journey, opened, seed=5, replication=replication, target_wait_min=10)
             for metric in done.metrics:
-                if metric.scope == "touchpoint" and metric.metric in found:
-                    found[metric.metric].append(metric.value)
-        wait, waited = (estimate_mean(np.array(values)) for values in found.values())
+                if metric.scope == "touchpoint" and metric.metric in samples:
+                    samples[metric.metric].append(metric.value)
+        wait, waited = (estimate_mean(np.array(values)) for values in samples.values())
         yield [
             name,
             f"{exact.wait_mean_min:.3f}",
@@ -164,8 +164,8 @@ def selection() -> Rows:
     for name, deviations in test.DEVIATIONS.items():
         for common in (False, True):
             correct, runs = test.compare(test.MACRO_RUNS, deviations, common=common)
-            luck = "common" if common else "independent"
-            yield [name, luck, f"{correct / test.MACRO_RUNS:.1%}", f"{runs:.0f}"]
+            stream_kind = "common" if common else "independent"
+            yield [name, stream_kind, f"{correct / test.MACRO_RUNS:.1%}", f"{runs:.0f}"]
 
 
 def cascades() -> Rows:
@@ -177,32 +177,33 @@ def cascades() -> Rows:
     from journeysim.statistics import estimate_mean
 
     yield ["each hearer passes it on to", "theory", "simulated"]
-    for chance in (0.05, 0.1):
+    for probability in (0.05, 0.1):
         means = []
-        for world in range(6):
-            network = random_regular(60_000, 10, RandomStreams(13, world))
+        for replication in range(6):
+            network = random_regular(60_000, 10, RandomStreams(13, replication))
             seeds = np.arange(0, 60_000, 4)
-            means.append(cascade_sizes(network, seeds, chance, RandomStreams(13, world)).mean())
-        found = estimate_mean(np.array(means))
+            means.append(cascade_sizes(network, seeds, probability, RandomStreams(13, replication)).mean())
+        result = estimate_mean(np.array(means))
         yield [
-            f"{9 * chance:g} more: mean size",
-            f"{mean_cascade_size(10, chance):.3f}",
-            f"{found.mean:.3f} ± {found.half_width:.3f}",
+            f"{9 * probability:g} more: mean size",
+            f"{mean_cascade_size(10, probability):.3f}",
+            f"{result.mean:.3f} ± {result.half_width:.3f}",
         ]
     for reproduction in (1.2, 1.5, 2.0, 3.0):
         sizes = []
-        for world in range(12):
-            network = random_ties(20_000, 8, RandomStreams(14, world))
+        for replication in range(12):
+            network = random_ties(20_000, 8, RandomStreams(14, replication))
             reached = (
-                cascade_sizes(network, np.arange(10), reproduction / 8, RandomStreams(14, world)) / 20_000
+                cascade_sizes(network, np.arange(10), reproduction / 8, RandomStreams(14, replication))
+                / 20_000
             )
             if (reached > 0.05).any():
                 sizes.append(reached[reached > 0.05].mean())
-        found = estimate_mean(np.array(sizes))
+        result = estimate_mean(np.array(sizes))
         yield [
             f"{reproduction:g} more: share reached",
             f"{final_size(reproduction):.4f}",
-            f"{found.mean:.4f} ± {found.half_width:.4f}",
+            f"{result.mean:.4f} ± {result.half_width:.4f}",
         ]
 
 
@@ -214,9 +215,9 @@ def outbreaks() -> Rows:
     yield ["share of the town that has heard", "Reed–Frost", "simulated"]
     for reproduction, month in ((2, 3), (2, 5), (2, 7), (2, 9), (2, 36), (1.5, 36), (3, 36)):
         simulated, theory = test.outbreak("well_mixed", reproduction, 16)
-        found = estimate_mean(simulated[:, month - 1])
+        result = estimate_mean(simulated[:, month - 1])
         label = f"R = {reproduction:g}, " + ("final size" if month == 36 else f"month {month}")
-        yield [label, f"{theory[month - 1]:.3f}", f"{found.mean:.3f} ± {found.half_width:.3f}"]
+        yield [label, f"{theory[month - 1]:.3f}", f"{result.mean:.3f} ± {result.half_width:.3f}"]
 
 
 def clustering() -> Rows:
@@ -226,10 +227,10 @@ def clustering() -> Rows:
     test = importlib.import_module("tests.support.market.viral_story")
     yield ["share of the town convinced", *(f"{network} network" for network in test.NETWORKS)]
     for contagion, label, month in (("simple", "`cascade`", 3), ("complex", "`threshold`, 3 contacts", 36)):
-        found = [
+        results = [
             estimate_mean(test.centola(contagion, network, 6)[:, month - 1]) for network in test.NETWORKS
         ]
-        yield [f"{label}, month {month}", *(f"{each.mean:.3f} ± {each.half_width:.3f}" for each in found)]
+        yield [f"{label}, month {month}", *(f"{each.mean:.3f} ± {each.half_width:.3f}" for each in results)]
 
 
 def training() -> Rows:
@@ -241,14 +242,14 @@ def training() -> Rows:
     today = claims.town_of("city-branch.yaml", 5, customers=12000, months=12).today
     kinds = {kind: today.values("complaints", "complaint", kind) for kind in test.KINDS}
     bad = sum(kinds.values())
-    told = {word: today.values(f"told_per_{word}_story") for word in test.TOLD}
+    audience_sizes = {word: today.values(f"told_per_{word}_story") for word in test.TOLD}
     yield ["taught", "", "the town"]
-    found: list[tuple[str, str, np.ndarray]] = [
-        ("people told of a bad visit by who tells", "8 to 10", told["bad"]),
-        ("of a bad visit ÷ of a good one", "2", told["bad"] / told["good"]),
+    rows: list[tuple[str, str, np.ndarray]] = [
+        ("people told of a bad visit by who tells", "8 to 10", audience_sizes["bad"]),
+        ("of a bad visit ÷ of a good one", "2", audience_sizes["bad"] / audience_sizes["good"]),
         *(
             (f"of bad visits: {words}, %", taught, 100 * kinds[kind] / bad)
-            for kind, (words, taught) in _KINDS.items()
+            for kind, (words, taught) in _COMPLAINT_KINDS.items()
         ),
         (
             "revenue that comes from existing customers, %",
@@ -256,7 +257,7 @@ def training() -> Rows:
             100 * today.values("revenue_from_existing_fraction"),
         ),
     ]
-    for name, taught, values in found:
+    for name, taught, values in rows:
         one = estimate_mean(values)
         yield [name, taught, f"{one.mean:.2f} ± {one.half_width:.2f}"]
 
@@ -314,7 +315,7 @@ def presets() -> Rows:
         yield [label, *(cells[label].replace("-", "−") for cells in columns.values())]
 
 
-_KINDS = {
+_COMPLAINT_KINDS = {
     "grumble": ("only told in one's circle", "85 to 95"),
     "complain": ("complained of to the bank", "5 to 15"),
     "media": ("taken to the media", "1 to 5"),
@@ -332,30 +333,30 @@ TABLES: dict[str, Callable[[], Rows]] = {
 }
 
 
-def table(name: str) -> str:
+def render_table(name: str) -> str:
     """Markdown of a table, computed now."""
     head, *rows = (f"| {' | '.join(cells)} |" for cells in TABLES[name]())
     return "\n".join([head, "|" + "---|" * (head.count(" | ") + 1), *rows])
 
 
-def _place(name: str) -> tuple[Path, re.Match[str]]:
+def _locate_table(name: str) -> tuple[Path, re.Match[str]]:
     """The page that has a table, and where on it."""
     for page in sorted(PAGES.glob("*.md")):
         text = page.read_text(encoding="utf-8")
-        if found := re.search(rf"(?<=<!-- table: {name} -->\n\n)(.*?)(?=\n\n<!-- end -->)", text, re.DOTALL):
-            return page, found
+        if match := re.search(rf"(?<=<!-- table: {name} -->\n\n)(.*?)(?=\n\n<!-- end -->)", text, re.DOTALL):
+            return page, match
     raise SystemExit(f"no page in {PAGES} has a place for the table {name}")
 
 
-def written(name: str) -> str:
+def read_published_table(name: str) -> str:
     """Markdown of a table as its page has it."""
-    return _place(name)[1][0]
+    return _locate_table(name)[1][0]
 
 
-def renew(name: str) -> None:
+def update_table(name: str) -> None:
     """Put a table computed now in the place of the one on its page."""
-    new = table(name)
-    page, place = _place(name)
+    new = render_table(name)
+    page, place = _locate_table(name)
     page.write_text(place.string[: place.start()] + new + place.string[place.end() :], encoding="utf-8")
     print(f"{name}: {'as before' if place[0] == new else 'renewed'}")
 
@@ -363,4 +364,4 @@ def renew(name: str) -> None:
 if __name__ == "__main__":
     sys.path.insert(0, str(ROOT))
     for wanted in sys.argv[1:] or list(TABLES):
-        renew(wanted)
+        update_table(wanted)

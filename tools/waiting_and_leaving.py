@@ -18,24 +18,24 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 
-WATCHED_UNTIL, SILENT_FROM = date(1999, 4, 30), date(1999, 6, 1)
-FEWEST_CALLS = 3
-BESIDE = ("hung_up", "log_calls", "high_priority", "securities")
+OBSERVATION_END, FOLLOW_UP_START = date(1999, 4, 30), date(1999, 6, 1)
+MIN_CALLS = 3
+COVARIATES = ("hung_up", "log_calls", "high_priority", "securities")
 
 
 @dataclass(frozen=True)
-class Odds:
+class OddsRatio:
     """By how much the odds of silence are multiplied, with the 95% interval."""
 
-    times: float
+    ratio: float
     low: float
     high: float
 
     def __str__(self) -> str:
-        return f"× {self.times:.2f} ({self.low:.2f} to {self.high:.2f})"
+        return f"× {self.ratio:.2f} ({self.low:.2f} to {self.high:.2f})"
 
 
-def by_customer(records: pl.DataFrame) -> pl.DataFrame:
+def summarise_by_customer(records: pl.DataFrame) -> pl.DataFrame:
     """Customers with three queued calls or more until April, and whether they made any in June or July.
 
     Returns
@@ -55,9 +55,9 @@ def by_customer(records: pl.DataFrame) -> pl.DataFrame:
         .filter(pl.col("came") > 1)
         .with_columns(others=(pl.col("together") - pl.col("waited")) / (pl.col("came") - 1))
     )
-    early = queued.filter(pl.col("date") <= WATCHED_UNTIL)
-    later = queued.filter(pl.col("date") >= SILENT_FROM).select("customer_id").unique()
-    found = early.group_by("customer_id").agg(
+    early = queued.filter(pl.col("date") <= OBSERVATION_END)
+    later = queued.filter(pl.col("date") >= FOLLOW_UP_START).select("customer_id").unique()
+    summary = early.group_by("customer_id").agg(
         calls=pl.len(),
         wait_min=pl.col("waited").mean().round(3),
         others_min=pl.col("others").mean().round(3),
@@ -66,30 +66,30 @@ def by_customer(records: pl.DataFrame) -> pl.DataFrame:
         securities=(pl.col("type") == "NE").mean().round(4),
     )
     silent = (~pl.col("customer_id").is_in(later["customer_id"].implode())).cast(pl.Int8)
-    found = found.filter(pl.col("calls") >= FEWEST_CALLS).with_columns(silent=silent).drop("customer_id")
-    return found.sort(found.columns)
+    summary = summary.filter(pl.col("calls") >= MIN_CALLS).with_columns(silent=silent).drop("customer_id")
+    return summary.sort(summary.columns)
 
 
-def odds_of_silence(customers: pl.DataFrame, wait: str = "wait_min") -> dict[str, Odds]:
+def fit_churn_odds(customers: pl.DataFrame, wait: str = "wait_min") -> dict[str, OddsRatio]:
     """Logistic regression of silence on what the customer went through, by the names of the columns.
 
     Parameters
     ----------
     wait : ``wait_min``, or ``others_min``, which no customer chooses.
     """
-    names = (wait, *BESIDE)
+    names = (wait, *COVARIATES)
     table = customers.with_columns(log_calls=pl.col("calls").log())
-    known = np.column_stack([np.ones(table.height), table.select(names).to_numpy()]).astype(np.float64)
-    silent, slopes = table["silent"].to_numpy(), np.zeros(len(names) + 1)
+    design = np.column_stack([np.ones(table.height), table.select(names).to_numpy()]).astype(np.float64)
+    silent, coefficients = table["silent"].to_numpy(), np.zeros(len(names) + 1)
     information = np.eye(len(names) + 1)
     for _ in range(30):
-        expected = 1 / (1 + np.exp(-known @ slopes))
-        information = (known * (expected * (1 - expected))[:, None]).T @ known
-        slopes += np.linalg.solve(information, known.T @ (silent - expected))
+        expected = 1 / (1 + np.exp(-design @ coefficients))
+        information = (design * (expected * (1 - expected))[:, None]).T @ design
+        coefficients += np.linalg.solve(information, design.T @ (silent - expected))
     errors = np.sqrt(np.diag(np.linalg.inv(information)))
     return {
-        name: Odds(*(float(np.exp(slope + z * error)) for z in (0.0, -1.96, 1.96)))
-        for name, slope, error in zip(names, slopes[1:], errors[1:], strict=True)
+        name: OddsRatio(*(float(np.exp(coefficient + z * error)) for z in (0.0, -1.96, 1.96)))
+        for name, coefficient, error in zip(names, coefficients[1:], errors[1:], strict=True)
     }
 
 
@@ -101,16 +101,16 @@ def main(arguments: Sequence[str] | None = None) -> None:
     table.add_argument("records", type=Path)
     table.add_argument("customers", type=Path)
     commands.add_parser("odds", help="print what the table says").add_argument("customers", type=Path)
-    given = parser.parse_args(arguments)
-    if given.command == "table":
-        by_customer(pl.read_parquet(given.records)).write_csv(given.customers)
+    args = parser.parse_args(arguments)
+    if args.command == "table":
+        summarise_by_customer(pl.read_parquet(args.records)).write_csv(args.customers)
         return
-    customers = pl.read_csv(given.customers)
-    found, line = odds_of_silence(customers), odds_of_silence(customers, "others_min")
+    customers = pl.read_csv(args.customers)
+    odds, line = fit_churn_odds(customers), fit_churn_odds(customers, "others_min")
     silent = customers["silent"].sum() / customers.height
     print(f"{customers.height:,} customers, {silent:.0%} silent in June and July")
-    print(f"gave up every time, against never: odds {found['hung_up']}")
-    print(f"a minute of mean wait: odds {found['wait_min']}")
+    print(f"gave up every time, against never: odds {odds['hung_up']}")
+    print(f"a minute of mean wait: odds {odds['wait_min']}")
     print(f"a minute that others waited meanwhile: odds {line['others_min']}")
 
 

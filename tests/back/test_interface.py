@@ -3,14 +3,24 @@
 from __future__ import annotations
 
 import pytest
-from tools.interface import BROKEN, LIST, broken, grown, interface, read, text
+from tools.interface import (
+    BREAKING_CHANGE_HINT,
+    INTERFACE_FILE,
+    collect_interface,
+    find_breaking_changes,
+    format_interface,
+    merge_interfaces,
+    read_interface,
+)
 
 
 def test_all_that_programs_may_use_is_there_and_listed() -> None:
-    listed, now = read(), interface()
-    lost = broken(listed, now)
-    assert not lost, "\n".join([*lost, BROKEN])
-    assert text(grown(listed, now)) == LIST.read_text(encoding="utf-8"), "list what is new: make reference"
+    listed, now = read_interface(), collect_interface()
+    lost = find_breaking_changes(listed, now)
+    assert not lost, "\n".join([*lost, BREAKING_CHANGE_HINT])
+    assert format_interface(merge_interfaces(listed, now)) == INTERFACE_FILE.read_text(encoding="utf-8"), (
+        "list what is new: make reference"
+    )
 
 
 @pytest.mark.parametrize(
@@ -28,5 +38,5 @@ def test_what_is_gone_or_newly_required_is_told_and_stays_listed(
     now: dict[str, set[str]], lost: list[str]
 ) -> None:
     listed = {"f()": {"1:a!", "b"}}
-    assert broken(listed, now) == lost
-    assert broken(grown(listed, now), now) == lost
+    assert find_breaking_changes(listed, now) == lost
+    assert find_breaking_changes(merge_interfaces(listed, now), now) == lost

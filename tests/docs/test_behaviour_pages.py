@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from tests.conftest import ROOT
-from tools.reference import behaviour_reference
+from tools.reference import render_behaviour_reference
 
 from journeysim.market import PRESETS, list_parameters, load_preset
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -19,7 +19,7 @@ DIFFERENT = [path for path in LISTED["evidence"] if len({LISTED[name][path].valu
 
 
 def test_reference_has_every_constant_once() -> None:
-    text = behaviour_reference()
+    text = render_behaviour_reference()
     assert re.findall(r"^- [*]*`([\w.]+): ", text, re.MULTILINE) == list(LISTED["evidence"])
     bold = re.findall(r"^- \*\*`([\w.]+): ", text, re.MULTILINE)
     assert bold == DIFFERENT
@@ -49,7 +49,7 @@ def test_the_arithmetic_of_the_page() -> None:
 
 
 def test_the_forms_that_the_reference_shows_are_read(tmp_path: Path) -> None:
-    forms = re.findall(r"`(behaviour: [^`]+)`", behaviour_reference())
+    forms = re.findall(r"`(behaviour: [^`]+)`", render_behaviour_reference())
     (tmp_path / "our-customers.yaml").write_text(load_preset("evidence").text, encoding="utf-8")
     (tmp_path / "map.yaml").write_bytes((ROOT / "journeys/classic-bank.yaml").read_bytes())
     told = []

@@ -7,7 +7,7 @@ import re
 import pytest
 from tests.conftest import ROOT
 from tests.support.pages.figure_layout import FIGURES
-from tools.pictures import GALLERY, MOST_BYTES
+from tools.pictures import GALLERY, MAX_BYTES
 
 PAGE = GALLERY.read_text(encoding="utf-8")
 PICTURES = re.findall(r"!\[.+?\]\((pictures/figures/.+?\.(?:svg|png))\)", PAGE)
@@ -22,4 +22,4 @@ def test_every_figure_has_its_picture() -> None:
 @pytest.mark.parametrize("name", PICTURES)
 def test_pictures_are_there_and_small(name: str) -> None:
     """`python tools/pictures.py` draws them."""
-    assert 5_000 < (ROOT / "docs" / name).stat().st_size <= MOST_BYTES
+    assert 5_000 < (ROOT / "docs" / name).stat().st_size <= MAX_BYTES

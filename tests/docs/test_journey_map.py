@@ -8,7 +8,7 @@ from datetime import date
 
 import pytest
 from tests.conftest import ROOT
-from tools.reference import PAGES, pages, reference
+from tools.reference import PAGES, render_pages, render_schema_reference
 
 from journeysim.branch import OUTCOMES
 from journeysim.errors import InputError
@@ -21,11 +21,11 @@ BLOCKS = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
 
 @pytest.mark.parametrize("page", PAGES)
 def test_reference_is_what_the_program_says(page: str) -> None:
-    assert PAGES[page].read_text(encoding="utf-8") == pages()[page], "renew it: make reference"
+    assert PAGES[page].read_text(encoding="utf-8") == render_pages()[page], "renew it: make reference"
 
 
 def test_reference_lists_every_key_once_per_kind() -> None:
-    text = reference(build_journey_schema())
+    text = render_schema_reference(build_journey_schema())
     for name in Journey.model_fields:
         assert f"`{Journey.model_fields[name].alias or name}" in text
     sections = re.findall(r"^## (.+)$", text, re.MULTILINE)

@@ -15,9 +15,9 @@ from tests.conftest import ROOT
 import journeysim
 
 sys.path.insert(0, str(ROOT))
-from tools.notebooks import executed, notebooks, shown_texts
+from tools.notebooks import execute_notebook, extract_text_outputs, list_notebooks
 
-NOTEBOOKS = notebooks()
+NOTEBOOKS = list_notebooks()
 MOST_BYTES = 400_000
 MOST_PIXELS = 1400
 PAGE = (ROOT / "docs" / "notebooks.md").read_text(encoding="utf-8")
@@ -52,7 +52,9 @@ LONG = {
     ],
 )
 def test_runs_from_a_clean_kernel_and_shows_what_is_stored(path):
-    assert shown_texts(executed(path)) == shown_texts(stored(path)), "run: python tools/notebooks.py"
+    assert extract_text_outputs(execute_notebook(path)) == extract_text_outputs(stored(path)), (
+        "run: python tools/notebooks.py"
+    )
 
 
 @each
@@ -70,7 +72,7 @@ def test_is_stored_as_it_ran_from_top_to_bottom(path):
 def test_is_small_and_shows_without_a_kernel(path):
     text = path.read_text(encoding="utf-8")
     assert path.stat().st_size <= MOST_BYTES
-    assert "widget" not in "".join(shown_texts(stored(path)))
+    assert "widget" not in "".join(extract_text_outputs(stored(path)))
     assert not re.search(r"/(home|root|work|tmp|Users)/", text)
     pictures = [
         output.data["image/png"]

@@ -5,13 +5,16 @@ from __future__ import annotations
 import re
 
 import pytest
-from bench.speed_page import PAGE as SPEED, newest_results, speed_page
-from tools.validation import PAGES, QUEUES, TABLES, table, written
+from bench.speed_page import PAGE as SPEED, load_newest_results, render_speed_page
+from tools.validation import PAGES, QUEUES, TABLES, read_published_table, render_table
 
 
 def rows(name: str) -> list[list[str]]:
     """Cells of the rows of a table on the page, its head left out."""
-    return [[cell.strip() for cell in line.strip("|").split("|")] for line in written(name).splitlines()[2:]]
+    return [
+        [cell.strip() for cell in line.strip("|").split("|")]
+        for line in read_published_table(name).splitlines()[2:]
+    ]
 
 
 def number(cell: str) -> float:
@@ -50,7 +53,7 @@ def test_intervals_and_selections_keep_what_they_promise() -> None:
 @pytest.mark.claims
 @pytest.mark.parametrize("name", ["cascades", "outbreaks", "clustering", "training"])
 def test_the_numbers_come_out_again(name: str) -> None:
-    assert table(name) == written(name), f"renew it: python tools/validation.py {name}"
+    assert render_table(name) == read_published_table(name), f"renew it: python tools/validation.py {name}"
 
 
 def test_what_service_training_teaches_comes_out_of_the_town() -> None:
@@ -77,4 +80,4 @@ def test_what_is_said_of_both_presets() -> None:
 
 
 def test_the_page_on_speed_shows_what_was_measured_last() -> None:
-    assert SPEED.read_text(encoding="utf-8") == speed_page(newest_results())
+    assert SPEED.read_text(encoding="utf-8") == render_speed_page(load_newest_results())

@@ -12,23 +12,23 @@ import numpy as np
 import polars as pl
 import pytest
 from bench import machine, own, targets, textbook_ciw, textbook_simpy
-from bench.agreement import Estimate, disagreements, estimates, ratio
-from bench.models import STEPS_SCHEMA, read_bank
-from bench.precision import Noise, find_failures
+from bench.agreement import RatioEstimate, estimate_metrics, estimate_ratio, find_disagreements
+from bench.models import STEPS_SCHEMA, load_model
+from bench.precision import MonteCarloNoise, find_failures
 from bench.release import run_python
-from bench.scaling import MOST, Scaled
-from bench.speed_page import newest_results, speed_page
+from bench.scaling import MAX_TIME_RATIO, ScalingTiming
+from bench.speed_page import load_newest_results, render_speed_page
 
 
 def test_the_peers_read_their_numbers_from_the_maps():
-    bank = read_bank("b")
+    bank = load_model("b")
     assert bank.customers_per_day == pytest.approx(1 * 90 + 2 * 120 + 2 * 170 + 2 * 130 + 1 * 100)
     assert bank.arrivals_until[0] == (60, 1.5)
     assert bank.arrivals_until[-1] == (480, pytest.approx(100 / 60))
     assert bank.servers == {"greeter": 1, "kiosk": 4, "teller": 6, "adviser": 3}
     assert bank.service_mean_min["greeter"] == pytest.approx(0.3)
     assert bank.patience_mean_min == {"regular": 20, "vip": 12}
-    assert bank.goes_on == {
+    assert bank.routing == {
         "greeter": {"kiosk": 0.4, "teller": 0.6},
         "kiosk": {"adviser": 0.3},
         "teller": {"adviser": 0.3},
@@ -37,7 +37,7 @@ def test_the_peers_read_their_numbers_from_the_maps():
 
 
 def test_model_a_has_the_load_it_says():
-    bank = read_bank("a")
+    bank = load_model("a")
     arrivals_per_min = bank.customers_per_day / bank.open_for_min
     assert arrivals_per_min * bank.service_mean_min["teller"] / bank.servers["teller"] == pytest.approx(0.9)
 
@@ -45,15 +45,15 @@ def test_model_a_has_the_load_it_says():
 @pytest.fixture(scope="module")
 def tables() -> dict[str, pl.DataFrame]:
     """Model B as each engine simulates it."""
-    bank = read_bank("b")
+    bank = load_model("b")
     peers = {"simpy": textbook_simpy, "ciw": textbook_ciw, "journeysim": own}
     return {name: peer.run(bank, 15, 1) for name, peer in peers.items()}
 
 
 def test_engines_agree_on_model_b(tables):
-    by_engine = {name: estimates(table) for name, table in tables.items()}
+    by_engine = {name: estimate_metrics(table) for name, table in tables.items()}
     assert len(by_engine["simpy"]) == 16
-    assert disagreements(by_engine, {}) == []
+    assert find_disagreements(by_engine, {}) == []
 
 
 @pytest.mark.parametrize("engine", ["simpy", "ciw", "journeysim"])
@@ -72,42 +72,42 @@ def test_an_engine_with_longer_waits_is_found_out(tables):
     slower = tables["ciw"].with_columns(
         started_min=pl.col("started_min") + 0.1, ended_min=pl.col("ended_min") + 0.1
     )
-    by_engine = {"simpy": estimates(tables["simpy"]), "ciw": estimates(slower)}
-    found = disagreements(by_engine, {})
+    by_engine = {"simpy": estimate_metrics(tables["simpy"]), "ciw": estimate_metrics(slower)}
+    found = find_disagreements(by_engine, {})
     assert any(line.startswith("wait_mean_min of greeter, vip") and "in ciw" in line for line in found)
 
 
 def test_a_wait_away_from_theory_is_found_out():
-    told = {"engine": {"wait": Estimate(1.0, 0.01, 10_000)}}
-    assert disagreements(told, {"wait": 1.03}) == []
-    assert len(disagreements(told, {"wait": 1.04})) == 1
-    few = {"engine": {"wait": Estimate(1.0, 0.01, 3)}}
-    assert disagreements(few, {"wait": 1.04}) == []
+    told = {"engine": {"wait": RatioEstimate(1.0, 0.01, 10_000)}}
+    assert find_disagreements(told, {"wait": 1.03}) == []
+    assert len(find_disagreements(told, {"wait": 1.04})) == 1
+    few = {"engine": {"wait": RatioEstimate(1.0, 0.01, 3)}}
+    assert find_disagreements(few, {"wait": 1.04}) == []
 
 
 def test_an_engine_that_tells_of_something_else_is_found_out():
-    told = {"one": {"wait": Estimate(1, 1, 5)}, "other": {"length": Estimate(1, 1, 5)}}
-    assert disagreements(told, {}) == ["other and one do not tell of the same: length, wait"]
+    told = {"one": {"wait": RatioEstimate(1, 1, 5)}, "other": {"length": RatioEstimate(1, 1, 5)}}
+    assert find_disagreements(told, {}) == ["other and one do not tell of the same: length, wait"]
 
 
 def test_the_error_of_a_ratio():
     """With equal counts it is the standard error of the days' means."""
     sums = np.array([10.0, 14.0, 12.0, 20.0])
-    estimate = ratio(sums, np.full(4, 2.0))
+    estimate = estimate_ratio(sums, np.full(4, 2.0))
     assert estimate.mean == pytest.approx(7)
     assert estimate.standard_error == pytest.approx((sums / 2).std(ddof=1) / math.sqrt(4))
 
 
 def test_machines_are_named_by_what_they_are(monkeypatch):
-    monkeypatch.setattr(machine, "processor", lambda: "Intel(R) Xeon(R) CPU @ 2.20GHz")
+    monkeypatch.setattr(machine, "get_processor_name", lambda: "Intel(R) Xeon(R) CPU @ 2.20GHz")
     monkeypatch.setattr(machine.os, "cpu_count", lambda: 2)
-    assert machine.file_name("2027-01-04") == "2027-01-04-intel-xeon-cpu-2-20ghz-2-cores.json"
+    assert machine.make_results_file_name("2027-01-04") == "2027-01-04-intel-xeon-cpu-2-20ghz-2-cores.json"
     if platform.node():
-        assert platform.node() not in json.dumps(machine.description())
+        assert platform.node() not in json.dumps(machine.describe_machine())
 
 
 def test_the_memory_of_a_process_is_its_own_whatever_its_parent_holds(root):
-    child = "from bench.machine import peak_mb; print(peak_mb())"
+    child = "from bench.machine import get_peak_memory_mb; print(get_peak_memory_mb())"
     parent = (
         "import subprocess, sys; held = bytearray(b'x') * 400_000_000;"
         f"subprocess.run([sys.executable, '-c', {child!r}], check=True)"
@@ -144,14 +144,16 @@ def test_the_command_keeps_what_it_measured(root, tmp_path):
 
 
 def test_a_target_that_is_missed_is_marked(capsys):
-    targets.print_targets([targets.Target("slow", 100, 1.5, 2), targets.Target("quick", 100, 2.5, 2)])
+    targets.print_targets(
+        [targets.SpeedTarget("slow", 100, 1.5, 2), targets.SpeedTarget("quick", 100, 2.5, 2)]
+    )
     *_, slow, quick = capsys.readouterr().out.splitlines()
     assert slow.endswith("MISSED")
     assert "MISSED" not in quick
 
 
 def test_noise_is_pooled_within_parameter_samples():
-    noise = Noise.from_samples([[0, 20_000, 40_000], [900_000, 920_000, 940_000]], cpu_s=2.0)
+    noise = MonteCarloNoise.from_samples([[0, 20_000, 40_000], [900_000, 920_000, 940_000]], cpu_s=2.0)
     assert (noise.mean, noise.sd) == (470_000, 20_000)
     assert noise.precision_per_s == pytest.approx(1 / (0.02**2 * 2))
 
@@ -182,21 +184,23 @@ def test_another_checkout_runs_with_its_own_sources(tmp_path):
 
 
 def test_work_that_grows_faster_than_its_size_is_found_out():
-    quadratic = Scaled("rows", 10, seconds=0.1, seconds_of_more=6.4)
-    assert quadratic.times > MOST > Scaled("rows", 10, 0.1, 0.9).times
+    quadratic = ScalingTiming("rows", 10, seconds=0.1, seconds_of_more=6.4)
+    assert quadratic.ratio > MAX_TIME_RATIO > ScalingTiming("rows", 10, 0.1, 0.9).ratio
 
 
 def test_the_engine_alone_is_far_ahead_of_textbook_simpy():
     """Not the target itself, which `make bench` is for: a busy machine must not fail it."""
-    bank = read_bank("b")
-    textbook = targets._fastest(lambda: textbook_simpy.run(bank, 3, 1), 3 * bank.customers_per_day, 1)
-    assert targets.engine_customers_per_s(bank, 1) > 20 * textbook
+    bank = load_model("b")
+    textbook = targets._measure_best_rate(
+        lambda: textbook_simpy.run(bank, 3, 1), 3 * bank.customers_per_day, 1
+    )
+    assert targets.measure_engine_rate(bank, 1) > 20 * textbook
 
 
 def test_the_page_shows_the_engine_to_read_and_own_rules():
-    results = newest_results()
+    results = load_newest_results()
     engine = {"what": "the engine to read, on model A", "customers_per_s": 1, "times": 0.75, "wanted": 0.8}
-    page = speed_page(
+    page = render_speed_page(
         results
         | {
             "targets": [*results["targets"], engine],

@@ -27,7 +27,7 @@ _ZIP = f"python{PYTHON.replace('.', '')}.zip"
 _PROGRAMS = ("python.exe", "python3.dll", f"{_ZIP.removesuffix('zip')}dll")
 _RUNTIME = ("vcruntime140.dll", "vcruntime140_1.dll", "msvcp140.dll")
 _LIBRARIES = ("ffi-8.dll", "libexpat.dll", "libbz2.dll", "liblzma.dll", "libmpdec-4.dll", "zlib.dll")
-_NOT_OF_PYTHON = (
+_EXCLUDED_FROM_PYTHON = (
     # Without it Python asks the registry which Windows this is, not a service that may be switched off.
     "_wmi.pyd",
     # journeysim opens no connection to anywhere.
@@ -36,72 +36,74 @@ _NOT_OF_PYTHON = (
     "ensurepip", "idlelib", "tkinter", "turtledemo", "turtle.py", "test", "site-packages", "sqlite3",
     "pydoc_data", "venv", "__pycache__",
 )  # fmt: skip
-_NOT_OF_PACKAGES = (
+_EXCLUDED_FROM_PACKAGES = (
     "tests", "_numpy_tests", "include", "bin", "sample_data", "__pycache__", "*.pyi", "*.pxd",
     "*.pyx", "*.lib", "*.a", "*.hpp", "py.typed", ".lock", "RECORD", "INSTALLER", "REQUESTED",
     "direct_url.json", "_avif*.pyd",
 )  # fmt: skip
-_NOT_OF_SCIPY = ("cluster", "datasets", "differentiate", "fftpack", "io", "odr", "signal")
-_KEPT = ("numpy/_core/tests/_natype.py",)
+_EXCLUDED_FROM_SCIPY = ("cluster", "datasets", "differentiate", "fftpack", "io", "odr", "signal")
+_ALWAYS_INCLUDED = ("numpy/_core/tests/_natype.py",)
 """Imported, though it lies below a folder of tests."""
-_ZIPPED = ("tzdata", "pygments", "rich", "markdown_it", "xlsxwriter")
+_ZIPPED_PACKAGES = ("tzdata", "pygments", "rich", "markdown_it", "xlsxwriter")
 """Packages of modules alone, which may lie in the zip with Python's library: fewer files to unpack."""
 
-_MOST_TO_SEND = 1_000_000
+_MAX_TRAINING_PAGE_BYTES = 1_000_000
 
 
 def main() -> None:
     """Make the folder and the zip beside it."""
     wheel = max((ROOT / "dist").glob("*win_amd64.whl"), key=lambda path: path.stat().st_mtime)
     shutil.rmtree(FOLDER, ignore_errors=True)
-    windows = _python_for("win-64")
-    compiler = _python_for("linux-64") / "bin" / "python"
-    packages = _packages(wheel)
+    windows = _fetch_python("win-64")
+    compiler = _fetch_python("linux-64") / "bin" / "python"
+    packages = _install_packages(wheel)
     program = FOLDER / "program"
     program.mkdir(parents=True)
     _lay_out_python(windows, program)
-    _copy(packages, program / "packages", _NOT_OF_PACKAGES)
-    for name in _NOT_OF_SCIPY:
+    _copy(packages, program / "packages", _EXCLUDED_FROM_PACKAGES)
+    for name in _EXCLUDED_FROM_SCIPY:
         shutil.rmtree(program / "packages" / "scipy" / name)
     library = WORK / "library"
     shutil.rmtree(library, ignore_errors=True)
-    _copy(windows / "Lib", library, _NOT_OF_PYTHON)
-    for name in _ZIPPED:
+    _copy(windows / "Lib", library, _EXCLUDED_FROM_PYTHON)
+    for name in _ZIPPED_PACKAGES:
         shutil.move(program / "packages" / name, library / name)
     for folder in (library, program / "packages"):
         _compile(compiler, folder)
     _zip(library, program / _ZIP, inside=library, method=zipfile.ZIP_STORED)
     _copy_licences(windows, program / "licences")
     for file in (ROOT / "tools" / "windows" / "start").iterdir():
-        _copy_start(file, program if file.suffix == ".py" else FOLDER)
+        _copy_launcher_file(file, program if file.suffix == ".py" else FOLDER)
     _write_training(FOLDER / "Training.html")
     archive = WORK / f"{wheel.name.split('-py3')[0]}-windows.zip"
     _zip(FOLDER, archive, inside=WORK, method=zipfile.ZIP_DEFLATED)
-    print(_sizes(archive))
+    print(_format_sizes(archive))
 
 
 def _run(*command: object, **environment: str) -> None:
     subprocess.run([str(word) for word in command], check=True, env={**os.environ, **environment})
 
 
-def _python_for(system: str) -> Path:
+def _fetch_python(system: str) -> Path:
     """Python for a system, in a folder of its own."""
     folder = WORK / system
     if not (folder / "conda-meta").is_dir():
         if shutil.which("micromamba") is None:
             sys.exit("make windows needs micromamba on the PATH, which fetches Python for Windows")
-        asked = ("--platform", system, "-c", "conda-forge", f"python={PYTHON}")
-        _run("micromamba", "create", "-y", "-q", "-p", folder, *asked, MAMBA_ROOT_PREFIX=str(WORK / "mamba"))
+        options = ("--platform", system, "-c", "conda-forge", f"python={PYTHON}")
+        _run(
+            "micromamba", "create", "-y", "-q", "-p", folder, *options, MAMBA_ROOT_PREFIX=str(WORK / "mamba")
+        )
     return folder
 
 
-def _packages(wheel: Path) -> Path:
+def _install_packages(wheel: Path) -> Path:
     """The wheel and all that it needs on Windows, in the versions of the lock."""
     folder = WORK / "packages"
     shutil.rmtree(folder, ignore_errors=True)
-    asked = ("--target", folder, "--python-platform", "windows", "--python-version", PYTHON)
+    options = ("--target", folder, "--python-platform", "windows", "--python-version", PYTHON)
     locked = ("--only-binary", ":all:", "--constraints", ROOT / "requirements.lock")
-    _run(ROOT / ".venv/bin/uv", "pip", "install", "--quiet", *asked, *locked, wheel)
+    _run(ROOT / ".venv/bin/uv", "pip", "install", "--quiet", *options, *locked, wheel)
     return folder
 
 
@@ -111,20 +113,20 @@ def _lay_out_python(windows: Path, program: Path) -> None:
         shutil.copy(windows / name, program)
     for name in _LIBRARIES:
         shutil.copy(windows / "Library" / "bin" / name, program)
-    _copy(windows / "DLLs", program, _NOT_OF_PYTHON)
+    _copy(windows / "DLLs", program, _EXCLUDED_FROM_PYTHON)
     (program / _ZIP.replace("zip", "_pth")).write_text(f"{_ZIP}\n.\npackages\n")
 
 
-def _copy(source: Path, target: Path, left_out: Sequence[str]) -> None:
+def _copy(source: Path, target: Path, excluded: Sequence[str]) -> None:
     """Copy a tree without the names that match a pattern."""
 
     def unwanted(folder: str, names: list[str]) -> set[str]:
         inside = Path(folder).relative_to(source)
-        matching = {name for name in names for pattern in left_out if fnmatch.fnmatch(name, pattern)}
+        matching = {name for name in names for pattern in excluded if fnmatch.fnmatch(name, pattern)}
         return {
             name
             for name in matching
-            if not any(kept.startswith((inside / name).as_posix()) for kept in _KEPT)
+            if not any(included.startswith((inside / name).as_posix()) for included in _ALWAYS_INCLUDED)
         }
 
     shutil.copytree(source, target, ignore=unwanted, dirs_exist_ok=True)
@@ -138,7 +140,7 @@ def _compile(python: Path, folder: Path) -> None:
             source.unlink()
 
 
-def _copy_start(file: Path, folder: Path) -> None:
+def _copy_launcher_file(file: Path, folder: Path) -> None:
     """Copy what a person opens, with the line ends that Notepad and cmd.exe want."""
     text = file.read_text(encoding="utf-8")
     encoding = "utf-8-sig" if file.suffix == ".txt" else "utf-8"
@@ -148,7 +150,7 @@ def _copy_start(file: Path, folder: Path) -> None:
 def _write_training(file: Path) -> None:
     """Make the page for training, which needs neither Windows nor the program."""
     _run(ROOT / ".venv/bin/journeysim", "demo", "--file", file)
-    if file.stat().st_size >= _MOST_TO_SEND:
+    if file.stat().st_size >= _MAX_TRAINING_PAGE_BYTES:
         sys.exit(f"{file.name} is too large to be sent: {file.stat().st_size} bytes")
 
 
@@ -175,7 +177,7 @@ def _zip(folder: Path, archive: Path, *, inside: Path, method: int) -> None:
             target.write(path, path.relative_to(inside))
 
 
-def _sizes(archive: Path) -> str:
+def _format_sizes(archive: Path) -> str:
     """How large the zip is, and what takes the room."""
     packed: Counter[str] = Counter()
     with zipfile.ZipFile(archive) as content:

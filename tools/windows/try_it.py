@@ -24,11 +24,11 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build" / "windows"
 PREFIX = WORK / "wine"
-DESK = WORK / "desk"
+WORKING_FOLDER = WORK / "desk"
 """Where the commands are typed."""
-PLACE = PREFIX / "drive_c" / "Eigene Dateien 网点"
+INSTALL_FOLDER = PREFIX / "drive_c" / "Eigene Dateien 网点"
 """Where the zip is unpacked: people choose such names."""
-PYTHON = PLACE / "journeysim" / "program" / "python.exe"
+PYTHON = INSTALL_FOLDER / "journeysim" / "program" / "python.exe"
 
 _MISSING_IN_WINE = """#include <windows.h>
 BOOLEAN NTAPI SystemFunction036(PVOID, ULONG);
@@ -38,7 +38,7 @@ __declspec(dllexport) BOOL WINAPI ProcessPrng(PBYTE data, SIZE_T size) {
 """
 """Windows 10 has this function, Wine 8 does not."""
 
-_ALL_COMMANDS = """
+_RUN_COMMANDS_SCRIPT = """
 import json, sys
 from glob import glob
 from journeysim.cli import main
@@ -77,7 +77,7 @@ _COMMANDS = (
     ("demo", "one-teller-ill", "--file", "lesson.html"),
 )
 
-_SCANNER = """
+_SCANNER_SCRIPT = """
 import ctypes, os, sys, time
 open_file = ctypes.windll.kernel32.CreateFileW
 number, pointer = ctypes.c_uint32, ctypes.c_void_p
@@ -101,7 +101,7 @@ print(f"looked at {looks} files")
 """Looks at each new file for 30 ms as a virus scanner may, without letting others replace it meanwhile."""
 
 
-class Windows:
+class WineEnvironment:
     """A Wine of its own, with what Windows 10 has and Wine 8 lacks."""
 
     def __init__(self) -> None:
@@ -133,136 +133,136 @@ class Windows:
             "stdout": subprocess.PIPE,
             "stderr": subprocess.STDOUT,
         }
-        return subprocess.Popen(["wine", *map(str, words)], env=self.environment, cwd=DESK, **pipes)
+        return subprocess.Popen(["wine", *map(str, words)], env=self.environment, cwd=WORKING_FOLDER, **pipes)
 
     def run(self, *words: object, typed: str = "") -> str:
         """Run a program and return what it prints."""
         printed, _ = self.start(*words).communicate(typed.encode(), timeout=900)
         return printed.decode("utf-8", "replace").replace("\r", "")
 
-    def journeysim(self, *words: object) -> str:
+    def run_journeysim(self, *words: object) -> str:
         """Run a command of journeysim."""
         return self.run(PYTHON, "-m", "journeysim", *words)
 
 
-def try_every_command(windows: Windows) -> None:
+def try_every_command(windows: WineEnvironment) -> None:
     """What planners and trainers use, on records and a map as Excel and Notepad save them in China."""
     records = (ROOT / "journeys/data/quhao.csv").read_text("utf-8")
-    (DESK / "tickets.csv").write_bytes(records.encode("gbk"))
+    (WORKING_FOLDER / "tickets.csv").write_bytes(records.encode("gbk"))
     branch = (ROOT / "journeys/classic-bank.yaml").read_text("utf-8")
-    (DESK / "saved.yaml").write_text(branch, encoding="utf-8-sig", newline="\r\n")
-    printed = windows.run(PYTHON, "-X", "utf8", "-c", _ALL_COMMANDS, json.dumps(_COMMANDS))
+    (WORKING_FOLDER / "saved.yaml").write_text(branch, encoding="utf-8-sig", newline="\r\n")
+    printed = windows.run(PYTHON, "-X", "utf8", "-c", _RUN_COMMANDS_SCRIPT, json.dumps(_COMMANDS))
     assert printed.count("<0>") == len(_COMMANDS), printed
 
 
-def try_numbers(windows: Windows) -> None:
+def try_numbers(windows: WineEnvironment) -> None:
     """Several processes, and the numbers of Linux; a run of one system opens on the other."""
     words = ("run", "vip-window", "--replications", "4", "--jobs", "2", "--json")
-    there = windows.journeysim(*words, "--out", "there")
-    here = _on_linux(*words, "--out", "here")
-    _compare(json.loads(there[there.index("\n{") :]), json.loads(here))
+    on_windows = windows.run_journeysim(*words, "--out", "there")
+    on_linux = _run_on_linux(*words, "--out", "here")
+    _assert_close(json.loads(on_windows[on_windows.index("\n{") :]), json.loads(on_linux))
     for folder in ("there", "here"):
-        (run,) = (DESK / folder).iterdir()
-        _on_linux("report", run.relative_to(DESK), "-o", f"{folder}-linux.html")
-        windows.journeysim("report", run.relative_to(DESK), "-o", f"{folder}-windows.html")
-        assert (DESK / f"{folder}-windows.html").is_file()
+        (run,) = (WORKING_FOLDER / folder).iterdir()
+        _run_on_linux("report", run.relative_to(WORKING_FOLDER), "-o", f"{folder}-linux.html")
+        windows.run_journeysim("report", run.relative_to(WORKING_FOLDER), "-o", f"{folder}-windows.html")
+        assert (WORKING_FOLDER / f"{folder}-windows.html").is_file()
 
 
-def try_virus_scanner(windows: Windows) -> None:
+def try_virus_scanner(windows: WineEnvironment) -> None:
     """A run goes on though another program looks at each of its files."""
-    (DESK / "scanned").mkdir()
-    scanner = windows.start(PYTHON, "-c", _SCANNER, "scanned", 300)
-    printed = windows.journeysim(
+    (WORKING_FOLDER / "scanned").mkdir()
+    scanner = windows.start(PYTHON, "-c", _SCANNER_SCRIPT, "scanned", 300)
+    printed = windows.run_journeysim(
         "run", "vip-window", "--replications", "8", "--jobs", "2", "--out", "scanned"
     )
-    (DESK / "stop-looking").touch()
+    (WORKING_FOLDER / "stop-looking").touch()
     looked = scanner.communicate()[0].decode()
     assert "looked at 0" not in looked, looked
-    assert list(DESK.glob("scanned/*/result.json")), printed
+    assert list(WORKING_FOLDER.glob("scanned/*/result.json")), printed
 
 
-def try_kill(windows: Windows) -> None:
+def try_kill(windows: WineEnvironment) -> None:
     """Whoever ends a run in the Task Manager leaves no process behind, and can continue it."""
-    run, processes = _begun_run(windows, "killed")
+    run, processes = _start_long_run(windows, "killed")
     os.kill(min(processes), signal.SIGKILL)
     run.communicate()
-    _wait_for(lambda: not _processes() & processes, 20)
-    printed = windows.journeysim("run", "vip-window", "--replications", "2000", "--out", "killed")
+    _wait_until(lambda: not _find_python_processes() & processes, 20)
+    printed = windows.run_journeysim("run", "vip-window", "--replications", "2000", "--out", "killed")
     assert "--resume" in printed, printed
 
 
-def try_ctrl_c(windows: Windows) -> None:
+def try_ctrl_c(windows: WineEnvironment) -> None:
     """A run that is stopped names the command that continues it, and says nothing else."""
-    run, processes = _begun_run(windows, "stopped")
+    run, processes = _start_long_run(windows, "stopped")
     os.kill(min(processes), signal.SIGINT)
     printed = run.communicate()[0].decode("utf-8", "replace")
     assert "--resume" in printed, printed
     assert "Traceback" not in printed, printed
 
 
-def _begun_run(windows: Windows, folder: str) -> tuple[subprocess.Popen[bytes], set[int]]:
+def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.Popen[bytes], set[int]]:
     """A long run that has kept something, and its processes."""
-    before = _processes()
+    before = _find_python_processes()
     command = ("run", "vip-window", "--replications", "2000", "--jobs", "2", "--out", folder)
     run = windows.start(PYTHON, "-m", "journeysim", *command)
-    _wait_for(lambda: len(list(DESK.glob(f"{folder}/*/*/metrics-*"))) > 1, 120)
-    return run, _processes() - before
+    _wait_until(lambda: len(list(WORKING_FOLDER.glob(f"{folder}/*/*/metrics-*"))) > 1, 120)
+    return run, _find_python_processes() - before
 
 
-def try_start(windows: Windows) -> None:
+def try_start(windows: WineEnvironment) -> None:
     """A double click on Start, its first choice, and a double click inside the zip."""
-    printed = windows.run("cmd", "/c", PLACE / "journeysim" / "Start.cmd", typed="1\r\n0\r\n")
+    printed = windows.run("cmd", "/c", INSTALL_FOLDER / "journeysim" / "Start.cmd", typed="1\r\n0\r\n")
     assert "Answer  " in printed, printed
     assert "change this file in Notepad" in printed, printed
     alone = WORK / "alone" / "Start.cmd"
     alone.parent.mkdir(exist_ok=True)
-    shutil.copy(PLACE / "journeysim" / "Start.cmd", alone)
+    shutil.copy(INSTALL_FOLDER / "journeysim" / "Start.cmd", alone)
     printed = windows.run("cmd", "/c", alone, typed="\r\n")
     assert "Extract All" in printed, printed
 
 
-def _on_linux(*words: object) -> str:
+def _run_on_linux(*words: object) -> str:
     command = [str(ROOT / ".venv/bin/journeysim"), *map(str, words)]
-    return subprocess.run(command, cwd=DESK, capture_output=True, text=True, check=True).stdout
+    return subprocess.run(command, cwd=WORKING_FOLDER, capture_output=True, text=True, check=True).stdout
 
 
-def _processes() -> set[int]:
+def _find_python_processes() -> set[int]:
     """Processes of the Python that was unpacked, by their numbers on Linux."""
-    found = set()
+    pids = set()
     for folder in Path("/proc").glob("[0-9]*"):
         try:
             command = (folder / "cmdline").read_bytes()
         except OSError:
             continue
         if re.search(rb"program[/\\]python\.exe", command):
-            found.add(int(folder.name))
-    return found
+            pids.add(int(folder.name))
+    return pids
 
 
-def _wait_for(is_true: Any, seconds: float) -> None:
+def _wait_until(is_true: Any, seconds: float) -> None:
     ends_at = time.monotonic() + seconds
     while not is_true():
         assert time.monotonic() < ends_at, "it took too long"
         time.sleep(0.2)
 
 
-def _compare(there: object, here: object, path: str = "") -> None:
+def _assert_close(on_windows: object, on_linux: object, path: str = "") -> None:
     """Numbers may differ in the last digits of what the system's own mathematics works out."""
-    if isinstance(here, dict) and isinstance(there, dict) and here.keys() == there.keys():
-        for key, value in here.items():
+    if isinstance(on_linux, dict) and isinstance(on_windows, dict) and on_linux.keys() == on_windows.keys():
+        for key, value in on_linux.items():
             if key not in ("run", "versions", "command"):
-                _compare(there[key], value, f"{path}.{key}")
-    elif isinstance(here, list) and isinstance(there, list) and len(here) == len(there):
-        for number, (one, other) in enumerate(zip(there, here, strict=True)):
-            _compare(one, other, f"{path}[{number}]")
-    elif isinstance(here, float) and isinstance(there, float):
-        assert abs(there - here) <= 1e-9 * max(1.0, abs(here)), (path, there, here)
+                _assert_close(on_windows[key], value, f"{path}.{key}")
+    elif isinstance(on_linux, list) and isinstance(on_windows, list) and len(on_linux) == len(on_windows):
+        for number, (one, other) in enumerate(zip(on_windows, on_linux, strict=True)):
+            _assert_close(one, other, f"{path}[{number}]")
+    elif isinstance(on_linux, float) and isinstance(on_windows, float):
+        assert abs(on_windows - on_linux) <= 1e-9 * max(1.0, abs(on_linux)), (path, on_windows, on_linux)
     else:
-        assert there == here, (path, there, here)
+        assert on_windows == on_linux, (path, on_windows, on_linux)
 
 
 @contextmanager
-def _timed(name: str) -> Iterator[None]:
+def _report_time(name: str) -> Iterator[None]:
     began = time.monotonic()
     yield
     print(f"{time.monotonic() - began:5.0f} s  {name}", flush=True)
@@ -280,17 +280,17 @@ def main(names: Sequence[str]) -> None:
     }
     if shutil.which("wine") is None:
         sys.exit("make test-windows needs Debian's packages wine, gcc-mingw-w64-x86-64-win32 and locales")
-    for folder in (DESK, PLACE, WORK / "home"):
+    for folder in (WORKING_FOLDER, INSTALL_FOLDER, WORK / "home"):
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
-    with _timed("Wine"):
-        windows = Windows()
+    with _report_time("Wine"):
+        windows = WineEnvironment()
     try:
-        with _timed("unpacking"), zipfile.ZipFile(next(WORK.glob("*-windows.zip"))) as archive:
-            archive.extractall(PLACE)
+        with _report_time("unpacking"), zipfile.ZipFile(next(WORK.glob("*-windows.zip"))) as archive:
+            archive.extractall(INSTALL_FOLDER)
         for name, try_ in tries.items():
             if not names or name in names:
-                with _timed(name):
+                with _report_time(name):
                     try_(windows)
     finally:
         subprocess.run(["wineserver", "-k"], env=windows.environment, check=False)

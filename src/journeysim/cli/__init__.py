@@ -5,7 +5,7 @@ Owns the commands, their exit codes, the tables and messages on the terminal:
 - ``commands`` on runs, ``map_commands``, ``record_commands``, ``search_commands``, ``new_branch`` and
   ``demo_command``: options, and what is done with them. ``app`` puts them together, with their help.
 - ``format_answer``, ``format_ranking``, ``record_texts``, ``format_month``, ``search_texts`` and
-  ``format_staffing``: what they say. ``own_branch``: what ``new`` writes.
+  ``format_staffing``: what they say. ``create_branch``: what ``new`` writes.
 - ``guard``: printing, and what happens when something goes wrong. ``terminal``: reading a scenario, progress.
   ``text_tables``: text that lines up.
 

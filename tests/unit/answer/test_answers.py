@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from tests.support.market.small_markets import SMALL
 from tests.support.synthetic_runs import made_run
-from tools.answers import Answer, faults, main
+from tools.answers import Answer, find_contradictions, main
 
 from journeysim.scenario.resolved import to_yaml
 
@@ -39,8 +39,8 @@ def test_small_runs_agree_whatever_their_size_and_order(scenario, tmp_path, caps
 def test_a_contradiction_and_a_winner_left_out_are_faults():
     run = made_run("  Today: {}\n  Window: {}\n", {"Window": {"worth_3_years": (1e6, 1e3)}}, months=12)
     nothing, window = frozenset(), frozenset({"Window"})
-    assert list(faults([run], [Answer(window, nothing)])) == []
-    assert list(faults([run], [Answer(window, nothing), Answer(nothing, window)])) == [
+    assert list(find_contradictions([run], [Answer(window, nothing)])) == []
+    assert list(find_contradictions([run], [Answer(window, nothing), Answer(nothing, window)])) == [
         "Window: recommended by some of the answers, ruled out by 1",
         "Window: a clear winner, and answers that recommend nothing: 1",
     ]

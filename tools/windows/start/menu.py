@@ -19,7 +19,7 @@ from pathlib import Path
 from journeysim.language import detect_system_language
 
 ZH = (os.environ.get("JOURNEYSIM_LANG") or detect_system_language()) == "zh"
-TABLES = (".xlsx", ".xls", ".xlsb", ".et", ".ods", ".csv", ".tsv", ".txt", ".parquet")
+TABLE_SUFFIXES = (".xlsx", ".xls", ".xlsb", ".et", ".ods", ".csv", ".tsv", ".txt", ".parquet")
 CHOICES = (
     """
   客户旅程推演（journeysim）：网点换一种做法，客户会经历什么？
@@ -54,25 +54,27 @@ CHOICES = (
 
   Number or file, then Enter: """
 )
-WEEK = re.compile(r"-\d{4}-\d\d-\d\d$")
+WEEK_SUFFIX = re.compile(r"-\d{4}-\d\d-\d\d$")
 """At the end of the name of a map with the roster of one week."""
-DRAG = "  把文件拖进这个窗口，按回车：" if ZH else "  Drag the file into this window, then press Enter: "
-UNKNOWN = "  既不是上面的数字，也不是文件：" if ZH else "  Neither a number above nor a file: "
-NO_MAP = "  还没有网点：请先选 2 或 3。" if ZH else "  There is no branch yet: choose 2 or 3 first."
-CHANGE = (
+DRAG_PROMPT = (
+    "  把文件拖进这个窗口，按回车：" if ZH else "  Drag the file into this window, then press Enter: "
+)
+UNKNOWN_CHOICE_MESSAGE = "  既不是上面的数字，也不是文件：" if ZH else "  Neither a number above nor a file: "
+NO_MAP_MESSAGE = "  还没有网点：请先选 2 或 3。" if ZH else "  There is no branch yet: choose 2 or 3 first."
+EDIT_HINT = (
     "\n  想试别的数字：用记事本修改下面的文件，保存后把它拖进这个窗口：\n    "
     if ZH
     else "\n  To try other numbers, change this file in Notepad, save it,"
     "\n  and drag it into this window:\n    "
 )
-AGAIN = (
+SHORT_PROMPT = (
     "\n  输入数字或文件（直接按回车：列出可以做的事）："
     if ZH
     else "\n  Number or file (Enter alone lists the choices): "
 )
 
 
-def journeysim(*words: object) -> bool:
+def run_journeysim(*words: object) -> bool:
     """Run a command; whether it went well."""
     command = [sys.executable, "-m", "journeysim", *map(str, words)]
     return subprocess.run(command, check=False).returncode == 0
@@ -80,9 +82,9 @@ def journeysim(*words: object) -> bool:
 
 def show_answer(question: Path, to_change: Path) -> None:
     """Run a question or a map, open the report, and name the file in which to try other numbers."""
-    if journeysim("run", question, "--report", "--resume"):
+    if run_journeysim("run", question, "--report", "--resume"):
         open_file(max(Path().glob("runs/*/report.html"), key=lambda path: path.stat().st_mtime))
-        print(f"{CHANGE}{to_change.resolve()}")
+        print(f"{EDIT_HINT}{to_change.resolve()}")
 
 
 def open_file(path: Path) -> None:
@@ -91,47 +93,49 @@ def open_file(path: Path) -> None:
         os.startfile(path.resolve())  # type: ignore[attr-defined,unused-ignore]
 
 
-def example() -> None:
+def run_example() -> None:
     """Copy an example, so that there is something to change."""
     name = "yanglaojin" if ZH else "vip-window"
     question = Path(name, "scenarios", f"{name}.yaml")
-    if question.exists() or journeysim("new", "--example", name, name):
+    if question.exists() or run_journeysim("new", "--example", name, name):
         show_answer(question, question)
 
 
-def own_branch() -> None:
+def create_branch() -> None:
     """Ask about a branch, and answer a first question about it."""
-    folder = free_name(Path("我的网点" if ZH else "my-branch"))
-    if journeysim("new", folder, "--lang", "zh" if ZH else "en"):
+    folder = find_unused_path(Path("我的网点" if ZH else "my-branch"))
+    if run_journeysim("new", folder, "--lang", "zh" if ZH else "en"):
         show_answer(folder / "what-if.yaml", folder / "branch.yaml")
 
 
-def own_records() -> None:
+def ask_for_records() -> None:
     """Ask for an export."""
-    use(input(DRAG))
+    process_file(input(DRAG_PROMPT))
 
 
-def use(name: str) -> None:
+def process_file(name: str) -> None:
     """Answer a map or a question; make a map of records."""
     file = Path(name.strip().strip('"'))
     if not file.is_file():
-        print(f"{UNKNOWN}{name}")
-    elif file.suffix.lower() not in TABLES:
+        print(f"{UNKNOWN_CHOICE_MESSAGE}{name}")
+    elif file.suffix.lower() not in TABLE_SUFFIXES:
         show_answer(file, file)
     else:
-        made = free_name(Path(f"{file.stem}.yaml"))
-        if journeysim("fit", file, "-o", made):
+        made = find_unused_path(Path(f"{file.stem}.yaml"))
+        if run_journeysim("fit", file, "-o", made):
             show_answer(made, made)
 
 
-def next_week() -> None:
+def plan_next_week() -> None:
     """Plan next week for the branch that was changed last, and open the page for the wall."""
     files = (
-        path for path in Path().glob("**/*.yaml") if "runs" not in path.parts and not WEEK.search(path.stem)
+        path
+        for path in Path().glob("**/*.yaml")
+        if "runs" not in path.parts and not WEEK_SUFFIX.search(path.stem)
     )
     maps = [path for path in files if "\nstaff:" in path.read_text(encoding="utf-8", errors="replace")]
     if not maps:
-        print(NO_MAP)
+        print(NO_MAP_MESSAGE)
         return
     branch = max(maps, key=lambda path: path.stat().st_mtime)
     monday = date.today() + timedelta(7 - date.today().weekday())  # noqa: DTZ011 - as the calendar on the wall
@@ -139,57 +143,57 @@ def next_week() -> None:
     plan = branch.with_name(f"{branch.stem}-{monday}.yaml")
     shutil.copy(branch, plan)
     page = plan.with_suffix(".html")
-    planned = journeysim("staff", plan, "--week", monday, "--write")
-    if planned and journeysim("draw", plan, "--week", monday, "-o", page):
+    planned = run_journeysim("staff", plan, "--week", monday, "--write")
+    if planned and run_journeysim("draw", plan, "--week", monday, "-o", page):
         open_file(page)
 
 
-def free_name(path: Path) -> Path:
+def find_unused_path(path: Path) -> Path:
     """A name that nothing has yet."""
     numbered = (path.with_name(f"{path.stem}-{number}{path.suffix}") for number in range(2, 1000))
     return path if not path.exists() else next(other for other in numbered if not other.exists())
 
 
-def command_window() -> None:
+def open_command_window() -> None:
     """Open a window in which ``journeysim`` is a command."""
     place = Path(__file__).resolve().parents[1]
     paths = {**os.environ, "PATH": f"{place};{os.environ['PATH']}"}
     subprocess.run(["cmd", "/k", "journeysim --help"], env=paths, check=False)
 
 
-def documents() -> Path:
+def find_documents_folder() -> Path:
     """The person's folder for documents, which may lie on another drive or in a cloud."""
-    found = ctypes.create_unicode_buffer(260)
-    ctypes.windll.shell32.SHGetFolderPathW(None, 5, None, 0, found)  # type: ignore[attr-defined,unused-ignore]
-    return Path(found.value or Path.home())
+    buffer = ctypes.create_unicode_buffer(260)
+    ctypes.windll.shell32.SHGetFolderPathW(None, 5, None, 0, buffer)  # type: ignore[attr-defined,unused-ignore]
+    return Path(buffer.value or Path.home())
 
 
 def main() -> None:
     """Use what was dropped on Start, then ask."""
     dropped = [str(Path(word).resolve()) for word in sys.argv[1:]]
-    folder = documents() / "journeysim"
+    folder = find_documents_folder() / "journeysim"
     folder.mkdir(parents=True, exist_ok=True)
     os.chdir(folder)
     for file in dropped:
-        use(file)
+        process_file(file)
     choices: dict[str, Callable[[], object]] = {
-        "1": example,
-        "2": own_branch,
-        "3": own_records,
-        "4": next_week,
-        "5": lambda: journeysim("demo", "--lang", "zh" if ZH else "en"),
+        "1": run_example,
+        "2": create_branch,
+        "3": ask_for_records,
+        "4": plan_next_week,
+        "5": lambda: run_journeysim("demo", "--lang", "zh" if ZH else "en"),
         "6": lambda: subprocess.run(["explorer", str(folder)], check=False),
-        "7": command_window,
+        "7": open_command_window,
     }
     question = CHOICES
     while True:
         try:
-            wanted = input(question).strip()
-            question = AGAIN if wanted else CHOICES  # an answer is to stay in sight
-            if wanted == "0":
+            choice = input(question).strip()
+            question = SHORT_PROMPT if choice else CHOICES  # an answer is to stay in sight
+            if choice == "0":
                 return
-            if wanted:
-                choices.get(wanted, lambda wanted=wanted: use(wanted))()
+            if choice:
+                choices.get(choice, lambda choice=choice: process_file(choice))()
         except EOFError:
             return
         except KeyboardInterrupt:
