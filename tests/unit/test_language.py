@@ -41,7 +41,7 @@ SOURCE = Path(journeysim.__file__).parent
 MARKS = {"_", "gettext", "ngettext", "plural", "marked", "filled"}
 OTHERS = [language for language in LANGUAGES if language != "en"]
 
-MAKE_ERRORS = {
+MAKE_ERRORS = {"_make_cluster_error", "_make_cluster_problem",
     "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
     "InputError", "StoppedEarly", "RouteError", "RuleError", "PerturbationError", "WorkersLostError", "refused", "build_patch_problem",
     "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",

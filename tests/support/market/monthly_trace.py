@@ -120,7 +120,7 @@ def watched(months: int) -> Iterator[deque[Month]]:
     found: deque[Month] = deque(maxlen=months)
     now: dict[str, Any] = {}
 
-    def live_through(state: State, visits: Visits, *others: Any) -> Any:
+    def update_satisfaction(state: State, visits: Visits, *others: Any) -> Any:
         ours = np.flatnonzero(visits.bank == OURS)
         now["before"] = Moment.of(state)
         mine = visits[ours]
@@ -129,7 +129,7 @@ def watched(months: int) -> Iterator[deque[Month]]:
         now["visits"] = OurVisits(mine.person, mine.score, mine.harm, added, visitors)
         return real["update_satisfaction"](state, visits, *others)
 
-    def propagate(*arguments: Any) -> Any:
+    def spread_word_of_mouth(*arguments: Any) -> Any:
         result = real["spread_word_of_mouth"](*arguments)
         heard: CombinedExposures = result[0]
         ours = heard.bank == OURS
@@ -138,18 +138,18 @@ def watched(months: int) -> Iterator[deque[Month]]:
         now["stories"] = Stories(heard.recipient[ours], heard.sign[ours].astype(np.int8), told, relayed)
         return result
 
-    def take_in(state: State, *others: Any) -> None:
+    def update_reputation(state: State, *others: Any) -> None:
         real["update_reputation"](state, *others)
         now["after"] = Moment.of(state)
 
-    def move_model(
+    def build_churn_choice_model(
         world: Any, state: State, banks: BankChoiceSet, constants: np.ndarray, *others: Any
     ) -> Any:
         model = real["build_churn_choice_model"](world, state, banks, constants, *others)
         now["risk"], now["choices"] = model.compute_probabilities().churn.sum(axis=0), (banks, constants)
         return model
 
-    def apply_moves(world: Any, moves: Any, *others: Any) -> None:
+    def apply_bank_choices(world: Any, moves: Any, *others: Any) -> None:
         state, people, (banks, constants) = world.state, moves.person, now["choices"]
         thought = np.where(moves.is_voluntary, compute_opinions(state)[:, people], state.heard[:, people]).T
         own, of_each = np.where(moves.is_voluntary, moves.origin, -1), constants[:, state.segment[people]].T
@@ -157,7 +157,13 @@ def watched(months: int) -> Iterator[deque[Month]]:
         found.append(Month(**now))
         real["apply_bank_choices"](world, moves, *others)
 
-    steps = live_through, propagate, take_in, move_model, apply_moves
+    steps = (
+        update_satisfaction,
+        spread_word_of_mouth,
+        update_reputation,
+        build_churn_choice_model,
+        apply_bank_choices,
+    )
     watching = {one.__name__: one for one in steps}
     real = {name: getattr(projection, name) for name in watching}
     with mock.patch.multiple(projection, **watching):
