@@ -1,7 +1,8 @@
 """Print NPV differences as JSON: ``python bench/npv_samples.py SCENARIO SAMPLES SEEDS``.
 
 The first SAMPLES parameter samples of the scenario's own seed are each simulated with the seeds 1 to SEEDS.
-This file also runs with the last release, so it imports nothing from the benchmark.
+This file also runs with the last release, so it imports nothing from the benchmark and uses that
+release's names.
 """
 
 from __future__ import annotations
@@ -12,10 +13,10 @@ import sys
 import time
 
 from journeysim.market import (
-    MarketOption,
-    apply_parameter_sample,
-    compute_projection_metrics,
-    project_options,
+    Alternative,
+    in_world,
+    project,
+    projection_metrics,
 )
 from journeysim.scenario import load_scenario
 
@@ -24,7 +25,7 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
     """Return each option's NPV differences by parameter sample and seed, and CPU seconds per replication."""
     scenario = load_scenario(path)
     options = [
-        MarketOption(option.name, option.market, option.behaviour, option.cost_per_year)
+        Alternative(option.name, option.market, option.behaviour, option.cost_per_year)
         for option in scenario.options
         if option.market is not None
     ]
@@ -33,13 +34,13 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
     }
     began = time.process_time()
     for sample in range(samples):
-        sampled, _ = apply_parameter_sample(options, 0, scenario.seed, sample, scenario.worlds)
+        sampled, _ = in_world(options, 0, scenario.seed, sample, scenario.worlds)
         for seed in range(1, seeds + 1):
-            results = project_options(
+            results = project(
                 sampled, 0, seed=seed, replication=sample, target_wait_min=scenario.target_wait_min
             )
             baseline, *others = (
-                next(row.value for row in compute_projection_metrics(result) if row.metric == "worth_3_years")
+                next(row.value for row in projection_metrics(result) if row.metric == "worth_3_years")
                 for result in results
             )
             for by_sample, npv in zip(differences.values(), others, strict=True):

@@ -24,7 +24,8 @@ VARIANT_MODELS = {"Distribution", "NetworkForm"}
 """Kinds of mappings with one of several forms, whose keys stand in one table, as most forms share them."""
 INLINE_MODELS = {
     "RecordedArrivalsSection", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
-    "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin", "StopRuleForm", "QueueThreshold",
+    "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin",
+    "StopRuleForm", "QueueThreshold",
 }  # fmt: skip
 """Kinds of mappings with a key or two, which the line of the key that takes them explains and shows."""
 RANGE_REWRITES = {

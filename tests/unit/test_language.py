@@ -38,15 +38,18 @@ from journeysim.running.processes import open_pool
 from journeysim.scenario import list_sampled_parameters
 
 SOURCE = Path(journeysim.__file__).parent
-MARKS = {"_", "gettext", "ngettext", "plural", "marked", "filled"}
+MARKS = {"_", "gettext", "ngettext", "translate_plural", "gettext_noop", "lazy_format"}
 OTHERS = [language for language in LANGUAGES if language != "en"]
 
-MAKE_ERRORS = {"_make_cluster_error", "_make_cluster_problem",
-    "Problem", "problem_at", "error", "warn", "at", "fault", "by_shape", "DataFileError", "refuse", "Slip",
-    "InputError", "StoppedEarly", "RouteError", "RuleError", "PerturbationError", "WorkersLostError", "refused", "build_patch_problem",
-    "refusal", "replace", "wrong", "_fail", "_note", "_problem", "_refuse", "_refusal", "_unusable",
-    "_warn", "_warning", "_build_warning", "_PathError", "note", "drop_rows", "flag_rows", "fix_rows", "report_rows", "change", "build_row_problems", "_report_rows",
-    "_mark_as_reneged", "_slip_on", "Conflict",
+MAKE_ERRORS = {
+    "DataFileError", "FieldConstraint", "InputError", "PerturbationError", "Problem", "RouteError",
+    "RuleError", "StoppedEarly", "SyntaxMistake", "WorkersLostError", "_PathError", "_add_problem",
+    "_add_problems", "_build_warning", "_convert_error_detail", "_fail", "_make_character_error",
+    "_make_cluster_error", "_make_cluster_problem", "_make_mistake", "_make_path_error", "_make_problem",
+    "_mark_as_reneged", "_refuse", "_reject_doctype", "_report_rows", "_set", "_warn", "at",
+    "build_patch_problem", "build_row_problems", "change", "discriminate_by_shape", "drop_rows", "error",
+    "fix_rows", "flag_rows", "make_problem", "make_value_error", "raise_if_problems", "refusal", "refused",
+    "replace", "report_rows", "warn",
 }  # fmt: skip
 """Functions whose texts need no mark, as they are translated with the error."""
 OF_ERRORS = {"problem", "hint", "problems", "faults", "reason", "rule", "done"}
@@ -74,7 +77,7 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
             continue
         name = getattr(node.func, "id", getattr(node.func, "attr", ""))
         if name in MARKS:
-            forms = node.args[:2] if name in ("ngettext", "plural") else node.args[:1]
+            forms = node.args[:2] if name in ("ngettext", "translate_plural") else node.args[:1]
         elif name == "make_replications_option":
             forms = node.args[1:]
         else:
@@ -200,7 +203,7 @@ def test_errors_are_filled_in_so_that_they_can_be_said_in_any_language():
         for text, is_filled in of_errors_in(path.read_text(encoding="utf-8"))
         if is_filled
     }
-    assert not unfilled, "write filled(...) in place of these f-strings"
+    assert not unfilled, "write lazy_format(...) in place of these f-strings"
 
 
 def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
@@ -216,7 +219,7 @@ def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
         for text, _ in strings(argument)
         if WORDS.search(text)
     ]
-    assert not plain, "write filled(...) around these words"
+    assert not plain, "write lazy_format(...) around these words"
 
 
 def test_sentences_of_errors_are_found_without_marks():
@@ -229,7 +232,9 @@ def test_sentences_of_errors_are_found_without_marks():
 
 
 def test_marks_are_found_in_calls_of_every_kind():
-    source = 'a = _("One")\nb = words.gettext("Two")\nc = plural("{n} day", "{n} days", n)\nd = _(name)'
+    source = (
+        'a = _("One")\nb = words.gettext("Two")\nc = translate_plural("{n} day", "{n} days", n)\nd = _(name)'
+    )
     assert marked_in(source) == {"One": ("One",), "Two": ("Two",), "{n} day": ("{n} day", "{n} days")}
 
 

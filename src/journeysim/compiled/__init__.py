@@ -77,7 +77,7 @@ class TotalsArgs(Struct):
 
 
 class ReplayArgs(Struct):
-    """Customers of recorded days, who is on duty, and the array that `replay_queue` fills; see again.c."""
+    """Customers of recorded days, who is on duty, and the array that `replay_queue` fills; see queue_replay.c."""
 
 
 class ScoringArgs(Struct):

@@ -407,7 +407,7 @@ def test_every_hint_of_the_package_is_followed_here() -> None:
     given = {
         hint
         for path, tree in trees.items()
-        if path.parent.name == "journey"
+        if path.is_relative_to(source / "journey")
         for hint in hints_in(tree, places)
     }
     assert given - set(FOLLOWED) - set(NAMED) == set(), (

@@ -56,7 +56,8 @@ class RuleAdapter:
         self.draws, self.touchpoints = draws, plan.touchpoints
         self.rules = [getattr(rules, name) for name in RULE_NAMES]
         self.encoders: tuple[Callable[[str, object], int], ...] = (
-            self._encode_target, self._encode_priority, self._encode_duration, self._encode_patience, self._encode_start,
+            self._encode_target, self._encode_priority, self._encode_duration, self._encode_patience,
+            self._encode_start,
         )  # fmt: skip
         self.targets = {"leave": LEAVE} | {name: i for i, name in enumerate(plan.touchpoints)}
         self.queues = _index_names(plan.queues, QUEUES)

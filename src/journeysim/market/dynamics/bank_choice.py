@@ -28,7 +28,7 @@ _MAX_CORRECTION_SHARE = 0.25
 _MAX_UTILITY = 100.0
 """In the draw of other banks: beyond it exp runs over."""
 _NEARER, _FURTHER = 1, 2
-"""How an option changes the distance to our bank; as `enum Reach` in moves.c."""
+"""How an option changes the distance to our bank; as `enum Reach` in customer_moves.c."""
 _MAX_CONSTANT = 10.0
 _MAX_IMAGE_ITERATIONS = 20
 _IMAGE_TOLERANCE = 1e-12

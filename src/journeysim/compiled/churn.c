@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "causes.h"
+#include "harm_causes.h"
 #include "exponential.h"
 #include "export.h"
-#include "leaving.h"
+#include "churn.h"
 
 /* Adds the weight of each leaving, which goes by the months since, to what friends feel who are with the bank
    that was left; what lies further back than there are weights is forgotten. `by_strength` has the factors for

@@ -8,7 +8,7 @@
 
 #include "exponential.h"
 #include "export.h"
-#include "leaving.h"
+#include "churn.h"
 
 #define OURS 0
 

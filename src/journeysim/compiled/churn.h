@@ -1,4 +1,4 @@
-/* The inputs of the churn hazards, shared by leaving.c and moves.c. */
+/* The inputs of the churn hazards, shared by churn.c and customer_moves.c. */
 #ifndef LEAVING_H
 #define LEAVING_H
 
