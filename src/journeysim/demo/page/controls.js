@@ -1,27 +1,27 @@
 // Keys, clicker, buttons and sliders; the list of lessons; and a window with what the trainer may say.
 
-const KEYS =
+const KEY_HELP =
   "1–4 one more hand · ⌫ one less · Space go on, or stop · PageDown next · PageUp back · F full screen · N notes · B blank · L 中文";
-let notes; // a window
+let notesWindow; // a window
 
 const isBlank = () => document.body.classList.contains("blank");
 
 const KEY_ACTIONS = {
-  PageDown: () => next(),
-  PageUp: () => back(),
-  ArrowRight: () => next(),
-  ArrowLeft: () => back(),
+  PageDown: () => goForward(),
+  PageUp: () => goBack(),
+  ArrowRight: () => goForward(),
+  ArrowLeft: () => goBack(),
   // It stops a film and lets it go on; where none is on its way it leads to the next screen.
-  " ": () => (plays || isHalted ? halt() : next()),
-  Backspace: () => countHands(takeBackHand),
+  " ": () => (isPlaying || isPaused ? togglePause() : goForward()),
+  Backspace: () => updateVotes(undoVote),
   f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
-  l: () => translate(),
+  l: () => switchLanguage(),
   n: () => openNotes(),
   b: () => document.body.classList.toggle("blank"),
   ".": () => document.body.classList.toggle("blank"),
 };
 
-function press(event) {
+function handleKey(event) {
   const { key, target } = event;
   if (event.ctrlKey || event.metaKey || event.altKey) return;
   if ($("#menu").open) return ["PageDown", "PageUp"].includes(key) && $("#menu").close();
@@ -29,70 +29,70 @@ function press(event) {
     event.preventDefault();
     return document.body.classList.remove("blank");
   }
-  if (key >= "1" && key <= "9") return guess(+key);
+  if (key >= "1" && key <= "9") return handleGuess(+key);
   if ((target.type === "range" && key.startsWith("Arrow")) || (key === " " && target.tagName === "BUTTON")) return;
   const name = key.length === 1 ? key.toLowerCase() : key;
-  const act = screen().keys?.[name] ?? KEY_ACTIONS[name];
-  if (!act) return;
+  const action = getScreen().keys?.[name] ?? KEY_ACTIONS[name];
+  if (!action) return;
   event.preventDefault();
-  act();
+  action();
 }
 
 // A button that was clicked gives the keys back: space plays, it does not click once more.
-function freeKeys() {
+function blurButton() {
   if (document.activeElement.tagName === "BUTTON") document.activeElement.blur();
 }
 
-function listen() {
-  addEventListener("keydown", press);
-  $("#play").onclick = halt;
-  $("#next").onclick = next;
-  $("main").onclick = () => screen().point || next();
-  $("main").onpointerdown = $("main").onpointermove = (event) => event.buttons && screen().point?.(event);
-  $("#back").onclick = back;
+function addListeners() {
+  addEventListener("keydown", handleKey);
+  $("#play").onclick = togglePause;
+  $("#next").onclick = goForward;
+  $("main").onclick = () => getScreen().onPointer || goForward();
+  $("main").onpointerdown = $("main").onpointermove = (event) => event.buttons && getScreen().onPointer?.(event);
+  $("#back").onclick = goBack;
   $("#more").onclick = openMenu;
-  $("#menu").onclose = freeKeys;
+  $("#menu").onclose = blurButton;
   addEventListener("click", ({ detail }) => {
     document.body.classList.remove("blank");
-    if (detail) freeKeys();
+    if (detail) blurButton();
   });
   $("#time").oninput = ({ target }) => {
-    play(false);
+    setPlaying(false);
     seek(+target.value);
   };
-  addEventListener("pagehide", keep);
+  addEventListener("pagehide", saveState);
   // Nobody saw what would have passed meanwhile.
-  addEventListener("visibilitychange", () => (last = 0));
-  addEventListener("resize", takeShape);
-  takeShape();
-  const observer = new ResizeObserver(() => lesson && fit());
+  addEventListener("visibilitychange", () => (lastFrameTime = 0));
+  addEventListener("resize", updateOrientation);
+  updateOrientation();
+  const observer = new ResizeObserver(() => lesson && fitLayout());
   for (const { box } of panels) observer.observe(box);
 }
 
 // Paper has the window's shape, so that pictures keep theirs.
-function takeShape() {
+function updateOrientation() {
   document.documentElement.classList.toggle("upright", innerHeight > innerWidth);
   $("#paper").textContent = `@page { size: ${innerWidth}px ${innerHeight}px; margin: 0; }`;
 }
 
-function writePlay() {
+function renderPlayButton() {
   const button = $("#play");
-  button.textContent = plays ? "❚❚" : "▶";
-  button.title = button.ariaLabel = word(plays ? "Pause" : "Play");
-  button.hidden = !screen().advance || screen().asks === "yes";
+  button.textContent = isPlaying ? "❚❚" : "▶";
+  button.title = button.ariaLabel = translate(isPlaying ? "Pause" : "Play");
+  button.hidden = !getScreen().advance || getScreen().asks === "yes";
 }
 
-function writeControls() {
-  $("#time").ariaLabel = word("time of day");
+function renderControls() {
+  $("#time").ariaLabel = translate("time of day");
   const signs = { back: ["‹", "Back"], next: ["›", "Next"], more: ["☰", "Lessons"] };
   for (const [id, [sign, text]] of Object.entries(signs)) {
     $(`#${id}`).textContent = sign;
-    $(`#${id}`).title = $(`#${id}`).ariaLabel = word(text);
+    $(`#${id}`).title = $(`#${id}`).ariaLabel = translate(text);
   }
 }
 
-function writeSliders() {
-  const sliders = screen().sliders?.() ?? [];
+function renderSliders() {
+  const sliders = getScreen().sliders?.() ?? [];
   const inputs = [...$("#sliders").querySelectorAll("input")];
   // A slider that is being moved stays where it is.
   if (inputs.map(({ ariaLabel }) => ariaLabel).join() === sliders.map(({ label }) => label).join())
@@ -101,47 +101,47 @@ function writeSliders() {
       input.value = at;
       input.previousElementSibling.textContent = values[at];
     });
-  const labels = sliders.map(({ label: text, values, at, move }) => {
-    const [label, input] = [element("label"), element("input")];
+  const labels = sliders.map(({ label: text, values, at, onMove }) => {
+    const [label, input] = [createElement("label"), createElement("input")];
     Object.assign(input, { type: "range", min: 0, max: values.length - 1, value: at });
     input.ariaLabel = text;
-    input.oninput = () => move(+input.value);
-    label.append(element("span", "", text), element("output", "", values[at]), input);
+    input.oninput = () => onMove(+input.value);
+    label.append(createElement("span", "", text), createElement("output", "", values[at]), input);
     return label;
   });
   $("#sliders").replaceChildren(...labels);
 }
 
 function openMenu() {
-  const list = element("ol");
-  const add = (text, isNow, act) => {
-    const [item, button] = [element("li"), element("button", isNow ? "now" : "", text)];
-    button.autofocus = isNow;
-    button.onclick = () => ($("#menu").close(), act());
+  const list = createElement("ol");
+  const addItem = (text, isCurrent, action) => {
+    const [item, button] = [createElement("li"), createElement("button", isCurrent ? "now" : "", text)];
+    button.autofocus = isCurrent;
+    button.onclick = () => ($("#menu").close(), action());
     item.append(button);
     list.append(item);
   };
-  for (const other of inLanguage(lesson.language))
-    add(other.lesson, other === lesson && !["street", "later"].includes(state.step), () => openLesson(other.key));
-  const last = inLanguage(lesson.language).at(-1).key;
-  if (streetRows().length)
-    add(word("What each lesson costs in a year"), state.step === "street", () => openLesson(last, "street"));
-  add(word("A week later"), state.step === "later", () => openLesson(last, "later"));
-  const keys = element("p", "keys", word(KEYS).replaceAll(" · ", "\n"));
-  $("#menu").replaceChildren(element("h2", "", word("Lessons")), list, keys);
+  for (const other of listLessons(lesson.language))
+    addItem(other.lesson, other === lesson && !["street", "later"].includes(state.step), () => openLesson(other.key));
+  const last = listLessons(lesson.language).at(-1).key;
+  if (listSummaryRows().length)
+    addItem(translate("What each lesson costs in a year"), state.step === "street", () => openLesson(last, "street"));
+  addItem(translate("A week later"), state.step === "later", () => openLesson(last, "later"));
+  const keys = createElement("p", "keys", translate(KEY_HELP).replaceAll(" · ", "\n"));
+  $("#menu").replaceChildren(createElement("h2", "", translate("Lessons")), list, keys);
   $("#menu").showModal();
 }
 
 // What the trainer may say has a window of its own, to be kept off the projector; keys do the same there.
 function openNotes() {
-  notes = open("", "notes", "width=700,height=300");
-  notes?.addEventListener("keydown", press);
-  writeNotes();
+  notesWindow = open("", "notes", "width=700,height=300");
+  notesWindow?.addEventListener("keydown", handleKey);
+  renderNotes();
 }
 
-function writeNotes() {
-  if (!notes || notes.closed) return;
-  notes.document.title = lesson.lesson;
-  notes.document.body.style.font = `24px ${fontFamily}`;
-  notes.document.body.replaceChildren(...lesson.say.map((text) => element("p", "", text)));
+function renderNotes() {
+  if (!notesWindow || notesWindow.closed) return;
+  notesWindow.document.title = lesson.lesson;
+  notesWindow.document.body.style.font = `24px ${fontFamily}`;
+  notesWindow.document.body.replaceChildren(...lesson.say.map((text) => createElement("p", "", text)));
 }

@@ -2,78 +2,100 @@
 // for paper, where the answers stand overleaf. It is made here and saved; nothing is sent.
 
 const QUIZ_QUESTIONS = 5;
-const USUAL_DAY = [
+const TYPICAL_DAY_QUESTIONS = [
   "{changed}: how many customers give up on a usual day?",
   "{changed}: how many customers go home unhappy on a usual day?",
   "{changed}: how many customers go home happy on a usual day?",
   "{changed}: how many people hear a bad story on a usual day?",
 ];
 
-const handsIn = (room) => room.reduce((all, hands) => all + hands, 0);
-const about = (number) => fill("about {n}", { n: numberText(number) });
+const sumVotes = (room) => room.reduce((all, hands) => all + hands, 0);
+const formatApproximate = (number) => formatMessage("about {n}", { n: formatNumber(number) });
 
 // A week later nobody knows which lesson a sentence belongs to.
-const withTitle = (of, text) => `${of.lesson}${of.language === "zh" ? "。" : ". "}${text}`;
+const prefixLessonTitle = (lessonData, text) =>
+  `${lessonData.lesson}${lessonData.language === "zh" ? "。" : ". "}${text}`;
 
 // Questions of a lesson, the most important first: `room` is how many hands each guess had.
-function questionsOf(of) {
+function buildLessonQuestions(lessonData) {
   const questions = [
-    { ask: of.ask, guesses: of.guesses, right: of.right, answer: of.reveal, room: handsFor(`${of.key}/day`, of.guesses) },
+    {
+      ask: lessonData.ask,
+      guesses: lessonData.guesses,
+      right: lessonData.right,
+      answer: lessonData.reveal,
+      room: tallyVotes(`${lessonData.key}/day`, lessonData.guesses),
+    },
   ];
-  if (of.year?.right) {
-    const { ask, guesses, right, text } = of.year;
-    const room = handsFor(`${of.key}/year`, guesses);
-    questions.push({ ask: withTitle(of, ask), guesses: guesses.map(about), right, answer: text, room });
+  if (lessonData.year?.right) {
+    const { ask, guesses, right, text } = lessonData.year;
+    const room = tallyVotes(`${lessonData.key}/year`, guesses);
+    questions.push({
+      ask: prefixLessonTitle(lessonData, ask),
+      guesses: guesses.map(formatApproximate),
+      right,
+      answer: text,
+      room,
+    });
   }
-  if (of.page === "case") {
-    const faults = FAULT_KEYS.map((key) => word(FAULTS[key]));
-    const { contacts } = of.sides[0].cases[0];
+  if (lessonData.page === "case") {
+    const faults = FAULT_KEYS.map((key) => translate(FAULT_LABELS[key]));
+    const { contacts } = lessonData.sides[0].cases[0];
     const asked = contacts.map(({ fault }, i) => ({
-      ask: withTitle(of, contactText(contacts, i + 1, false)),
+      ask: prefixLessonTitle(lessonData, describeContact(contacts, i + 1, false)),
       guesses: faults,
       right: FAULT_KEYS.indexOf(fault) + 1,
-      room: handsFor(`${of.key}/fault ${i + 1}`, faults),
+      room: tallyVotes(`${lessonData.key}/fault ${i + 1}`, faults),
     }));
     // What was nobody's fault is asked last.
     return [...questions, ...asked.sort((a, b) => (a.right === 3) - (b.right === 3))];
   }
-  const usual = of.usual_day[1];
-  if (usual > 2) {
-    const ask = fill(USUAL_DAY[PILES.indexOf(of.show.pile)], { changed: of.sides[1].name });
-    questions.push({ ask, guesses: [0.3, 1, 2, 4].map((factor) => numberText(factor * usual)), right: 2, room: [] });
+  const typicalCount = lessonData.usual_day[1];
+  if (typicalCount > 2) {
+    const ask = formatMessage(TYPICAL_DAY_QUESTIONS[PILES.indexOf(lessonData.show.pile)], {
+      changed: lessonData.sides[1].name,
+    });
+    questions.push({
+      ask,
+      guesses: [0.3, 1, 2, 4].map((factor) => formatNumber(factor * typicalCount)),
+      right: 2,
+      room: [],
+    });
   }
   return questions;
 }
 
 // All lessons come before a second question about one; of many those come first that the room got wrong.
-function quizQuestions() {
-  const shown = inLanguage(state.language).filter(({ key }) => state.shown.includes(key));
-  const all = (shown.length ? shown : [lesson]).flatMap((of) =>
-    questionsOf(of).map((question, rank) => ({ ...question, rank })),
+function selectQuizQuestions() {
+  const shown = listLessons(state.language).filter(({ key }) => state.shown.includes(key));
+  const all = (shown.length ? shown : [lesson]).flatMap((lessonData) =>
+    buildLessonQuestions(lessonData).map((question, rank) => ({ ...question, rank })),
   );
-  const knew = ({ room, right }) => (room[right - 1] ?? 0) / Math.max(1, handsIn(room));
-  return all.sort((a, b) => a.rank - b.rank || knew(a) - knew(b)).slice(0, QUIZ_QUESTIONS);
+  const getShareCorrect = ({ room, right }) => (room[right - 1] ?? 0) / Math.max(1, sumVotes(room));
+  return all.sort((a, b) => a.rank - b.rank || getShareCorrect(a) - getShareCorrect(b)).slice(0, QUIZ_QUESTIONS);
 }
 
-const escaped = (text) => text.replaceAll("*", "").replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const escapeHtml = (text) => text.replaceAll("*", "").replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 // Chinese breaks where a phrase ends, if it can.
-const inPhrases = (text) => escaped(text).replace(/[^，。？！；：]+[，。？！；：]*/g, "<span>$&</span>");
+const wrapPhrases = (text) => escapeHtml(text).replace(/[^，。？！；：]+[，。？！；：]*/g, "<span>$&</span>");
 
 // What the room had guessed, where hands were counted.
-function roomText({ room, guesses }) {
-  const [all, most] = [handsIn(room), room.indexOf(Math.max(...room))];
-  const values = { guess: guesses[most], n: room[most], all };
-  return all ? fill("Most hands in the room: {guess} ({n} of {all})", values) : "";
+function describeVotes({ room, guesses }) {
+  const [all, topGuess] = [sumVotes(room), room.indexOf(Math.max(...room))];
+  const values = { guess: guesses[topGuess], n: room[topGuess], all };
+  return all ? formatMessage("Most hands in the room: {guess} ({n} of {all})", values) : "";
 }
 
-function quizPage(questions) {
-  const title = escaped(word("A week later: what do you still know?"));
+function renderQuizPage(questions) {
+  const title = escapeHtml(translate("A week later: what do you still know?"));
   const sections = questions.map((question, number) => {
     const { ask, guesses, right, answer = "" } = question;
-    const buttons = guesses.map((guess, i) => `<button${i + 1 === right ? " data-right" : ""}>${escaped(guess)}</button>`);
-    const told = [answer, roomText(question)].filter(Boolean).map(escaped).join("<br>");
-    return `<section><small>${number + 1}/${questions.length}</small><h2>${inPhrases(ask)}</h2>${buttons.join("")}<p>${told}</p></section>`;
+    const buttons = guesses.map(
+      (guess, i) => `<button${i + 1 === right ? " data-right" : ""}>${escapeHtml(guess)}</button>`,
+    );
+    const explanation = [answer, describeVotes(question)].filter(Boolean).map(escapeHtml).join("<br>");
+    return `<section><small>${number + 1}/${questions.length}</small><h2>${wrapPhrases(ask)}</h2>${buttons.join("")}<p>${explanation}</p></section>`;
   });
   return `<!doctype html>
 <html lang="${document.documentElement.lang}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -90,7 +112,7 @@ section:not(.told) p, aside { display: none; }
 }
 </style>
 <h1>${title}</h1>${sections.join("")}<h1><output></output></h1>
-<aside><h1>${escaped(word("Answers"))}</h1>${sections.join("").replaceAll("<section>", '<section class="told">')}</aside>
+<aside><h1>${escapeHtml(translate("Answers"))}</h1>${sections.join("").replaceAll("<section>", '<section class="told">')}</aside>
 <script>let right = 0, done = 0;
 for (const section of document.querySelectorAll("section")) section.onclick = ({ target }) => {
   if (target.tagName !== "BUTTON" || section.className) return;
@@ -101,8 +123,8 @@ for (const section of document.querySelectorAll("section")) section.onclick = ({
 }
 
 function saveQuiz() {
-  const link = element("a");
-  link.href = URL.createObjectURL(new Blob([quizPage(quizQuestions())], { type: "text/html" }));
+  const link = createElement("a");
+  link.href = URL.createObjectURL(new Blob([renderQuizPage(selectQuizQuestions())], { type: "text/html" }));
   link.download = "quiz.html";
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 1e4);

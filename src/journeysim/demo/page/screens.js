@@ -12,150 +12,161 @@
 //   keys          what other keys do; `point` takes a finger or the mouse on the picture, which else goes on
 //   guesses       buttons with numbers; `guess` takes a number where it is no hand
 
-const dayQuestion = () => `${lesson.key}/day`;
-const yearQuestion = () => `${lesson.key}/year`;
-const dayGuesses = (right) => guessButtons(dayQuestion(), lesson.guesses, right, guess);
-const isYearAsked = () => state.month === 0 && lesson.year.guesses.length > 0;
-const handsHint = () =>
-  word(isTouched.matches ? "tap a guess for each hand · then tap the picture" : "count hands: 1–4 · then space");
+const getDayQuestionId = () => `${lesson.key}/day`;
+const getYearQuestionId = () => `${lesson.key}/year`;
+const buildDayGuesses = (right) => buildGuessButtons(getDayQuestionId(), lesson.guesses, right, handleGuess);
+const isYearQuestionOpen = () => state.month === 0 && lesson.year.guesses.length > 0;
+const getVotingHint = () =>
+  translate(
+    touchScreenQuery.matches ? "tap a guess for each hand · then tap the picture" : "count hands: 1–4 · then space",
+  );
 
 const SCREENS = {
   ask: {
-    head: () => lesson.ask,
-    aside: handsHint,
+    headline: () => lesson.ask,
+    footnote: getVotingHint,
     begin: () => Object.assign(state, { time: lesson.show.from_min, known: lesson.show.from_min }),
     draw: drawScenes,
     asks: "yes",
-    guesses: () => dayGuesses(null),
+    guesses: () => buildDayGuesses(null),
   },
   watch: {
-    head: () => lesson.ask,
+    headline: () => lesson.ask,
     begin: (isNew) => isNew && Object.assign(state, { time: lesson.show.from_min, known: lesson.show.from_min }),
     isMoving: () => true,
     advance: (seconds) => {
-      passTime(seconds, pace(state.time));
-      if (state.time >= lesson.show.until_min) enter("reveal");
+      advanceClock(seconds, getSpeed(state.time));
+      if (state.time >= lesson.show.until_min) enterStep("reveal");
     },
     draw: drawScenes,
-    guesses: () => dayGuesses(null),
+    guesses: () => buildDayGuesses(null),
   },
   reveal: {
-    head: () => lesson.reveal,
+    headline: () => lesson.reveal,
     begin: (isNew) => {
       state.known = Infinity;
       if (isNew) state.time = lesson.show.until_min;
     },
-    advance: (seconds) => passTime(seconds, pace(state.time)),
+    advance: (seconds) => advanceClock(seconds, getSpeed(state.time)),
     draw: drawScenes,
-    guesses: () => dayGuesses(lesson.right),
+    guesses: () => buildDayGuesses(lesson.right),
   },
   person: {
-    head: () =>
-      namedText(
+    headline: () =>
+      formatVisitCaption(
         "{time}: *{name}* comes to both. The same customer.",
         lesson.followed.name,
         days[0].visits[lesson.followed.visits[0]],
       ),
-    begin: (isNew) => isNew && (state.seen = isCalm.matches ? 1 : 0),
+    begin: (isNew) => isNew && (state.seen = reducedMotionQuery.matches ? 1 : 0),
     isMoving: () => state.seen < 1,
     advance: (seconds) => {
       if (state.seen >= 1) state.seen = 0;
       state.seen = Math.min(1, state.seen + seconds / PERSON_SECONDS);
-      if (state.seen === 1) play(false);
+      if (state.seen === 1) setPlaying(false);
     },
     // Whoever is in a hurry sees how it ended first.
     next: () => {
       if (state.seen === 1) return false;
       state.seen = 1;
-      play(false);
+      setPlaying(false);
       return true;
     },
-    draw: () => drawPerson(panels, lesson.followed, days, pileOf(), state.seen),
+    draw: () => drawFollowedCustomer(panels, lesson.followed, days, getLessonPile(), state.seen),
   },
   typical: {
-    head: () => lesson.typical,
-    aside: () => {
+    headline: () => lesson.typical,
+    footnote: () => {
       const [left, right] = days.map(({ visits }) => visits.length);
-      if (left === right) return word("20 days, the same customers on both sides");
-      return word(left < right ? "20 days, with more customers on the right" : "20 days, with fewer customers on the right");
+      if (left === right) return translate("20 days, the same customers on both sides");
+      return translate(
+        left < right ? "20 days, with more customers on the right" : "20 days, with fewer customers on the right",
+      );
     },
-    draw: () => drawDays(panels, lesson.each_day, lesson.usual_day, pileOf()),
+    draw: () => drawDays(panels, lesson.each_day, lesson.usual_day, getLessonPile()),
   },
   year: {
     titles: () => {
       const { leavers, rests_on } = lesson.year;
       const titles = leavers.length
-        ? ["As taught", "This branch"].map(word)
-        : pileOf() === TOLD_BAD
-          ? ["Without bad stories", "With them"].map(word)
+        ? ["As taught", "This branch"].map(translate)
+        : getLessonPile() === TOLD_BAD
+          ? ["Without bad stories", "With them"].map(translate)
           : lesson.sides.map(({ name }) => name);
       // Said aloud where it is another than in the lessons before.
-      if (rests_on !== inLanguage(lesson.language).find(({ year }) => year).year.rests_on)
+      if (rests_on !== listLessons(lesson.language).find(({ year }) => year).year.rests_on)
         titles[1] += ` · ${rests_on}`;
       return titles;
     },
-    pile: () => (lesson.year.leavers.length ? "unhappy" : pileOfWon(wonInYear(lesson))),
-    head: () => (state.month < monthsOf(lesson) ? lesson.year.ask : lesson.year.text),
-    aside: () =>
-      (isYearAsked() ? handsHint() : restsOnText(lesson)),
+    pile: () => (lesson.year.leavers.length ? "unhappy" : getGainPile(computeYearGain(lesson))),
+    headline: () => (state.month < countMonths(lesson) ? lesson.year.ask : lesson.year.text),
+    footnote: () => (isYearQuestionOpen() ? getVotingHint() : describeAssumptions(lesson)),
     begin: (isNew) => {
-      if (isNew) state.month = lesson.year.guesses.length ? 0 : yearBegun();
-      learnCause(lesson);
+      if (isNew) state.month = lesson.year.guesses.length ? 0 : getYearStartMonth();
+      loadCause(lesson);
     },
-    isMoving: () => state.month > 0 && state.month < monthsOf(lesson),
+    isMoving: () => state.month > 0 && state.month < countMonths(lesson),
     advance: (seconds) => {
-      if (state.month >= monthsOf(lesson)) state.month = 0;
-      state.month = Math.min(monthsOf(lesson), state.month + (seconds * monthsOf(lesson)) / YEAR_SECONDS);
-      if (state.month === monthsOf(lesson)) enter("year", false);
+      if (state.month >= countMonths(lesson)) state.month = 0;
+      state.month = Math.min(countMonths(lesson), state.month + (seconds * countMonths(lesson)) / YEAR_SECONDS);
+      if (state.month === countMonths(lesson)) enterStep("year", false);
     },
     draw: () => {
-      write($("#clock"), state.month ? fill("month {n}", { n: Math.max(1, Math.floor(state.month)) }) : "");
+      setText($("#clock"), state.month ? formatMessage("month {n}", { n: Math.max(1, Math.floor(state.month)) }) : "");
       const { leavers } = lesson.year;
-      if (leavers.length) return drawLeavers(panels, leavers, state.month === monthsOf(lesson));
+      if (leavers.length) return drawChurnReason(panels, leavers, state.month === countMonths(lesson));
       drawYear(panels, lesson, state.month);
-      write($("#legend"), figureText());
+      setText($("#legend"), formatFigureLegend());
     },
     // The year begins when the room has guessed; whoever is in a hurry sees its answer first.
     next: () => {
-      if (state.month === monthsOf(lesson)) return false;
-      state.month = isYearAsked() ? yearBegun() : monthsOf(lesson);
-      enter("year", false);
+      if (state.month === countMonths(lesson)) return false;
+      state.month = isYearQuestionOpen() ? getYearStartMonth() : countMonths(lesson);
+      enterStep("year", false);
       return true;
     },
     get asks() {
-      return isYearAsked() ? "yes" : "no";
+      return isYearQuestionOpen() ? "yes" : "no";
     },
     guesses: () => {
       const { guesses, right } = lesson.year;
-      return guessButtons(yearQuestion(), guesses.map(about), state.month < monthsOf(lesson) ? null : right, guess);
+      return buildGuessButtons(
+        getYearQuestionId(),
+        guesses.map(formatApproximate),
+        state.month < countMonths(lesson) ? null : right,
+        handleGuess,
+      );
     },
   },
   // What each lesson of the day costs, one more with every step.
   street: {
     isWide: true,
-    pile: () => pileOfWon(streetRows()[state.row - 1].won),
-    head: () => {
-      const { of, won } = streetRows()[state.row - 1];
-      const what = of.show?.pile === "told_bad" ? of.lesson : of.sides[1].name;
-      return fill("{what}: *{n}* {customers}", { what, n: wonText(won), customers: wonWord(won) });
+    pile: () => getGainPile(listSummaryRows()[state.row - 1].won),
+    headline: () => {
+      const { of: lessonData, won: gain } = listSummaryRows()[state.row - 1];
+      const what = lessonData.show?.pile === "told_bad" ? lessonData.lesson : lessonData.sides[1].name;
+      return formatMessage("{what}: *{n}* {customers}", { what, n: formatGain(gain), customers: getGainLabel(gain) });
     },
     begin: (isNew) => {
       if (isNew) state.row = 1;
-      for (const { of } of streetRows()) learnCause(of);
+      for (const { of: lessonData } of listSummaryRows()) loadCause(lessonData);
     },
-    next: () => stepStreet(1),
-    back: () => stepStreet(-1),
+    next: () => stepSummary(1),
+    back: () => stepSummary(-1),
     draw: () => {
-      drawStreet(panels, streetRows().slice(0, state.row));
-      write($("#legend"), figureText());
+      drawSummary(panels, listSummaryRows().slice(0, state.row));
+      setText($("#legend"), formatFigureLegend());
     },
   },
   later: {
-    head: () => word("Ask them again in a week: that is what makes people remember."),
-    aside: () => word("saved on this computer; nothing is sent"),
+    headline: () => translate("Ask them again in a week: that is what makes people remember."),
+    footnote: () => translate("saved on this computer; nothing is sent"),
     guesses: () => {
-      const button = element("button");
-      button.append(element("b", "", 1), element("span", "", word("save five questions, to answer on a phone or on paper")));
+      const button = createElement("button");
+      button.append(
+        createElement("b", "", 1),
+        createElement("span", "", translate("save five questions, to answer on a phone or on paper")),
+      );
       button.onclick = saveQuiz;
       return [button];
     },
@@ -165,75 +176,79 @@ const SCREENS = {
 };
 
 // By whose word people tell and leave, with each number where they differ.
-function restsOnText(of) {
-  const { rests_on, customers } = of.year;
-  if (customers.length < 2) return fill("Simulated · {behaviour}", { behaviour: rests_on });
-  if (wonInYear(of).length < 2 || state.month < monthsOf(of)) return word("simulated as taught, and by research");
-  const [taught, research] = customers.map(([left, right]) => numberText(roundly(Math.abs(right.at(-1) - left.at(-1)))));
-  return fill("as taught: {taught} · by research: {research}", { taught, research });
+function describeAssumptions(lessonData) {
+  const { rests_on, customers } = lessonData.year;
+  if (customers.length < 2) return formatMessage("Simulated · {behaviour}", { behaviour: rests_on });
+  if (computeYearGain(lessonData).length < 2 || state.month < countMonths(lessonData))
+    return translate("simulated as taught, and by research");
+  const [taught, research] = customers.map(([left, right]) =>
+    formatNumber(roundToTwoDigits(Math.abs(right.at(-1) - left.at(-1)))),
+  );
+  return formatMessage("as taught: {taught} · by research: {research}", { taught, research });
 }
 
-const figureText = () => fill("one figure: {n} customers", { n: numberText(customersEach()) });
+const formatFigureLegend = () =>
+  formatMessage("one figure: {n} customers", { n: formatNumber(getCustomersPerFigure()) });
 
-function stepStreet(by) {
-  if (!streetRows()[state.row + by - 1]) return false;
+function stepSummary(by) {
+  if (!listSummaryRows()[state.row + by - 1]) return false;
   state.row += by;
-  enter("street", false);
+  enterStep("street", false);
   return true;
 }
 
-function stepsOf(of) {
-  if (of.game) return lunchSteps(of);
-  const isLast = of === inLanguage(of.language).at(-1);
+function listSteps(lessonData) {
+  if (lessonData.game) return listLunchSteps(lessonData);
+  const isLast = lessonData === listLessons(lessonData.language).at(-1);
   const steps = {
     ask: true,
     watch: true,
     reveal: true,
-    person: of.followed,
-    typical: of.typical,
-    year: of.year,
-    street: isLast && streetRows().length,
+    person: lessonData.followed,
+    typical: lessonData.typical,
+    year: lessonData.year,
+    street: isLast && listSummaryRows().length,
     later: isLast,
   };
   return Object.keys(steps).filter((step) => steps[step]);
 }
 
-const dayEnds = () => Math.max(map.closes_min, lesson.show.until_min, ...days.map(({ ends }) => ends));
+const getDayEnd = () => Math.max(map.closes_min, lesson.show.until_min, ...days.map(({ ends }) => ends));
 
-function passTime(seconds, minutesInSecond) {
-  const ends = dayEnds();
+function advanceClock(seconds, minutesInSecond) {
+  const ends = getDayEnd();
   if (state.time >= ends) state.time = map.opens_min;
   state.time = Math.min(ends, state.time + seconds * minutesInSecond);
   state.known = Math.max(state.known, state.time);
-  if (state.time === ends) play(false);
+  if (state.time === ends) setPlaying(false);
 }
 
-const yearBegun = () => (isCalm.matches ? monthsOf(lesson) : 0.01);
+const getYearStartMonth = () => (reducedMotionQuery.matches ? countMonths(lesson) : 0.01);
 
 // The stage is laid out anew where the film ends, or is seen again.
-const momentOf = () =>
+const getPhase = () =>
   state.step === "ask" ? "before" : state.step !== "watch" && state.time >= lesson.show.until_min ? "after" : "during";
 
-function layOut() {
+function layOutScenes() {
   const { followed } = lesson;
-  scenes.forEach((scene, side) => scene.show(cause, side, { moment: momentOf(), pile: pileOf(), followed }));
+  scenes.forEach((scene, side) => scene.show(cause, side, { phase: getPhase(), pile: getLessonPile(), followed }));
 }
 
 function drawScenes(elapsed) {
-  if (scenes[0].moment !== momentOf()) layOut();
+  if (scenes[0].phase !== getPhase()) layOutScenes();
   for (const scene of scenes) scene.draw(state.time, elapsed);
-  countWhoCame(state.step === "ask" ? Infinity : state.time);
-  write($("#clock"), state.step === "ask" ? "" : clockText(state.time));
-  const [begins, ends] = [map.opens_min, map.opens_min + 5 * Math.ceil((dayEnds() - map.opens_min) / 5)];
+  showArrivalCounts(state.step === "ask" ? Infinity : state.time);
+  setText($("#clock"), state.step === "ask" ? "" : formatClock(state.time));
+  const [begins, ends] = [map.opens_min, map.opens_min + 5 * Math.ceil((getDayEnd() - map.opens_min) / 5)];
   Object.assign($("#time"), { min: begins, max: ends, value: state.time });
   $("#time").style.setProperty("--passed", `${(100 * (state.time - begins)) / (ends - begins)}%`);
 }
 
 // Where more come to one side, that is the cause, and is said all the time.
-function countWhoCame(until) {
+function showArrivalCounts(until) {
   if (days[0].visits.length === days[1].visits.length) return;
   panels.forEach(({ title }, side) => {
     const came = days[side].visits.filter((visit) => visit.came <= until).length;
-    write(title, `${lesson.sides[side].name} · ${fill("{n} came", { n: came })}`);
+    setText(title, `${lesson.sides[side].name} · ${formatMessage("{n} came", { n: came })}`);
   });
 }

@@ -1,30 +1,31 @@
 // Days as they were simulated: unpacks them, and says who is where at a time of day.
 
-const unpacked = new Map();
+const packCache = new Map();
 
 async function readPack(text) {
   const bytes = Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"))).json();
 }
 
-async function dayAt([pack, place]) {
-  const key = `${pack}/${place}`;
-  if (!unpacked.has(pack)) unpacked.set(pack, readPack(pageData.packs[pack]));
-  const { visits, steps, changes } = await unpacked.get(pack);
-  if (!unpacked.has(key)) unpacked.set(key, dayOf(...[visits, steps, changes].map((kind) => rowsOf(kind, place))));
-  return unpacked.get(key);
+async function loadDay([pack, index]) {
+  const key = `${pack}/${index}`;
+  if (!packCache.has(pack)) packCache.set(pack, readPack(pageData.packs[pack]));
+  const { visits, steps, changes } = await packCache.get(pack);
+  if (!packCache.has(key))
+    packCache.set(key, buildDay(...[visits, steps, changes].map((kind) => extractRows(kind, index))));
+  return packCache.get(key);
 }
 
 // The rows of one day, from the columns of all days of a pack; trace.py tells what they hold.
-function rowsOf(columns, place) {
+function extractRows(columns, index) {
   const names = Object.keys(columns);
-  return columns[names[0]][place].map((_, row) =>
-    Object.fromEntries(names.map((name) => [name, columns[name][place][row]])),
+  return columns[names[0]][index].map((_, row) =>
+    Object.fromEntries(names.map((name) => [name, columns[name][index][row]])),
   );
 }
 
 // A day as visits with their steps; all times are minutes after midnight.
-function dayOf(visits, steps, changes) {
+function buildDay(visits, steps, changes) {
   const day = { visits: [], piles: PILES.map(() => []), onDuty: [] };
   let [came, first] = [0, 0];
   visits.forEach((row, number) => {
@@ -41,7 +42,7 @@ function dayOf(visits, steps, changes) {
     const visit = { ...row, number, came: came / 60, steps: stops, left: now / 60, waited: waited / 60 };
     day.visits.push(visit);
     day.piles[visit.pile].push(visit);
-    for (let heard = 0; heard < visit.told; heard++) day.piles[TOLD_BAD].push(visit);
+    for (let recipient = 0; recipient < visit.told; recipient++) day.piles[TOLD_BAD].push(visit);
   });
   for (const pile of day.piles) pile.sort((a, b) => a.left - b.left || a.number - b.number);
   for (const { group, at, on_duty: count, machine, at_lunch: atLunch, attentive } of changes) {
@@ -55,19 +56,19 @@ function dayOf(visits, steps, changes) {
 }
 
 // How many of a group are on duty, and the numbers of its machines that are broken.
-function onDutyAt(day, group, time) {
+function getStaffing(day, group, time) {
   let now = { count: 0, broken: new Set(), atLunch: 0, attentive: 1 };
   for (const change of day.onDuty[group] ?? []) if (change.at <= time) now = change;
   return now;
 }
 
-function clockText(time) {
+function formatClock(time) {
   const minutes = Math.floor(time + 1e-6);
   return `${Math.floor(minutes / 60) % 24}:${String(minutes % 60).padStart(2, "0")}`;
 }
 
 // How many have left by a time, of those in a pile.
-function leftBy(pile, time) {
+function countDeparted(pile, time) {
   let [low, high] = [0, pile.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -78,7 +79,7 @@ function leftBy(pile, time) {
 }
 
 // Who is in line for a queue, and who with a server. A pure function of the trace.
-function crowdAt(day, time, map) {
+function locateCustomers(day, time, map) {
   const crowd = { inLine: [], served: [] };
   for (const visit of day.visits) {
     if (visit.came > time) break;
