@@ -1,15 +1,16 @@
-"""The command line: parses arguments, calls one function, prints.
+"""The command-line interface, which parses arguments, calls the library and prints the result.
 
-Owns the commands, their exit codes, the tables and messages on the terminal:
+This package defines the commands, their exit codes, and the tables and messages on the terminal.
 
-- ``commands`` on runs, ``map_commands``, ``record_commands``, ``search_commands``, ``new_branch`` and
-  ``demo_command``: options, and what is done with them. ``app`` puts them together, with their help.
-- ``format_answer``, ``format_ranking``, ``record_texts``, ``format_month``, ``search_texts`` and
-  ``format_staffing``: what they say. ``create_branch``: what ``new`` writes.
-- ``guard``: printing, and what happens when something goes wrong. ``terminal``: reading a scenario, progress.
-  ``text_tables``: text that lines up.
+- Commands and their options: ``commands`` (``run``, ``report``, ``export``), ``map_commands``,
+  ``record_commands``, ``search_commands``, ``new_branch`` and ``demo_command``. ``app`` assembles them, with
+  the help from ``help_texts``.
+- Output text: ``printed_answer``, ``variant_text``, ``ranking_text``, ``record_texts``, ``month_text``,
+  ``search_texts`` and ``staffing_text``. ``starter_map`` generates the files that ``new`` writes.
+- Shared helpers: ``guard`` (printing and error handling), ``terminal`` (loading a scenario, progress bars)
+  and ``text_tables`` (aligned text).
 
-Must not compute anything that Python code could not get without it.
+This package must not compute any result that is unavailable through the Python API.
 """
 
 from __future__ import annotations
@@ -28,16 +29,18 @@ __all__ = [
 ]  # fmt: skip
 
 _FAST_STARTUP_ENV = {"PYDANTIC_DISABLE_PLUGINS": "__all__", "OPENBLAS_NUM_THREADS": "1"}
-"""Environment in which nobody asks every installed package whether it is a plugin, nor starts threads for
-matrices, of which there are no large ones."""
+"""Environment variables that speed up start-up by disabling pydantic's plugin scan and BLAS threads.
+
+The program has no large matrices, so it gains nothing from BLAS threads.
+"""
 
 
 def main() -> None:
-    """Run the ``journeysim`` command with the arguments of this process and leave with its exit code."""
+    """Run the ``journeysim`` command with this process's arguments and exit with its exit code."""
     if hasattr(signal, "pthread_sigmask"):
-        # Ctrl-C waits until there is a command that can say how to go on; see `guard.guarded`.
+        # Defer Ctrl-C until a command is running and can say how to resume; see `guard.guard_command`.
         signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGTERM})
-    # What is imported stays: Python need not search it for garbage, neither before it ends.
+    # Imported objects live until exit, so avoid garbage collection during imports and at shutdown.
     gc.set_threshold(500_000)
     atexit.register(gc.freeze)
     for name, value in _FAST_STARTUP_ENV.items():
@@ -47,14 +50,14 @@ def main() -> None:
     from journeysim.control_characters import escape_output
     from journeysim.errors import InputWarning
 
-    warnings.simplefilter("ignore", InputWarning)  # commands say it in their own words
+    warnings.simplefilter("ignore", InputWarning)  # the commands print these warnings themselves
     codecs.register_error(replace_unencodable.__name__, replace_unencodable)
     for name in ("stdin", "stdout", "stderr"):
-        # Whoever began this may have closed it, and the next file opened would take its place.
+        # If the parent process closed the stream, the next file opened would reuse its descriptor.
         if getattr(sys, name) is None:
             setattr(sys, name, Path(os.devnull).open("r+", encoding="utf-8"))  # noqa: SIM115
     for stream in (sys.stdout, sys.stderr):
-        # Pipes on Windows and old terminals lack some signs, the minus of a loss among them.
+        # Windows pipes and old terminals cannot encode some characters, such as the minus sign.
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(errors=replace_unencodable.__name__)
     with escape_output(), exit_on_error():

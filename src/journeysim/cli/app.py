@@ -1,4 +1,4 @@
-"""The ``journeysim`` program: its commands, each with its help and its exit codes."""
+"""The ``journeysim`` Typer application, with translated help and usage errors."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ COMMAND_MODULES = {
     "assumptions": "map_commands",
     "schema": "map_commands",
 }
-"""Where each command is, in the order of the help."""
+"""The module that defines each command, in the order in which ``--help`` lists the commands."""
 
 HELP_OPTIONS = ["-h", "--help"]
 
@@ -54,15 +54,15 @@ def _declare_root_options(
         typer.Option("--version", callback=_show_version, is_eager=True, help="Print the version and leave."),
     ] = False,
 ) -> None:
-    """Hold the options that stand before a command."""
+    """Declare the global options, which are given before the command name."""
 
 
 class _LocalisedGroup(TyperGroup):
-    """All commands, with help in the language of who reads it."""
+    """A Typer command group that prints its help in the user's language."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         others = _strip_lang_option(args)
-        # Before a command --lang would do nothing, but the help has a language.
+        # Before a command name, --lang only selects the language of the help, so accept it only there.
         return super().parse_args(ctx, others if not others or set(others) & set(HELP_OPTIONS) else args)
 
     def get_help(self, ctx: Any) -> str:
@@ -70,11 +70,14 @@ class _LocalisedGroup(TyperGroup):
 
 
 class _LocalisedCommand(TyperCommand):
-    """A command, with help in the language of who reads it; `new --example` needs no name, to have a list."""
+    """A Typer command that prints its help in the user's language.
+
+    It also accepts ``--example`` without a value, so that ``new --example`` can list the examples.
+    """
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         if all(parameter.name != "lang" for parameter in self.params):
-            # Its help and errors have a language, too.
+            # Accept --lang anyway, because it selects the language of the help and of errors.
             args = _strip_lang_option(args)
         if "--example" in args:
             name = args.index("--example") + 1
@@ -87,7 +90,7 @@ class _LocalisedCommand(TyperCommand):
 
 
 def _strip_lang_option(args: list[str]) -> list[str]:
-    """Arguments without ``--lang zh``."""
+    """Return the command-line arguments without the ``--lang`` option and its value."""
     before = ["", *args]
     return [
         word
@@ -97,11 +100,11 @@ def _strip_lang_option(args: list[str]) -> list[str]:
 
 
 def build_app(command_name: str = "") -> typer.Typer:
-    """The program with the command that is asked for alone, as each takes a while to describe.
+    """Build the Typer application, registering only the requested command to speed up start-up.
 
     Parameters
     ----------
-    command_name : the command's name; where there is none of that name, the program has them all.
+    command_name : the command to register. If no command has this name, all commands are registered.
     """
     app = typer.Typer(
         name="journeysim",
@@ -154,9 +157,9 @@ TYPER_MESSAGES = (
     gettext_noop("x>={}"),
     gettext_noop("Which column is which; repeatable. {}."),
 )
-"""What typer says by itself, in the order in which it is tried.
+"""Templates of Typer's built-in messages, in the order in which they are matched.
 
-typer fills in its sentences before anybody can translate them, so they are recognised as they come out.
+Typer formats its messages before they can be translated, so the finished text is matched against these.
 """
 
 
@@ -165,7 +168,10 @@ class _UsageError(Protocol):
 
 
 def parse_typer_message(text: str) -> str:
-    """A text of typer's as one that can be said in any language; as it is where it is none of `TYPER_MESSAGES`."""
+    """Convert a Typer message to a translatable message by matching it against `TYPER_MESSAGES`.
+
+    Text that matches no template is returned unchanged.
+    """
     for sentence in TYPER_MESSAGES:
         pattern = "(.*?)".join(map(re.escape, sentence.split("{}")))
         if match := re.fullmatch(pattern, text, re.DOTALL):
@@ -174,13 +180,13 @@ def parse_typer_message(text: str) -> str:
 
 
 def translate_placeholders(text: str) -> str:
-    """A text of typer's whose placeholders, such as SCENARIO, are words of a language."""
+    """Translate upper-case placeholders, such as SCENARIO, in Typer's help or error text."""
     return re.sub("[A-Z]{3,}", lambda word: _(word[0]), text)
 
 
 def run_app(app: typer.Typer) -> None:
-    """Call the program as typer does, and say in a language what is wrong with its arguments."""
-    # typer has no public name for errors of usage, of which a bad parameter is one.
+    """Run the Typer application, printing any usage error in the user's language."""
+    # Typer does not export its usage error class, which is the base class of BadParameter.
     usage_error: Any = typer.BadParameter.__base__
     try:
         sys.exit(app(prog_name="journeysim", standalone_mode=get_language() == "en"))
@@ -190,7 +196,7 @@ def run_app(app: typer.Typer) -> None:
 
 
 def format_usage_error(error: _UsageError) -> str:
-    """What typer prints for an error of usage, in a language."""
+    """Return Typer's text for a usage error, translated into the current language."""
     printed = io.StringIO()
     error.show(printed)
     *usage, message = printed.getvalue().rstrip().split("\n\n")
@@ -201,19 +207,19 @@ def format_usage_error(error: _UsageError) -> str:
 
 
 _MAX_NAME_WIDTH = 30
-"""Columns for the names of options; a longer one stands on a line of its own."""
+"""The maximum width of the column of option names. A longer name gets its own line."""
 
 _MAX_HELP_WIDTH = 100
 _VERBATIM_MARKER = "\b"
-"""Begins a paragraph whose lines stay as they are."""
+"""The marker at the start of a help paragraph whose lines must not be rewrapped."""
 
 
 def format_help(command: Any, context: Any) -> str:
-    """The help of a command, or of the program, in a language.
+    """Return the help of a command or command group, translated into the current language.
 
     Parameters
     ----------
-    command, context : typer's own.
+    command, context : Typer's command and context objects.
     """
     from journeysim.cli.text_tables import wrap_text
 
@@ -238,12 +244,12 @@ def format_help(command: Any, context: Any) -> str:
 
 
 def _list_parameters(command: Any, context: Any, kind: str) -> list[tuple[str, str]]:
-    """Names of the arguments or of the options, each with its explanation."""
+    """Return the translated (name, description) pairs of a command's arguments or options."""
     entries = []
     for parameter in command.get_params(context):
         record = parameter.get_help_record(context) if parameter.param_type_name == kind else None
         if record is not None:
-            # Behind an argument's name stands its type, which says no more.
+            # Drop the type that Typer appends to an argument's name, because it adds nothing.
             name = record[0].split(" <")[0] if kind == "argument" else record[0]
             explanation = _translate_option_help(record[1], parameter.help or "")
             entries.append((translate_placeholders(name), explanation))
@@ -251,7 +257,10 @@ def _list_parameters(command: Any, context: Any, kind: str) -> list[tuple[str, s
 
 
 def split_paragraphs(text: str | None) -> Iterator[tuple[list[str], bool]]:
-    """What is translated of a help text, by paragraph: one sentence after the other, or lines to be kept."""
+    """Yield each paragraph of a help text as (strings to translate, whether it is verbatim).
+
+    A verbatim paragraph is translated line by line, and any other paragraph as a single string.
+    """
     for paragraph in re.split(r"\n\s*\n", (text or "").strip()):
         if paragraph.startswith(_VERBATIM_MARKER):
             yield paragraph.removeprefix(_VERBATIM_MARKER).strip("\n").splitlines(), True
@@ -260,13 +269,13 @@ def split_paragraphs(text: str | None) -> Iterator[tuple[list[str], bool]]:
 
 
 def translate_paragraphs(text: str | None) -> Iterator[tuple[str, bool]]:
-    """Paragraphs of a help text in a language, and whether their lines stay as they are."""
+    """Yield each paragraph of a help text as (translated text, whether it is verbatim)."""
     for lines, is_verbatim in split_paragraphs(text):
         yield "\n".join(f"{line[: -len(line.lstrip())]}{_(line.strip())}" for line in lines), is_verbatim
 
 
 def _translate_option_help(text: str, help_text: str) -> str:
-    """The text beside the name of an option, with what typer adds in brackets."""
+    """Translate an option's description, including the bracketed notes that Typer appends."""
     added = text.removeprefix(help_text).strip().removeprefix("[").removesuffix("]")
     description, parts = (
         lazy_format(parse_typer_message(help_text)),

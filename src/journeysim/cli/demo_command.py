@@ -1,4 +1,4 @@
-"""The command that shows a branch to a room."""
+"""The ``demo`` command, which presents interactive lessons in the browser."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def demo(
         typer.Option("--lang", help="Language of the page; default: the file's, without one the system's."),
     ] = None,
 ) -> None:
-    """Show two branches on the same customers to a room: guess, watch, understand."""
+    """Open or write a lesson page that compares two versions of a branch with the same customers."""
     from journeysim.cli.terminal import progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons
     from journeysim.files import check_writable_file
@@ -83,7 +83,10 @@ def _write_page(
     *,
     is_for_anybody: bool,
 ) -> None:
-    """Write the page as one file; whoever opens it reads their own language, unless one was asked for."""
+    """Write the lesson page as one self-contained HTML file.
+
+    If ``is_for_anybody`` is true, the page opens in each viewer's own language.
+    """
     from dataclasses import replace
 
     from journeysim.demo import LessonPage, add_translations
@@ -110,7 +113,10 @@ def _show_notes(page: LessonPage) -> None:
 def _open_page(
     lessons: Sequence[Lesson], bars: contextlib.ExitStack, start_progress: ProgressFactory
 ) -> None:
-    """Serve the page and open it in the browser, the game first: the room can play while the rest is made."""
+    """Serve the lesson page and open it in the browser.
+
+    The lunch game is built first, so that the audience can play while the other lessons are simulated.
+    """
     from journeysim.demo import DEFAULT_PORT, LessonPage, PageServer, add_translations, no_progress
 
     with bars:
@@ -125,7 +131,7 @@ def _open_page(
         server = PageServer(html, lunch_games=page.lunch_games)
     opened = lazy_format("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
     print_stdout(translate_lazy(opened))
-    # Some browsers do not return until they are closed, and the server must answer meanwhile.
+    # With some browsers the call blocks until they close, and the server must respond meanwhile.
     threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()
     with contextlib.suppress(KeyboardInterrupt), server:
         if document.is_begun:

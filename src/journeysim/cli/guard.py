@@ -1,4 +1,4 @@
-"""Printing and exit codes: what every command does when something goes wrong."""
+"""Printing, error handling, exit codes and choice of output language for all commands."""
 
 from __future__ import annotations
 
@@ -56,12 +56,12 @@ STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)
 _INTERRUPT_RETRY_S = 0.01
 
 DEBUG_VARIABLE = "JOURNEYSIM_DEBUG"
-"""Environment variable that shows a traceback where a person normally gets a short message."""
+"""The environment variable that adds a traceback to error messages."""
 
 _MIN_MEMORY_BYTES, _AMPLE_MEMORY_BYTES = 700 << 20, 4 << 30
-"""Bytes without which no run is possible, and with which none needs to save."""
+"""The memory limits, in bytes, below which a run is refused and below which memory is conserved."""
 _M_ARENA_MAX = -8
-"""From ``malloc.h``: how many threads have memory of their own, for which each reserves 64 MB or more."""
+"""The ``mallopt`` parameter (``malloc.h``) that limits the number of arenas, each of 64 MB or more."""
 
 _ASCII_FALLBACKS = {
     **dict.fromkeys("−–—─━", "-"),
@@ -76,34 +76,34 @@ _ASCII_FALLBACKS = {
     "·": "-",
     "€": "EUR",
 }
-"""Replacements for signs that an encoding lacks, where Unicode has none."""
+"""ASCII replacements for characters that Unicode normalisation cannot reduce to ASCII."""
 
 RESUME_HINT = gettext_noop("{}\ncontinue with: {}")
 RESTART_HINT = gettext_noop("{}\nstart again with: {}")
-"""What is said after why a command was stopped, with the same command."""
+"""Templates that join the reason why a command stopped and the command to run next."""
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 
 def print_stderr(text: str) -> None:
-    """Print ``text`` to stderr as it is: no markup, no wrapping, no error when nobody reads it."""
+    """Print ``text`` to stderr without markup or wrapping, ignoring write errors."""
     try:
         print(text, file=sys.stderr, flush=True)
     except OSError:
-        # The exit code still says what happened.
+        # The exit code still reports the outcome.
         _redirect_to_devnull(sys.stderr)
 
 
 def print_stdout(text: str) -> None:
-    """Print ``text`` to stdout as it is.
+    """Print ``text`` to stdout without markup or wrapping.
 
     Raises
     ------
     BrokenPipeError
-        The reader has gone.
+        If the reading end of the pipe is closed.
     StoppedEarly
-        It cannot be written (disk full, ...).
+        If the text cannot be written, for example because the disk is full.
     """
     try:
         print(text, flush=True)
@@ -118,7 +118,7 @@ def print_stdout(text: str) -> None:
 
 
 def print_json(document: Any) -> None:
-    """Print plain data as JSON; in ASCII where stdout is not in UTF-8, so that every program can read it."""
+    """Print a document as JSON, escaping non-ASCII characters unless stdout uses UTF-8."""
     from journeysim.files import format_json
 
     encoding = codecs.lookup(sys.stdout.encoding or "utf-8").name
@@ -133,7 +133,7 @@ def print_result(
     *,
     as_json: bool,
 ) -> None:
-    """Print a result: for programs its document, for people a text, below its tables where there are any."""
+    """Print a result as JSON, or as text preceded by its detailed tables if ``tables`` is given."""
     if as_json:
         print_json(document(result))
     else:
@@ -141,7 +141,10 @@ def print_result(
 
 
 def replace_unencodable(error: UnicodeError) -> tuple[str, int]:
-    """Replace signs that an encoding lacks, for `codecs.register_error`: minus by a hyphen, é by e."""
+    """Replace unencodable characters with ASCII look-alikes, such as e for é.
+
+    This is an error handler for `codecs.register_error`.
+    """
     if not isinstance(error, UnicodeEncodeError):
         raise error
     unencodable = error.object[error.start : error.end]
@@ -153,7 +156,7 @@ def _to_ascii(char: str) -> str:
 
 
 def format_command(*words: object) -> str:
-    """A journeysim command to copy, which also works where the environment is not activated."""
+    """Return a journeysim shell command that users can copy, even if the program is not on PATH."""
     import shutil
 
     program = sys.argv[0]
@@ -162,7 +165,7 @@ def format_command(*words: object) -> str:
 
 
 def check_not_example(path: Path) -> None:
-    """Refuse to write into an example that ships."""
+    """Raise `InputError` if ``path`` is a built-in example, which must not be overwritten."""
     if is_shipped(path):
         hint = lazy_format(
             "make a copy to write to: {}", format_command("new", "--example", path, f"my-{path.stem}")
@@ -173,13 +176,13 @@ def check_not_example(path: Path) -> None:
 
 
 def format_report_hint(folder: Path) -> str:
-    """How to get the report on a run."""
+    """Return a hint with the command that writes the report for a run folder."""
     return _("a page to forward: {command}").format(command=format_command("report", folder))
 
 
 def guard_command(command: Callable[P, None]) -> Callable[P, None]:
-    """Wrap a command so that it leaves with `exit_on_error`, and can be stopped from its first moment on."""
-    # Evaluated once: typer asks for the annotations several times, and would evaluate their text each time.
+    """Wrap a command with error handling (`exit_on_error`) and with handling of Ctrl-C and SIGTERM."""
+    # Evaluate the string annotations once. Typer would evaluate them each time that it inspects the command.
     signature = inspect.signature(command, eval_str=True)
     default_stop_hint = _choose_stop_hint(signature.parameters)
 
@@ -195,7 +198,7 @@ def guard_command(command: Callable[P, None]) -> Callable[P, None]:
                 _adapt_to_memory_limit(stop_hint)
                 command(*args, **kwargs)
             finally:
-                # Another Ctrl-C takes nothing from the last message, and leads to no other exit code.
+                # Ignore a second Ctrl-C, so that it cannot cut off the message or change the exit code.
                 for number in STOP_SIGNALS:
                     signal.signal(number, signal.SIG_IGN)
                 sys.unraisablehook = previous_hook
@@ -206,7 +209,11 @@ def guard_command(command: Callable[P, None]) -> Callable[P, None]:
 
 
 def _choose_stop_hint(parameters: Mapping[str, inspect.Parameter]) -> str:
-    """How a command with such options goes on; where ``--resume`` is hidden, it starts again."""
+    """Return the hint to print if a command with these parameters is interrupted.
+
+    The result is `RESUME_HINT` if the command has ``--resume``, `RESTART_HINT` if that option is hidden, and
+    otherwise empty.
+    """
     if "resume" not in parameters:
         return ""
     (option,) = parameters["resume"].annotation.__metadata__
@@ -214,27 +221,29 @@ def _choose_stop_hint(parameters: Mapping[str, inspect.Parameter]) -> str:
 
 
 def _is_display_only(options: Mapping[str, Any]) -> bool:
-    """Whether a command only shows a run that is kept."""
+    """Return whether the command only displays a saved run and simulates nothing."""
     simulates = options.get("resume") or options.get("replications")
     return not simulates and Path(options.get("scenario", ""), "run.json").is_file()
 
 
 @contextlib.contextmanager
 def exit_on_error(stop_hint: str = "") -> Iterator[None]:
-    """Leave with the exit codes of the program where the block fails, and say why.
+    """Catch errors in the block, print a message and exit with the matching exit code.
 
-    0 done; 1 internal error; 2 invalid input; 3 stopped early, what a run had finished is kept.
+    The exit codes are 0 for success, 1 for an internal error, 2 for invalid input and 3 for stopping early,
+    in
+    which case finished work is saved.
 
     Parameters
     ----------
-    stop_hint : `RESUME_HINT` or `RESTART_HINT` where the same command does so after it was stopped.
+    stop_hint : `RESUME_HINT` or `RESTART_HINT` if the command can be resumed or restarted after it stops.
     """
 
     def stop(reason: str) -> NoReturn:
         _exit_with_error(EXIT_STOPPED_EARLY, _append_stop_hint(reason, stop_hint))
 
     try:
-        # Until a map says more, whatever is said is in the language of its errors.
+        # Until a map has been loaded, use the language of error messages for all output.
         with use_language(choose_error_language(sys.argv[1:])):
             yield
     except (InputError, RouteError, RuleError) as error:
@@ -252,7 +261,7 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
         hint = "give it another name, or set PYTHONUTF8=1"
         _exit_with_error(EXIT_INVALID_INPUT, InputError.at(error.object, problem, hint=hint))
     except OSError as error:
-        # Nothing more can or will be printed.
+        # Stdout may be the cause of the error, and nothing more is printed to it.
         _redirect_to_devnull(sys.stdout)
         reason = describe_os_error(error)
         stop(lazy_format("{}: {}", error.filename, reason) if error.filename else reason)
@@ -269,15 +278,15 @@ def _append_stop_hint(reason: str, stop_hint: str) -> str:
 
 
 def format_resume_command(arguments: list[str]) -> str:
-    """The command that continues a run started with these arguments."""
+    """Return the shell command that resumes a run started with these arguments."""
     more = [] if "--resume" in arguments else ["--resume"]
     return format_command(*arguments, *more)
 
 
 def choose_language(journey: Journey, lang: Language | None, *, as_json: bool = False) -> Language:
-    """Language of the output: as asked, else as the map says, else the system's where a person reads.
+    """Choose the output language from ``--lang``, the map and the system locale, in that order.
 
-    JSON is for programs, and always English.
+    The system locale is used only if stdout is a terminal. JSON output is always in English.
     """
     if as_json:
         return "en"
@@ -286,10 +295,10 @@ def choose_language(journey: Journey, lang: Language | None, *, as_json: bool = 
 
 
 def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:
-    """Language of what is said before a map could be read, as of its errors.
+    """Guess the language for messages, such as errors, that are printed before a map is loaded.
 
-    As asked, else as one of the files says in a line that can be read, else the system's for a person.
-    English where stderr lacks the letters of the other.
+    The order of preference is ``lang``, a ``language:`` line in one of the files, and the system locale if
+    stderr is a terminal. English is used if stderr cannot encode the chosen language.
     """
     default = detect_system_language() if sys.stderr.isatty() else "en"
     candidates = (lang, *map(read_language_setting, files))
@@ -302,10 +311,10 @@ def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:
 
 
 def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
-    """What stands after ``language:`` in a file, or in the one that it names; None where nothing does.
+    """Return the ``language:`` value of a YAML file or of a file that it refers to, or None.
 
-    Of a bank's folder, and of a question about all branches, it is what one of the maps says. At most so many
-    ``max_files`` are read, as one may extend itself.
+    For a bank's folder or a scenario about all branches, the value comes from one of the branch maps. At most
+    ``max_files`` files are followed, because a file might extend itself.
     """
     with contextlib.suppress(OSError, ValueError):
         path = resolve_file(file)
@@ -329,13 +338,15 @@ def read_language_setting(file: str | Path, max_files: int = 5) -> str | None:
 
 
 def format_warnings(problems: Iterable[Problem]) -> str:
-    """One line for each problem, beginning with ``warning``."""
+    """Format each problem as a line that starts with ``warning:``."""
     warning, language = _("warning: {problem}"), get_language()
     return "\n".join(warning.format(problem=problem.in_language(language)) for problem in problems)
 
 
 def _adapt_to_memory_limit(stop_hint: str) -> None:
-    """Do with little where memory is limited as by ``ulimit -v``, which counts what threads only reserve.
+    """Reduce virtual memory use if the address space is limited, as by ``ulimit -v``.
+
+    Such a limit also counts memory that threads reserve but never use.
 
     Parameters
     ----------
@@ -344,7 +355,7 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
     Raises
     ------
     InputError
-        There is too little even so: libraries would abort without a word on what to do.
+        If the limit is too low for any run. Native libraries would otherwise abort without a useful message.
     """
     try:
         import resource
@@ -359,7 +370,7 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
     import ctypes
 
     os.environ |= {"MALLOC_ARENA_MAX": "1", "POLARS_MAX_THREADS": "1"}
-    with contextlib.suppress(AttributeError):  # of another C library than GNU's
+    with contextlib.suppress(AttributeError):  # mallopt exists only in glibc
         ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     from journeysim.compiled import exit_on_abort
 
@@ -370,12 +381,12 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
 
 
 def _raise_interrupt(_signal: int, _frame: FrameType | None) -> NoReturn:
-    """Treat SIGTERM like Ctrl-C: keep what has finished and say how to continue."""
+    """Raise `KeyboardInterrupt` on SIGTERM, so that the signal is handled like Ctrl-C."""
     raise KeyboardInterrupt
 
 
 def _retry_lost_interrupt(unraisable: sys.UnraisableHookArgs) -> None:
-    """Repeat an interrupt that came where Python ignores errors, such as when an object is deleted."""
+    """Resend an interrupt that Python ignored because it arrived in a finaliser or similar code."""
     if unraisable.exc_type is KeyboardInterrupt and hasattr(signal, "pthread_kill"):
         again = signal.pthread_kill, [threading.get_ident(), signal.SIGTERM]
         threading.Timer(_INTERRUPT_RETRY_S, *again).start()
@@ -396,15 +407,15 @@ def _exit_with_error(code: int, error: JourneySimError | str) -> NoReturn:
 
 
 def choose_error_language(arguments: Sequence[str]) -> Language:
-    """Language of an error, from the arguments of the command alone; see `guess_language`."""
+    """Choose the language of error messages from the command-line arguments (see `guess_language`)."""
     option = re.search(r"--lang[= ](\w+)", " ".join(arguments))
     files = [argument for argument in arguments if not argument.startswith("-")]
     return guess_language(files, option and option[1])
 
 
 def _redirect_to_devnull(stream: TextIO) -> None:
-    # The interpreter flushes it once more at exit, which would complain again.
-    with contextlib.suppress(OSError):  # with too many files open
+    # The interpreter flushes the stream again at exit, which would raise the same error.
+    with contextlib.suppress(OSError):  # fails if too many files are open
         os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
 
 

@@ -1,8 +1,8 @@
-"""Texts of ``--help`` by command: a line for the list of commands, and the whole text with examples."""
+"""The ``--help`` texts of each command: a one-line summary and a full description with examples."""
 
 from __future__ import annotations
 
-# "\b" keeps the lines of the paragraph that it begins as they are.
+# A paragraph that starts with "\b" is not rewrapped.
 GETTING_STARTED = """\b
 Begin with:
   journeysim new my-branch                    your own branch

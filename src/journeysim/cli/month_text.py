@@ -1,4 +1,4 @@
-"""What ``journeysim fit BANK`` says of a month: on one screen, what needs somebody first."""
+"""The monthly summary that ``journeysim fit BANK`` prints, with the most urgent findings first."""
 
 from __future__ import annotations
 
@@ -43,14 +43,14 @@ from journeysim.language import (
 from journeysim.units import format_duration
 
 _MAX_SECTION_LINES = 12
-"""Lines of one kind that are told; the rest are counted."""
+"""The maximum number of items listed in a section. Further items are only counted."""
 _MAX_BRANCH_ROWS = 20
-"""Branches whose figures are shown on the terminal; the page has all."""
+"""The maximum number of branches in the terminal's table. The HTML report lists all branches."""
 _MAX_MAPS_NAMED = 3
 
 
 def format_month(month: MonthSummary) -> str:
-    """The month in lines, the most urgent first."""
+    """Format a bank's monthly summary for the terminal, with the most urgent findings first."""
     summary = _("{bank}, {summary}").format(bank=month.bank, summary=month.summary)
     lines = [
         line for text in (month.summary and summary, *month.reasons) if text for line in wrap_text(text, "  ")
@@ -70,7 +70,7 @@ def format_month(month: MonthSummary) -> str:
 
 
 def build_month_summary(month: BankMonth) -> MonthSummary:
-    """What there is to say of a month, in the language that is spoken."""
+    """Build the headline, table and sections of a bank's monthly summary in the current language."""
     sections = (
         SummarySection("outcomes", _("Came true?"), tuple(map(_format_outcome, month.evaluations))),
         SummarySection("changed", _("What changed"), tuple(_describe_changes(month))),
@@ -94,7 +94,7 @@ def build_month_summary(month: BankMonth) -> MonthSummary:
 
 
 _MAX_BRANCHES_DETAILED = 3
-"""Branches that have a sentence each; the others share one."""
+"""The maximum number of branches that get their own sentence. The remaining branches share one."""
 _DECLINE_REASONS = {
     CauseKind.PEOPLE: gettext_noop("a person gone"),
     CauseKind.PACE: gettext_noop("somebody slower"),
@@ -111,7 +111,10 @@ _IMPROVEMENT_REASONS = {
 
 
 def _describe_first_days(month: BankMonth) -> str:
-    """Summarise records in which no calendar month has enough days to report on; empty without records."""
+    """Summarise records in which no calendar month has enough days for a monthly report.
+
+    The result is empty if there are no records.
+    """
     days = [day for branch in month.branches for day in branch.arrivals]
     if not days:
         return ""
@@ -123,7 +126,7 @@ def _describe_first_days(month: BankMonth) -> str:
 
 
 def format_headline(month: BankMonth) -> str:
-    """How many branches got worse, and which; or else who got better."""
+    """Return the month's headline, which names the branches that got worse or, if none did, better."""
     assert month.month is not None
     name = format_month_name(month.month.first)
     known = sum(branch.diagnosis is not None for branch in month.branches)
@@ -151,7 +154,7 @@ def format_headline(month: BankMonth) -> str:
 
 
 def describe_causes(month: BankMonth) -> Iterator[str]:
-    """A sentence for each branch that got worse, or else better; then whom to call."""
+    """Yield sentences that explain why branches got worse or better, and list missing records."""
     for finding in month.flagged_branches[:_MAX_BRANCHES_DETAILED]:
         yield _describe_branch_change(month, finding)
     if others := [
@@ -187,7 +190,10 @@ def _format_branch_names(reported: Sequence[FlaggedBranch]) -> str:
 
 
 def _describe_branch_change(month: BankMonth, finding: FlaggedBranch) -> str:
-    """Why a branch is other, what that does to its customers, and what one more person would bring."""
+    """Describe why a branch's service level changed and how many customers a day are affected.
+
+    If the branch got worse, the text also estimates the benefit of one more employee.
+    """
     assert month.month is not None
     assert finding.branch.diagnosis is not None
     cost, more = finding.impact, finding.branch.diagnosis.extra_server_gain
@@ -212,7 +218,7 @@ def _describe_branch_change(month: BankMonth, finding: FlaggedBranch) -> str:
 
 
 def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
-    """What is other in a branch, and since when."""
+    """Describe the cause of a change in a branch's service level and when the change began."""
     cause = finding.impact.cause
     since = _("since {day}").format(day=format_day(cause.since))
     if finding.impact.is_over:
@@ -247,12 +253,18 @@ def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
 
 
 def _format_staff_name(name: str) -> str:
-    """A member of staff as the records have him; a number may be his or that of a counter."""
+    """Format a staff identifier from the records, adding "number" if it is numeric.
+
+    A numeric identifier can refer to an employee or to a counter.
+    """
     return _("number {}").format(name) if name.isdigit() else name
 
 
 def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
-    """Times without records that no call to a branch explains: by branch, or "" for all of them."""
+    """Yield (branch, message) for gaps in the records caused by a renaming or a missing export.
+
+    The branch is an empty string if the gap affects all branches.
+    """
     for gap in find_export_gaps(_get_daily_arrivals(month)):
         if gap.moved_to:
             yield (
@@ -285,17 +297,17 @@ def _get_daily_arrivals(month: BankMonth) -> dict[str, Mapping[date, int]]:
 
 
 def format_month_name(first: date) -> str:
-    """A month with its year."""
+    """Format a month and year, such as ``March 2027``, in the current language."""
     return f"{first.year}年{first.month}月" if get_language() == "zh" else f"{first:%B %Y}"
 
 
 def format_day(day: date) -> str:
-    """A day of a month that is known."""
+    """Format a date without its year, such as ``5 March``, in the current language."""
     return f"{day.month}月{day.day}日" if get_language() == "zh" else f"{day.day} {day:%B}"
 
 
 def _format_day_range(first: date, last: date) -> str:
-    """From which day to which."""
+    """Format a range of dates, such as ``from 5 to 9 March``, in the current language."""
     is_short = (first.year, first.month) == (last.year, last.month)
     if get_language() == "zh":
         return f"{format_day(first)}至{f'{last.day}日' if is_short else format_day(last)}"
@@ -303,7 +315,7 @@ def _format_day_range(first: date, last: date) -> str:
 
 
 def _format_outcome(outcome: ImplementedChange) -> str:
-    """What came of an option: whether that is as promised, then the numbers."""
+    """Describe the measured effect of an implemented option and compare it with the forecast."""
     title, effect, since = (
         _format_outcome_title(outcome),
         outcome.effect,
@@ -340,18 +352,21 @@ def _format_outcome(outcome: ImplementedChange) -> str:
 
 
 def _format_outcome_title(outcome: ImplementedChange) -> str:
-    """Which options, and in which branch."""
+    """Return the names of the implemented options, followed by the name of the branch."""
     return _("{options}, {branch}").format(
         options=translate_lazy(join_with_and(outcome.options)), branch=outcome.branch
     )
 
 
 def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -> str:
-    """An effect beside what had been promised of one option; empty where nothing was."""
+    """Return a phrase that says whether a measured effect is below, above or in line with its forecast.
+
+    The result is empty unless exactly one option was implemented and it has a forecast.
+    """
     if len(outcome.options) != 1 or not outcome.forecasts:
         return ""
     forecast = outcome.forecasts[0].change
-    # The promise was for other days, which have their luck as well.
+    # The forecast was made for other days, which have their own sampling error of about the same size.
     margin = math.sqrt(2) * (effect.high - effect.low) / 2
     if effect.change < forecast - margin:
         return _("less than promised")
@@ -359,7 +374,7 @@ def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -
 
 
 def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
-    """What an option costs and what came of that, where its question had money."""
+    """Yield a sentence on an implemented option's NPV or cost, if its forecast included money."""
     forecasts = outcome.forecasts
     if len(forecasts) < len(outcome.options):
         return
@@ -402,7 +417,7 @@ def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) ->
 
 
 def _describe_changes(month: BankMonth) -> Iterator[str]:
-    """What changed in all branches, then in each."""
+    """Yield a line for each change detected in the records, bank-wide changes first."""
     busy, quiet = gettext_noop("busy everywhere on {}"), gettext_noop("quiet everywhere on {}")
     days: dict[str, list[str]] = {}
     for day, by in month.unusual_days.items():
@@ -432,7 +447,7 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
 
 
 def format_dated_change(change: ChangePoint) -> str:
-    """What is other in a branch, and since when."""
+    """Return a message that describes a detected change in a branch and its start date."""
     return lazy_format("since {} {}", format_date_range(change.since, change.since), change.text)
 
 
@@ -442,7 +457,11 @@ def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
 
 
 def _list_review_items(month: BankMonth) -> Iterator[str]:
-    """What records lack, maps that stay, questions that cannot be asked, outdated typed values."""
+    """Yield the problems in a bank's month that the user should review.
+
+    These are gaps in the records, maps that could not be refitted, scenarios that can no longer be run, and
+    manual edits that conflict with the records.
+    """
     issues = [*find_unexplained_gaps(month)]
     issues += [(branch.name, branch.problem) for branch in month.branches if branch.problem]
     issues += month.problems.items()
@@ -453,7 +472,10 @@ def _list_review_items(month: BankMonth) -> Iterator[str]:
 
 
 def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
-    """What people typed and the records now contradict, or a map of an earlier version has lost."""
+    """Yield messages about manual edits of a map that conflict with the records or were overwritten.
+
+    Edits are overwritten only in maps that an earlier version wrote.
+    """
     for path, typed, recorded in renewal.apart:
         yield lazy_format("{}: you typed {}, the records now say {}", path, typed, recorded)
     if not renewal.is_known and renewal.renewed:
@@ -463,7 +485,7 @@ def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
 
 
 def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Typed values that stay, those first that most maps have."""
+    """Yield lines that list the manual edits preserved by a refit, the most widespread first."""
     maps: dict[str, list[str]] = {}
     for branch in branches:
         for path in () if branch.merge is None else branch.merge.kept:
@@ -479,7 +501,7 @@ def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """How many maps were made, and from what."""
+    """Yield lines that count the refitted and new maps and summarise the records used."""
     made = [branch for branch in branches if branch.dates]
     refitted = sum(branch.merge is not None for branch in made)
     new = len(made) - refitted
@@ -503,7 +525,7 @@ def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """How many maps foretold the days that they had not seen, and why others did not."""
+    """Yield lines on how many maps predicted the new days well and why the other maps did not."""
     tested = {branch.name: branch.verdict for branch in branches if branch.verdict is not None}
     fits = {name: backtest.fits(again=True) for name, backtest in tested.items()}
     if tested:
@@ -520,14 +542,14 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Iterator[str]:
-    """Yield a line for each structure that maps cannot represent, with the branches that have it."""
+    """Yield a line for each model limitation, naming the branches that it affects."""
     for kind, text in LIMITATION_TEXTS.items():
         if names := [name for name, kinds in limitations.items() if kind in kinds]:
             yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))
 
 
 def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Yield a line for each cleaning rule that applied, with its rows in all branches, the largest first."""
+    """Yield a line for each data-cleaning rule that was applied, ordered by rows affected."""
     rows: dict[str, Counter[str]] = {}
     for branch in branches:
         for finding in branch.quality:
@@ -542,7 +564,7 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
-    """How far maps can be trusted that are not fit for what-ifs, those together of which the same holds."""
+    """Yield a line for each trust level other than ``what-ifs``, naming the branches at that level."""
     for kind, text in TRUST_TEXTS.items():
         names = [name for name, level in trust.items() if level == kind]
         if names and kind != "what-ifs":
@@ -562,11 +584,11 @@ _COLUMN_FORMATTERS: Mapping[str, Callable[[BranchFigures], str]] = {
     gettext_noop("gave up,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
     gettext_noop("satisfied, by\nown ratings, %"): lambda of: _format_percent(of.satisfied, of.rated),
 }
-"""Headings, and how a number is written; empty where the records do not tell."""
+"""The formatter of each column, by heading. A cell is empty if the records lack the data."""
 
 
 def _build_figures_table(month: BankMonth) -> SummaryTable | None:
-    """The figures of all branches; None where nobody came."""
+    """Build the table of each branch's monthly figures, or return None if there were no customers."""
     both = {branch.name: (branch.figures, branch.previous_figures) for branch in month.branches}
     both = {name: pair for name, pair in both.items() if any(figures.customers for figures in pair)}
     if month.month is None or not both:
@@ -590,5 +612,5 @@ def _build_figures_table(month: BankMonth) -> SummaryTable | None:
 
 
 def _format_with_previous(now: str, before: str) -> str:
-    """A figure with that of the month before."""
+    """Format a figure with the previous month's figure in brackets."""
     return _("{now} ({before})").format(now=now or "\N{EN DASH}", before=before) if before else now

@@ -1,4 +1,4 @@
-"""``journeysim new``: a commented map of one's own branch and a first what-if, or a copy of an example."""
+"""The ``new`` command, which creates a starter map and scenario or copies a built-in example."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from journeysim.language import (
 )
 
 _EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext_noop("lessons"))
-"""Folders of the examples."""
+"""The folders that contain the built-in examples."""
 
 
 def new(
@@ -61,7 +61,7 @@ def new(
         ),
     ] = None,
 ) -> None:
-    """Write a map of your own branch and a first what-if."""
+    """Create a map of your own branch and a first what-if scenario."""
     from journeysim.files import check_writable_folder
 
     if example == "":
@@ -82,13 +82,16 @@ def new(
     if shipped is not None:
         _copy_example(shipped, folder, lang)
         return
-    from journeysim.cli.starter_map import write_branch  # an example needs none of it
+    from journeysim.cli.starter_map import write_branch  # not needed for copying an example
 
     write_branch(folder, from_, lang, market=market)
 
 
 def _format_example_list() -> str:
-    """All examples with what each is about, by kind; those in a language other than English come first."""
+    """List the built-in examples by kind, with their descriptions.
+
+    If the current language is not English, examples in that language come first.
+    """
     import yaml
 
     from journeysim.cli.text_tables import format_labelled
@@ -111,7 +114,7 @@ def _format_example_list() -> str:
 
 
 def _find_example(name: str) -> Path:
-    """The file of an example."""
+    """Return the path of a built-in example, or list all examples and raise `InputError`."""
     file = find_shipped_file(name)
     if file is None:
         print_stderr(_format_example_list())
@@ -120,7 +123,7 @@ def _find_example(name: str) -> Path:
 
 
 def _copy_example(example: Path, folder: Path, lang: Language | None) -> None:
-    """Copy an example with the files that it names, which keep their places beside it."""
+    """Copy a built-in example and the files that it refers to, preserving their relative paths."""
     from journeysim.files import make_folder, write_atomically
 
     copies = [folder / file.relative_to(SHIPPED_DIR) for file in collect_referenced_files(example)]

@@ -1,6 +1,7 @@
-"""The commands on a bank's own records: maps made from them, and how far these can be trusted.
+"""The ``fit`` and ``validate`` commands, which fit maps to a bank's records and backtest them.
 
-What records leave open is asked on a terminal, else told with the command that settles it.
+If the records are ambiguous, the user is prompted on a terminal. Otherwise the error includes a command that
+resolves the ambiguity.
 """
 
 from __future__ import annotations
@@ -53,7 +54,7 @@ COLUMN_ROLES = (
         for unit in ("min", "s", "ms")
     ),
 )  # fmt: skip
-"""What a column of a log of tickets or calls can be named as; see `journeysim.tables.TICKET_ROLES`."""
+"""The roles that ``--column`` can assign to a column of a log (see `journeysim.tables.TICKET_ROLES`)."""
 
 
 LogFilesArgument = Annotated[
@@ -113,7 +114,7 @@ def fit(
         ),
     ] = None,
 ) -> None:
-    """Make a map of a branch from its own records."""
+    """Fit a map of a branch to its records."""
     if logs and any(log.is_dir() for log in logs):
         if roster or place or customers or until or by_speed:
             problem = "with a bank's folder, only --column, --zone, --date-order and --lang can be used"
@@ -142,11 +143,11 @@ def fit(
     if not logs:
         return
     last, language = parse_date_argument("--until", until), get_language()
-    # A person at a Chinese terminal gets a Chinese map of any records, unless it is made again.
+    # At a Chinese terminal, a new map is written in Chinese whatever the language of the records.
     map_language = lang or (language if language == "zh" and not out.is_file() else None)
 
     def make_maps(**options: Any) -> FittedMaps:
-        # What the records leave open is asked when the bar is gone.
+        # Each attempt has its own progress bar, which is closed before the user is prompted.
         with show_stages(out.stem) as watchers:
             return maps_from_log(
                 logs,
@@ -176,8 +177,8 @@ def _fit_bank(
     date_order: str | None,
     lang: Language | None,
 ) -> None:
-    """Make the maps of all branches of a bank."""
-    print_stderr(_("finding the exports"))  # before what loads slowly
+    """Fit the maps of all branches in a bank's folder and print the monthly summary."""
+    print_stderr(_("finding the exports"))  # printed before the slow imports
     from journeysim.calibration import review_bank_month, save_month_summary
     from journeysim.cli.month_text import build_month_summary, format_month
     from journeysim.cli.terminal import show_stages
@@ -236,7 +237,7 @@ def validate(
     lang: LanguageOption = None,
     json_: JsonOption = False,
 ) -> None:
-    """Simulate recorded days again and say how far the map can be trusted."""
+    """Backtest a map on recorded days and report how far it can be trusted."""
     from journeysim.calibration import (
         CaseVerdict,
         build_verdict,
@@ -293,11 +294,14 @@ def validate(
 
 
 def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
-    """Write into the map how far it can be trusted if that is wanted, and say so; else how to."""
+    """Write the trust level into the map if ``write`` is true, and return a message for the user.
+
+    If ``write`` is false and the trust level has changed, the message suggests ``--write``.
+    """
     from journeysim.calibration import write_trust
 
     if verdict.test.seen:
-        # Days from which a map was made tell nothing of others.
+        # Days that the map was fitted to say nothing about its accuracy on other days.
         return lazy_format("Nothing is written: the map was made from these days.") if write else ""
     if write:
         write_trust(Path(branch.file), verdict.trust)
@@ -309,19 +313,22 @@ def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) ->
 
 @dataclass(frozen=True)
 class LogCommandOptions:
-    """Options that say how records are to be read, as on the command line."""
+    """The command-line options that control how a log is read."""
 
     column: tuple[str, ...]
     date_order: str | None
     place: str | None
 
     def read(self, read: Callable[..., T]) -> T:
-        """Call ``read`` with ``columns``, ``date_order`` and ``place``; ask for what the records leave open.
+        """Call ``read`` with these options, prompting the user to resolve any ambiguity in the log.
+
+        ``read`` receives the keyword arguments ``columns``, ``date_order`` and ``place``.
 
         Raises
         ------
         InputError
-            With the command that settles it, where nobody can be asked.
+            If the log is ambiguous and the session is not interactive. The hint is a command that resolves
+            it.
         """
         from journeysim.tables import parse_date_order, save_column_answers
 
@@ -337,12 +344,12 @@ class LogCommandOptions:
             answer, folder = _prompt_for_answer(question), getattr(question, "folder", None)
         result = self.with_options(answer).read(read)
         if folder is not None:
-            with contextlib.suppress(OSError):  # the records may lie where nobody can write
+            with contextlib.suppress(OSError):  # the folder of records may be read-only
                 save_column_answers(folder, parse_column_options(answer[1::2]))
         return result
 
     def with_options(self, options: Sequence[str]) -> LogCommandOptions:
-        """The same with further options, such as ``--date-order``, ``dmy``."""
+        """Return a copy with extra command-line options applied, such as ``["--date-order", "dmy"]``."""
         changed: dict[str, Any] = {"column": self.column}
         for option, value in zip(options[::2], options[1::2], strict=True):
             key = option.removeprefix("--").replace("-", "_")
@@ -351,12 +358,12 @@ class LogCommandOptions:
 
 
 def is_interactive() -> bool:
-    """Whether somebody sits at a terminal."""
+    """Return whether stdin and stderr are terminals, so that the user can be prompted."""
     return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
 
 
 def _add_command_hint(question: AmbiguousInputError) -> InputError:
-    """The same problems with a command to copy, for the likeliest answer."""
+    """Convert an ambiguity to an `InputError` whose hint is a command with the most likely answer."""
     *others, last = question.problems
     command = format_command(*sys.argv[1:], *question.answers[0])
     hint = lazy_format("{}, such as {}", last.hint, command) if last.hint else command
@@ -364,7 +371,7 @@ def _add_command_hint(question: AmbiguousInputError) -> InputError:
 
 
 def _prompt_for_answer(question: AmbiguousInputError) -> Sequence[str]:
-    """The answer that somebody chooses; Enter takes the first."""
+    """Prompt the user to choose one of the possible answers, with the first as the default."""
     language = choose_error_language(sys.argv[1:])
     for problem in question.problems:
         print_stderr(replace(problem, hint="").in_language(language))
@@ -382,7 +389,7 @@ def _prompt_for_answer(question: AmbiguousInputError) -> Sequence[str]:
 
 
 def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
-    """Read names of columns by their meaning, such as ``need=type``."""
+    """Parse ``--column`` values such as ``need=type`` into a mapping from role to column name."""
     from journeysim.tables import get_known_names
 
     columns = {}

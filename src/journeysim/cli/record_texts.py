@@ -1,4 +1,4 @@
-"""What ``journeysim fit`` and ``validate`` say of a map: how far to trust it, and what that rests on."""
+"""The output of ``journeysim fit`` and ``journeysim validate`` for a single map."""
 
 from __future__ import annotations
 
@@ -41,11 +41,11 @@ from journeysim.tables import START_FROM_FIFO_NOTE, START_FROM_SERVER_NOTE, UTC_
 from journeysim.units import FloatArray
 
 _STAFF_EFFECT_THRESHOLD = 0.1
-"""Share of the wait from which on it matters who is on duty."""
+"""The relative day-to-day variation in the wait above which it matters who is on duty."""
 
 
 def format_fit(maps: FittedMaps) -> str:
-    """How far the map can be trusted, the quality of the records, what was found, and what to do next."""
+    """Format the output of ``fit``: trust level, data quality, findings, assumptions and next step."""
     lines = [
         *wrap_text(translate_lazy(_describe_source_data(maps)), "  "),
         *_format_section(_("How far to trust it"), _describe_trust(maps)),
@@ -64,13 +64,13 @@ def format_fit(maps: FittedMaps) -> str:
 
 
 def _format_section(heading: str, texts: Iterable[str]) -> list[str]:
-    """Texts below their heading; nothing without any."""
+    """Return a heading followed by indented texts, or no lines if there are no texts."""
     lines = [line for text in texts for line in wrap_text(f"  {translate_lazy(text)}", "    ")]
     return ["", heading, *lines] if lines else []
 
 
 def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
-    """What became of the map that was there before, if there was one."""
+    """Yield messages that describe how a refit was merged into the existing map, if there was one."""
     if renewal is None:
         return
     if renewal.kept:
@@ -87,7 +87,7 @@ def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[s
 
 
 def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
-    """Faults in the rows of a log: how many rows, which fault, what was done, and an example."""
+    """Format each data-quality finding with its row count, the action taken and an example."""
     if not quality:
         return []
     width = max(len(f"{finding.rows:,}") for finding in quality)
@@ -113,7 +113,7 @@ def _describe_source_data(maps: FittedMaps) -> str:
 
 
 def _describe_changes(maps: FittedMaps) -> Iterator[str]:
-    """What changed in the branch, and whether the map is of the days since then."""
+    """Yield a message for each change detected in the log, saying whether it limited the days fitted."""
     for change in maps.log.changes:
         since = format_dated_change(change)
         if change.since == maps.since:
@@ -125,7 +125,7 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
 
 
 def _describe_trust(maps: FittedMaps) -> Iterator[str]:
-    """Say how far to trust the map, and how well its last days were predicted from those before."""
+    """Yield messages on a fitted map's limitations, trust level and backtest on its last days."""
     for kind, evidence in maps.fit.limitations.items():
         yield lazy_format("{} ({})", lazy_format(LIMITATION_TEXTS[kind]), evidence)
     if maps.trust is None:
@@ -150,7 +150,7 @@ def _describe_trust(maps: FittedMaps) -> Iterator[str]:
 
 
 def _compare_waits(verdict: Verdict) -> str:
-    """Mean wait and share who gave up, simulated beside recorded."""
+    """Return a phrase that compares the simulated and recorded mean wait and abandonment rate."""
     recorded, simulated = map(verdict.wait_text, (verdict.wait.observed, verdict.wait.simulated))
     if verdict.test.of_displays:
         return lazy_format("mean of {} people waiting in a line, recorded {}", simulated, recorded)
@@ -209,7 +209,7 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
 
 
 def _format_ratings(ratings: RatingComparison | None) -> list[str]:
-    """How many rated, if anybody did, and their satisfied share beside that of the map."""
+    """Format a table that compares recorded customer ratings with simulated satisfaction."""
     if ratings is None:
         return []
     if not ratings.shares:
@@ -235,7 +235,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
 
 
 def _label_rating_group(shares: SatisfiedShare) -> str:
-    """Whose ratings are compared."""
+    """Return the row label of a group of ratings, which is a touchpoint or a range of waits."""
     if shares.wait_min is None:
         return shares.touchpoint or lazy_format("all")
     since, until = shares.wait_min
@@ -245,7 +245,7 @@ def _label_rating_group(shares: SatisfiedShare) -> str:
 
 
 def _describe_speed_differences(servers: ServerSpeeds) -> str:
-    """How much longer the slowest take than the quickest, and whether it matters for the wait."""
+    """Describe how much employees differ in service speed and how much that affects the wait."""
     if round(servers.slowest_over_quickest, 2) == 0:
         return lazy_format("{} people who seem to serve equally fast", servers.people)
     difference = lazy_format(
@@ -311,7 +311,7 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
 
 
 def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
-    """The answer, what it rests on, and where the error is."""
+    """Format the output of ``validate``: the verdict and tables of recorded and simulated waits."""
     return _format_page(
         verdict,
         limitations,
@@ -323,7 +323,7 @@ def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) 
 
 
 def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> str:
-    """The answer, and recorded beside simulated cases."""
+    """Format the output of ``validate`` for a log of cases, comparing recorded and simulated cases."""
     test, document = verdict.test, verdict.document
     days = _("{} days, {} to {}, on which {:,} cases began").format(
         len(test.dates), test.dates[0], test.dates[-1], test.cases
@@ -356,7 +356,7 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
 
 
 def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts: Sequence[str]) -> str:
-    """The verdict, the numbers behind it, and at the end what was left out."""
+    """Join the verdict, the given tables and the notes on excluded data into one text."""
     limits = [lazy_format("Limitation: {}.", lazy_format(LIMITATION_TEXTS[kind])) for kind in limitations]
     first = [
         line
@@ -369,7 +369,7 @@ def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts:
 
 
 def _format_accuracy(verdict: Verdict) -> list[str]:
-    """How close the mean wait and the share who gave up are, over all days and by the hour."""
+    """Format a table of the errors in mean wait and abandonment rate, overall and by hour."""
     test, unit, wait = verdict.test, *_choose_wait_format(verdict)
     title = _("waiting in a line") if test.of_displays else _("mean wait, {}").format(_(unit))
     measures = [(title, verdict.wait, WAIT_S, wait)]
@@ -401,7 +401,10 @@ def _format_accuracy(verdict: Verdict) -> list[str]:
 
 
 def _format_waits_by_hour(verdict: Verdict) -> list[str]:
-    """Recorded beside simulated values by the hour, the first after the longest time without customers."""
+    """Format a table of recorded and simulated waits by hour of day.
+
+    The table starts after the longest period without customers, so that night hours stay in order.
+    """
     arrivals = verdict.test.came.sum(axis=(0, 2))
     hours = [hour for hour in range(arrivals.size) if arrivals[hour]]
     gaps = [(hour - before) % arrivals.size for before, hour in pairwise([*hours[-1:], *hours])]
@@ -413,7 +416,7 @@ def _format_waits_by_hour(verdict: Verdict) -> list[str]:
 
 
 def _format_waits_by_need(verdict: Verdict) -> list[str]:
-    """Recorded beside simulated values by need."""
+    """Format a table of recorded and simulated waits by customer need."""
     test = verdict.test
     arrivals = test.came.sum(axis=(0, 1))
     rows = {need: at for at, need in enumerate(test.needs) if arrivals[at]}
@@ -430,13 +433,13 @@ def _format_wait_table(
     sum_axis: int,
     verdict: Verdict,
 ) -> list[str]:
-    """A table of recorded beside simulated values.
+    """Format a table of recorded and simulated waits and abandonment rates, by hour or by need.
 
     Parameters
     ----------
-    rows : their names, with their places in sums.
-    arrivals : customers, by place.
-    sum_axis : axis of sums over which to add up.
+    rows : the index of each row in the backtest's arrays, by row label.
+    arrivals : the number of customers at each index.
+    sum_axis : the axis of the backtest's arrays to sum over.
     """
     test, unit, wait = verdict.test, *_choose_wait_format(verdict)
     observed, simulated = (waits.sum(axis=sum_axis) for waits in (test.observed, test.simulated))
@@ -456,7 +459,7 @@ def _format_wait_table(
 
 
 def _describe_worst_hours(verdict: Verdict) -> list[str]:
-    """The hours of the day that add most to the error, and their share of it."""
+    """Return a line that names the hours with the largest errors and their share of the total error."""
     if not verdict.worst_hours:
         return []
     sentence = (
@@ -468,7 +471,7 @@ def _describe_worst_hours(verdict: Verdict) -> list[str]:
 
 
 def _choose_wait_format(verdict: Verdict) -> tuple[str, Callable[[float], str]]:
-    """Unit of waits, and the function that writes them in it."""
+    """Return the display unit of waits and a function that formats seconds in that unit."""
     if verdict.wait_unit == "min":
         return "min", lambda seconds: _format_number(seconds / 60)
     return verdict.wait_unit, _format_number

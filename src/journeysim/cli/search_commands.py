@@ -1,6 +1,6 @@
-"""The commands that search: the golden point, the best option, what an answer depends on, a roster.
+"""The search commands: ``golden``, ``select``, ``sensitivity`` and ``staff``.
 
-As in ``commands``, nothing heavy is imported before there is work to do.
+As in ``commands``, slow imports are deferred until a command runs.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ def golden(
     json_: JsonOption = False,
     lang: LanguageOption = None,
 ) -> None:
-    """Find the touchpoint that, improved by one notch, is worth most over three years for its cost."""
+    """Find the small improvement with the highest 3-year NPV relative to its cost."""
     from journeysim.cli.search_texts import format_budget, format_golden, format_golden_tables
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.scenario import is_for_all_branches
@@ -174,7 +174,7 @@ def select(
     json_: JsonOption = False,
     lang: LanguageOption = None,
 ) -> None:
-    """Choose the best option of a scenario by one metric, with a stated probability of being right."""
+    """Select the best option of a scenario by one metric, with a guaranteed probability of being right."""
     from journeysim.cli.search_texts import format_selection
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.search import SelectionRule, select as search, usual_lead, usual_metric
@@ -238,7 +238,7 @@ def sensitivity(
     json_: JsonOption = False,
     lang: LanguageOption = None,
 ) -> None:
-    """Say what an answer depends on: every number moved by itself, ranked by what it does to a metric."""
+    """Vary each parameter in turn and rank the parameters by their effect on a metric."""
     from journeysim.answer import open_run, recommend_option
     from journeysim.cli.search_texts import format_sensitivity, format_sensitivity_tables
     from journeysim.cli.terminal import (
@@ -262,7 +262,7 @@ def sensitivity(
         scenario = choose_run_folder(scenario, lang)
         run, is_earlier = open_run(scenario), RunFolder(scenario).is_of_earlier_version()
         option, scenario = option or recommend_option(run).subject, scenario / "scenario.yaml"
-        # With changes, or today's constants, its worlds are not those that are asked about.
+        # The saved replications cannot be reused if the scenario or this version's parameters differ.
         finished = None if set_ or months is not None or seed is not None or is_earlier else run
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
@@ -290,7 +290,10 @@ def sensitivity(
 
 
 def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
-    """Draw the tornado into the run's folder and into ``path``, unless nothing moves."""
+    """Save a tornado chart in the run's folder and at ``path``, and return the files written.
+
+    No chart is drawn if no parameter changes the metric.
+    """
     files = [] if result.run.folder is None else [result.run.folder / "figures" / "tornado.svg"]
     files += [] if path is None else [path]
     if not files or not any(swing.most > 0 for swing in result.swings):
@@ -301,7 +304,7 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
     from journeysim.report import save_figure, tornado
 
     is_significant = (pl.col("low") > 0) | (pl.col("high") < 0)
-    # Only what is beyond chance gets a bar, unless nothing is.
+    # Plot only the parameters with a significant effect, or all parameters if none is significant.
     significant = result.table.filter(is_significant.any().over("parameter"))
     table = significant if significant.height else result.table
     texts = {end.text: translate_lazy(end.text) for swing in result.swings for end in swing.ends}
@@ -314,7 +317,7 @@ def _draw_tornado(result: Sensitivity, path: Path | None) -> list[Path]:
 
 
 RemovedOption = Annotated[str | None, typer.Option(hidden=True)]
-"""An option of earlier versions: refused, with what to write instead."""
+"""A removed command-line option, which is rejected with a hint about its replacement."""
 
 
 def staff(
@@ -390,7 +393,7 @@ def staff(
     shift_hours: RemovedOption = None,
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> None:
-    """Find the cheapest shifts of all groups of people with which every touchpoint meets its target."""
+    """Find the cheapest shifts for all staff groups that meet every touchpoint's service target."""
     from journeysim.answer import Recommendation, save_answer
     from journeysim.cli.staffing_text import (
         ROSTER_PAGE,
@@ -421,7 +424,7 @@ def staff(
     loaded = read_scenario(scenario, set_, seed, lang=lang)
     journey, absence = loaded.baseline_option.journey, _parse_absence(ill)
     if (week or absence or journey.people) and journey.arrivals.recorded is not None:
-        # The recorded days are over.
+        # Plan for expected arrivals, because the recorded days are in the past.
         loaded = load_scenario(scenario, changes=set_ or (), seed=seed, on_recorded_days=False)
     with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
@@ -464,7 +467,7 @@ def staff(
 
 
 def _parse_absence(text: str | None) -> Illness | None:
-    """Read who is ill on which date."""
+    """Parse the ``--ill NAME=DATE`` option into an `Illness`, or return None if it was not given."""
     from journeysim.search import Illness
 
     if text is None:
@@ -477,7 +480,7 @@ def _parse_absence(text: str | None) -> Illness | None:
 
 
 def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
-    """Write the shifts into the map, and say where they are."""
+    """Write the proposed shifts into the map and return a message with the path of the file."""
     from journeysim.scenario import write_shifts
 
     if staffing.keeps_today:
@@ -492,7 +495,7 @@ def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
 
 
 def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
-    """Problems that say what to write in place of former options, for those that have a value."""
+    """Return a problem, with a hint about the replacement, for each removed option that was given."""
     hints = {
         "group": gettext_noop("leave it out, all groups are searched together"),
         "slot": gettext_noop("leave it out, shifts begin at any half hour"),
@@ -508,7 +511,7 @@ def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
 def _build_shift_rule(
     shifts: str, break_: str, minimum: dict[str, int], maximum: dict[str, int]
 ) -> ShiftRule:
-    """The rule for shifts that the options describe."""
+    """Build a `ShiftRule` from the ``--shifts``, ``--break``, ``--least`` and ``--most`` options."""
     from journeysim.search import ShiftRule, parse_lengths, parse_minutes
 
     min_total = minimum.pop("", 0)
@@ -516,7 +519,7 @@ def _build_shift_rule(
 
 
 def _parse_headcounts(option: str, settings: list[str] | None) -> dict[str, int]:
-    """Read numbers of people by group; one without a name is for all groups together."""
+    """Parse ``[GROUP=]N`` values into headcounts by staff group, with the key ``""`` for the total."""
     people = {}
     for text in settings or []:
         name, _, number = text.rpartition("=")

@@ -1,6 +1,6 @@
-"""What ``journeysim golden``, ``select`` and ``sensitivity`` print: the answer, and the numbers behind it.
+"""The output of ``journeysim golden``, ``journeysim select`` and ``journeysim sensitivity``.
 
-For ``golden`` and ``sensitivity``, ``--details`` puts all tables above it.
+For ``golden`` and ``sensitivity``, ``--details`` prints the full tables above the answer.
 """
 
 from __future__ import annotations
@@ -50,9 +50,9 @@ from journeysim.search import (
 from journeysim.statistics import CONFIDENCE, Difference, to_interval_tuple
 
 _MAX_ROWS = 10
-"""Rows of the table below an answer; ``--details`` prints all."""
+"""The maximum number of rows in the table below an answer. ``--details`` prints all rows."""
 _MAX_UNCERTAIN_PARAMETERS = 4
-"""Likewise of the table of what nobody knows, where each takes two lines."""
+"""The maximum number of uncertain parameters listed below an answer. Each takes two lines."""
 
 
 def format_page(
@@ -64,13 +64,13 @@ def format_page(
     notes: Mapping[str, Sequence[str]],
     second_table: list[str] | None = None,
 ) -> str:
-    """Lay out an answer like that of a run.
+    """Lay out a search's question, answer, table and notes in the style of a run's answer.
 
     Parameters
     ----------
-    omitted : rows that the table has no room for.
-    notes : texts that stand below, by the words before them.
-    second_table : lines of one more table.
+    omitted : the number of rows that were left out of the table.
+    notes : the texts printed below the table, by label.
+    second_table : the lines of an optional second table.
     """
     more = [_("and {n} more").format(n=omitted)] if omitted > 0 else []
     below = [line for label, texts in notes.items() for line in format_labelled(label, texts)]
@@ -85,7 +85,7 @@ def format_page(
 
 
 def _describe_saved_folders(folders: Iterable[Path | None]) -> list[str]:
-    """Say where the runs of a search are kept, if anywhere."""
+    """Return a line for each folder in which a search saved a run."""
     return [_("kept in {folder}").format(folder=folder) for folder in folders if folder is not None]
 
 
@@ -97,7 +97,7 @@ def _format_run_count(scenario: Scenario) -> str:
 
 
 def format_horizon(scenario: Scenario) -> str:
-    """Length of a replication, such as ``20 days``."""
+    """Format the simulated duration of one replication, such as ``20 days``."""
     option = scenario.baseline_option
     if option.market is not None:
         months = option.market.months
@@ -106,7 +106,7 @@ def format_horizon(scenario: Scenario) -> str:
 
 
 def format_golden(result: Golden) -> str:
-    """Return the golden point, and the improvements that were worth most."""
+    """Format the output of ``golden``: the best improvement and a table of the top candidates."""
     scenario = result.screening.scenario
     money = f"\n{result.currency}" if result.currency else ""
     rows = [[_label_improvement(gain), *_format_npv_and_cost(gain)] for gain in result.ranking[:_MAX_ROWS]]
@@ -160,7 +160,7 @@ def _format_npv_and_cost(gain: Gain) -> Iterator[str]:
 
 
 def format_golden_tables(result: Golden) -> str:
-    """Return the whole ranking, the best on fresh replications, and the costs assumed."""
+    """Format the ``--details`` tables of ``golden``: full ranking, confirmation run and assumed costs."""
     parts = [_format_golden_heading(result), _format_golden_table(result, _("Screening"), result.ranking)]
     if result.confirmed and result.fresh is not None:
         title = _("The best again, on {n} fresh replications").format(n=result.fresh.scenario.replications)
@@ -271,11 +271,13 @@ def _format_assumed_costs(result: Golden) -> Iterator[str]:
 def _build_metric_column(
     metric: str, scenario: Scenario, values: Iterable[float], half_widths: Iterable[float]
 ) -> MetricColumn:
-    """The column of a metric, with its unit as heading: shares in percent, money in a handy unit.
+    """Return the display format of a metric's table column, with the unit as its heading.
+
+    Shares are shown as percentages, and money in a unit that suits its magnitude.
 
     Parameters
     ----------
-    values, half_widths : the values to be shown, and half the width of their intervals.
+    values, half_widths : the values to display and the half-widths of their confidence intervals.
     """
     column = metric_column(metric)
     unit = "%" if METRICS[metric].unit == "share" else ""
@@ -291,9 +293,9 @@ def _build_metric_column(
 
 
 def format_selection(result: Selected) -> str:
-    """Return the choice, the options, and what is promised."""
+    """Format the output of ``select``: the chosen option, a table of all options and the guarantee."""
     means = [candidate.mean for candidate in result.candidates]
-    # Nobody needs it more exactly than to a tenth of what is worth telling apart.
+    # A precision of 10% of the indifference zone is enough.
     column = _build_metric_column(result.metric, result.scenario, means, [result.rule.lead / 10])
     rows = [
         [
@@ -373,7 +375,7 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
 
 
 def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
-    """Return what the answer depends on, and the numbers that move it most."""
+    """Format the output of ``sensitivity``: the answer and the most influential parameters."""
     influential = [swing for swing in result.swings if swing.sure]
     changes = [end.change for swing in influential for end in swing.ends]
     half_widths = [(change.high - change.low) / 2 for change in changes]
@@ -422,7 +424,7 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
 
 
 def format_sensitivity_question(result: Sensitivity) -> str:
-    """What was asked: what a metric depends on, or what the effect of an option on it does."""
+    """Return the question that a sensitivity analysis answers, for use as a title."""
     what = METRICS[result.metric].phrases[get_language()]
     if result.option:
         return _("What does the effect of {option} on {what} depend on?").format(
@@ -432,7 +434,10 @@ def format_sensitivity_question(result: Sensitivity) -> str:
 
 
 def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> list[str]:
-    """What the metric is where numbers that nobody knows are low, and high; empty without worlds."""
+    """Format a table of the metric at low and high values of each uncertain parameter.
+
+    The result is empty if the scenario samples no parameters.
+    """
     if result.unknowns is None:
         return []
     uncertainty, parameters = result.unknowns, result.unknowns.numbers[:limit]
@@ -464,12 +469,12 @@ def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> 
         "If low and high lie less than {gap} apart, that may be chance, as it is for {n} of the {numbers} "
         "numbers."
     ).format(gap=gap, n=uncertainty.within_chance, numbers=len(uncertainty.numbers))
-    # A name too long for its column would leave an empty line where it has no numbers.
+    # Drop the empty line that follows an over-long label in a row without numbers.
     return [*filter(None, lines), *wrap_text(remark, "")]
 
 
 def _suggest_measurement(parameter: Unknown) -> str:
-    """What a bank can do about a number that nobody knows."""
+    """Return advice on how a bank can measure or enter an uncertain parameter."""
     if not parameter.setting:
         return _("{path}, which no bank can look up").format(path=parameter.path)
     how = _("enter it: {setting}") if parameter.setting.startswith("--") else _("measure it: {setting}")
@@ -477,7 +482,7 @@ def _suggest_measurement(parameter: Unknown) -> str:
 
 
 def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
-    """What a number is at one end, and what that changes."""
+    """Format a parameter's value at one end of its range and the resulting change in the metric."""
     if end is None:
         return MISSING_CELL, MISSING_CELL
     value = translate_lazy(end.text)
@@ -487,7 +492,7 @@ def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
 
 
 def format_sensitivity_tables(result: Sensitivity) -> str:
-    """Return the whole ranking, what moved nothing, and what was left out."""
+    """Format the ``--details`` tables of ``sensitivity``, including ineffective and skipped parameters."""
     parts = [_format_sensitivity_heading(result)]
     influential = [swing for swing in result.swings if swing.most > 0]
     if influential:
@@ -564,7 +569,7 @@ def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> 
 
 
 def _format_range(swing: Swing) -> str:
-    """Both ends of a range, marked where it was cut."""
+    """Format both ends of a parameter's range, marking a clipped end with ``!``."""
     ends = (swing.low, swing.high)
     return " .. ".join(
         MISSING_CELL if end is None else translate_lazy(end.text) + "!" * end.clipped for end in ends
@@ -594,7 +599,7 @@ def _format_sensitivity_notes(result: Sensitivity) -> list[str]:
 
 
 def format_budget(result: Spending) -> str:
-    """Return the answer and, below it, the changes in the order of what they bring for their cost."""
+    """Format the output of ``golden --budget``: the answer and the changes in order of return on cost."""
     money = f"\n{result.currency}" if result.currency else ""
     rows = [
         [

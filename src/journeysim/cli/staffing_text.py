@@ -1,4 +1,4 @@
-"""What ``journeysim staff`` says: what to do, what each touchpoint gets, and who works when."""
+"""The output of ``journeysim staff``: the recommendation, service levels and shifts."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from journeysim.search.staffing import RosterPlan
 from journeysim.units import WEEKDAYS, format_duration
 
 ROSTER_PAGE = "week.html"
-"""Page for the wall in the folder of a run that planned a week by date."""
+"""The file name of the printable roster, which is saved in the run's folder when planning by date."""
 
 
 def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
-    """What to do, in a few sentences; see `format_staffing`."""
+    """Return the staffing recommendation in a few sentences (see `format_staffing`)."""
     if staffing.plan.works:
         return join_sentences([*_describe_named_roster(staffing), *list_roster_warnings(staffing)])
     answer = join_sentences([_describe_cost(staffing), *list_roster_warnings(staffing)])
@@ -35,11 +35,11 @@ def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None)
 def format_staffing(
     staffing: Staffing, hours_a_week: float | None = None, scenario: Scenario | None = None
 ) -> str:
-    """The answer, what each touchpoint gets, who works when, and how many people that takes.
+    """Format the output of ``staff``: recommendation, service levels, shifts and headcount.
 
     Parameters
     ----------
-    scenario : for which shifts were searched, as its days may be special ones; None: they are not.
+    scenario : the scenario that was searched. If given, a caveat is added when its days may be atypical.
     """
     head = (_("served in time"), _("target"), _("today"), _("these shifts"))
     parts = [
@@ -61,7 +61,7 @@ def format_staffing(
 
 
 def _list_output_files(staffing: Staffing) -> Iterator[str]:
-    """What there is to print and to forward."""
+    """Yield lines that point to the printable roster and to the report command."""
     folder = staffing.run.folder
     if folder is None:
         return
@@ -74,7 +74,7 @@ def _list_output_files(staffing: Staffing) -> Iterator[str]:
 
 
 def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
-    """How many hours are paid though nobody is planned; nothing if they are next to none."""
+    """Yield a line on contracted hours that are paid but not scheduled, unless they round to 0."""
     today, proposed = map(round, staffing.unplanned_hours)
     if not staffing.ill and (today or proposed):
         yield _(
@@ -83,7 +83,7 @@ def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
 
 
 def _describe_basis(staffing: Staffing) -> Iterator[str]:
-    """What the numbers come from, and why the shifts may differ from today's."""
+    """Yield the notes on what the staffing results are based on and why they differ from today's."""
     scenario = staffing.run.scenario
     yield _("{n} runs of {span}, with other customers than in the search").format(
         n=staffing.weeks, span=format_horizon(scenario)
@@ -111,7 +111,7 @@ def _join_with_and(names: Iterable[str]) -> str:
 
 
 def _describe_cost(staffing: Staffing) -> str:
-    """What the shifts cost, and why they cost more than today's if they do."""
+    """Describe the cost of the proposed shifts and explain any increase over today's roster."""
     unit = f" {format_currency(staffing.journey.currency)}".rstrip()
     if not staffing.cost_per_week(TODAY):
         unit = _(" hours")
@@ -152,7 +152,7 @@ def _format_missed_targets(staffing: Staffing) -> str:
 
 
 def _format_place(staffing: Staffing, kind: str, name: str) -> str:
-    """A touchpoint, and on which days, if there are others."""
+    """Format a touchpoint's name, adding the day if the plan is by date or has several day types."""
     if len(staffing.kinds) == 1 and not staffing.by_date:
         return name
     days = _format_weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
@@ -160,7 +160,7 @@ def _format_place(staffing: Staffing, kind: str, name: str) -> str:
 
 
 def _describe_near_misses(staffing: Staffing) -> str:
-    """Where a target that counts as met is missed by a little."""
+    """Return a sentence that lists the targets that are missed but within the tolerance."""
     places = [
         f"{_format_place(staffing, kind, name)} ({_format_percent_floor(share)})"
         for kind, name, share in staffing.nearly_met
@@ -170,7 +170,7 @@ def _describe_near_misses(staffing: Staffing) -> str:
 
 
 def _describe_named_roster(staffing: Staffing) -> Iterator[str]:
-    """Whether the people of a map can hold the targets of a week, what they cannot hold, and who moves."""
+    """Yield sentences on a roster of named staff: changed shifts, missed targets and broken rules."""
     days = format_date_range(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
     if staffing.before is not None:
         yield from [*_describe_shift_changes(staffing, staffing.before)] or [
@@ -186,13 +186,13 @@ def _describe_named_roster(staffing: Staffing) -> Iterator[str]:
 
 
 def list_roster_warnings(staffing: Staffing) -> list[str]:
-    """A sentence, if the search ended before it had a roster that is near the best one."""
+    """Return a warning if the solver stopped before proving that the roster is nearly optimal."""
     text = _("There may be a better roster, by up to {share}: the search ended before it could tell.")
     return [text.format(share=f"{staffing.plan.gap:.0%}")] if staffing.plan.gap else []
 
 
 def _describe_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
-    """Who has other hours, or another place, than before; of a week also when."""
+    """Yield a sentence for each employee whose hours or staff group differ from the earlier roster."""
     now = staffing.plan.works
     for kind, name in sorted({*now, *before.works}):
         was, shift = before.works.get((kind, name)), now.get((kind, name))
@@ -216,13 +216,13 @@ def _format_weekday(day: date) -> str:
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
-    """Groups that have no break today, where that is why the shifts found cost more."""
+    """Return the staff groups that have no break today but have one in costlier proposed shifts."""
     today, cost = staffing.amounts_per_week
     with_break = {
         shift.group
         for kind in staffing.kinds
         for shift in staffing.rosters[kind.name]
-        # A break while the branch is shut costs nothing.
+        # A break while the branch is closed needs no cover.
         if any(shift.break_start < shut and opened < shift.break_end for opened, shut in kind.spans)
     }
     groups = staffing.run.scenario.baseline_option.journey.staff
@@ -231,7 +231,7 @@ def _find_groups_without_break(staffing: Staffing) -> list[str]:
 
 
 def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, str, str]]:
-    """Share served in time at each touchpoint, on each kind of day."""
+    """Yield table rows with the service level of each touchpoint on each day type."""
     for kind, target, today, with_shifts in staffing.results():
         name = target.touchpoint
         if len(staffing.kinds) > 1:
@@ -243,12 +243,12 @@ def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, s
 
 
 def _format_percent_floor(share: float) -> str:
-    """A share, rounded down: 79.6% must not look as if it met a target of 80%."""
+    """Format a share as a percentage, rounding down so that 79.6% does not appear to meet 80%."""
     return f"{math.floor(100 * share + 1e-9)}%"
 
 
 def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
-    """The week of everybody with a name: hours and breaks by date, for each group in which they work."""
+    """Yield a table for each staff group with its named employees' hours and breaks by date."""
     assignments = staffing.plan.works
     head = ["", *(_format_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
     for group in sorted({shift.group for shift in assignments.values()}):
@@ -263,7 +263,7 @@ def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
 
 
 def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
-    """Who works when, for each kind of day."""
+    """Yield the lines that list the proposed shifts for each day type."""
     width = max(
         (cell_len(shift.group) for roster in staffing.rosters.values() for shift in roster), default=0
     )

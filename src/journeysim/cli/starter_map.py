@@ -1,4 +1,4 @@
-"""What ``journeysim new`` writes: a map of one's own branch and a first what-if, from a few answers."""
+"""The prompts and templates from which ``journeysim new`` creates a starter map and scenario."""
 
 from __future__ import annotations
 
@@ -134,48 +134,48 @@ market:                          # who stays, and what that is worth
 """)
 
 COUNTER_SHARE, COUNTER_MIN, ADVICE_MIN = 0.9, 4, 20
-"""Share of customers who come to the counter, the minutes that each takes there, and those for advice."""
+"""The share of customers who use the counter, and the mean minutes of counter service and advice."""
 _BREAK_THRESHOLD_MIN, _MAX_SHIFT_MIN = 360, 720
-"""Whoever works longer than the first has a break; nobody works longer than the second."""
+"""The shift length above which there is a break, and the maximum shift length, in minutes."""
 _NOON_MIN = 720
 DEFAULT_ANNUAL_MARGIN: dict[Language, int] = {"en": 300, "zh": 900}
-"""What a private customer brings a bank in a year, in EUR and in CNY: an assumption."""
+"""The annual margin per retail customer, in EUR for English and in CNY for Chinese (an assumption)."""
 _FULL_DAY = gettext_noop("full day")
 
 
 @dataclass(frozen=True)
 class StarterBranch:
-    """Facts about a branch."""
+    """The opening hours, arrivals and staffing from which a starter map is generated."""
 
-    hours: Mapping[str, tuple[Span, ...]]  # opening hours by weekdays, the usual ones first
-    arrivals: str  # the lines below ``arrivals``
-    counter_staff: int  # at the counter
-    daily_arrivals: float  # customers on a usual day
-    peak_per_hour: float  # customers an hour when most come
+    hours: Mapping[str, tuple[Span, ...]]  # opening hours by weekday key, the most common first
+    arrivals: str  # the YAML lines of the ``arrivals`` section
+    counter_staff: int  # number of employees at the counter
+    daily_arrivals: float  # customers on a typical day
+    peak_per_hour: float  # highest arrival rate, in customers per hour
 
     @property
     def extra_shift_span(self) -> Span:
-        """Hours for which the first what-if asks for help: the middle of a usual day, or of its morning."""
+        """The hours of the extra shift in the starter scenario, around midday on a typical day."""
         return _find_midday_span(next(iter(self.hours.values()))[0])
 
 
 @dataclass(frozen=True)
 class CustomerBase:
-    """What a market needs to know about the customers of a branch."""
+    """The size, margin and churn rate of a branch's customer base, for the starter market."""
 
-    count: int  # how many there are
-    margin_per_year: int | None  # what one brings in a year; None where the bank does not know it
-    annual_churn: float | None  # share that leaves in a year; None where the bank does not know it
+    count: int  # number of customers
+    margin_per_year: int | None  # annual margin per customer, or None if unknown
+    annual_churn: float | None  # share of customers lost per year, or None if unknown
 
 
 def write_branch(folder: Path, table: Path | None, lang: Language | None, *, market: bool) -> None:
-    """Ask about a branch, write its map and its what-if, and say what to do with them.
+    """Prompt for facts about a branch, write its map and scenario, and print the next step.
 
     Parameters
     ----------
-    folder : to be made.
-    table : counts that tell the hours and the customers; None: these are asked, too.
-    market : whether to ask about all customers of the branch as well.
+    folder : the folder to create.
+    table : a table of customer counts that supplies the hours and arrivals. If None, the user is asked.
+    market : whether to also ask about the branch's customer base.
     """
     sheets = None if table is None else _read_count_sheets(table)
     with use_language(lang or _choose_default_language(sheets or {})):
@@ -200,7 +200,7 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
 
 
 def _choose_default_language(sheets: Mapping[str, Sheet]) -> Language:
-    """Chinese for a Chinese table, or where a person is asked at a Chinese terminal; English for scripts."""
+    """Choose Chinese for a Chinese table, the system language at a terminal, and otherwise English."""
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row)
     if detect_records_language(cell for cell in cells if isinstance(cell, str)) == "zh":
         return "zh"
@@ -208,14 +208,17 @@ def _choose_default_language(sheets: Mapping[str, Sheet]) -> Language:
 
 
 def _find_midday_span(span: Span) -> Span:
-    """From noon to two, or as near to that as possible in the morning; without noon the middle."""
+    """Return a period of up to 2 hours within the opening hours, as close to 12:00-14:00 as possible.
+
+    If the branch is not open at noon, the period is in the middle of the opening hours.
+    """
     start, end = span
     begin = min(_NOON_MIN, end - 120) if start < _NOON_MIN <= end else (start + end) // 120 * 60 - 60
     return max(start, begin), min(end, max(start, begin) + 120)
 
 
 def format_extra_shift_time(branch: StarterBranch) -> str:
-    """Say when somebody helps in the first what-if."""
+    """Describe the time of the starter scenario's extra shift, such as ``at lunch``."""
     span = branch.extra_shift_span
     if _is_lunch(span):
         return _("at lunch")
@@ -227,7 +230,7 @@ def _is_lunch(span: Span) -> bool:
 
 
 def _split_into_shifts(span: Span) -> dict[str, Span]:
-    """One shift, or two or three that follow one another where a day is too long for one."""
+    """Split the opening hours into 1, 2 or 3 consecutive shifts, depending on their length."""
     start, end = span
     number = 1 if end - start <= _MAX_SHIFT_MIN else 2 if end - start <= 1.5 * _MAX_SHIFT_MIN else 3
     early, late, night = gettext_noop("early"), gettext_noop("late"), gettext_noop("night")
@@ -237,13 +240,13 @@ def _split_into_shifts(span: Span) -> dict[str, Span]:
 
 
 def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None) -> str:
-    """The map of a branch, with comments to change it by."""
+    """Return the YAML text of a starter map, with comments that explain how to edit it."""
     hours = "\n".join(
         f"  {days}: {', '.join(map(format_span, spans))}" for days, spans in branch.hours.items()
     )
     shifts = []
     for number, (days, spans) in enumerate(branch.hours.items()):
-        # With two spans people work while the branch is open, and have their break between them.
+        # If the branch closes at midday, staff work the opening hours and take their break in between.
         by_name = _split_into_shifts(spans[0]) if len(spans) == 1 else {_FULL_DAY: None}
         for name_, span in by_name.items():
             when = f"on: {_format_day_list(days)}"
@@ -278,12 +281,12 @@ def render_map(name: str, branch: StarterBranch, customers: CustomerBase | None)
 
 
 def _format_day_list(days: str) -> str:
-    """Days as a value within braces, where a comma would end it."""
+    """Format days for a YAML flow mapping, adding brackets if they contain a comma."""
     return f"[{days}]" if "," in days else days
 
 
 def render_what_if(branch: StarterBranch, customers: CustomerBase | None) -> str:
-    """The first what-if: whether one more should help, at busy hours or all day."""
+    """Return the YAML text of the starter scenario, which adds one employee at midday or all day."""
     span = branch.extra_shift_span
     help_ = f"{{people: 1, on: {_format_day_list(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
     market = "" if customers is None else _render_market(customers)
@@ -312,16 +315,16 @@ _ARRIVAL_PROFILES: dict[Language, tuple[float, ...]] = {
     "en": (0.7, 0.9, 1.1, 1.35, 1.35, 1.1, 0.9, 0.6),
     "zh": (1.1, 1.4, 1.3, 1.0, 0.9, 0.95, 0.85, 0.5),
 }
-"""Customers by eighth of the day, from opening to closing: an assumption until they are counted.
+"""Relative arrival rates in 8 equal parts of the opening hours (an assumption).
 
-Most come at lunch; to a Chinese branch in the morning.
+The peak is at lunchtime, except in Chinese branches, where it is in the morning.
 """
 _CUSTOMERS_PER_DAILY_VISIT = 20
-"""Customers of a branch for each who comes on a day: most come about once a month."""
+"""The size of the customer base per daily visit, assuming about one visit per customer per month."""
 _DEFAULT_CHURN = "15%"
-"""Share of customers who leave in a year by the rules of thumb."""
+"""The annual churn rate of the ``rules-of-thumb`` preset."""
 _APPROXIMATE_PREFIX: dict[Language, str] = {"en": "about ", "zh": "约 "}
-"""Before a usual answer that nobody measured: who accepts it has entered nothing."""
+"""The prefix that marks a default answer as a guess. Accepting such a default enters no value."""
 _MAX_ANSWER = 100_000
 
 
@@ -330,16 +333,16 @@ def _is_interactive() -> bool:
 
 
 def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
-    """Ask until the answer can be read; Enter and the end of the input mean the usual answer.
+    """Prompt until the answer is valid, using the default on an empty answer or at end of input.
 
-    Answers may also come from a file or another program: then the question is not printed.
+    The question is not printed if stdin is a file or a pipe.
     """
     prompt = f"{translate_lazy(lazy_format(question))} [{default}]: " if _is_interactive() else ""
     while True:
         try:
             answer = input(prompt).strip()
             return parse(answer or default)
-        except (EOFError, OSError, RuntimeError):  # there is no input
+        except (EOFError, OSError, RuntimeError):  # stdin is exhausted or closed
             break
         except PydanticCustomError as error:
             problem, hint = ((error.context or {}).get(key, "") for key in ("problem", "hint"))
@@ -349,7 +352,7 @@ def _ask(question: str, default: str, parse: Callable[[str], T]) -> T:
 
 
 def _parse_opening_hours(text: str) -> tuple[Span, ...]:
-    # The question names the days, and so does who repeats it.
+    # The question mentions the weekdays, so users often repeat them in the answer.
     text = re.sub(r"^(周|星期|[Mm]on)\D*", "", normalize("NFKC", text))
     spans = parse_spans(normalise_spans(text) or text)
     if not spans:
@@ -360,7 +363,7 @@ def _parse_opening_hours(text: str) -> tuple[Span, ...]:
 _NUMBER = re.compile(
     r"(?<![\d.,])(-?(?:[1-9]\d{0,2}(?:[.,' ]\d{3})+(?![\d.,])|\d+(?:[.,]\d+)?))\s*(万|千|[kK]\b)?"
 )
-"""A number, perhaps with its thousands set apart, and what it is multiplied by."""
+"""The pattern of a number with optional thousands separators and an optional multiplier."""
 _THOUSANDS = re.compile(r"[1-9]\d{0,2}(?:[.,' ]\d{3})+")
 _PERIOD_PATTERNS = {
     "hour": r"\bhours?\b|hourly|/ ?h\b|小时",
@@ -369,7 +372,7 @@ _PERIOD_PATTERNS = {
     "month": r"\bmonths?\b|monthly|[每一/个]月",
     "year": r"\byears?\b|yearly|[每一/]年",
 }
-"""Words for the time in which something is counted."""
+"""The patterns of the words that name a period, such as "per day", in an answer."""
 _WRONG_PERIOD_MESSAGES = {
     "day": gettext_noop("a number for a day is required"),
     "year": gettext_noop("a number for a year is required"),
@@ -377,16 +380,16 @@ _WRONG_PERIOD_MESSAGES = {
 
 
 def _extract_number(text: str, period: str = "") -> float:
-    """The one number of an answer such as 350人, about 350 a day or 1.2万.
+    """Extract the single number from an answer such as ``350人``, ``about 350 a day`` or ``1.2万``.
 
     Parameters
     ----------
-    period : the time that was asked about; words for another one are refused.
+    period : the period that the question asked about. An answer that names another period is rejected.
 
     Raises
     ------
     PydanticCustomError
-        What is wrong with the answer.
+        If the answer does not contain exactly one number, or names the wrong period.
     """
     text = normalize("NFKC", text)
     numbers = _NUMBER.findall(text)
@@ -409,7 +412,7 @@ def _parse_count(text: str, period: str = "") -> int:
 
 
 def _parse_margin(text: str) -> int | None:
-    """Read an amount; None for the usual one, which nobody measured."""
+    """Parse an annual margin, returning None if the user accepted the default guess."""
     default = [
         f"{prefix}{DEFAULT_ANNUAL_MARGIN[language]}" for language, prefix in _APPROXIMATE_PREFIX.items()
     ]
@@ -417,7 +420,7 @@ def _parse_margin(text: str) -> int | None:
 
 
 def _parse_churn_rate(text: str) -> float | None:
-    """Read ``5%``, ``5`` or ``0.05``; None for the usual share, which nobody measured."""
+    """Parse a churn rate such as ``5%``, ``5`` or ``0.05``, returning None for the default guess."""
     if text in [prefix + _DEFAULT_CHURN for prefix in _APPROXIMATE_PREFIX.values()]:
         return None
     number = _extract_number(text, "year")
@@ -428,7 +431,7 @@ def _parse_churn_rate(text: str) -> float | None:
 
 
 def _ask_customers(daily_arrivals: float) -> CustomerBase:
-    """Ask the three questions on which the worth of a change depends most."""
+    """Prompt for the number of customers, annual margin and churn rate, which drive the NPV most."""
     default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
     prefix = _APPROXIMATE_PREFIX[get_language()]
     return CustomerBase(
@@ -447,20 +450,20 @@ def _ask_customers(daily_arrivals: float) -> CustomerBase:
 
 
 def _ask_counter_staff(per_hour: float) -> int:
-    """People at the counter; usually as many as are busy in the fullest hour."""
+    """Prompt for the number of counter staff, with the peak offered load as the default."""
     offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
     return _ask(gettext_noop("People at the counter"), str(max(1, math.ceil(offered_load))), _parse_count)
 
 
 def _ask_branch() -> StarterBranch:
-    """Ask three questions about a branch."""
+    """Prompt for a branch's opening hours, daily customers and counter staff."""
     spans = _ask(gettext_noop("Open from and to, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
     customers = _ask(gettext_noop("Customers on a usual day"), "120", lambda text: _parse_count(text, "day"))
-    # Minutes of opening time, without a pause at noon.
+    # The minutes during which the branch is open, excluding any midday closure.
     minutes = [minute for start, end in spans for minute in range(start, end)]
     shape = _ARRIVAL_PROFILES[get_language()]
     part = len(minutes) / len(shape)
-    # Parts begin at whole half hours from opening on; on a short day several begin together.
+    # Each part starts a multiple of 30 minutes after opening. On a short day, several starts coincide.
     starts = [round(number * part / 30) * 30 for number in range(len(shape))]
     weights = {at: weight for at, weight in zip(starts, shape, strict=True) if at < len(minutes)}
     lengths = [later - minute for minute, later in pairwise([*weights, len(minutes)])]
@@ -473,7 +476,7 @@ def _ask_branch() -> StarterBranch:
 
 
 def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
-    """Cells of a table of counts."""
+    """Read the sheets of a table of customer counts, raising `InputError` if the file is unreadable."""
     try:
         return read_sheets(table)
     except OSError as error:
@@ -483,7 +486,7 @@ def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
 
 
 def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
-    """Take hours and customers from a table of counts, and ask for the people."""
+    """Derive opening hours and arrivals from a table of counts, and prompt for the counter staff."""
     try:
         grid = group_by_working_day(find_count_grid(sheets, 0))
     except DataFileError as fault:

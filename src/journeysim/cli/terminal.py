@@ -1,4 +1,4 @@
-"""What commands on a scenario share: reading it, warnings, a progress bar, how to continue."""
+"""Terminal helpers that commands share: loading a scenario, printing notes and showing progress."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ VARIANTS_NOT_USED = gettext_noop(
 
 
 class InterimAnswer:
-    """The best answer so far: it stands above the bar, and stays there if the command is stopped."""
+    """A preliminary answer that is shown above the progress bar and printed if the command stops early."""
 
     text = ""
 
@@ -72,15 +72,15 @@ def progress_bar(
     unit: str = gettext_noop("replications"),
     interim: InterimAnswer | None = None,
 ) -> Iterator[Watchers]:
-    """Show a bar while the block runs.
+    """Show a progress bar while the block runs.
 
     Parameters
     ----------
-    title : shown beside the bar as it is, markup or not.
-    within_s : seconds after which nothing new begins; None: as long as it takes.
-    console : where to show it; None: stderr, where it is a terminal.
-    unit : what is counted.
-    interim : what stands above the bar; None: nothing does. It is for people: pipes get the last answer alone.
+    title : the text next to the bar. It is not interpreted as markup.
+    within_s : the time limit in seconds, which caps the estimated time left, or None for no limit.
+    console : the console to draw on. If None, the bar is drawn on stderr, provided that it is a terminal.
+    unit : the name of the items counted.
+    interim : the preliminary answer to show above the bar, if any. Piped output gets only the final answer.
     """
     if console is None and not sys.stderr.isatty():
         yield Watchers()
@@ -105,12 +105,12 @@ def progress_bar(
         BarColumn(bar_width=20),
         TextColumn("{task.fields[state]}", markup=False),
         console=console or Console(file=get_raw_stderr()),
-        auto_refresh=False,  # nothing moves but by what is told
+        auto_refresh=False,  # redraw only when progress is reported
         transient=True,
     )
     started = time.monotonic()
     pace = RemainingTimeEstimator()
-    # The bar replaces stdout and stderr with streams of its own, which would pass escape sequences on.
+    # The bar replaces stdout and stderr with its own streams, which would let escape sequences through.
     with bar, escape_output():
         task = bar.add_task(escape_controls(title), total=None, state="")
 
@@ -130,13 +130,14 @@ def progress_bar(
 def show_stages(
     title: str, unit: str = gettext_noop("replications"), language: Language | None = None
 ) -> Iterator[Watchers]:
-    """Show a line on stderr and a progress bar of its own for each stage of the block.
+    """Print a line on stderr and show a new progress bar for each stage of the block.
 
     Parameters
     ----------
-    title : shown beside the bar.
-    unit : what is counted.
-    language : of who looks on, as the texts of a JSON document are English; None: the one that is spoken.
+    title : the text next to the bar.
+    unit : the name of the items counted.
+    language : the language of the progress messages, or None for the current language. The two differ with
+        ``--json``, whose texts are always in English.
     """
     interim, current = InterimAnswer() if sys.stdout.isatty() else None, Watchers()
 
@@ -171,10 +172,10 @@ def read_scenario(
     *,
     with_variants: bool = False,
 ) -> Scenario:
-    """Read a scenario and print its warnings; see `load_scenario`.
+    """Load a scenario with `load_scenario` and print its warnings.
 
-    ``months`` of the horizon are one more change, after the others. ``lang`` is the language asked for.
-    A note says that variants are not used, unless the command runs ``with_variants``.
+    ``months`` overrides the market's horizon and is applied after ``changes``. ``lang`` is the requested
+    language. Unless ``with_variants`` is true, a note says that the scenario's variants are ignored.
     """
     if is_for_all_branches(path):
         hint = "for a question about all branches, use journeysim run, or golden with --budget"
@@ -194,14 +195,17 @@ def read_scenario(
 
 
 def warn_unused_variants(path: str | Path) -> None:
-    """Say that a command ignores the variants in a file, if it has any."""
+    """Print a note that the command ignores variants, if the file defines any."""
     with contextlib.suppress(InputError):
         if get_nested(read_document(path).data, ("variants",)) is not None:
             print_notes([VARIANTS_NOT_USED])
 
 
 def choose_run_folder(folder: Path, lang: Language | None) -> Path:
-    """Return a run's folder; for a run with variants that of its first variant, with a note that says so."""
+    """Return the folder of a run or, if the run has variants, the folder of its first variant.
+
+    In the second case a note tells the user which variant is used.
+    """
     if (index := read_variant_index(folder)) is None:
         return folder
     name, first = next(iter(list_variant_folders(folder, index).items()))
@@ -212,13 +216,13 @@ def choose_run_folder(folder: Path, lang: Language | None) -> Path:
 
 
 def print_notes(notes: Iterable[str]) -> None:
-    """Print notes to stderr, each once."""
+    """Print notes to stderr, omitting duplicates."""
     for note in dict.fromkeys(notes):
         print_stderr(translate_lazy(lazy_format("note: {}", lazy_format(note))))
 
 
 def make_execution(out: Path, **options: Any) -> Execution:
-    """How to carry out a search whose runs are kept in a folder, which is refused if it cannot be written."""
+    """Return the `Execution` for a search, after checking that its output folder is writable."""
     check_writable_folder(out)
     return Execution(out=out, **options)
 
@@ -227,16 +231,16 @@ def make_execution(out: Path, **options: Any) -> Execution:
 def show_search_progress(
     scenario: Scenario, execution: Execution, lang: Language | None
 ) -> Iterator[Execution]:
-    """Show the progress of a search while the block runs, in the reader's language.
+    """Show the progress of a search in the user's language while the block runs.
 
     Parameters
     ----------
-    execution : how to carry it out, and the folder that keeps it.
-    lang : the language asked for.
+    execution : the search's execution settings, including its output folder.
+    lang : the requested language.
 
     Yields
     ------
-    The execution, which now shows its progress.
+    A copy of ``execution`` that reports its progress to the terminal.
     """
     language = choose_language(scenario.baseline_option.journey, lang)
     with show_stages(scenario.name, language=language) as watchers:

@@ -1,4 +1,4 @@
-"""Plain text that lines up in any script: tables, wrapped lines and labels."""
+"""Plain-text tables, line wrapping and labels that align correctly with wide (Chinese) characters."""
 
 from __future__ import annotations
 
@@ -11,25 +11,25 @@ from rich.cells import cell_len, set_cell_size
 from journeysim.language import _
 
 DEFAULT_WIDTH = 100
-"""Columns of the terminal that a table may take."""
+"""The maximum width of a table, in terminal columns."""
 
 COLUMN_GAP = 2
-"""Blanks between the columns of a table."""
+"""The number of spaces between table columns."""
 
 LABEL_WIDTH = 14
-"""Width of the labels before the lines of an answer."""
+"""The width of the label column of an answer, in terminal columns."""
 
 
 @dataclass(frozen=True)
 class TextTable:
-    """A table whose first column holds names and whose others hold numbers."""
+    """A plain-text table with left-aligned names in the first column and right-aligned numbers."""
 
-    title: str  # stands above
-    head: Sequence[str]  # heading of each column; a line break splits it over two lines
-    rows: Sequence[Sequence[str]]  # cells of each row, as many as ``head``
+    title: str  # printed above the table
+    head: Sequence[str]  # column headings, which can contain line breaks
+    rows: Sequence[Sequence[str]]  # each row has as many cells as ``head``
 
     def format_lines(self, width: int = DEFAULT_WIDTH) -> list[str]:
-        """Text lines of at most ``width`` columns; a name that is too long stands on a line of its own."""
+        """Return the table as lines of at most ``width`` columns, giving long names their own line."""
         heads = [heading.split("\n") for heading in self.head]
         height = max(len(parts) for parts in heads)
         head_rows = [
@@ -54,14 +54,14 @@ class TextTable:
 
 @dataclass(frozen=True)
 class ParagraphTable:
-    """A table of two short columns and a wide one that holds several texts, each on lines of its own."""
+    """A plain-text table with two narrow columns and one wide column of wrapped paragraphs."""
 
-    head: tuple[str, str, str]  # heading of each of the three columns
-    # name, value and texts of each row; an empty text takes no line
+    head: tuple[str, str, str]  # the 3 column headings
+    # (name, value, paragraphs) of each row. Empty paragraphs are skipped.
     rows: Sequence[tuple[str, str, Sequence[str]]]
 
     def format_lines(self) -> list[str]:
-        """Text lines, at most `DEFAULT_WIDTH` columns wide; all columns begin at the left."""
+        """Return the table as left-aligned lines of at most `DEFAULT_WIDTH` columns."""
         names = [truncate(name, DEFAULT_WIDTH // 2) for name, _, _ in self.rows]
         values = [truncate(value, DEFAULT_WIDTH // 4) for _, value, _ in self.rows]
         widths = [max(map(cell_len, column)) for column in ([self.head[0], *names], [self.head[1], *values])]
@@ -82,12 +82,12 @@ class ParagraphTable:
 
 
 def truncate(text: str, width: int) -> str:
-    """Return text of at most ``width`` columns, with an ellipsis for what is cut off."""
+    """Shorten text to at most ``width`` terminal columns, ending with an ellipsis if it was cut."""
     return text if cell_len(text) <= width else set_cell_size(text, width - 1).rstrip() + "…"
 
 
-# A word or a Chinese character, with the blanks before it and the punctuation that must not begin a line. A
-# setting to copy is one word.
+# A token is a word or a Chinese character, with its leading spaces and any punctuation that must not start a
+# line. A --set option with its value is one token, so that it can be copied.
 _WRAP_TOKEN = re.compile(
     r" *(?:--set (?:'[^']*'|[^ ]+)|[\u3001-\u9fff\uff00-\uffef]|[^ \u3001-\u9fff\uff00-\uffef]+)"
     r"[、。，；：？！）元]*"
@@ -95,7 +95,7 @@ _WRAP_TOKEN = re.compile(
 
 
 def wrap_text(text: str, indent: str = "    ", width: int = DEFAULT_WIDTH) -> list[str]:
-    """Return text as lines of at most ``width`` columns, all but the first indented by ``indent``."""
+    """Wrap text into lines of at most ``width`` columns, indenting all but the first line."""
     lines: list[str] = []
     for token in _WRAP_TOKEN.findall(text):
         if lines and cell_len(lines[-1] + token) <= width:
@@ -108,14 +108,17 @@ def wrap_text(text: str, indent: str = "    ", width: int = DEFAULT_WIDTH) -> li
 def format_labelled(
     label: str, texts: Sequence[str], indent: int = LABEL_WIDTH, width: int = DEFAULT_WIDTH
 ) -> list[str]:
-    """Lines of texts beside their label, each text on lines of its own; none without texts."""
+    """Return wrapped texts as an indented block, with the label to the left of its first line.
+
+    Each text starts on a new line. The result is empty if there are no texts.
+    """
     lines = [line for text in texts for line in wrap_text(text, "", width - indent)]
     margins = [label + " " * (indent - cell_len(label)), *[" " * indent] * len(lines)]
     return [margin + line for margin, line in zip(margins, lines, strict=False)]
 
 
 def _format_row(cells: Sequence[str], widths: Sequence[int]) -> str:
-    """A row of a table: its name to the left, numbers to the right of their columns."""
+    """Format a table row with the first cell left-aligned and the other cells right-aligned."""
     parts = [cells[0] + " " * (widths[0] - cell_len(cells[0]))]
     parts += [
         " " * (width - cell_len(cell)) + cell for cell, width in zip(cells[1:], widths[1:], strict=True)
@@ -124,8 +127,8 @@ def _format_row(cells: Sequence[str], widths: Sequence[int]) -> str:
 
 
 def format_small_sample_warning(replications: int, recorded_days: int = 0) -> list[str]:
-    """Lines that warn of too few replications; see `warn_few_replications`."""
-    from journeysim.answer import warn_few_replications  # the help wraps its lines here, and needs no numbers
+    """Return the wrapped lines of the warning from `warn_few_replications`, if there is one."""
+    from journeysim.answer import warn_few_replications  # slow import, and --help uses this module
 
     warning = warn_few_replications(replications, recorded_days)
     return wrap_text(f"{warning}{_('.')}", "") if warning else []
