@@ -1,17 +1,18 @@
-"""Searches that run a what-if many times over to answer one question.
+"""Optimisation, selection and sensitivity analysis, each of which simulates many options.
 
-- ``golden_point`` (`golden`): which single small change helps customers most?
-- ``budget`` (`golden --budget`): which changes together bring most for a yearly sum?
-- ``branches`` (`run` of a question about all branches): where does an option do most?
-- ``selection`` (`select`): which of many options is best? ``kim_nelson`` is its statistical procedure.
-- ``sensitivity_analysis`` (`sensitivity`): which assumptions carry the answer?
-- ``staffing`` (`staff`): which shifts meet the targets for the least money?
-- ``first_ideas`` (`run` of a map alone): what is worth trying first?
+- ``golden_point`` (``golden``) finds the small improvement with the best return on its cost.
+- ``budget`` (``golden --budget``) finds the best combination of changes for an annual budget.
+- ``branches`` (``run`` with ``journey: all branches``) ranks branches by an option's benefit.
+- ``selection`` (``select``) selects the best of many options, using the procedure in ``kim_nelson``.
+- ``sensitivity_analysis`` (``sensitivity``) ranks parameters by their effect on a metric.
+- ``staffing`` (``staff``) finds the cheapest shifts that meet service targets.
+- ``first_ideas`` (``run`` with a map alone) suggests two staffing changes to try.
 
-`golden` and `sensitivity` move a scenario's numbers: ``parameters`` says how each kind of number moves,
-``moves`` lists those of a scenario, and ``ranking`` compares them under the same luck.
+`golden` and `sensitivity` both vary a scenario's parameters. ``parameters`` defines how each kind of
+parameter is varied, ``perturbations`` lists a scenario's parameters, and ``ranking`` compares the results
+under common random numbers. ``compatibility`` provides functions from earlier versions.
 
-Must not know the command line, nor how a run is simulated beyond calling it.
+This package must not depend on the command line or on how a run is simulated internally.
 """
 
 from journeysim.answer import amount

@@ -1,4 +1,4 @@
-"""In which branches of a bank an option does most: ``journey: all branches`` in a question."""
+"""Ranking of a bank's branches by an option's benefit, for scenarios with ``journey: all branches``."""
 
 from __future__ import annotations
 
@@ -33,30 +33,30 @@ from journeysim.statistics import Estimate
 from journeysim.tables import CLOSURE_THRESHOLD, make_branch_key
 
 _DEFAULT_REPLICATIONS = 5
-"""Of each branch: its interval comes from how the days differ."""
+"""The default replications per branch. Few are needed, as the interval is estimated across days."""
 
 
 @dataclass(frozen=True)
 class BranchGains:
-    """What options do in one branch."""
+    """The benefit and annual cost of each option in one branch."""
 
     branch: str
-    today: float  # share served in time on the baseline
+    today: float  # the baseline's service level
     trust: Trust | None
-    gains: dict[str, Estimate]  # by every other option, how many more customers a day are served in time
-    costs: dict[str, float]  # of the same options, a year, by the wages and prices in the map
-    limitations: tuple[Limitation, ...] = ()  # of the branch's map
+    gains: dict[str, Estimate]  # extra customers a day served within the target wait, by non-baseline option
+    costs: dict[str, float]  # extra annual cost by option, from the map's wages and prices
+    limitations: tuple[Limitation, ...] = ()  # limitations of the branch's map
 
 
 @dataclass(frozen=True)
 class BranchRanking:
-    """Branches by what the first option does there, the most first.
+    """A bank's branches, ordered by the benefit of the first option, largest first.
 
     Parameters
     ----------
-    left_out : branches that cannot do what is asked, each with the reason.
-    currency : of the costs.
-    moves : options that change single branches by name; together they bring what `together` says.
+    left_out : (branch, reason) for each branch to which the scenario cannot be applied.
+    currency : the currency of the costs.
+    moves : options that change specific branches by name. `together` returns their total benefit.
     """
 
     question: str
@@ -68,12 +68,12 @@ class BranchRanking:
 
     @property
     def option(self) -> str:
-        """The option by which branches are ranked."""
+        """The name of the option by which the branches are ranked."""
         return next(iter(self.branches[0].gains))
 
     @property
     def as_good(self) -> tuple[str, ...]:
-        """Branches in which it may do as much as in the first."""
+        """The branches whose benefit is not significantly lower than that of the top branch."""
         best, *others = self.branches
         best_gain = best.gains[self.option]
         return tuple(
@@ -81,12 +81,12 @@ class BranchRanking:
         )
 
     def together(self, option: str) -> Estimate:
-        """What an option brings in all branches."""
+        """Return an option's benefit summed over all branches."""
         return _sum_estimates([branch.gains[option] for branch in self.branches])
 
 
 def _sum_estimates(gains: Sequence[Estimate]) -> Estimate:
-    """Gains of several branches, which differ by chance independently."""
+    """Sum independent estimates, combining their confidence intervals in quadrature."""
     mean = math.fsum(gain.mean for gain in gains)
     below = math.hypot(*(gain.mean - gain.low for gain in gains))
     above = math.hypot(*(gain.high - gain.mean for gain in gains))
@@ -94,13 +94,16 @@ def _sum_estimates(gains: Sequence[Estimate]) -> Estimate:
 
 
 def _is_statistically_tied(gain: Estimate, best_gain: Estimate) -> bool:
-    """Whether two independent estimates differ by no more than chance explains."""
+    """Return whether an estimate is not significantly below the best one, assuming independence."""
     return best_gain.mean - gain.mean < math.hypot(best_gain.mean - best_gain.low, gain.high - gain.mean)
 
 
 @dataclass(frozen=True)
 class Offer:
-    """An option in a branch: what it costs a year, and how many more customers a day are served in time."""
+    """One option in one branch, with its annual cost and its benefit.
+
+    ``gain`` is the number of extra customers a day who are served within the target wait.
+    """
 
     branch: str
     option: str
@@ -110,13 +113,13 @@ class Offer:
 
 @dataclass(frozen=True)
 class Spread:
-    """What to buy for a yearly sum, over several branches.
+    """The allocation of an annual budget to options in several branches.
 
     Parameters
     ----------
-    bought : what brings most for its cost comes first.
-    as_good : branches where the money of the last may bring as much.
-    cheapest : the cheapest offer that helps, where it is above the budget.
+    bought : the chosen offers, in descending order of benefit per unit of cost.
+    as_good : other branches in which the cost of the last chosen offer may give the same benefit.
+    cheapest : the cheapest beneficial offer, if no such offer fits the budget.
     """
 
     budget: float
@@ -126,19 +129,19 @@ class Spread:
 
     @property
     def cost(self) -> float:
-        """Of all, a year."""
+        """The total annual cost of the chosen offers."""
         return math.fsum(offer.cost for offer in self.bought)
 
     @property
     def gain(self) -> Estimate:
-        """Of all that is bought."""
+        """The total benefit of the chosen offers."""
         return _sum_estimates([offer.gain for offer in self.bought])
 
 
 def best_for(ranking: BranchRanking, budget: float) -> Spread:
-    """Choose the options, one for each branch at most, that together bring most for a yearly sum.
+    """Choose at most one option per branch so as to maximise the total benefit within a budget.
 
-    What clearly helps nobody is not bought.
+    Only options whose confidence interval lies above 0 are considered. The budget is annual.
     """
     from scipy.optimize import Bounds, LinearConstraint, milp  # slow to import
 
@@ -155,7 +158,7 @@ def best_for(ranking: BranchRanking, budget: float) -> Spread:
     branch_rows = [[float(offer.branch == branch.branch) for offer in offers] for branch in ranking.branches]
     limits = [LinearConstraint([costs], ub=budget), LinearConstraint(branch_rows, ub=1)]
     chosen = milp(-np.array(gains), integrality=[1] * len(offers), bounds=Bounds(0, 1), constraints=limits).x
-    assert chosen is not None  # to buy one of them is always possible
+    assert chosen is not None  # the problem is always feasible
     bought = [offer for offer, share in zip(offers, chosen, strict=True) if share > 0.5]
     bought.sort(key=lambda offer: -offer.gain.mean / max(offer.cost, 1.0))
     last, branches = bought[-1], {offer.branch for offer in bought}
@@ -179,17 +182,17 @@ def rank_branches(
     jobs: int | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> BranchRanking:
-    """Simulate what a question asks in every branch whose map lies beside it.
+    """Simulate a scenario in every branch whose map is in the same folder, and rank the branches.
 
     Parameters
     ----------
     changes, replications, seed : see `load_scenario`.
-    budget : a yearly sum that is to be spent, so that people must have a price; see `best_for`.
+    budget : the annual budget that `best_for` will allocate. If it is given, all staff must have a cost.
 
     Raises
     ------
     InputError
-        There is no such map, or none can do what is asked.
+        If the folder contains no branch maps, or the scenario cannot be applied to any of them.
     """
     raise_if_problems([] if budget is None else check_budget(budget))
     bank_question, changes = split_question_by_branch(question), tuple(changes)
@@ -235,7 +238,7 @@ def rank_branches(
             if progress is not None:
                 progress(done, len(futures))
     if not rankings:
-        raise InputError(list(dict.fromkeys(problems)))  # a fault of the question is the same in each
+        raise InputError(list(dict.fromkeys(problems)))  # remove errors repeated for each branch
     tried = dict.fromkeys(option for ranking in rankings for option in ranking.branches[0].gains)
     options = sorted(
         tried, key=lambda option: option in bank_question.options and bank_question.options.index(option)
@@ -247,7 +250,7 @@ def rank_branches(
 
 
 def _fill_missing_options(branch: BranchGains, options: Sequence[str]) -> BranchGains:
-    """The same with options that change other branches alone."""
+    """Return a branch's results with zero benefit and cost for options that only change other branches."""
     n = next(iter(branch.gains.values())).n
     gains = {option: branch.gains.get(option, Estimate(0.0, 0.0, 0.0, n)) for option in options}
     return replace(branch, gains=gains, costs={option: branch.costs.get(option, 0.0) for option in options})
@@ -260,7 +263,7 @@ def _evaluate_branch(
     seed: int | None,
     budget: float | None,
 ) -> BranchRanking:
-    """What options do in one branch; see `rank_branches`."""
+    """Simulate a scenario in one branch and return a ranking that contains only that branch."""
     scenario = scenario_from_document(question, changes)
     if len(scenario.options) < 2:
         hint = "give two options: Today, and what you want to try"
@@ -292,40 +295,40 @@ def _evaluate_branch(
     return BranchRanking(scenario.name, scenario.target_wait_min, (branch,), currency=journey.currency)
 
 
-# The question as it is asked of each branch.
+# Splitting a scenario about all branches into one scenario per branch.
 
 _CHANGE_KEYS = ("set", "remove")
-"""Keys of an option under which paths in a map stand."""
+"""The keys of an option that contain paths into the map."""
 
 
 @dataclass(frozen=True)
 class BranchQuestion:
-    """A question about all branches, as it is asked of one."""
+    """A scenario about all branches, adapted to a single branch."""
 
-    branch: str  # its name
+    branch: str  # the branch's name
     document: Document
-    closed_after: date | None  # the last day of its records, where other branches have much later ones
-    is_named: bool  # whether one of them says what changes in this branch alone
+    closed_after: date | None  # last recorded day, if other branches have much later records
+    is_named: bool  # whether an option changes this branch by name
 
 
 @dataclass(frozen=True)
 class BankQuestion:
-    """A question about all branches."""
+    """A scenario about all branches, split into one scenario per branch."""
 
-    branches: tuple[BranchQuestion, ...]  # those in which an option changes something
-    options: tuple[str, ...]  # all of them
-    branch_specific_options: tuple[str, ...]  # options that say what changes in which branch
+    branches: tuple[BranchQuestion, ...]  # the branches that at least one option changes
+    options: tuple[str, ...]  # the names of all options
+    branch_specific_options: tuple[str, ...]  # options that change specific branches by name
 
 
 def split_question_by_branch(question: Path) -> BankQuestion:
-    """A question about all branches as one about each whose map lies beside it.
+    """Split a scenario about all branches into one scenario for each map in the same folder.
 
-    A path that begins with ``branches`` and a name, as in a market of several branches, holds for that one.
+    A path that starts with ``branches.NAME``, as in a multi-branch market, applies only to that branch.
 
     Raises
     ------
     InputError
-        There is no such map, or none of a branch that the question names.
+        If the folder contains no branch maps, or the scenario names a branch that has no map.
     """
     document = read_document(question)
     maps = {
@@ -351,19 +354,19 @@ def split_question_by_branch(question: Path) -> BankQuestion:
     ends = {name: end for path, name in names.items() if (end := _find_last_recorded_day(path, maps[path]))}
     closed = {name: end for name, end in ends.items() if max(ends.values()) - end > CLOSURE_THRESHOLD}
     questions = [replace(entry, closed_after=closed.get(entry.branch)) for entry in questions]
-    # Where no option changes anything, there is nothing to simulate.
+    # Skip branches that no option changes.
     changed = [entry for entry in questions if len(_get_raw_options(entry.document.data)) > 1]
     branch_specific = tuple(option for option, branches in named.items() if branches)
     return BankQuestion(tuple(changed or questions), tuple(options), branch_specific)
 
 
 def in_some_branch(question: Path) -> Scenario:
-    """A question about all branches, as the first branch that can do what is asked has it.
+    """Load a scenario about all branches for the first branch to which it can be applied.
 
     Raises
     ------
     InputError
-        None can.
+        If the scenario cannot be applied to any branch.
     """
     problems: list[Problem] = []
     for branch_question in split_question_by_branch(question).branches:
@@ -375,7 +378,7 @@ def in_some_branch(question: Path) -> Scenario:
 
 
 def _read_branch_map(path: Path) -> Mapping[str, Any]:
-    """What is in the map of a branch; nothing where a file is none, such as a question about one."""
+    """Return the raw YAML data of a branch map, or an empty mapping if the file is not a map."""
     try:
         data = read_document(path).data
     except InputError:
@@ -384,44 +387,47 @@ def _read_branch_map(path: Path) -> Mapping[str, Any]:
 
 
 def _find_last_recorded_day(path: Path, map_data: Mapping[str, Any]) -> date | None:
-    """The last day of the records from which a map was made; None where nobody knows."""
+    """Return the last date of the records that a map was fitted to, or None if it is unknown."""
     log = get_nested(map_data, ("recorded", "arrivals", "from_log"))
     try:
         last = pl.scan_csv(path.parent / log["file"], infer_schema=False).select(pl.col(log["time"]).max())
         return date.fromisoformat(last.collect().item()[:10])
     except (TypeError, KeyError, ValueError, OSError, pl.exceptions.PolarsError):
-        return None  # it was not made of records, or somebody changed it
+        return None  # the map was not fitted to records, or has been edited
 
 
 def _get_raw_options(question: Any) -> Mapping[str, Mapping[str, Any]]:
-    """Options of a question that nobody has checked."""
+    """Return the options from a scenario's unvalidated YAML data, skipping malformed entries."""
     options = question.get("options")
     options = options if isinstance(options, dict) else {}
     return {name: option for name, option in options.items() if isinstance(option, dict)}
 
 
 def _list_changed_paths(option: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Paths that an option changes, each with the branch that it names."""
+    """Yield (branch name, path in the map) for each path that an option sets or removes."""
     for key in _CHANGE_KEYS:
         changes = option.get(key)
         yield from map(_split_branch_path, changes if isinstance(changes, dict | list) else ())
 
 
 def _split_branch_path(path: Any) -> tuple[str, Any]:
-    """The branch that a path names, and the path in its map; empty where it holds for all."""
+    """Split a path into a branch name and a path in that branch's map.
+
+    The branch name is empty if the path applies to all branches.
+    """
     try:
         parts = split_path(path)
     except (TypeError, ValueError):
-        return "", path  # the check of the question says what is wrong
+        return "", path  # scenario validation reports the error later
     return (parts[1], join_path(*parts[2:])) if parts[0] == "branches" and len(parts) > 2 else ("", path)
 
 
 def _build_branch_question(document: Document, path: Path, branch: str) -> BranchQuestion:
-    """A question about all branches as one about the branch with this map."""
+    """Adapt a scenario about all branches to the branch whose map is at ``path``."""
     branch_keys = {make_branch_key(branch), make_branch_key(path.stem)}
 
     def filter_changes(changes: Any) -> Any:
-        """What holds in this branch, with the paths that its map has."""
+        """Return the changes that apply to this branch, without the branch prefix in their paths."""
         if isinstance(changes, dict):
             pairs = zip(map(_split_branch_path, changes), changes.values(), strict=True)
             return {

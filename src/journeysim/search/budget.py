@@ -1,4 +1,4 @@
-"""What to do with a yearly sum: the changes that together bring most for it."""
+"""A greedy search for the combination of changes with the largest benefit within an annual budget."""
 
 from __future__ import annotations
 
@@ -73,32 +73,32 @@ from journeysim.statistics import Difference, paired_difference
 from journeysim.units import FloatArray
 
 _DEFAULT_REPLICATIONS, _MARKET_REPLICATIONS = 10, 4
-"""Of every combination that is tried."""
+"""The default replications per combination, without and with a market."""
 _BATCH_SIZE = 6
-"""Combinations that are tried side by side, once each change alone is known."""
+"""The number of combinations simulated together once each change has been simulated at least once."""
 _MAX_EXTRA_SHIFTS = 4
-"""Kinds of hours that are tried for one more person, the worst first."""
+"""The maximum number of extra shifts tried per step, starting with the most congested hours."""
 _MIN_GAIN_SHARE = 0.001
-"""Share of all customers whom a change must bring into time to be worth a line."""
+"""The minimum relative increase in customers served within the target for a change to count."""
 _PROGRAMMES_PATH = "market.programmes"
 _GAIN_UNITS = {
     "worth_3_years": gettext_noop("worth over 3 years"),
     "customers_end": gettext_noop("customers"),
 }
 _WAIT_REDUCING_KINDS = (ParameterKind.SERVICE, ParameterKind.FAILS)
-"""Improvements whose effect is sure enough to spend money on: they shorten waits."""
+"""The kinds of improvement that shorten waits, whose effect is certain enough to budget for."""
 
 
 @dataclass(frozen=True, eq=False)
 class Change:
-    """One thing that could be done.
+    """A candidate change that the budget could be spent on.
 
     Parameters
     ----------
-    name : in the planner's words.
-    entry : what an option of a scenario file would say.
-    cost_is_assumed : whether the planner never named its price.
-    programme_cost : what its programmes add to the baseline's annual cost, as simulated.
+    name : the name shown to the user.
+    entry : the change, written as an option of a scenario file.
+    cost_is_assumed : whether the cost is an assumption rather than part of the user's scenario.
+    programme_cost : the simulated annual cost that the change's programmes add to the baseline.
     """
 
     name: str
@@ -108,27 +108,30 @@ class Change:
 
     @property
     def places(self) -> list[Loc]:
-        """Where it changes the map."""
+        """The paths in the map that this change sets or removes, as tuples of keys."""
         return [tuple(path) for path in self.paths]
 
     @property
     def paths(self) -> list[list[str]]:
-        """The parts of the same places, as lists."""
+        """The paths in the map that this change sets or removes, as lists of keys."""
         return [split_path(path) for path in (*self.entry.get("set", ()), *self.entry.get("remove", ()))]
 
     @property
     def half_life_months(self) -> float | None:
-        """After how long half of what staff learn is forgotten; None: never, or they learn nothing."""
+        """The half-life of a training effect in months, or None if no effect fades."""
         half_life: float | None = self.entry.get("half_life_months")
         return half_life
 
     @property
     def teaches(self) -> bool:
-        """Whether it changes how staff work, which may fade."""
+        """Whether this change is training, which alters staff attentiveness or speed and can fade."""
         return any(path[-1] in ("attentive", "time_factor") for path in self.paths)
 
     def fits(self, other: Change) -> bool:
-        """Whether both can be done: neither changes what the other does, nor how long it is remembered."""
+        """Return whether this change can be combined with another change.
+
+        Their paths must not overlap, and if both are training they must have the same half-life.
+        """
         fade_alike = self.half_life_months == other.half_life_months or not (self.teaches and other.teaches)
         return fade_alike and not any(overlaps_any(place, other.places) for place in self.places)
 
@@ -138,14 +141,15 @@ Combination = tuple[Change, ...]
 
 @dataclass(frozen=True)
 class Step:
-    """A change that is worth its money, with what it and all before it bring on fresh luck.
+    """One chosen change, with the cumulative cost and benefit of all changes up to and including it.
 
     Parameters
     ----------
-    change : that comes on top.
-    cost : a year, of all until here.
-    gain : of all until here over the baseline: worth over three years or customers, with a market; else
-        customers a year who are served in time.
+    change : the change added in this step.
+    cost : the cumulative annual cost.
+    gain : the cumulative benefit over the baseline, estimated on independent replications. With a market it
+        is
+        the 3-year NPV or the number of customers. Otherwise it is customers a year served within the target.
     """
 
     change: Change
@@ -155,16 +159,18 @@ class Step:
 
 @dataclass(frozen=True)
 class Spending:
-    """The answer.
+    """The result of a budget search (`spend`).
 
     Parameters
     ----------
-    budget : a year.
-    tried : number of combinations that were simulated.
-    steps : changes in the order of what they bring for their cost; none where nothing that helps fits.
-    run : the baseline and each step on fresh luck; None without any.
-    cheapest : the cheapest change that helps and its yearly cost, where it is above the budget.
-    language : of its texts; None: that spoken where they are read.
+    budget : the annual budget.
+    tried : the number of combinations that were simulated.
+    steps : the chosen changes in order of benefit per unit of cost. Empty if no beneficial change is
+        affordable.
+    run : the confirmation run of the baseline and each step, or None if there are no steps.
+    cheapest : the cheapest beneficial change and its annual cost, if no such change fits the budget.
+    language : the language of the result's texts, or None for the language that is current when they are
+        read.
     """
 
     scenario: Scenario = field(repr=False)
@@ -177,28 +183,28 @@ class Spending:
 
     @property
     def cost(self) -> float:
-        """Yearly cost of all steps."""
+        """The total annual cost of the chosen changes."""
         return self.steps[-1].cost if self.steps else 0.0
 
     @property
     def currency(self) -> str:
-        """Of all amounts; may be empty."""
+        """The currency of all amounts, or an empty string if the map has none."""
         with use_language(self.language):
             return format_currency(self.scenario.baseline_option.journey.currency)
 
     @property
     def metric(self) -> str:
-        """By which changes are judged."""
+        """The name of the metric by which changes are compared."""
         return usual_metric(self.scenario)
 
     @property
     def replications(self) -> int:
-        """Of every combination that was tried."""
+        """The number of replications of each combination that was tried."""
         return self.scenario.replications
 
     @property
     def unit(self) -> str:
-        """What the gains of the steps are."""
+        """The label for the unit of the steps' gains, such as ``3-year NPV``."""
         with use_language(self.language):
             return _(_GAIN_UNITS.get(self.metric, gettext_noop("in time a year")))
 
@@ -214,36 +220,42 @@ def spend(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Spending:
-    """Find the changes that together bring most for a yearly sum.
+    """Find the combination of changes with the largest benefit within an annual budget.
 
     Parameters
     ----------
-    scenario : loaded, or a file. Its baseline is improved, among others by its own options.
-    budget : a year, in the map's currency; > 0.
-    replications : of every combination, >= 2; None: 4 with a market, 10 without.
-    fresh : replications on which the best is estimated again, >= 2; None: the scenario's.
-    costs : of improvements, in place of the default ones; see `parse_improvement_costs`.
-    name : what messages call the scenario; None: its file as given, or its name.
-    execution : seed, processes, folder and progress; the run on fresh luck is kept.
-    language : of the texts, and of names that the search gives; None: that spoken.
+    scenario : a loaded scenario or a file. Its baseline is improved, and its other options are candidates.
+    budget : the annual budget in the map's currency, > 0.
+    replications : replications per combination, >= 2. The default is 4 with a market and 10 without.
+    fresh : independent replications for re-estimating the best combination, >= 2. The default is the
+        scenario's.
+    costs : settings that override the default costs of improvements (see `parse_improvement_costs`).
+    name : the scenario's name in messages. The default is its path or its own name.
+    execution : the seed, processes, output folder and progress callbacks. Only the confirmation run is saved.
+    language : the language of texts and generated names. The default is the current language.
 
     Raises
     ------
     InputError
-        The scenario or a cost is wrong, or staff costs nothing, so that any sum would buy everybody.
+        If the scenario or a cost is invalid, or a staff group has no cost, which makes a budget meaningless.
 
     Notes
     -----
-    Tried are the scenario's own options, one more person where and when most people wait, quicker
-    service and fewer failures, each on top of what was taken before and under the same luck. Taken is
-    what brings most for its cost, until nothing fits that helps. One dear change may bring more than several
-    cheap ones: the best of all combinations that were tried is the answer, with its numbers from fresh luck.
-    Programmes are tried only as the scenario's options have them, since their effects are assumptions.
+    The candidates are the scenario's own options, one more employee where and when most customers wait,
+    faster
+    service and fewer failures. Each candidate is simulated on top of the changes already chosen, with common
+    random numbers. The search adds the change with the largest benefit per unit of cost until no beneficial
+    change is affordable.
+
+    One expensive change can beat several cheap ones, so the result is the best of all combinations that were
+    tried. Its figures come from independent replications. Programmes are tried only as the scenario's options
+    define them, because their effects are assumptions.
     """
     file = get_scenario_label(scenario, name)
     prepared = execution.prepared(scenario)
     confirming = prepared.overridden(fresh, derive_fresh_seed(prepared.seed, "budget"))
-    # In one and the same world a few replications tell changes apart; the best is then tried in many worlds.
+    # With fixed parameters, a few replications can rank changes. Only the confirmation run samples
+    # parameters.
     default_replications = (
         _DEFAULT_REPLICATIONS if prepared.baseline_option.market is None else _MARKET_REPLICATIONS
     )
@@ -279,19 +291,19 @@ def spend(
         Step(stage[-1], search.compute_cost(stage), paired_difference(values, baseline))
         for stage, values in zip(stages, results, strict=True)
     ]
-    # What brought something beside others by luck alone is left out.
+    # Drop trailing steps whose benefit in the search was only sampling noise.
     last = steps.index(max(steps, key=lambda step: step.gain.difference))
     return Spending(loaded, budget, search.simulated_count, tuple(steps[: last + 1]), run, language=language)
 
 
 def check_budget(budget: float) -> Iterator[Problem]:
-    """What is wrong with a sum to spend."""
+    """Yield a problem unless the budget is positive and finite."""
     if not 0 < budget < math.inf:
         yield Problem("--budget", 0, 0, "", "a sum above 0 is required", f"{budget:g}", "30000")
 
 
 def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
-    """What makes any budget senseless."""
+    """Yield the problems that prevent a budget search, such as staff without an hourly cost."""
     option = scenario.baseline_option
     yield from check_baseline_period(option, file)
     free = [name for name, group in option.journey.staff.items() if not group.cost_per_hour]
@@ -302,7 +314,7 @@ def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
 
 
 class _BudgetSearch:
-    """Adds one change after the other, as long as the money lasts and something helps."""
+    """A greedy search that adds one change at a time while a beneficial change is affordable."""
 
     def __init__(
         self, scenario: Scenario, budget: float, changes: Sequence[Change], execution: Execution
@@ -314,15 +326,18 @@ class _BudgetSearch:
         self._options: dict[Combination, Option] = {(): scenario.baseline_option}
         self._results: dict[Combination, FloatArray] = {}
         self._last_returns: dict[str, float] = {}
-        """What each change last brought for its cost; it seldom brings more once others are made."""
+        """The latest benefit per unit of cost of each change, used as an approximate upper bound.
+
+        A change rarely gives a higher return after other changes have been added.
+        """
 
     @property
     def simulated_count(self) -> int:
-        """Number of combinations that were simulated."""
+        """The number of combinations simulated so far, excluding the baseline."""
         return len(self._results.keys() - {()})
 
     def find_best(self) -> Combination:
-        """The changes to make, in the order of what they bring for their cost; () where nothing helps."""
+        """Return the best affordable changes in order of return on cost, or () if no change helps."""
         taken: Combination = ()
         while extended := self._add_best_change(taken):
             taken = extended
@@ -337,12 +352,15 @@ class _BudgetSearch:
         return max([taken, *affordable], key=lambda combination: float(self._results[combination].mean()))
 
     def compute_cost(self, combination: Combination) -> float:
-        """Extra cost a year."""
+        """Return the annual cost that a combination of changes adds to the baseline."""
         planned = _compute_annual_cost(self._options[combination]) - _compute_annual_cost(self._options[()])
         return planned + sum(change.programme_cost for change in combination)
 
     def find_cheapest_over_budget(self) -> tuple[Change, float] | None:
-        """The cheapest change that helps; called where none of those within the budget did."""
+        """Return the cheapest beneficial change above the budget and its annual cost, or None.
+
+        This is called only if no change within the budget helps.
+        """
         above = [
             combination for combination in self._options if combination and combination not in self._results
         ]
@@ -353,7 +371,10 @@ class _BudgetSearch:
         return None
 
     def _add_best_change(self, taken: Combination) -> Combination:
-        """With the change that brings most for its cost beside those taken; () where none that helps fits."""
+        """Return ``taken`` plus the change with the best return on cost, or () if no change qualifies.
+
+        A change qualifies if it is affordable, compatible with ``taken`` and beneficial.
+        """
         extended = [
             (*taken, change)
             for change in (*self._changes, *self._propose_extra_shifts(self._options[taken]))
@@ -387,14 +408,21 @@ class _BudgetSearch:
         return self._last_returns.get(combination[-1].name, math.inf)
 
     def _is_improvement(self, combination: Combination, reference: Combination) -> bool:
-        """Whether a combination is probably ahead; fresh luck decides later."""
+        """Return whether a combination beats the reference by more than one standard error.
+
+        Without a market, the gain must also exceed `_MIN_GAIN_SHARE`. The confirmation run gives the final
+        estimate.
+        """
         gain = self._results[combination] - self._results[reference]
         in_market = self._scenario.baseline_option.market is not None
         min_gain = 0.0 if in_market else _MIN_GAIN_SHARE * float(self._results[()].mean())
         return float(gain.mean()) > max(min_gain, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
 
     def _filter_feasible(self, combinations: Sequence[Combination]) -> list[Combination]:
-        """Those that make a map that can be run, and turn nobody away whose worth is not known."""
+        """Return the combinations that give a valid map and can be compared fairly with the baseline.
+
+        Without a market, a combination must not turn customers away, because their value is unknown.
+        """
         try:
             self._load_options(combinations)
         except InputError:
@@ -411,7 +439,7 @@ class _BudgetSearch:
                 self._options[combination] = option
 
     def _simulate(self, combinations: Sequence[Combination]) -> None:
-        """Run them side by side, and the baseline, from which follows who comes."""
+        """Simulate combinations in one run with the baseline, which determines demand, and store results."""
         n = len(combinations)
         self._execution.watchers.begin(
             lambda: translate_plural("{n} change side by side", "{n} changes side by side", n).format(n=n)
@@ -422,7 +450,7 @@ class _BudgetSearch:
         self._results.update(zip(together, _compute_objective_values(run, self.metric), strict=True))
 
     def _propose_extra_shifts(self, option: Option) -> list[Change]:
-        """One more person where and when most people wait."""
+        """Return changes that each add one employee where and when the most customers wait too long."""
         if option.branches > 1:
             return []
         groups = option.journey.staff
@@ -434,13 +462,13 @@ class _BudgetSearch:
 
 
 def _compute_annual_cost(option: Option) -> float:
-    """Cost of staff and option a year; what is paid once is spread over the three years of its worth."""
+    """Return an option's annual cost, including staff, with one-off costs spread over 3 years."""
     groups = chain.from_iterable(costs.values() for costs in compute_annual_staff_costs(option).values())
     return math.fsum(groups) + option.cost_per_year + option.cost_once * MONTHS_PER_YEAR / NPV_MONTHS
 
 
 def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change:
-    """A person who comes in addition to the roster."""
+    """Return the change that adds one employee on an extra shift to the roster."""
     shifts, hours = option.journey.staff[extra_shift.group].shifts or {}, format_span(extra_shift.hours)
     extra = next(name for number in count(1) if (name := f"extra {number}") not in shifts)
     shift = {"people": 1, "on": extra_shift.on, "hours": hours}
@@ -451,9 +479,9 @@ def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
-    """Return the extra annual cost of programmes, for each option that changes them.
+    """Return the extra annual cost of programmes for each option that changes them.
 
-    It depends on how many customers leave or recommend us, so it is simulated over the sampled assumptions.
+    The cost depends on churn and referrals, so it is simulated with sampled parameters.
     """
     today = scenario.baseline_option
     priced = [
@@ -475,9 +503,9 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
 
 
 def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
-    """What the planner thought of: the scenario's other options that hold always, or from a date on.
+    """Yield a candidate change for each of the scenario's non-baseline options that has no end date.
 
-    All are tried from the first day on: when to begin is another question.
+    Every change is applied from the first day, because the search does not optimise start dates.
     """
     for option in scenario.options:
         written = scenario.resolved["options"].get(option.name, {})
@@ -491,7 +519,7 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Return an option with a path for each of its programmes, so that it combines with other programmes."""
+    """Rewrite an option with one path per programme, so that it can be combined with other programmes."""
     changes = dict(entry.get("set", {}))
     if baseline.market is None or baseline.market.programmes or not changes.get(_PROGRAMMES_PATH):
         return entry
@@ -502,7 +530,7 @@ def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str
 
 
 def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
-    """What `golden` tries, at the costs that it assumes."""
+    """Yield a candidate change for each wait-reducing improvement of `golden`, at its assumed cost."""
     option = scenario.baseline_option
     improvements = [
         improvement for improvement in list_improvements(option) if improvement.lever in _WAIT_REDUCING_KINDS
@@ -522,7 +550,10 @@ def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> It
 def _build_combination_scenario(
     scenario: Scenario, label: str, combinations: Iterable[Combination], full_combination: Combination = ()
 ) -> Scenario:
-    """The baseline, and each combination as an option beside it; parts of ``full_combination`` are only to compare."""
+    """Build a scenario that has the baseline and one option for each combination of changes.
+
+    If ``full_combination`` is given, every other combination is marked ``compare_only``.
+    """
     options: dict[str, dict[str, Any]] = {}
     taken, written = {scenario.baseline}, scenario.resolved["options"]
     for combination in combinations:
@@ -530,7 +561,8 @@ def _build_combination_scenario(
         if len(title) > MAX_NAME_LENGTH:
             title = _("{n} changes").format(n=len(combination))
         entry: dict[str, Any] = {"description": "; ".join(change.name for change in combination), "set": {}}
-        # An option of the scenario says all that it changes of the map; an improvement adds to the baseline.
+        # A scenario's option lists all its changes to the map, but an improvement is relative to the
+        # baseline.
         entries = [change.entry for change in combination]
         if not any(change.name in written for change in combination):
             entries.insert(0, written.get(scenario.baseline, {}))
@@ -550,7 +582,10 @@ def _build_combination_scenario(
 
 
 def _compute_objective_values(run: Run, metric: str) -> list[FloatArray]:
-    """What counts, by option and replication: a metric of a market, else customers a year served in time."""
+    """Return the objective's value in each replication, as one array per option.
+
+    With a market the objective is ``metric``. Otherwise it is customers a year served within the target wait.
+    """
     baseline = run.scenario.baseline_option
     if baseline.market is not None:
         return list(get_metric_samples(run, metric).values())
@@ -564,11 +599,11 @@ def _compute_objective_values(run: Run, metric: str) -> list[FloatArray]:
     ]
 
 
-# The answer in words, and as the document that ``--json`` prints.
+# The result as text and as the document that ``--json`` prints.
 
 
 def budget_answer(result: Spending) -> str:
-    """Return what to spend the money on, never surer than the numbers allow."""
+    """Return the recommendation of a budget search as text, including its uncertainty."""
     with use_language(result.language):
         return for_a_year(_describe_spending(result), result.scenario)
 
@@ -622,7 +657,7 @@ def _describe_spending(result: Spending) -> str:
 
 
 def budget_document(result: Spending) -> dict[str, Any]:
-    """Return the answer as plain data."""
+    """Return the result of a budget search as JSON-compatible data."""
     cheapest = result.cheapest
     return {
         "scenario": result.scenario.name,

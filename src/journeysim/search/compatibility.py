@@ -1,4 +1,4 @@
-"""Former names of this package, for programs that import from it."""
+"""Functions that this package provides for compatibility with earlier versions."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _Answer = TypeVar("_Answer")
 
 
 def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
-    """Let a function of a search's result speak its language, and take it as ``found=``, too."""
+    """Decorate a function of a search result to use the result's language and accept ``found=``."""
 
     @wraps(function)
     def wrapper(*args: Any, **kwargs: Any) -> _Answer:
@@ -27,13 +27,16 @@ def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _A
 
 
 def kind_text(name: str, language: Language) -> str:
-    """The name of a kind of day in a language; in English as keys of a map have it."""
+    """Translate the name of a day type, such as ``mon-fri``. In English the map's key is unchanged."""
     with use_language(language):
         return format_day_key(name)
 
 
 def setting_text(text: str, language: Language) -> str:
-    """What a number is, such as ``3 to 4`` or ``4.8 min``, in a language; any other text as it is."""
+    """Translate a parameter's displayed value, such as ``3 to 4`` or ``4.8 min``.
+
+    Text that has no translation is returned unchanged.
+    """
     low, to, high = text.partition(" to ")
     with use_language(language):
         if to:
@@ -44,7 +47,7 @@ def setting_text(text: str, language: Language) -> str:
 
 
 def write_shifts(scenario: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
-    """Write the shifts of groups into the map that a scenario names, or that it is.
+    """Write staff groups' shifts into a map, given the map's file or a scenario that refers to it.
 
     Returns
     -------

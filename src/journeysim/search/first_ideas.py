@@ -1,4 +1,4 @@
-"""What to try first in a branch of which somebody has a map and no question yet."""
+"""Suggested staffing options for a user who runs a map without a scenario."""
 
 from __future__ import annotations
 
@@ -18,22 +18,25 @@ from journeysim.search.staffing.targets import find_serving_groups
 from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"
-"""Folder within that of a map's run for the run that tries them."""
+"""The sub-folder of a map's run in which the run of the suggested options is saved."""
 _EXTRA_SHIFT_MIN = 120
-"""How long somebody helps out."""
+"""The length of the suggested extra shift, in minutes."""
 _MIN_LATE_CUSTOMERS = 1.0
-"""Customers a day who wait too long, from which on somebody more is worth trying."""
+"""The number of customers a day who must wait too long before extra staff is suggested."""
 _MAX_SIMULATED_DAYS = 1_000
-"""Days of a run, beyond which somebody has a question of their own: ideas would take three times as long."""
+"""The maximum simulated days of a run that gets suggestions, which triple the run time.
+
+A user who asks for a longer run probably has a specific question already.
+"""
 
 
 def run_suggested_options(run: Run, execution: Execution) -> Run:
-    """A run of a map without options, with two changes worth trying beside it.
+    """Simulate two suggested staffing changes for a map, and return a run that includes them.
 
     Parameters
     ----------
-    run : finished; one of many days, with options, or in which hardly anybody waits too long stays as it is.
-    execution : how to simulate them; they are kept in the folder of the run.
+    run : a finished run. It is returned unchanged if it is long, has options, or has hardly any long waits.
+    execution : the execution settings. The new run is saved inside the folder of ``run``.
     """
     scenario = _build_suggestion_scenario(run)
     if scenario is None:
@@ -44,13 +47,13 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 
 
 def load_suggested_options(run: Run) -> Run:
-    """A kept run with the changes that were tried beside its only option; itself where there are none."""
+    """Return a saved run together with its suggested options, or unchanged if it has none."""
     folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
     return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:
-    """The question that somebody could ask first; None where nothing would help."""
+    """Build a scenario that adds one employee at the peak or all day, or return None if unsuitable."""
     scenario, journey = run.scenario, run.scenario.baseline_option.journey
     if [option.name for option in scenario.options] != [
         DEFAULT_OPTION_NAME
@@ -88,11 +91,11 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
     try:
         return reload_scenario(resolved, scenario.files)
     except InputError:
-        return None  # such as a group whose people are counted by the hour
+        return None  # for example, if the group's headcount is given by hour
 
 
 def _count_late_by_half_hour(run: Run) -> dict[int, float]:
-    """Customers a day who wait too long, by the minute at which each half hour begins."""
+    """Return the customers a day who wait too long, keyed by each half hour's starting minute."""
     metrics = run.baseline.by("half_hour")
     return {
         start: metrics[name]["visits_per_day"].mean * (1 - metrics[name][SERVICE_LEVEL].mean)
@@ -106,7 +109,7 @@ def _sum_late_customers(late: Mapping[int, float], span: Span) -> float:
 
 
 def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
-    """The time of the day, so long, in which most customers wait too long; the doors are open throughout."""
+    """Return the open period of ``length`` minutes in which the most customers wait too long."""
     spans = [
         (start, start + length)
         for start in late
@@ -118,7 +121,10 @@ def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
 
 
 def _find_busiest_group(run: Run, journey: Journey) -> str | None:
-    """The staff group for which most customers wait too long; None where none of people serves."""
+    """Return the staff group with the most customers who wait too long, or None if there is no group.
+
+    Machines are not considered.
+    """
     late: dict[str, float] = {}
     places = run.baseline.by("touchpoint")
     for place, groups in find_serving_groups(journey).items():
@@ -131,7 +137,7 @@ def _find_busiest_group(run: Run, journey: Journey) -> str | None:
 
 
 def _format_open_weekdays(journey: Journey, span: Span) -> str:
-    """Weekdays on which a branch is open at that time, as a map names them."""
+    """Return the map key, such as ``mon-fri``, of the weekdays that are open at the start of ``span``."""
     hours = {day.weekday(): journey.hours_on(day) for day in journey.open_dates}
     return format_weekdays_key(
         sorted(day for day, day_hours in hours.items() if day_hours and day_hours.includes(span[0]))

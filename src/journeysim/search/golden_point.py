@@ -1,7 +1,7 @@
-"""The golden point: which touchpoint, improved by one notch, is worth most over three years for its cost.
+"""The search for the golden point, the small improvement with the highest 3-year NPV per unit of cost.
 
-Notches are ranked by unadjusted intervals, since Holm's adjustment for two dozen of them hides the best one.
-The best two are therefore estimated again on fresh luck.
+Improvements are ranked by unadjusted confidence intervals, because Holm's correction for about 24 comparisons
+would hide the best one. The best two are therefore re-estimated on independent replications.
 """
 
 from __future__ import annotations
@@ -55,15 +55,15 @@ from journeysim.search.ranking import (
 from journeysim.statistics import Difference, finite_or_none, paired_difference
 
 DEFAULT_SCREENING = 4
-"""Replications of every notch: a branch has about two dozen, which takes a minute or so on two cores."""
+"""The default replications per improvement. A typical branch's 24 take about a minute on 2 cores."""
 DEFAULT_FRESH = 10
-"""Replications on which the two best are estimated again."""
+"""The default number of independent replications for re-estimating the best two improvements."""
 
 ANNUAL_NET_VALUE = "net_value_per_year"
 
 
 class PricedImprovement(NamedTuple):
-    """A notch as `Gain.priced` has it."""
+    """An improvement with its option name and annual cost, as returned by `Gain.priced`."""
 
     notch: Improvement
     option: str
@@ -72,15 +72,17 @@ class PricedImprovement(NamedTuple):
 
 @dataclass(frozen=True)
 class Gain:
-    """What a notch gains over the baseline under the same luck.
+    """The financial gain of one improvement over the baseline, under common random numbers.
 
     Parameters
     ----------
-    notch : with its cost.
-    worth : over three years, less the cost of the notch where it is known; its Holm p is over all notches of
-        the run.
-    net_value : gain a year, less the same cost.
-    loses_successes : whether outcomes get worse or an unnamed exit changes; it is then never the answer.
+    notch : the improvement, including its cost.
+    worth : the gain in 3-year NPV, net of the improvement's cost if that is known. Its p-value is
+        Holm-adjusted
+        over all improvements in the run.
+    net_value : the annual gain, net of the same cost.
+    loses_successes : whether case outcomes get worse or an unnamed exit changes. Such an improvement is never
+        recommended.
     """
 
     notch: Improvement
@@ -90,43 +92,44 @@ class Gain:
 
     @property
     def priced(self) -> PricedImprovement:
-        """The notch in an earlier form, in which programs may still read it."""
+        """The improvement in the form that earlier versions returned, for compatibility."""
         return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
     def replications(self) -> int:
-        """Number on which both were estimated."""
+        """The number of replications on which the gain was estimated."""
         return self.worth.difference.n
 
     @property
     def pays(self) -> bool:
-        """Whether the gain is above 0 and can be told from chance, and no successes are lost for it."""
+        """Whether the NPV gain is significantly positive and no successful outcomes are lost."""
         return self.worth.real and self.worth.difference.difference > 0 and not self.loses_successes
 
     @property
     def worth_per_cost(self) -> float | None:
-        """Worth over three years per unit of yearly cost; None where that is unknown or zero."""
+        """The 3-year NPV per unit of annual cost, or None if the cost is unknown or 0."""
         cost = self.notch.cost_per_year
         return self.worth.difference.difference / cost if cost else None
 
 
 @dataclass(frozen=True)
 class Golden:
-    """The answer.
+    """The result of a search for the best small improvement (`golden`).
 
     Parameters
     ----------
-    scenario : its name.
-    currency : of all amounts; may be empty.
-    costs : what improvements were assumed to cost.
-    screening : a run of all notches side by side.
-    ranking : the gain of each in the screening, best first.
-    fresh : a run of the best and the runner-up on other luck; None where no notch seemed to gain anything.
-    confirmed : their gains in that run, in the order of the screening.
-    ahead : the lead of the best over the runner-up in that run, paired: in worth per unit of yearly cost, or
-        in worth where neither cost is known; None without a runner-up, or where only one of the two has a
+    scenario : the scenario's name.
+    currency : the currency of all amounts, or an empty string.
+    costs : the cost rules assumed for the improvements.
+    screening : the run that simulated all improvements.
+    ranking : the gain of each improvement in the screening, best first.
+    fresh : the independent run of the best two improvements, or None if no improvement appeared to gain.
+    confirmed : the gains of those improvements in that run, in the order of the screening.
+    ahead : the paired lead of the best improvement over the runner-up in that run, in NPV per unit of annual
+        cost, or in NPV if neither cost is known. None if there is no runner-up or only one of the two has a
         cost.
-    language : of its texts; None: that spoken where they are read.
+    language : the language of the result's texts, or None for the language that is current when they are
+        read.
     """
 
     scenario: str
@@ -141,15 +144,16 @@ class Golden:
 
     @property
     def by_cost(self) -> bool:
-        """Whether any cost is known: then the ranking is by worth for the cost."""
+        """Whether improvements are ranked by NPV per unit of cost, which needs at least one known cost."""
         return any(gain.notch.cost_per_year is not None for gain in self.ranking)
 
     @property
     def point(self) -> Gain | None:
-        """The improvement that is the golden point; None where there is none.
+        """The gain of the recommended improvement (the golden point), or None if there is none.
 
-        The best of the screening, if it pays on the fresh replications too; the runner-up, if that pays as
-        well and is surely ahead there.
+        The winner of the screening must also pay off in the independent replications. The runner-up replaces
+        it
+        if the runner-up pays off too and is significantly better there.
         """
         if not self.confirmed or not self.confirmed[0].pays:
             return None
@@ -167,31 +171,35 @@ def golden(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Golden:
-    """Try every notch of the baseline's map, and estimate the best two again on fresh replications.
+    """Find the small improvement to the baseline with the highest 3-year NPV per unit of cost.
+
+    All improvements are screened, and the best two are re-estimated on independent replications.
 
     Parameters
     ----------
-    scenario : loaded, or a file; with a market. Its baseline is improved; other options do not matter.
-    replications : of the screening, >= 2, where ``execution`` says none.
-    fresh : replications of the second estimate, >= 2.
-    costs : in place of the default costs, such as ``service=10%``; see `parse_improvement_costs`.
-    name : what messages call the scenario; None: its file as given, or its name.
-    execution : seed, processes, folder and progress. The seed of the fresh replications follows from the
-        first; two runs are kept.
-    language : of the texts, and of names that the search gives; None: that spoken.
+    scenario : a loaded scenario or a file, which must have a market. Only its baseline is used.
+    replications : replications of the screening, >= 2, unless ``execution`` specifies a number.
+    fresh : independent replications for the second estimate, >= 2.
+    costs : settings that override default costs, such as ``service=10%`` (see `parse_improvement_costs`).
+    name : the scenario's name in messages. The default is its path or its own name.
+    execution : the seed, processes, output folder and progress callbacks. The seed of the second estimate is
+        derived from the first seed. Both runs are saved.
+    language : the language of texts and generated names. The default is the current language.
 
     Raises
     ------
     InputError
-        The scenario or a cost is wrong, there is no market or nothing to improve, or the cluster cannot be
+        If the scenario or a cost is invalid, there is no market or nothing to improve, or the cluster cannot
+        be
         used.
     StoppedEarly
         As in `run`.
 
     Notes
     -----
-    The best of many estimates looks better than it is. So the screening only decides which notches are
-    estimated again, and the answer gives their numbers from the fresh replications.
+    The largest of many estimates is biased upwards (selection bias). The screening therefore only decides
+    which
+    improvements are re-estimated, and the reported figures come from the independent replications.
     """
     file = get_scenario_label(scenario, name)
     loaded = execution.prepared(scenario, replications)
@@ -247,7 +255,7 @@ def golden(
 
 
 def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
-    """What is wrong with an option to improve that holds on some days only."""
+    """Yield a problem if the baseline applies only during a limited period."""
     if option.passes:
         problem = "a baseline with a period cannot be improved"
         hint = "choose a baseline that always holds"
@@ -257,7 +265,10 @@ def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
 def price_improvements(
     scenario: Scenario, file: str, settings: Iterable[str] = (), language: Language | None = None
 ) -> tuple[list[Improvement], Costs]:
-    """Every notch of a scenario's baseline with its cost, and all costs assumed; see `parse_improvement_costs`."""
+    """Return the baseline's possible improvements with their annual costs, and the cost rules used.
+
+    See `parse_improvement_costs` for the format of ``settings``.
+    """
     option = scenario.baseline_option
     if option.market is None:
         problem = "a market is required: without one no customer leaves and nothing is gained"
@@ -286,7 +297,7 @@ def price_improvements(
 def build_improvement_scenario(
     scenario: Scenario, improvements: Sequence[Improvement], label: str
 ) -> Scenario:
-    """The baseline with each notch as an option beside it; ``label`` is what the scenario is called."""
+    """Build a scenario, named with ``label``, that has the baseline and one option per improvement."""
     improved = {
         improvement.option: {"description": f"{improvement.title}: {improvement.detail}"}
         | build_perturbed_option(
@@ -318,12 +329,14 @@ def _compute_gains(run: Run, improvements: Sequence[Improvement]) -> tuple[Gain,
 
 
 def rank_gains(gains: Iterable[Gain]) -> tuple[Gain, ...]:
-    """Gains in order, best first.
+    """Sort the gains of improvements, best first.
 
-    Those whose interval lies above 0 come first, then those that seem to gain, then the rest. The first two
-    kinds are ordered by worth per unit of yearly cost: notches that cost nothing lead, and those without a
-    known cost follow by worth. The rest are ordered by worth. Those that lose successes come last. Equals
-    keep their order.
+    Gains whose confidence interval lies above 0 come first, then other positive gains, then the rest. The
+    first
+    two groups are sorted by NPV per unit of annual cost, with free improvements first and those of unknown
+    cost
+    last, by NPV. The rest are sorted by NPV. Improvements that lose successful outcomes come last of all. The
+    sort is stable.
     """
     return tuple(sorted(gains, key=_get_rank_key))
 
@@ -339,7 +352,7 @@ def _get_rank_key(gain: Gain) -> tuple[int, float, float]:
 
 
 def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Difference | None:
-    """How far the first notch of a run is ahead of the second; see `Golden.ahead`."""
+    """Return the paired lead of the best improvement over the runner-up (see `Golden.ahead`)."""
     costs = [improvement.cost_per_year for improvement in best]
     costs_unknown = all(cost is None for cost in costs)
     if len(best) < 2 or not (costs_unknown or all(costs)):
@@ -351,12 +364,12 @@ def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Differenc
     )
 
 
-# The answer in words, and as the document that ``--json`` prints.
+# The result as text and as the document that ``--json`` prints.
 
 
 @accept_found_keyword
 def golden_answer(result: Golden) -> str:
-    """Return the answer in plain words, never stronger than the intervals allow."""
+    """Return the recommendation of a `golden` search as text, including its uncertainty."""
     losing = dict.fromkeys(
         gain.notch.title for gain in (*result.ranking, *result.confirmed) if gain.loses_successes
     )
@@ -376,7 +389,7 @@ def _mark_provisional(answer: str) -> str:
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
-    """The best of the screening, before it is tried again."""
+    """Return a preliminary answer that describes the best improvement of the screening."""
     npv = _format_npv_and_cost(best, currency)
     return _mark_provisional(
         _("{name} is worth {worth}.").format(name=_format_improvement_name(best), worth=npv)
@@ -384,7 +397,7 @@ def _describe_screening_leader(best: Gain, currency: str) -> str:
 
 
 def _describe_result(result: Golden) -> str:
-    """The golden point, or why there is none."""
+    """Describe the recommended improvement, or explain why no improvement is recommended."""
     count = len(result.ranking)
     tried = translate_plural("{n} improvement tried", "{n} improvements tried", count).format(n=count)
     if not result.confirmed:
@@ -420,7 +433,7 @@ def _describe_result(result: Golden) -> str:
 
 
 def _describe_golden_point(result: Golden, point: Gain) -> str:
-    """An improvement that pays, and how sure it is that it beats the other one."""
+    """Describe the recommended improvement and whether it clearly beats the runner-up."""
     text = _("Golden point: {name}. It is worth {worth}.").format(
         name=_format_improvement_name(point), worth=_format_npv_and_cost(point, result.currency)
     )
@@ -428,7 +441,7 @@ def _describe_golden_point(result: Golden, point: Gain) -> str:
     if other is None:
         return text
     ahead, has_cost = result.ahead, bool(point.notch.cost_per_year)
-    # Where the first of the screening is not the answer, the other was surely ahead of it.
+    # The runner-up is recommended only if it significantly beat the winner of the screening.
     is_significant = ahead is not None and (ahead.low > 0 or point is not result.confirmed[0])
     against = {
         (True, True): _(" It gains more for its cost than the second, {second}."),
@@ -464,7 +477,7 @@ def _format_npv(difference: Difference, currency: str = "") -> str:
 
 @accept_found_keyword
 def golden_document(result: Golden) -> dict[str, Any]:
-    """Return the answer as plain data: costs assumed, the ranking, the best on fresh replications."""
+    """Return the result of a `golden` search as JSON-compatible data."""
     fresh, point = result.fresh, result.point
     return {
         "scenario": result.scenario,

@@ -1,4 +1,4 @@
-"""Kim and Nelson's sequential procedure KN, which selects the best of several options from their values."""
+"""Kim and Nelson's fully sequential procedure (KN) for selecting the option with the best mean."""
 
 from __future__ import annotations
 
@@ -13,15 +13,16 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class SelectionRule:
-    """Guarantee that a selection gives, and how long it may take.
+    """The settings of a selection: its statistical guarantee and its limits on replications.
 
     Parameters
     ----------
-    lead : smallest difference worth telling apart (delta), in units of the metric, > 0.
-    alpha : largest probability of a wrong choice; above 0, below 1 - 1 / options.
-    first : replications of every option from which the variances are estimated (n0); fewer than 20 do not
-        tell them well enough to choose by.
-    at_most : replications of an option beyond which the selection gives up its guarantee, >= ``first``.
+    lead : the indifference zone (delta), the smallest difference worth detecting, in units of the metric, >
+        0.
+    alpha : the maximum probability of an incorrect selection, above 0 and below 1 - 1 / options.
+    first : the first-stage replications per option (n0), from which the variances are estimated. At least 20
+        are needed for a reliable estimate.
+    at_most : the replications per option after which the selection stops without its guarantee, >= ``first``.
     smallest : whether the smallest mean is best.
     """
 
@@ -32,7 +33,7 @@ class SelectionRule:
     smallest: bool = False
 
     def faults(self, options: int) -> list[str]:
-        """Say what is wrong with the rule for a number of options, in plain words."""
+        """Return a message for each setting that is invalid for the given number of options."""
         max_alpha = 1 - 1 / max(options, 1)
         ceiling = gettext_noop("a ceiling of at least the {} first replications is needed, found {}")
         alpha = gettext_noop("an alpha above 0 and below {:.3g} is required, found {:g}")
@@ -50,36 +51,36 @@ class SelectionRule:
 
 
 class Selection:
-    """A selection under way: takes replications in order and says which options are out.
+    """A running KN selection, which takes one replication at a time and eliminates inferior options.
 
     Parameters
     ----------
-    options : number of options, >= 2; an option is known by its number, from 0.
-    rule : without `SelectionRule.faults`.
+    options : the number of options, >= 2. Options are identified by their index, starting at 0.
+    rule : the settings, which must have no `SelectionRule.faults`.
 
     Notes
     -----
-    Option i is out after replication r where its mean lies below that of another l that was still in by more
-    than W = max(0, lead / (2 r) (h² S² / lead² - r)), S² being the variance of their paired differences in
-    the first replications. Once W is 0 for all pairs that are left, only options with exactly equal means
-    can be left; the first of them is taken. Pairs that never differ have no variance and are told apart by
-    nothing, so they do not prolong a selection.
+    After replication r, an option is eliminated if its mean is below that of another surviving option by more
+    than W = max(0, lead / (2 r) (h² S² / lead² - r)), where S² is the variance of their paired differences in
+    the first stage. Once W is 0 for all surviving pairs, the survivors have exactly equal means, and the
+    first
+    is selected. Two options that never differ have zero variance, so they do not prolong the selection.
 
-    The probability of a correct selection holds for normal, independent replications.
+    The probability of correct selection holds for independent, normally distributed replications.
 
     References
     ----------
     Kim & Nelson (2001), A fully sequential procedure for indifference-zone selection in simulation, ACM
     TOMACS 11(3): h² = 2 eta (n0 - 1) with c = 1, and eta solves g(eta) = alpha / (k - 1), the bound that
-    holds whether or not options share their luck.
+    holds with or without common random numbers.
     """
 
     replications: int
-    """Taken so far."""
+    """The number of replications taken so far."""
     standing: tuple[int, ...]
-    """Options that are still in, ascending."""
+    """The indices of the surviving options, in ascending order."""
     eliminated_at: dict[int, int]
-    """Replications after which each option that is out went out, in that order."""
+    """The replication after which each eliminated option dropped out, in order of elimination."""
 
     def __init__(self, options: int, rule: SelectionRule) -> None:
         self.rule = rule
@@ -90,57 +91,60 @@ class Selection:
         self._sums = np.zeros(options)
         self._first_stage: list[FloatArray] = []
         self._horizons = np.full((options, options), np.inf)
-        """h² S² / lead² of every pair: replications from which on W is 0; not known before the first ones."""
+        """The replication count h² S² / lead² at which each pair's W reaches 0 (infinite at first)."""
 
     @property
     def counts(self) -> tuple[int, ...]:
-        """Replications of each option that the selection has used."""
+        """The number of replications used for each option."""
         return tuple(self.eliminated_at.get(option, self.replications) for option in range(len(self._sums)))
 
     @property
     def means(self) -> FloatArray:
-        """Mean of each option over the replications used; shape (options,)."""
+        """The mean of each option over its replications, shape (options,)."""
         means = self._sums / self.counts
         return -means if self.rule.smallest else means
 
     @property
     def settled(self) -> bool:
-        """Whether the selection has ended with its guarantee."""
+        """Whether the selection has reached a decision for which the guarantee holds."""
         return len(self.standing) == 1 or self.replications > self._max_horizon
 
     @property
     def finished(self) -> bool:
-        """Whether no more replications are wanted: it is settled, or they are all used up."""
+        """Whether the selection is settled or has reached the maximum number of replications."""
         return self.settled or self.replications >= self.rule.at_most
 
     @property
     def last_replication(self) -> int:
-        """Replications after which it ends at the latest."""
+        """An upper bound on the number of replications that the selection will use."""
         if self.finished:
             return self.replications
         return int(min(np.floor(self._max_horizon) + 1, self.rule.at_most))
 
     @property
     def best(self) -> int:
-        """Option with the best mean among those still in; of equal ones the first."""
+        """The index of the surviving option with the best mean. Ties go to the lowest index."""
         return max(self.standing, key=lambda option: float(self._sums[option]))
 
     @property
     def equals(self) -> tuple[int, ...]:
-        """Options that have exactly the mean of `best`; none until the selection is settled."""
+        """The other surviving options whose mean equals that of `best`. Empty until settled."""
         best, sums = self.best, self._sums
         return tuple(i for i in self.standing if self.settled and i != best and sums[i] == sums[best])
 
     def exclude(self, options: Collection[int]) -> None:
-        """Put some options, but not all, out after the first replications, whatever their values."""
+        """Mark options to be eliminated after the first stage regardless of their values.
+
+        At least one option must remain.
+        """
         self._excluded = options
 
     def take(self, values: FloatArray) -> None:
-        """Take the next replication of a selection that is not finished.
+        """Add one replication's values to an unfinished selection and eliminate inferior options.
 
         Parameters
         ----------
-        values : shape (options,), finite for every option that is still in; others are not looked at.
+        values : shape (options,). Values of surviving options must be finite, and the others are ignored.
         """
         standing = list(self.standing)
         signed = -values[standing] if self.rule.smallest else values[standing]
@@ -163,7 +167,7 @@ class Selection:
             return np.asarray(2 * eta * (len(first) - 1) * (variances / lead / lead))
 
     def _screen(self) -> None:
-        """Put out the options that lie too far behind another."""
+        """Eliminate each option whose mean is below another survivor's by more than the allowance W."""
         standing, count = np.array(self.standing), self.replications
         means = self._sums[standing] / count
         left = self._horizons[np.ix_(standing, standing)] - count
@@ -174,5 +178,5 @@ class Selection:
 
     @property
     def _max_horizon(self) -> float:
-        """Replications from which on W is 0 for all pairs that are left."""
+        """The number of replications at which the allowance W reaches 0 for all surviving pairs."""
         return float(self._horizons[np.ix_(self.standing, self.standing)].max())

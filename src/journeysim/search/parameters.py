@@ -1,8 +1,8 @@
-"""Parameters: numbers of a scenario that can be moved one at a time, and how each of them moves.
+"""The kinds of scenario parameter that can be varied one at a time, and how each kind is varied.
 
-A service moves by the mean of its distribution, a roster by whole servers, a share together with the others
-that it sums to 1 with. Every parameter moves from the value that it has in an option, whether the option
-changes it or not.
+A service time is varied through the mean of its distribution, a roster in whole servers, and a share together
+with the other shares that sum to 1 with it. Each parameter is varied from its value in a given option,
+whether or not that option changes it.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _DECIMALS = 9
 
 
 class ParameterKind(StrEnum):
-    """Kind of a parameter."""
+    """The category of a parameter, such as service time or staff count."""
 
     ARRIVALS = "arrivals"
     SERVICE = "service"
@@ -52,7 +52,7 @@ class ParameterKind(StrEnum):
 
 
 class PerturbationMode(StrEnum):
-    """How a move is given: as a factor, a step, or the value itself."""
+    """The way in which a perturbation changes a value: multiply, add or replace."""
 
     TIMES = "times"
     PLUS = "plus"
@@ -60,18 +60,21 @@ class PerturbationMode(StrEnum):
 
 
 class PerturbationError(Exception):
-    """A parameter cannot be moved this way; the message says why in plain words."""
+    """An error raised when a parameter cannot be varied as requested, with a message for the user."""
 
 
 @dataclass(frozen=True)
 class Perturbation:
-    """A factor, a step or a value; the value may be whatever the map can hold there."""
+    """A change to a parameter, given as a factor, an increment or a replacement value.
+
+    A replacement can be any value that the map accepts at that path.
+    """
 
     mode: PerturbationMode
     amount: Any
 
     def apply(self, value: float) -> float:
-        """Where a plain number is moved to."""
+        """Return the result of applying this perturbation to a number."""
         if isinstance(self.amount, bool) or not isinstance(self.amount, int | float):
             raise PerturbationError(lazy_format("a number is required, found {}", self.amount))
         if self.mode is PerturbationMode.TIMES:
@@ -81,9 +84,9 @@ class Perturbation:
 
 @dataclass(frozen=True)
 class PerturbedValue:
-    """New value of a parameter in one option, by path and as a text such as ``4.8 min``.
+    """A parameter's new value in one option, as patches by path and as text such as ``4.8 min``.
 
-    It is clipped where the move went beyond what is possible.
+    ``is_clipped`` is true if the requested value was outside the valid range.
     """
 
     patches: Mapping[str, Any]
@@ -92,7 +95,7 @@ class PerturbedValue:
 
 
 def get_branch_maps(option: Option) -> dict[str, Journey]:
-    """Maps of our branches by name; an only branch has none."""
+    """Return the maps of our bank's branches by name. A single branch has the name ``""``."""
     if option.market is None:
         return {"": option.journey}
     return {branch.name: branch.journey for branch in option.market.banks[OURS].branches}
@@ -100,22 +103,28 @@ def get_branch_maps(option: Option) -> dict[str, Journey]:
 
 @dataclass(frozen=True)
 class ParameterLocation:
-    """Where a number stands: in the map of a branch, or from ``behaviour`` on; an only branch has no name."""
+    """The location of a parameter, either in a branch's map or under ``behaviour``.
+
+    ``branch`` is empty if the bank has a single branch.
+    """
 
     loc: tuple[str, ...]
     branch: str = ""
 
     @property
     def path(self) -> str:
-        """As ``--set`` and ``--vary`` take it."""
+        """The parameter's dotted path, as accepted by ``--set`` and ``--vary``."""
         return join_path("branches", self.branch, *self.loc) if self.branch else join_path(*self.loc)
 
     def get_journey(self, option: Option) -> Journey:
-        """The branch's map in an option."""
+        """Return the map of this location's branch in the given option."""
         return get_branch_maps(option).get(self.branch, option.journey)
 
     def get_value(self, option: Option, default: Any = None) -> Any:
-        """The plain data that an option has there, else ``default``; `PerturbationError` where there is neither."""
+        """Return an option's raw value at this location, or ``default`` if it has none.
+
+        `PerturbationError` is raised if there is neither a value nor a default.
+        """
         if self.loc[0] == "behaviour":
             known = {parameter.path: parameter.value for parameter in list_parameters(option.behaviour)}
             value: Any = known.get(join_path(*self.loc[1:]))
@@ -130,7 +139,7 @@ class ParameterLocation:
         return value
 
     def get_distribution(self, option: Option) -> Distribution:
-        """The distribution of durations there."""
+        """Return an option's duration distribution at this location, or raise `PerturbationError`."""
         for loc, distribution in self.get_journey(option).distributions():
             if tuple(map(str, loc)) == self.loc:
                 return distribution
@@ -139,7 +148,7 @@ class ParameterLocation:
 
 @dataclass(frozen=True)
 class VariableParameter(ABC):
-    """A number that can be moved, with its name within its branch."""
+    """The base class of parameters that can be varied. ``name`` is the label within a branch."""
 
     location: ParameterLocation
     kind: ParameterKind
@@ -147,39 +156,40 @@ class VariableParameter(ABC):
 
     @property
     def path(self) -> str:
-        """Where it stands, as ``--vary`` and ``--set`` take it."""
+        """The parameter's dotted path, as accepted by ``--vary`` and ``--set``."""
         return self.location.path
 
     @property
     def title(self) -> str:
-        """What tables call it: with its branch, where there are several."""
+        """The parameter's label in tables, prefixed with its branch if there are several."""
         return f"{self.location.branch}: {self.name}" if self.location.branch else self.name
 
     @abstractmethod
     def format_base_value(self, option: Option) -> str:
-        """Value in an option, in a few characters; `PerturbationError` where there is no such number."""
+        """Return the parameter's value in an option as short text, or raise `PerturbationError`."""
 
     @abstractmethod
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Value after the move in an option; `PerturbationError` where it cannot be moved."""
+        """Return the parameter's perturbed value in an option, or raise `PerturbationError`."""
 
 
 @dataclass(frozen=True)
 class DurationParameter(VariableParameter):
-    """A distribution of durations, moved as a whole: shape and family stay as they are.
+    """A duration distribution that is varied by scaling, which preserves its family and shape.
 
-    Others ``linked_locations`` move by the same factor, as the wrap-up does with its service.
+    The distributions at ``linked_locations``, such as the wrap-up after a service, are scaled by the same
+    factor.
     """
 
     linked_locations: tuple[ParameterLocation, ...] = ()
 
     def format_base_value(self, option: Option) -> str:
-        """Its mean, or that it differs."""
+        """Return the mean duration as text, or a placeholder if it varies by need or segment."""
         mean = self._compute_mean(option)
         return lazy_format("differs") if mean is None else _format_minutes(mean)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Every duration times the factor that gives the wanted mean; what is 0 stays 0."""
+        """Scale the distribution to the requested mean. Durations of 0 stay 0."""
         mean = self._compute_mean(option)
         if perturbation.mode is PerturbationMode.TIMES:
             factor = perturbation.apply(1.0)
@@ -209,7 +219,7 @@ class DurationParameter(VariableParameter):
         )
 
     def _compute_mean(self, option: Option) -> float | None:
-        """Minutes; None where it differs by need or segment."""
+        """Return the mean duration in minutes, or None if it varies by need or segment."""
         distribution = self.location.get_distribution(option)
         differs = any(inner.by_need or inner.by_segment for _, inner in distribution.walk())
         return None if differs else distribution.mean_min()
@@ -217,14 +227,17 @@ class DurationParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class RosterParameter(VariableParameter):
-    """A roster, moved by whole servers in every slot that has any; the last one is never taken away."""
+    """A staff count that is varied by whole servers in every staffed time slot.
+
+    A factor or an increment never removes the last server from a slot.
+    """
 
     def format_base_value(self, option: Option) -> str:
-        """One number, or the smallest and the largest of the day."""
+        """Return the staff count as text, or its range if the count varies over time."""
         return _format_roster(self.location.get_value(option))
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """The roster with more or fewer servers in every slot that has any."""
+        """Return the roster with servers added to or removed from every staffed time slot."""
         roster = self.location.get_value(option)
         if isinstance(roster, dict) and "file" in roster:
             if perturbation.mode is not PerturbationMode.PLUS or not isinstance(perturbation.amount, int):
@@ -241,7 +254,7 @@ class RosterParameter(VariableParameter):
 
 
 def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]:
-    """A roster by time, by day or both after a move, and whether fewer were asked for than possible."""
+    """Apply a perturbation to every count in a nested roster, and return (roster, was clipped)."""
     if not isinstance(roster, dict):
         return _perturb_server_count(roster, perturbation)
     perturbed = {key: _perturb_roster(inner, perturbation) for key, inner in roster.items()}
@@ -251,7 +264,7 @@ def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]
 
 
 def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, bool]:
-    """Servers after a move, and whether it asked for fewer than possible."""
+    """Apply a perturbation to one server count, and return (count, was clipped to the minimum)."""
     wanted = perturbation.apply(count) if count else 0
     if perturbation.mode is PerturbationMode.TIMES:
         wanted = round(wanted)
@@ -277,20 +290,20 @@ def _format_roster(roster: Any) -> str:
 
 
 def _flatten_counts(roster: Any) -> list[int]:
-    """All numbers of a roster by time, by day or both."""
+    """Return all server counts in a roster that can be nested by day and time."""
     if not isinstance(roster, dict):
         return [roster]
     return [count for inner in roster.values() for count in _flatten_counts(inner)]
 
 
 def _format_value_range(values: Collection[float], digits: int = 3) -> str:
-    """The smallest and the largest value, or the only one."""
+    """Format values as ``LOW to HIGH``, or as one number if both ends look the same."""
     low, high = (format_compact(value, digits) for value in (min(values), max(values)))
     return low if low == high else lazy_format("{} to {}", low, high)
 
 
 def format_compact(value: float, digits: int = 3) -> str:
-    """A number with so many digits, never as 1.08e+04."""
+    """Format a number to ``digits`` significant digits without scientific notation."""
     return f"{float(f'{value:.{digits}g}'):.12g}"
 
 
@@ -299,7 +312,7 @@ def _format_minutes(minutes: float) -> str:
 
 
 def _parse_minutes(duration: object) -> float:
-    """Minutes of a duration; `PerturbationError` where it is none."""
+    """Parse a duration into minutes, raising `PerturbationError` if it is invalid."""
     try:
         return parse_duration(duration)
     except PydanticCustomError as error:
@@ -310,19 +323,19 @@ def _parse_minutes(duration: object) -> float:
 
 @dataclass(frozen=True)
 class ScalarParameter(VariableParameter):
-    """A number or a single duration; ``default`` is what it is where the map has none."""
+    """A parameter that is a single number or duration. ``default`` applies if the map omits it."""
 
     minimum: float = -math.inf
     maximum: float = math.inf
     default: float | None = None
 
     def format_base_value(self, option: Option) -> str:
-        """The number."""
+        """Return the parameter's number or duration in an option as short text."""
         value = self._get_value(option)
         return _format_minutes(_parse_minutes(value)) if isinstance(value, str) else format_compact(value, 4)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """The number moved, within its limits."""
+        """Return the perturbed value, clipping a number to the parameter's minimum and maximum."""
         value = self._get_value(option)
         if isinstance(value, str):
             duration = (
@@ -339,7 +352,7 @@ class ScalarParameter(VariableParameter):
             and self.kind in (ParameterKind.OTHER, ParameterKind.BEHAVIOUR)
             and perturbation.mode is PerturbationMode.TIMES
         ):
-            # A whole number moves by one at least.
+            # Change an integer by at least 1.
             rounded = round(wanted)
             wanted = rounded if rounded != value else value + (1 if wanted > value else -1)
         new = min(max(wanted, self.minimum), self.maximum)
@@ -356,10 +369,13 @@ class ScalarParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class MarginParameter(ScalarParameter):
-    """What customers bring: an estimate that moves is no price, so they buy as much more instead."""
+    """A segment's annual margin, which is varied through the quantity sold.
+
+    Changing the margin itself would count as a price change, to which customers react.
+    """
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """The margin moved by what is sold."""
+        """Return patches that reach the requested margin by scaling the segment's ``sold`` factor."""
         perturbed = super().perturb(option, perturbation)
         factor = perturbed.patches[self.path] / self._get_value(option)
         if factor <= 0:
@@ -372,30 +388,30 @@ class MarginParameter(ScalarParameter):
 
 
 Shares = Mapping[str, Mapping[str, float]]
-"""Shares by name that sum to 1, for one or more kinds of customers each."""
+"""Sets of named shares that each sum to 1, keyed by customer segment."""
 
 
 @dataclass(frozen=True)
 class ShareParameter(VariableParameter):
-    """One of several shares that sum to 1; what it gains, the others lose in proportion."""
+    """One of several shares that sum to 1. When it is varied, the others are rescaled in proportion."""
 
-    key: str  # its name among the others
-    get_shares: Callable[[Option], Shares]  # all of them in an option
+    key: str  # the name of this share within its set
+    get_shares: Callable[[Option], Shares]  # returns an option's sets of shares
     build_patches: Callable[
         [Option, Shares], Mapping[str, Any]
-    ]  # what to set in an option to get other shares
+    ]  # returns the patches that set new shares in an option
 
     def format_base_value(self, option: Option) -> str:
-        """The share, or the smallest and the largest where it differs by customers."""
+        """Return the share as text, or its range if the share varies by segment."""
         return _format_value_range([shares[self.key] for shares in self.get_shares(option).values()])
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """The share moved, with the others adjusted."""
+        """Return the perturbed share, with the other shares rescaled so that the total stays 1."""
         before = self.get_shares(option)
         after, clipped = dict(before), False
         for customers, shares in before.items():
             value = shares[self.key]
-            # A share that is 0 or 1 for some customers stays so unless it is set outright.
+            # A share of 0 or 1 in a segment changes only if it is set to an explicit value.
             wanted = (
                 value
                 if value in (0, 1) and perturbation.mode is not PerturbationMode.TO
@@ -420,15 +436,15 @@ class ShareParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class ExplicitValueParameter(VariableParameter):
-    """Anything else that can be set: it has no usual range, so its values must be named."""
+    """A parameter without a default range, whose low and high values the user must give explicitly."""
 
     def format_base_value(self, option: Option) -> str:
-        """The present value, where it is short."""
+        """Return the current value as text, or an empty string for a list or mapping."""
         value = self.location.get_value(option, "")
         return "" if isinstance(value, dict | list) else str(value)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:  # noqa: ARG002 -- the same in every option
-        """The value named."""
+        """Return a patch that sets the explicit value, rejecting factors and increments."""
         if perturbation.mode is not PerturbationMode.TO:
             raise PerturbationError(
                 gettext_noop("there is no number there: give the values themselves, LOW..HIGH")

@@ -1,7 +1,7 @@
-"""Which numbers of a scenario can be moved, how far, and what improvements cost.
+"""The variable parameters of a scenario, their ranges, and the standard improvements with their costs.
 
-`sensitivity` moves each down and up, to the ends of a range, to see what an answer depends on; `golden` moves
-what a branch can improve by one notch.
+`sensitivity` varies each parameter to both ends of its range. `golden` applies one small, standard
+improvement to each parameter that a branch can influence.
 """
 
 from __future__ import annotations
@@ -48,17 +48,19 @@ from journeysim.search.parameters import (
 from journeysim.units import to_ticks
 
 DEFAULT_RELATIVE_RANGE = 0.2
-"""How far a number is moved down and up by default, as a share of itself: assumption."""
+"""The default relative change of a parameter in each direction (an assumption)."""
 
 IMPROVEMENT_STEPS: Mapping[ParameterKind, Perturbation] = {
     ParameterKind.SERVICE: Perturbation(PerturbationMode.TIMES, 0.9),
     ParameterKind.ATTENTIVE: Perturbation(PerturbationMode.PLUS, 0.1),
     ParameterKind.FAILS: Perturbation(PerturbationMode.TIMES, 0.5),
 }
-"""Improvements of a branch by one notch. Assumption: each is about as hard to get as the others."""
+"""The size of each standard improvement. Assumption: all are about equally hard to achieve."""
 _CONDITION_ORDER = ("seated", "informed", "explained", "occupied", "comfortable", "fair")
-"""What makes waiting better, one notch after the other. Assumption: from what nearly every branch has to what
-few have."""
+"""The order in which waiting conditions are added as improvements.
+
+Assumption: the list runs from the most common condition in branches to the least common.
+"""
 
 _IMPROVEMENT_TEXTS = {
     ParameterKind.SERVICE: (gettext_noop("shorter service at {place}"), gettext_noop("service × {factor}")),
@@ -75,13 +77,13 @@ _IMPROVEMENT_TEXTS = {
         gettext_noop("fails {before} → {after}"),
     ),
 }
-"""Title and detail of each."""
+"""The (title, detail) templates of each kind of improvement."""
 _ASSUMPTION_MARKER = "assumption"
-"""This word is in the source of every constant that nobody has measured."""
+"""The word that marks the source of a behaviour parameter as unmeasured."""
 _CALIBRATION_TARGETS = ("leaving.per_year", "leaving.for_service", "survey.")
-"""Constants that only say what the baseline is scaled to."""
+"""The behaviour parameters that serve only as calibration targets for the baseline."""
 _RESCHEDULING_PATH = "choosing.another_time"
-"""Matters only where an option closes when customers used to come."""
+"""The path of a parameter that matters only if an option closes at times when customers used to come."""
 _FACTOR_PATTERN = re.compile(r"[x×]\s*([0-9]*\.?[0-9]+)")
 _STEP_PATTERN = re.compile(r"[+-]\s*[0-9]*\.?[0-9]+(\s*[a-z]+)?")
 _PERCENT_PATTERN = re.compile(r"\s*([0-9]*\.?[0-9]+)\s*%")
@@ -93,7 +95,7 @@ _SUM_TO_ONE = {
 
 
 _ParameterSpecs = Mapping[tuple[str, ...], tuple[Any, ...]]
-"""Numbers by where they stand, ``*`` being every entry of a section: type, kind, title and limits."""
+"""The (class, kind, title, *limits) of parameters by location, where ``*`` matches every entry."""
 _MEASURED_SPECS: _ParameterSpecs = {
     ("segments", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience of {segment}")),
     ("segments", "*", "acceptable_wait"): (
@@ -135,7 +137,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
 
 
 def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
-    """Some numbers of an option's maps, where these have them."""
+    """Yield a parameter for each location in ``specs`` that has a non-zero value in the option's maps."""
     for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
         get_branch_maps(option).items(), specs.items()
     ):
@@ -147,7 +149,7 @@ def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[Variab
 
 
 def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
-    """The numbers of an option's maps that a planner chose or measured."""
+    """Yield the map parameters that are varied by default, such as arrivals, service times and staff."""
     for branch, journey in get_branch_maps(option).items():
         yield ScalarParameter(
             ParameterLocation(("arrivals", "scale"), branch),
@@ -186,28 +188,33 @@ def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
 
 
 def list_share_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Shares of all segments and needs, even where there are two and one move changes both."""
+    """Yield the shares of all segments and needs, including both shares of a complementary pair."""
     for branch, journey in get_branch_maps(option).items():
         yield from _list_segment_shares(branch, journey)
         yield from _list_need_shares(branch, journey)
 
 
 def list_money_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Return the margins, the values of outcomes, and the costs of staff and steps, for each branch."""
+    """Return the parameters for margins, outcome values, and staff and step costs in each branch."""
     return _build_parameters(option, _MONEY_SPECS)
 
 
 def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Parameters varied only with ``--all``: routes, balking, room, bookings, days and staff that differ."""
+    """Yield the parameters that are varied only with ``--all``, such as routing and balking.
+
+    The others are queue patience and capacity, no-shows, day-to-day variation, sickness and staff speed.
+    """
     for branch, journey in get_branch_maps(option).items():
         yield from _list_route_shares(branch, journey)
     yield from _build_parameters(option, _OPTIONAL_SPECS)
 
 
 def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> Iterator[VariableParameter]:
-    """Constants of how people behave that the scenario uses: those assumed, or ``include_measured`` ones as well.
+    """Yield the assumed behaviour parameters that the scenario uses.
 
-    Words are left out, and what the baseline is scaled to.
+    With ``include_measured``, parameters that have a published source are included too. Non-numeric
+    parameters
+    and the baseline's calibration targets are always omitted.
     """
     in_market, today = scenario.options[0].market is not None, scenario.baseline_option
     closes = any(option.expected_beside(today).missed.any() for option in scenario.options)
@@ -233,7 +240,7 @@ def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> 
 
 
 def describe_fixed_parameters(scenario: Scenario) -> list[str]:
-    """What is never varied, and why."""
+    """Return texts that list the parameters that are never varied, with the reasons."""
     if scenario.baseline_option.market is None:
         return []
     return [
@@ -243,11 +250,11 @@ def describe_fixed_parameters(scenario: Scenario) -> list[str]:
 
 
 ParameterRange = tuple[VariableParameter, Perturbation, Perturbation]
-"""A parameter, and its moves to the lower and the upper end."""
+"""A parameter with the perturbations that give the low and high ends of its range."""
 
 
 def build_default_range(parameter: VariableParameter) -> ParameterRange:
-    """The range where none is given: one server less and one more, else a fifth less and a fifth more."""
+    """Return a parameter's default range, which is ±1 server for staff counts and otherwise ±20%."""
     if isinstance(parameter, RosterParameter):
         return parameter, Perturbation(PerturbationMode.PLUS, -1), Perturbation(PerturbationMode.PLUS, 1)
     return (
@@ -260,10 +267,11 @@ def build_default_range(parameter: VariableParameter) -> ParameterRange:
 def parse_ranges(
     settings: Iterable[str], known: Sequence[VariableParameter], option: Option
 ) -> list[ParameterRange]:
-    """Read which parameters to vary, and between which ends: ``PATH`` or ``PATH=LOW..HIGH``.
+    """Parse ``--vary`` settings (``PATH`` or ``PATH=LOW..HIGH``) into parameter ranges.
 
-    An end is a value as the map writes it, a factor (``x0.7``) or a step (``+1``, ``-2 min``). Numbers that
-    are not ``known`` are looked up in the option's map, and move without what belongs to them.
+    Each end is a value in the map's notation, a factor (``x0.7``) or an increment (``+1``, ``-2 min``). A
+    path
+    that is not in ``known`` is looked up in the option's map and is varied without any linked values.
     """
     by_path = {parameter.path: parameter for parameter in known}
     return parse_all(lambda setting: _parse_range(setting, by_path, option), settings)
@@ -284,7 +292,7 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
             problem = "there is no number that could be changed by itself"
             raise InputError.at(where, problem, path, hint)
         return build_default_range(parameter)
-    # Times of day and decimals hold single dots and colons, never two dots.
+    # Splitting at ".." is safe, because times and decimals never contain two consecutive dots.
     low, dots, high = (part.strip() for part in ends.partition(".."))
     if not dots or not low or not high:
         hint = "x0.8..x1.2 for a fifth less and a fifth more"
@@ -296,7 +304,7 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
 
 
 def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
-    """The parameter at any other path."""
+    """Build a parameter for an arbitrary path, choosing its class from the value found there."""
     location = ParameterLocation(tuple(split_path(path)))
     settable = ExplicitValueParameter(location, ParameterKind.OTHER, path)
     value = location.get_value(option, "")
@@ -311,7 +319,7 @@ def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
 
 
 def _parse_perturbation(text: str, where: str) -> Perturbation:
-    """Read an end: a factor, a step, a percentage, or a value as the map writes it."""
+    """Parse one end of a range, which is a factor, an increment, a percentage or a literal value."""
     if factor := _FACTOR_PATTERN.fullmatch(text):
         return Perturbation(PerturbationMode.TIMES, float(factor.group(1)))
     if share := _PERCENT_PATTERN.fullmatch(text):
@@ -324,13 +332,13 @@ def _parse_perturbation(text: str, where: str) -> Perturbation:
 
 
 def _is_reversed(low: Perturbation, high: Perturbation) -> bool:
-    """Whether the first end lies above the second, as far as the ends alone can tell."""
+    """Return whether a range's low end exceeds its high end, if the two are directly comparable."""
     first, second = _to_number(low.amount), _to_number(high.amount)
     return low.mode is high.mode and first is not None and second is not None and first > second
 
 
 def _to_number(amount: object) -> float | None:
-    """A number, or the minutes of a duration; None for anything else."""
+    """Return a number as a float, a duration in minutes, or None for any other value."""
     if isinstance(amount, int | float) and not isinstance(amount, bool):
         return float(amount)
     try:
@@ -341,40 +349,40 @@ def _to_number(amount: object) -> float | None:
 
 @dataclass(frozen=True)
 class Improvement:
-    """One small improvement that a branch can make."""
+    """A small, standard improvement to a branch, such as 10% shorter service at one touchpoint."""
 
-    lever: ParameterKind  # kind of improvement
-    branch: str  # whose map; empty for a bank's only one
-    # the touchpoint, for attentive staff the group, for better waiting the queue or its line group
+    lever: ParameterKind  # the kind of improvement
+    branch: str  # the branch's name, or empty if the bank has a single branch
+    # the touchpoint, staff group (for attentiveness), or queue or line group (for waiting conditions)
     place: str
-    detail: str  # what changes, in a few words
-    patches: Mapping[str, Any]  # new values by path, as an option of a scenario has them
-    touches: tuple[str, ...]  # touchpoints that it changes, in map order
-    groups: tuple[str, ...]  # staff groups that serve there, in map order
-    option: str = ""  # name of the option that makes it; empty until there is one
-    # None where nobody said it, or the map does not say what the staff costs
+    detail: str  # a short description of the change
+    patches: Mapping[str, Any]  # new values by path, as in an option's ``set``
+    touches: tuple[str, ...]  # the touchpoints affected, in map order
+    groups: tuple[str, ...]  # the staff groups that serve them, in map order
+    option: str = ""  # the name of the option that applies it, or empty until one is assigned
+    # None if the cost has not been computed, or depends on staff costs that the map lacks
     cost_per_year: float | None = None
-    language: Language | None = None  # of its title; None: that spoken where it is read
+    language: Language | None = None  # the language of the title, or None for the current language
 
     @property
     def where(self) -> str:
-        """The place, with its branch where there are several."""
+        """The improvement's place, prefixed with its branch if there are several."""
         return f"{self.branch}: {self.place}" if self.branch else self.place
 
     @property
     def title(self) -> str:
-        """Lever and place, such as ``shorter service at counter``."""
+        """The improvement's label, such as ``shorter service at counter``."""
         with use_language(self.language):
             return _(_IMPROVEMENT_TEXTS[self.lever][0]).format(place=self.where)
 
 
 def list_improvements(option: Option) -> list[Improvement]:
-    """Every improvement that an option's maps have room for, by branch, lever and map order.
+    """Return every possible improvement to an option's maps, sorted by branch, lever and map order.
 
     Notes
     -----
-    What cannot be improved has no notch: a service that takes no time, staff who are always attentive or meet
-    nobody, a line with every condition that makes waits feel shorter.
+    There is no improvement for a service that takes no time, for staff who are always attentive or never meet
+    customers, or for a queue that already has every condition that makes waits feel shorter.
     """
     improvements = [*_list_waiting_improvements(option)]
     for parameter in list_map_parameters(option):
@@ -388,7 +396,7 @@ def list_improvements(option: Option) -> list[Improvement]:
 
 
 def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
-    """An improvement, if there is room for it and anybody feels it."""
+    """Yield the standard improvement of a parameter, if it is possible and affects a touchpoint."""
     perturbation, place, journey = (
         IMPROVEMENT_STEPS[parameter.kind],
         parameter.location.loc[1],
@@ -424,7 +432,10 @@ def _find_touchpoints_for_lines(journey: Journey, lines: Iterable[str]) -> tuple
 
 
 def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
-    """The next condition that a line lacks and that makes a wait feel shorter; a group gets it together."""
+    """Yield for each queue an improvement that adds the next missing waiting condition.
+
+    Only conditions that make waits feel shorter are added. The queues of a line group are improved together.
+    """
     factors = option.behaviour.waiting.conditions.model_dump()
     helpful = [condition for condition in _CONDITION_ORDER if factors[condition] < 1]
     for branch, journey in get_branch_maps(option).items():
@@ -454,7 +465,7 @@ def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
 def _build_share_parameter(
     locations: Mapping[str, ParameterLocation], key: str, kind: ParameterKind, name: str
 ) -> ShareParameter:
-    """One of several numbers that sum to 1, each of which is set by itself."""
+    """Build the parameter for one of several shares that sum to 1 and are stored at separate paths."""
 
     def get_shares(option: Option) -> Shares:
         return {"": {other: float(location.get_value(option)) for other, location in locations.items()}}
@@ -477,7 +488,7 @@ def _list_segment_shares(branch: str, journey: Journey) -> list[VariableParamete
 
 
 def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
-    """Shares of needs, which sum to 1 for each segment."""
+    """Return a parameter for each need's share. The shares sum to 1 within each segment."""
     if any(need.share is None for need in journey.needs.values()):
         return []
     title = _("share of {name}")
@@ -508,7 +519,7 @@ def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
 
 
 def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParameter]:
-    """Where customers go next: probabilities of rules, and shares of their targets."""
+    """Yield the routing parameters: each rule's probability and the shares of its destinations."""
     for point, touchpoint in journey.touchpoints.items():
         rules_location = ParameterLocation(("touchpoints", point, "next"), branch)
         for number, rule in enumerate(touchpoint.next):
@@ -525,7 +536,10 @@ def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParame
 def _build_route_parameter(
     rules_location: ParameterLocation, number: int, target: str, onward: str
 ) -> VariableParameter:
-    """The share of one target of a rule; without a target, the probability of the rule."""
+    """Build the parameter for a routing rule's share of ``target``, or for the rule's probability.
+
+    The probability is used if ``target`` is empty.
+    """
     key = "to" if target else "probability"
     loc = (number, key, target) if target else (number, key)
 
@@ -547,12 +561,15 @@ def _build_route_parameter(
 
 
 def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
-    """Shares worth moving: of two, one move changes both; one alone cannot move."""
+    """Drop shares that cannot vary independently: the second of a pair, or a single share."""
     return shares[:1] if len(shares) == 2 else shares if len(shares) > 2 else []
 
 
 def _get_schema_bounds(loc: Sequence[str]) -> tuple[float, float]:
-    """Range of a constant that the format allows, infinite where it has no limit."""
+    """Return the (minimum, maximum) that the schema allows for a behaviour parameter.
+
+    A bound is infinite if the schema does not limit it.
+    """
     *sections, last = loc
     model: Any = Behaviour
     for part in sections:
@@ -570,20 +587,20 @@ _WEEKS_PER_YEAR = 52
 
 @dataclass(frozen=True)
 class CostRule:
-    """Yearly cost of an improvement."""
+    """A rule that gives an improvement's annual cost as an amount or as a share of staff cost."""
 
-    value: float  # a share of what the staff groups that serve there cost a year, or a sum; >= 0
-    is_share: bool  # whether it is a share. For better waiting, a sum is per line that is equipped.
-    meaning: str = gettext_noop("as set")  # what the money is for
+    value: float  # an amount, or a share of the annual cost of the staff groups involved; >= 0
+    is_share: bool  # whether ``value`` is a share. An amount for waiting conditions is per queue.
+    meaning: str = gettext_noop("as set")  # what the cost pays for
 
     @property
     def text(self) -> str:
-        """As the command line takes it: ``5%`` or ``5000``."""
+        """The value in ``--cost`` notation, such as ``5%`` or ``5000``."""
         return f"{self.value * 100:g}%" if self.is_share else f"{self.value:.12g}"
 
 
 Costs = Mapping[str, CostRule]
-"""Rules by lever, such as ``service``, and of single places, such as ``service.counter``."""
+"""Cost rules keyed by lever, such as ``service``, or by lever and place, such as ``service.counter``."""
 
 DEFAULT_COSTS: Costs = {
     ParameterKind.SERVICE: CostRule(0.05, True, gettext_noop("training and tools")),
@@ -591,21 +608,26 @@ DEFAULT_COSTS: Costs = {
     ParameterKind.CONDITIONS: CostRule(5000.0, False, gettext_noop("furniture, displays and their upkeep")),
     ParameterKind.FAILS: CostRule(0.20, True, gettext_noop("maintenance and better equipment")),
 }
-"""Assumptions, in the currency of the map: no published costs are known to hold for branches in general, so
-planners should set their own."""
+"""The default cost of each lever, in the map's currency.
+
+These are assumptions. No published costs are known to apply to branches in general, so planners should set
+their own.
+"""
 
 
 def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable[Improvement] = ()) -> Costs:
-    """The default costs, with those that settings replace; a place must be that of a notch.
+    """Return the default cost rules, overridden by ``--cost`` settings.
 
-    Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``; a value with % is a share, one without a sum.
+    Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``, where PLACE must belong to one of
+    ``improvements``.
+    A value with % is a share of staff cost, and any other value is an amount.
     """
     places = [(improvement.lever, improvement.place) for improvement in improvements]
     return {**DEFAULT_COSTS, **dict(parse_all(lambda setting: _parse_cost_rule(setting, places), settings))}
 
 
 def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
-    """Read the cost of a lever, or of one of the places where it can be pulled."""
+    """Parse one ``--cost`` setting into its key (``LEVER`` or ``LEVER.PLACE``) and its cost rule."""
     where, match = f"--cost {preview_value(setting)}", _COST_PATTERN.fullmatch(setting)
     if match is None or not float(match.group(2)) <= _MAX_COST:
         hint = "service=5% of the yearly cost of those who serve there, or conditions=3000 a year"
@@ -624,7 +646,7 @@ def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[s
 def compute_improvement_cost(
     improvement: Improvement, costs: Costs, group_costs: Mapping[str, float]
 ) -> float | None:
-    """Yearly cost of a notch; None where it is a share of staff costs that the map does not give."""
+    """Return an improvement's annual cost, or None if it depends on staff costs that the map lacks."""
     rule = costs.get(f"{improvement.lever}.{improvement.place}", costs[improvement.lever])
     if not rule.is_share:
         return rule.value * (len(improvement.patches) if improvement.lever is ParameterKind.CONDITIONS else 1)
@@ -633,9 +655,10 @@ def compute_improvement_cost(
 
 
 def compute_annual_staff_costs(option: Option) -> dict[str, dict[str, float]]:
-    """Yearly cost of every staff group of our branches, by branch and name; an only branch has no name.
+    """Return the annual cost of each staff group, keyed by branch and then by group.
 
-    It counts rostered hours within opening hours, also of the absent, without overtime.
+    The cost covers rostered hours within opening hours, including those of absent staff but not overtime. A
+    single branch has the name ``""``.
     """
     market = option.market
     if market is None:

@@ -1,4 +1,4 @@
-"""What searches share: options made of moves, all in one run under the same luck, and how they compare."""
+"""Shared helpers that turn perturbations into options and compare them under common random numbers."""
 
 from __future__ import annotations
 
@@ -40,7 +40,10 @@ from journeysim.units import FloatArray
 
 
 def usual_metric(scenario: Scenario) -> str:
-    """Return the metric by which a run recommends: money, else customers or successes, else service level."""
+    """Return the default metric for comparing a scenario's options, the same one that ``run`` uses.
+
+    This is a financial metric if possible, otherwise customers or successful cases, otherwise service level.
+    """
     baseline = scenario.baseline_option
     if baseline.market is not None:
         return NPV if earns_money(baseline) else CUSTOMERS
@@ -50,29 +53,29 @@ def usual_metric(scenario: Scenario) -> str:
 
 
 def earns_money(option: Option) -> bool:
-    """Whether an option's customers have margins or the outcomes of its cases have values."""
+    """Return whether an option has revenue, from customer margins or from the values of case outcomes."""
     return (option.market is not None and bool(option.market.margins().any())) or has_outcome_values(
         option.journey
     )
 
 
 def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str:
-    """What messages call a scenario: a given name, its own, or its file."""
+    """Return the label of a scenario in messages: ``name`` if given, otherwise its own name or path."""
     return name or (scenario.name if isinstance(scenario, Scenario) else str(scenario))
 
 
 def describe_confirmation(scenario: Scenario) -> str:
-    """On what a search confirms its result, as words: the replications of another seed."""
+    """Return a phrase for progress messages that says how the confirmation run is independent."""
     return _("in fresh worlds") if scenario.draws_worlds else _("with other customers")
 
 
 def for_a_year(answer: str, scenario: Scenario, language: Language | None = None) -> str:
-    """An answer in yearly sums; where the scenario may be about a special day, with that condition.
+    """Add a caveat to an answer with annual figures if the scenario may describe an atypical day.
 
-    A run repeats its days as long as it lasts, such as a pay day that really comes once a month.
+    A run repeats its days for the whole horizon, even a pay day that really occurs only once a month.
     """
     changed = [split_path(path) for key in ("set", "remove") for path in scenario.resolved.get(key, ())]
-    # That more customers come every day is an ordinary question, and `arrivals.scale` asks it.
+    # Scaling all arrivals (`arrivals.scale`) describes every day, so it needs no caveat.
     if not any(
         (path[0] == "arrivals" and path[1:] not in (["scale"], ["visit_frequency"]))
         or path[-1] == "start_with"
@@ -89,14 +92,14 @@ def for_a_year(answer: str, scenario: Scenario, language: Language | None = None
 
 
 def check_replications(replications: int) -> list[Problem]:
-    """Why a number of replications is too small for an interval; empty where it is not."""
+    """Return a problem if there are too few replications (under 2) for a confidence interval."""
     if replications >= 2:
         return []
     return [Problem("", 0, 0, "", "at least 2 replications are required", str(replications))]
 
 
 def claim_unique_name(title: str, taken: set[str]) -> str:
-    """A name that no other option has: the title, shortened where it is too long."""
+    """Return a unique option name based on ``title``, shortened if necessary, and add it to ``taken``."""
     name, number = title[:MAX_NAME_LENGTH].strip(), 2
     while name in taken:
         mark = f" ({number})"
@@ -106,13 +109,13 @@ def claim_unique_name(title: str, taken: set[str]) -> str:
 
 
 _INHERITED_KEYS = ("cost_once", "new_customers", "new_customers_come", "half_life_months")
-"""What an option has beside its changes to the map and their cost."""
+"""The keys that a perturbed option inherits, apart from its map changes and annual cost."""
 
 
 def build_perturbed_option(
     scenario: Scenario, option: str, patches: Mapping[str, Any], cost_per_year: float = 0.0
 ) -> dict[str, Any]:
-    """An option with a move, written as in a scenario file: its own changes, then those of the move."""
+    """Return the scenario-file entry of an option with extra patches applied after its own changes."""
     written = scenario.resolved["options"].get(option, {})
     cost = written.get("cost_per_year", 0.0) + cost_per_year
     inherited = {key: written[key] for key in _INHERITED_KEYS if key in written}
@@ -122,26 +125,26 @@ def build_perturbed_option(
 def build_comparison_scenario(
     scenario: Scenario, label: str, base_options: Sequence[Option], perturbed: Mapping[str, Mapping[str, Any]]
 ) -> Scenario:
-    """Make moves options of one scenario, read and checked as any other.
+    """Build and validate a scenario that contains the base options and their perturbed versions.
 
     Parameters
     ----------
-    scenario : whose map is moved.
-    label : what the new scenario is called beside its own name.
-    base_options : options that stay as they are, the baseline first.
-    perturbed : options by name, each as `build_perturbed_option` returns it.
+    scenario : the scenario whose map is perturbed.
+    label : the text added to the scenario's name.
+    base_options : the unperturbed options, baseline first.
+    perturbed : the perturbed options by name, as returned by `build_perturbed_option`.
 
     Raises
     ------
     InputError
-        A move makes no map that can be run.
+        If a perturbation makes the map invalid.
     """
     resolved = dict(scenario.with_options(label, base_options, baseline=base_options[0].name).resolved)
     return reload_scenario({**resolved, "options": resolved["options"] | perturbed}, scenario.files)
 
 
 def reload_scenario(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> Scenario:
-    """Read and check a changed scenario as any other.
+    """Load and validate a modified scenario by writing it to a temporary folder.
 
     Parameters
     ----------
@@ -150,7 +153,7 @@ def reload_scenario(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> 
     Raises
     ------
     InputError
-        It cannot be run.
+        If the scenario is invalid.
     """
     with tempfile.TemporaryDirectory(prefix="journeysim-") as name:
         folder = Path(name)
@@ -161,7 +164,7 @@ def reload_scenario(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> 
 
 
 def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
-    """Samples of a metric of everything, by option: shape (samples,) each; see `Run.samples`."""
+    """Return each option's samples of an overall metric, shape (samples,) (see `Run.samples`)."""
     rows = run.samples.filter(scope="all", metric=metric, month=0)
     key, missing = MetricKey("all", "", metric), np.full(rows["replication"].n_unique(), math.nan)
     return {
@@ -173,12 +176,13 @@ def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
 def compare_perturbations(
     run: Run, metric: str, base_options: Sequence[str], perturbed: Sequence[Sequence[str]]
 ) -> list[Comparison]:
-    """Effect of each move on a metric, replication by replication, with Holm's p over all of them.
+    """Return each perturbation's paired effect on a metric, with Holm-adjusted p-values.
 
     Parameters
     ----------
-    base_options : the option that was moved; with a second one, the change is that of their difference.
-    perturbed : names of the same options with each move.
+    base_options : the name of the option that was perturbed. With two names, the effect is measured on the
+        difference between the two options.
+    perturbed : for each perturbation, the names of the perturbed versions of ``base_options``.
     """
     values = get_metric_samples(run, metric)
     base_values = [values[name] for name in base_options]
@@ -191,15 +195,15 @@ def compare_perturbations(
 
 
 def sign_of(change: Difference) -> int:
-    """1 or -1 where the whole interval lies on one side of 0; else 0.
+    """Return 1 or -1 if a confidence interval lies entirely above or below 0, and otherwise 0.
 
-    Moves are ranked by this first, not by Holm's p, which has no power with few replications.
+    Searches rank by this sign rather than by Holm's p-value, which has little power with few replications.
     """
     return int(change.low > 0) - int(change.high < 0)
 
 
 def serialise_change(change: Comparison) -> dict[str, Any]:
-    """Return what a move changes as plain data."""
+    """Return a perturbation's effect and its significance as JSON-compatible data."""
     return serialise_difference(change.difference) | {
         "p_adjusted": finite_or_none(change.p_adjusted),
         "real": change.real,
@@ -207,14 +211,17 @@ def serialise_change(change: Comparison) -> dict[str, Any]:
 
 
 def serialise_folder(folder: Path | None) -> str | None:
-    """Return where a run is kept as plain data; None where it is not."""
+    """Return a run's folder as a string for JSON, or None if the run was not saved."""
     return None if folder is None else str(folder)
 
 
 def _compute_change(
     perturbed: Sequence[FloatArray], base_values: Sequence[FloatArray], metric: str
 ) -> Difference:
-    """Change from the middle; without an interval where whole numbers agree, as a few do by chance."""
+    """Return the paired change in a metric from its base value, with a confidence interval.
+
+    For an integer metric, a zero-width interval is discarded, because a few replications can agree by chance.
+    """
     is_whole = METRICS[metric].unit == "count" or metric == "queue_length_max"
     if len(perturbed) > 1:
         change = difference_of_differences(perturbed[1], perturbed[0], base_values[1], base_values[0])

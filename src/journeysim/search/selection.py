@@ -1,7 +1,7 @@
-"""The best of many options, chosen with a stated probability of being right: Kim and Nelson's procedure KN.
+"""Selection of the best of many options with Kim and Nelson's procedure (KN).
 
-All options are replicated together under common random numbers. After every replication those that lie too
-far behind another are out, so poor options cost little and close ones much. The statistics are in
+All options are simulated with common random numbers. After each replication, options that are too far behind
+are eliminated, so poor options use few replications and close ones use many. The statistical procedure is in
 `kim_nelson`.
 """
 
@@ -82,32 +82,33 @@ _MIN_STAGE_SIZE = 10
 
 @dataclass(frozen=True)
 class SelectionCandidate:
-    """What the selection found of an option."""
+    """The result of a selection for one option."""
 
     name: str
     replications: int
-    mean: float  # over its replications; that of the chosen one looks better than it is
-    eliminated_at: int | None  # replications after which it was out; None where it stayed to the end
-    behind: float  # how far it lay behind the chosen one, over the replications that it has
-    # why it could not be chosen whatever its mean: ``loses_successes`` or ``unnamed_exit``; else None
+    mean: float  # over the option's replications; biased in favour of the selected option
+    eliminated_at: int | None  # the replication after which it was eliminated, or None if it survived
+    behind: float  # its mean shortfall from the selected option, over its own replications
+    # why it was ineligible regardless of its mean (``loses_successes`` or ``unnamed_exit``), or None
     excluded: Exclusion | None = None
 
 
 @dataclass(frozen=True)
 class Selected:
-    """The answer.
+    """The result of selecting the best option of a scenario (`select`).
 
     Attributes
     ----------
-    candidates : every option, in the order of the scenario.
-    best : name of the chosen one.
-    equals : options that had exactly its mean.
-    close : others that may be better.
-    guaranteed : whether the selection ended before its ceiling.
-    fresh : a run of the chosen one beside the baseline, on other luck.
-    folder : where the replications of the selection are kept; None where they are not.
-    notes : what the caller should know of the folders beside the numbers.
-    language : of its texts; None: that spoken where they are read.
+    candidates : the result for each option, in the scenario's order.
+    best : the name of the selected option.
+    equals : the options whose mean was exactly equal to that of the selected option.
+    close : the other options that may be as good or better.
+    guaranteed : whether the selection reached a decision within the maximum number of replications.
+    fresh : an independent run of the selected option and the baseline.
+    folder : the folder in which the selection's replications are saved, or None.
+    notes : notes for the user about the run folders.
+    language : the language of the result's texts, or None for the language that is current when they are
+        read.
     """
 
     scenario: Scenario
@@ -125,17 +126,20 @@ class Selected:
 
     @property
     def estimate(self) -> Estimate:
-        """Metric of the chosen option, on fresh replications."""
+        """The selected option's metric, estimated on independent replications."""
         return self._fresh_best.metrics[self.metric]
 
     @property
     def versus_baseline(self) -> Comparison | None:
-        """The chosen option against the baseline, on fresh replications; None for the baseline itself."""
+        """The selected option's difference from the baseline, or None if the baseline was selected.
+
+        The difference is estimated on independent replications.
+        """
         return self._fresh_best.versus_baseline.get(self.metric)
 
     @property
     def guarantee(self) -> str:
-        """The guarantee that holds for the choice, as a sentence."""
+        """A sentence that states the probability of correct selection, or that there is no guarantee."""
         with use_language(self.language):
             if not self.guaranteed:
                 left = sum(candidate.eliminated_at is None for candidate in self.candidates)
@@ -153,7 +157,7 @@ class Selected:
             )
 
     def _format_lead(self) -> str:
-        """The smallest difference worth telling apart, in the unit of the metric."""
+        """Format the indifference zone (``rule.lead``) in the metric's display unit."""
         metric = METRICS[self.metric]
         lead = f"{self.rule.lead * metric.display_factor:,.10g}"
         if metric.unit == "share":
@@ -162,7 +166,7 @@ class Selected:
 
     @property
     def document(self) -> dict[str, Any]:
-        """The document that ``--json`` prints, as plain data."""
+        """The result as the JSON-compatible data that ``--json`` prints."""
         gap = self.versus_baseline
         return {
             "scenario": self.scenario.name,
@@ -201,38 +205,39 @@ def select(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Selected:
-    """Choose the best option of a scenario by one metric, and estimate it again on fresh replications.
+    """Select a scenario's best option by one metric and re-estimate it on independent replications.
 
     Parameters
     ----------
-    scenario : loaded, or a file; with two options at least.
-    metric : of everything over a whole replication, such as ``net_value_per_year``. Where options differ in
-        who has to queue, one of waits gives way to that of all who come.
-    rule : the guarantee asked for.
-    rules : as in `run`.
-    name : what messages call the scenario; None: its file as given, or its name.
-    execution : seed, processes, folder and progress. The seed of the fresh replications follows from the
-        first. What one selection kept serves another with any metric and rule.
-    language : of the texts, and of names that the search gives; None: that spoken.
+    scenario : a loaded scenario or a file, with at least 2 options.
+    metric : an overall metric of a replication, such as ``net_value_per_year``. If the options differ in
+        which
+        customers have to queue, a waiting metric is replaced by its equivalent for all visits.
+    rule : the required guarantee and the limits on replications.
+    rules : custom rules, as in `run`.
+    name : the scenario's name in messages. The default is its path or its own name.
+    execution : the seed, processes, output folder and progress callbacks. The seed of the independent
+        replications is derived from the first seed. Saved replications can be reused with any metric and
+        rule.
+    language : the language of texts and generated names. The default is the current language.
 
     Raises
     ------
     InputError
-        The scenario, the metric or the rule is wrong, or an option has no value of the metric in a
-        replication.
+        If the scenario, metric or rule is invalid, or an option has no value of the metric in a replication.
     StoppedEarly
         As in `run`.
 
     Notes
     -----
-    Options that `run` would not rank for their outcomes are out after the first replications: those that lose
-    successes, and those that change an unnamed exit.
+    Options that `run` would exclude because of their outcomes are eliminated after the first stage. These are
+    options that lose successful cases or change an unnamed exit.
 
-    Replications are simulated in stages and looked at one by one in their order, so that neither the stages
-    nor the number of jobs can change the choice.
+    Replications are simulated in batches but evaluated one at a time in order, so neither the batch sizes nor
+    the number of jobs can affect the selection.
     """
     file = get_scenario_label(scenario, name)
-    # Worlds that are spread evenly depend on each other, and the guarantee needs independent replications.
+    # The guarantee needs independent replications, which Latin hypercube samples are not.
     loaded = execution.prepared(scenario).overridden(rule.first).with_worlds("random")
     has_market = loaded.baseline_option.market is not None
     problems = check_metric_name(metric, file, "--metric", in_market=has_market)
@@ -242,7 +247,7 @@ def select(
     )
     raise_if_problems([*problems, *_check_log_length(loaded, file)])
     metric = get_comparable_metric(metric, loaded)
-    # The note tells its folder from that of a run.
+    # The marker file distinguishes a selection's folder from an ordinary run's folder.
     files = {**loaded.files, **_MARKER_FILES}
     if rules is not None and execution.out is not None:
         files[CUSTOM_RULES_FILE] = format_rules_source(rules).encode()
@@ -286,14 +291,15 @@ def select(
 
 
 def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> dict[str, Exclusion]:
-    """Replicate the options that are still in until the selection is finished; return those excluded."""
+    """Simulate the surviving options until the selection finishes, and return the excluded options."""
     options, values = cache.scenario.options, cache.get_values(0)
     excluded: dict[str, Exclusion] = {}
     while not selection.finished:
         done, survivors = selection.replications, selection.standing
         if done == len(values):
-            # Processes idle at the end of a stage, so stages grow; of options that go out within one, at most
-            # about half of what came before is simulated in vain.
+            # Workers idle at the end of each batch, so batches grow. For an option eliminated within a batch,
+            # the
+            # wasted work is at most about 50% of its earlier replications.
             longer = max(selection.rule.first, done + max(_MIN_STAGE_SIZE, done // 2))
             end = min(longer, selection.last_replication)
             message = lazy_format("replications {} to {} of {} options", done + 1, end, len(survivors))
@@ -316,7 +322,7 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
 
 
 def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
-    """Return a problem if the recorded arrivals end before the slowest cases do."""
+    """Return a problem if the log of recorded arrivals is too short for the slowest cases to finish."""
     logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
     if log is None:
@@ -331,7 +337,7 @@ def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
 def _summarise_candidates(
     selection: Selection, cache: ReplicationCache, excluded: Mapping[str, Exclusion]
 ) -> tuple[list[SelectionCandidate], list[str]]:
-    """Every option, and the names of those that may be better than the chosen one."""
+    """Return the result for each option and the names of options that may beat the selected one."""
     candidates, close, best = [], [], selection.best
     sign = -1.0 if selection.rule.smallest else 1.0
     values, by_part = cache.get_values(selection.replications), cache.compute_part_deviations()
@@ -343,7 +349,7 @@ def _summarise_candidates(
             SelectionCandidate(option.name, count, mean, out, behind, excluded.get(option.name))
         )
         min_difference = selection.rule.lead
-        if by_part:  # recorded days may differ by more
+        if by_part:  # with recorded days, the uncertainty can exceed the indifference zone
             gaps = by_part[options[best].name] - by_part[option.name]
             min_difference = max(min_difference, estimate_mean(gaps).half_width)
         if behind < min_difference and index not in (best, *selection.equals) and option.name not in excluded:
@@ -352,15 +358,16 @@ def _summarise_candidates(
 
 
 def usual_lead(scenario: Scenario, metric: str) -> float:
-    """Smallest difference worth telling apart, where none is given.
+    """Return the default indifference zone (the smallest difference worth detecting) for a metric.
 
-    Assumption: a percentage point, half a minute, a hundredth of our customers, and of money a hundredth of
-    what our staff costs a year. For successes and their value a day, it is one more success in 100 arrivals.
+    Assumption: 1 percentage point for shares, 0.5 min for times, 1% of our customers, and 1% of the annual
+    staff
+    cost for money. For successful cases and their daily value, it is 1 more success per 100 arrivals.
 
     Raises
     ------
     InputError
-        There is no such metric, or it has no usual one.
+        If the metric does not exist or has no default indifference zone.
     """
     market = scenario.baseline_option.market
     raise_if_problems(check_metric_name(metric, scenario.name, "--metric", in_market=market is not None))
@@ -389,14 +396,16 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
 
 
 class ReplicationCache:
-    """A metric of a scenario's options by replication, all with the same luck and on equal terms.
+    """A cache of one metric's value for each option and replication of a scenario.
 
-    Each is simulated once. What a folder keeps serves any later selection among the same options.
+    All options use common random numbers, and their values are adjusted to be comparable. Each replication is
+    simulated once. Replications saved in the folder can be reused by any later selection among the same
+    options.
 
     Parameters
     ----------
-    metric : of everything over a whole replication.
-    folder : where replications are kept; None: nowhere.
+    metric : an overall metric of a replication.
+    folder : the folder in which replications are saved, or None to save nothing.
     """
 
     def __init__(
@@ -420,27 +429,30 @@ class ReplicationCache:
             self._store_metrics(read_chunk(file))
 
     def get_values(self, replications: int) -> FloatArray:
-        """Values of the first replications; shape (replications, options), NaN where there is none."""
+        """Return the first replications' values, shape (replications, options), with NaN if missing."""
         names = [option.name for option in self.scenario.options]
         return np.array(
             [[self._values.get((name, number), math.nan) for name in names] for number in range(replications)]
         )
 
     def build_first_stage_run(self) -> Run:
-        """Return the scenario's own number of replications as a run, with the metrics of all visits."""
+        """Return the first-stage replications as a `Run` that contains only the overall metrics."""
         metrics = pl.concat(self._first_stage).unique(
             ["option", "replication", "metric", "month"], maintain_order=True
         )
         return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
     def compute_part_deviations(self) -> dict[str, FloatArray]:
-        """How each option's values by part of recorded days lie about its mean; empty of other days."""
+        """Return each option's jackknife pseudovalues over parts of the recorded days, minus their mean.
+
+        The result is empty unless the scenario replays recorded days.
+        """
         leave_one_out = pl.concat(self._leave_one_out).unique(["option", "replication", "month"])
         spreads = compute_pseudovalue_deviations(leave_one_out).group_by("option").agg("value")
         return {option: np.array(values) for option, values in spreads.iter_rows()}
 
     def simulate_missing(self, options: Sequence[Option], replications: int) -> None:
-        """Simulate what is missing of the first replications of some options."""
+        """Simulate whichever of the first ``replications`` are not yet cached for the given options."""
 
         def list_missing_options(number: int) -> list[Option]:
             return [option for option in options if (option.name, number) not in self._values]
@@ -457,7 +469,7 @@ class ReplicationCache:
         folder, offset = self._folder, 0
         if folder is not None:
             folder.reopen()
-            # Files of other options bear the numbers below.
+            # Lower task numbers are already used by saved files.
             offset = folder.next_task()
         wanted = {(option.name, number) for option in options for number in range(replications)}
 
@@ -480,7 +492,7 @@ class ReplicationCache:
         return build_tasks(self.scenario, ENGINES[0], steps=False, rules=self._rules)
 
     def _store_metrics(self, metrics: pl.DataFrame) -> None:
-        """Remember the metric from a table of all."""
+        """Extract the selection's metric from a table of all metrics and add it to the cache."""
         is_first = pl.col("replication") < self.scenario.replications
         self._first_stage.append(metrics.filter(is_first, pl.col("scope") == "all", pl.col("month") <= 0))
         cost = pl.col("option").replace_strict(self._costs, default=0.0, return_dtype=pl.Float64)

@@ -1,6 +1,6 @@
-"""Sensitivity: every number moved down and up by itself, ranked by how much a metric changes.
+"""One-at-a-time sensitivity analysis, which ranks parameters by their effect on a metric.
 
-In a market also what nobody knows, over plausible worlds.
+If the scenario has a market, the effect of the sampled uncertain parameters is analysed too.
 """
 
 from __future__ import annotations
@@ -79,24 +79,24 @@ from journeysim.search.ranking import (
 from journeysim.statistics import Difference, Estimate, estimate_mean, finite_or_none, paired_difference
 
 DEFAULT_REPLICATIONS = 4
-"""Replications of every end: under the same luck a few are enough to rank."""
+"""The default replications per end of a range. With common random numbers, a few suffice for ranking."""
 
 _MAX_LISTED = 3
-"""How many names a sentence lists."""
+"""The maximum number of names listed in a sentence."""
 
 
 @dataclass(frozen=True)
 class End:
-    """One end of a parameter's range.
+    """The simulation result at one end of a parameter's range.
 
     Parameters
     ----------
-    text : what the parameter is there, such as ``4.8 min``.
-    clipped : whether the range went beyond what is possible, and was cut there.
-    value : the metric there; with an option, the option's difference from the baseline.
-    change : from the middle, paired by replication.
-    p_adjusted : Holm's p of "no change" over all ends.
-    real : whether ``p_adjusted`` lies below 0.05.
+    text : the parameter's value at this end, such as ``4.8 min``.
+    clipped : whether the requested value was invalid and was clipped to the valid range.
+    value : the metric at this end or, if an option is analysed, its difference from the baseline.
+    change : the change in ``value`` from the unperturbed scenario, paired by replication.
+    p_adjusted : the p-value for "no change", Holm-adjusted over all ends.
+    real : whether ``p_adjusted`` is below 0.05.
     """
 
     text: str
@@ -109,7 +109,7 @@ class End:
 
 @dataclass(frozen=True)
 class Swing:
-    """A parameter, what it is in the scenario, and what the metric does at both ends of its range."""
+    """One parameter's base value and the results at the low and high ends of its range."""
 
     title: str
     path: str
@@ -120,24 +120,24 @@ class Swing:
 
     @property
     def ends(self) -> tuple[End, ...]:
-        """The ends that there are."""
+        """The results at the low and high ends of the range, omitting any end that was skipped."""
         return tuple(end for end in (self.low, self.high) if end is not None)
 
     @property
     def sure(self) -> bool:
-        """Whether the interval of either change lies on one side of 0."""
+        """Whether the confidence interval of the change excludes 0 at either end of the range."""
         return any(sign_of(end.change) for end in self.ends)
 
     @property
     def most(self) -> float:
-        """The largest change at either end, whatever its sign; 0 where nothing is known."""
+        """The largest absolute change in the metric at either end, or 0 if no change is known."""
         sizes = [abs(end.change.difference) for end in self.ends]
         return max((size for size in sizes if not math.isnan(size)), default=0.0)
 
 
 @dataclass(frozen=True)
 class SkippedParameter:
-    """A parameter, or an end of one, that was not tried, and why."""
+    """A parameter, or one end of its range, that could not be varied, with the reason."""
 
     title: str
     reason: str
@@ -145,21 +145,24 @@ class SkippedParameter:
 
 @dataclass(frozen=True)
 class Sensitivity:
-    """The answer.
+    """The result of a sensitivity analysis (`sensitivity`).
 
     Parameters
     ----------
-    scenario : whose numbers were moved.
-    metric : that may depend on them.
-    option : whose difference from the baseline was looked at; empty for the baseline's own value.
-    middle : the metric where nothing is moved; with an option, the option's difference from the baseline.
-    swings : one for each parameter: first those that move the metric beyond chance, then the others, each
-        part by the larger change.
-    left_out : what was not tried, and why.
-    never : what is never varied, in plain words.
-    run : a run of all ends side by side.
-    unknowns : what the metric is where numbers that nobody knows are low and high; None where none are drawn.
-    language : of its texts; None: that spoken where they are read.
+    scenario : the scenario whose parameters were varied.
+    metric : the name of the metric that was analysed.
+    option : the option whose difference from the baseline was analysed, or empty for the baseline's own
+        value.
+    middle : the metric with no parameter varied or, with an option, the option's difference from the
+        baseline.
+    swings : one result per parameter. Significant effects come first, and each group is sorted by largest
+        change.
+    left_out : the parameters that could not be varied, with the reasons.
+    never : descriptions of the parameters that are never varied.
+    run : the run that simulated all ends of all ranges.
+    unknowns : the metric at low and high values of each uncertain parameter, or None if none are sampled.
+    language : the language of the result's texts, or None for the language that is current when they are
+        read.
     """
 
     scenario: Scenario = field(repr=False)
@@ -175,11 +178,12 @@ class Sensitivity:
 
     @cached_property
     def table(self) -> pl.DataFrame:
-        """One row for each end of each range, in the order of ``swings``; null where there is no number.
+        """A table with one row for each end of each parameter's range, in the order of ``swings``.
 
-        The parameter, its place in the map and its value in the scenario; the ``end`` of its range, and its
-        ``value`` there; the metric there, and its ``difference`` from where nothing is moved, with the
-        unadjusted 95% interval, p and Holm's p.
+        The columns give the parameter, its path and base value, the ``end`` of the range and the parameter's
+        ``value`` there, the metric there, and its ``difference`` from the unperturbed scenario with the
+        unadjusted
+        95% confidence interval, p-value and Holm-adjusted p-value. Missing numbers are null.
         """
         rows = [
             {
@@ -219,37 +223,42 @@ def sensitivity(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Sensitivity:
-    """Move every number by itself and see how a metric changes.
+    """Vary each parameter in turn and rank the parameters by their effect on a metric.
 
     Parameters
     ----------
-    scenario : loaded, or a file; a bare map will do.
-    metric : over all visits or customers, such as ``retained_fraction``.
-    vary : only these, each ``PATH`` or ``PATH=LOW..HIGH``; empty: the numbers of the map.
-    option : look at its paired difference from the baseline; None: at the baseline's own value.
-    behaviour : also the constants of behaviour that rest on an assumption.
-    everything : all of these, and what is seldom varied.
-    replications : of every end, >= 2, where ``execution`` says none.
-    name : what messages call the scenario; None: its file as given, or its name.
-    finished : a run of the scenario, whose worlds are taken if there are enough; None: they are simulated.
-    execution : seed, processes, folder and progress.
-    language : of the texts, and of names that the search gives; None: that spoken.
+    scenario : a loaded scenario, a scenario file or a map file.
+    metric : a metric over all visits or customers, such as ``retained_fraction``.
+    vary : the parameters to vary, each as ``PATH`` or ``PATH=LOW..HIGH``. The default is the map's
+        parameters.
+    option : an option whose paired difference from the baseline is analysed. The default is the baseline
+        itself.
+    behaviour : whether to also vary the behaviour parameters that are assumptions.
+    everything : whether to vary all parameters, including routing, money and measured behaviour parameters.
+    replications : replications per end of a range, >= 2, unless ``execution`` specifies a number.
+    name : the scenario's name in messages. The default is its path or its own name.
+    finished : a finished run of the scenario, whose parameter samples are reused if there are enough.
+        Otherwise
+        new samples are simulated.
+    execution : the seed, processes, output folder and progress callbacks.
+    language : the language of texts and generated names. The default is the current language.
 
     Raises
     ------
     InputError
-        The scenario, the metric, the option or a range is wrong, or nothing can be varied.
+        If the scenario, metric, option or a range is invalid, or nothing can be varied.
     StoppedEarly
         As in `run`.
 
     Notes
     -----
-    All ends are options of one run, so that they share their luck, and what the market's baseline fixes is
-    fixed once. With an option, every end is simulated twice, on the baseline and on the option, and the
-    answer is how the difference between the two changes: a difference of differences. A market's level alone
-    would mean little where a constant is moved after the market was scaled to it.
+    All ends of all ranges are options of one run, so they share common random numbers and the market is
+    calibrated only once. With an option, each end is simulated on both the baseline and the option, and the
+    result is a difference of differences. A market's absolute level means little if a parameter is varied
+    after
+    calibration.
 
-    Numbers are moved from the preset's own values, which are what worlds would draw anew.
+    Uncertain parameters are not sampled here. They are varied around the preset's own values.
     """
     file = get_scenario_label(scenario, name)
     loaded, settings = execution.prepared(scenario, replications), tuple(vary)
@@ -291,7 +300,7 @@ def sensitivity(
 
 @dataclass(frozen=True)
 class PlannedRangeEnd:
-    """An end that is simulated, as options of a scenario file by name; see `End`."""
+    """One end of a parameter's range, with the scenario-file options that simulate it (see `End`)."""
 
     parameter: VariableParameter
     text: str
@@ -301,7 +310,7 @@ class PlannedRangeEnd:
 
 @dataclass(frozen=True)
 class SensitivityPlan:
-    """All ends as options of one scenario, by number of the range, and ``low`` or ``high``."""
+    """A scenario with options for all range ends, which are keyed by (range index, ``low``/``high``)."""
 
     scenario: Scenario
     base_options: Sequence[Option]
@@ -312,11 +321,14 @@ class SensitivityPlan:
 def plan_sensitivity(
     scenario: Scenario, base_options: Sequence[Option], ranges: Sequence[ParameterRange]
 ) -> SensitivityPlan:
-    """Make every end of some ranges an option; ``base_options`` are simulated with each, the baseline first."""
+    """Build the scenario that simulates both ends of each parameter range, skipping invalid ends.
+
+    Each end is applied to every option in ``base_options``, where the baseline comes first.
+    """
     scenario, names_taken = scenario.with_worlds("none"), {side.name for side in base_options}
     directions = {"low": _("downwards"), "high": _("upwards")}
     ends: dict[tuple[int, str], PlannedRangeEnd] = {}
-    refused: dict[tuple[str, str], list[str]] = {}  # directions, by parameter and reason
+    refused: dict[tuple[str, str], list[str]] = {}  # skipped directions by (parameter, reason)
     for number, (parameter, low, high) in enumerate(ranges):
         for side, perturbation in (("low", low), ("high", high)):
             try:
@@ -328,7 +340,7 @@ def plan_sensitivity(
     try:
         with_ends = _build_range_scenario(scenario, base_options, ends.values())
     except InputError:
-        # Each end alone shows which of them are at fault.
+        # Validate each end separately to find the invalid ones.
         for (number, side), end in tuple(ends.items()):
             try:
                 _build_range_scenario(scenario, base_options, [end])
@@ -353,7 +365,7 @@ def plan_sensitivity(
 def _select_base_options(
     scenario: Scenario, metric: str, option: str | None, file: str
 ) -> tuple[Option, ...]:
-    """The options that every end is simulated on: the baseline, and the one that is compared with it."""
+    """Validate the arguments and return the baseline, followed by the analysed option if any."""
     baseline = scenario.baseline_option
     problems = check_metric_name(metric, file, "--metric", in_market=baseline.market is not None)
     problems += check_replications(scenario.replications)
@@ -375,7 +387,7 @@ def _select_base_options(
 def select_ranges(
     scenario: Scenario, metric: str, vary: Sequence[str], behaviour: bool = False, everything: bool = False
 ) -> list[ParameterRange]:
-    """What `sensitivity` moves, and how far; see there."""
+    """Return the parameter ranges to simulate, given the arguments of `sensitivity`."""
     option = scenario.baseline_option
     map_inputs, money, further = (
         list_map_parameters(option),
@@ -403,7 +415,7 @@ def _plan_range_end(
     perturbation: Perturbation,
     names_taken: set[str],
 ) -> PlannedRangeEnd:
-    """Move a parameter on every side; `PerturbationError` where it has no such end."""
+    """Apply one perturbation to each base option, raising `PerturbationError` if that is impossible."""
     perturbed = [parameter.perturb(side, perturbation) for side in base_options]
     title, options = f"{parameter.title} {perturbed[0].text}", dict[str, Mapping[str, Any]]()
     for side, end in zip(base_options, perturbed, strict=True):
@@ -425,7 +437,7 @@ def _plan_range_end(
 def _build_range_scenario(
     scenario: Scenario, base_options: Sequence[Option], ends: Iterable[PlannedRangeEnd]
 ) -> Scenario:
-    """The scenario with some ends beside the options that they are simulated on."""
+    """Build a scenario that contains the base options and the options of the given range ends."""
     perturbed = {name: option for end in ends for name, option in end.options.items()}
     return build_comparison_scenario(scenario, _("sensitivity"), base_options, perturbed)
 
@@ -437,7 +449,7 @@ def _build_result(
     values = get_metric_samples(compared, metric)
 
     def compute_value(options: Iterable[str]) -> Difference:
-        """The metric, or its difference between the option and the baseline."""
+        """Estimate the metric for one option, or its paired difference for two options."""
         first, *second = (values[name] for name in options)
         if second:
             return paired_difference(second[0], first)
@@ -482,23 +494,26 @@ def _build_result(
     )
 
 
-# The answer in words, and as the document that ``--json`` prints.
+# The result as text and as the document that ``--json`` prints.
 
 
 def metric_column(metric: str) -> MetricColumn:
-    """The metric as a column: shares in percent."""
+    """Return the display format of a metric's table column, with shares as percentages."""
     return build_column(metric, heading=metric)
 
 
 def unit_text(column: MetricColumn, *, difference: bool) -> str:
-    """Unit of a share; empty for what has its unit in its name."""
+    """Return the display unit of a share or score, or an empty string for other metrics.
+
+    Other metrics have their unit in their name.
+    """
     if column.metric in METRICS and METRICS[column.metric].unit == "points":
         return gettext_noop("points") if difference else ""
     return (gettext_noop("percentage points") if difference else "%") if column.factor != 1 else ""
 
 
 def value_text(value: Difference, column: MetricColumn) -> str:
-    """A value ± half its interval, or a difference with its sign."""
+    """Format a value or a signed difference, followed by ± its confidence interval's half-width."""
     half = (value.high - value.low) / 2 * column.factor
     digits = choose_decimals([half], max_decimals=4) if half > 0 else 2
     sign = "" if math.isnan(value.p) else "+"
@@ -508,7 +523,7 @@ def value_text(value: Difference, column: MetricColumn) -> str:
 
 @accept_found_keyword
 def sensitivity_answer(result: Sensitivity) -> str:
-    """Return what the metric depends on, in plain words, never stronger than the intervals allow."""
+    """Return the conclusion of a sensitivity analysis as text, naming the parameters that matter most."""
     count = len(result.swings)
     significant = [swing.title for swing in result.swings if swing.sure]
     what = _("this") if result.option else METRICS[result.metric].phrases[get_language()]
@@ -536,7 +551,7 @@ def sensitivity_answer(result: Sensitivity) -> str:
 
 
 def _describe_robustness(result: Sensitivity) -> str:
-    """Whether the option's difference keeps its sign over all ranges, as far as its intervals say."""
+    """Describe whether an option's effect keeps its sign and significance across all parameter ranges."""
     middle = sign_of(result.middle)
     texts = {"option": result.option, "what": METRICS[result.metric].phrases[get_language()]}
     if middle == 0:
@@ -560,7 +575,7 @@ def _describe_robustness(result: Sensitivity) -> str:
 
 @accept_found_keyword
 def sensitivity_document(result: Sensitivity) -> dict[str, Any]:
-    """Return the answer as plain data."""
+    """Return the result of a sensitivity analysis as JSON-compatible data."""
     scenario = result.scenario
     return {
         "scenario": scenario.name,
@@ -603,16 +618,19 @@ def _serialise_range_end(end: End | None) -> dict[str, Any] | None:
 
 
 def _serialise_value(value: Difference) -> dict[str, Any]:
-    """A value or a difference as plain data, written like an estimate."""
+    """Return a value or difference as JSON-compatible data, in the format of an `Estimate`."""
     return serialise_estimate(Estimate(value.difference, value.low, value.high, value.n))
 
 
-# What a metric is in the plausible worlds where a number that nobody knows is low, and where it is high.
+# The effect of sampled parameters: the metric in replications with low and with high sampled values.
 
 
 @dataclass(frozen=True)
 class SampleHalf:
-    """Half of the worlds: ends of the unknown number in them, and what the metric is on average."""
+    """The half of the replications in which an uncertain parameter was lowest, or highest.
+
+    ``least`` and ``most`` are the parameter's range in that half, and ``mean`` is the mean of the metric.
+    """
 
     least: float
     most: float
@@ -621,14 +639,16 @@ class SampleHalf:
 
 @dataclass(frozen=True)
 class Unknown:
-    """A number that nobody knows, and what the metric is where it is low and where it is high.
+    """An uncertain parameter, with the metric's mean in replications where it was low and high.
 
     Parameters
     ----------
-    name : as the preset calls it.
-    what : in words.
-    path : of its constant, or below ``map`` of a factor on the map's numbers.
-    setting : enters it, or is the command that measures it; empty where no bank can look it up.
+    name : the parameter's name in the preset.
+    what : a description for users.
+    path : the behaviour parameter's path, or a path under ``map`` for a factor on the map's values.
+    setting : the ``--set`` option that enters the value, or the command that measures it. Empty if a bank
+        cannot
+        measure it.
     """
 
     name: str
@@ -640,15 +660,15 @@ class Unknown:
 
     @property
     def gap(self) -> float:
-        """How much the metric differs between the halves, whatever the sign."""
+        """The absolute difference in the metric between the low and high halves of the replications."""
         return abs(self.high.mean - self.low.mean)
 
 
 @dataclass(frozen=True)
 class Unknowns:
-    """The numbers that nobody knows, most telling first.
+    """The uncertain parameters of a scenario, ordered by their effect on a metric, largest first.
 
-    A gap up to ``chance`` may be there by chance alone.
+    A gap no larger than ``chance`` can be due to sampling noise.
     """
 
     worlds: int
@@ -657,26 +677,29 @@ class Unknowns:
 
     @property
     def within_chance(self) -> int:
-        """How many of them may matter by chance alone."""
+        """The number of parameters whose apparent effect can be explained by sampling noise."""
         return sum(number.gap <= self.chance for number in self.numbers)
 
     def document(self) -> dict[str, Any]:
-        """The same as plain data."""
+        """Return the analysis of uncertain parameters as JSON-compatible data."""
         return asdict(self)
 
 
 def analyse_uncertain_parameters(run: Run, metric: str, option: str) -> Unknowns | None:
-    """Compare the worlds of a run by each number that they drew; None where they drew none.
+    """Estimate each sampled parameter's effect by splitting a run's replications at its median.
+
+    The result is None if the run sampled no parameters.
 
     Parameters
     ----------
-    metric : over all visits or customers.
-    option : whose difference from the baseline is looked at; empty for the baseline's own value.
+    metric : a metric over all visits or customers.
+    option : the option whose difference from the baseline is analysed, or empty for the baseline's own value.
 
     Notes
     -----
-    If a number does not matter, its halves are two random ones, whose means differ with a standard error of
-    2 s / sqrt(n): twice that of the mean over all n worlds.
+    If a parameter has no effect, its two halves are a random split. Their means then differ with a standard
+    error
+    of 2 s / sqrt(n), which is twice the standard error of the mean over all n replications.
     """
     values, baseline = get_metric_samples(run, metric), run.scenario.baseline
     outcomes = values[option] - values[baseline] if option else values[baseline]

@@ -1,6 +1,11 @@
-"""The cheapest shifts of all groups of people together, with which every touchpoint meets its target.
+"""Shift optimisation, which finds the cheapest shifts that meet every touchpoint's service target.
 
-Owns the targets, the kinds of days, the shifts that may be worked, and the search.
+- ``targets``: service-level targets, and the staff groups that serve each touchpoint.
+- ``shifts``: allowed shifts and breaks, and the day types that need their own shifts.
+- ``curves``: simulated curves of late customers against staff on duty.
+- ``roster_problem``: the inputs and results of roster planning, including named employees.
+- ``program``: the integer program that finds the cheapest roster.
+- ``search``: `staff`, which alternates between solving the program and simulating its roster.
 """
 
 from journeysim.journey import RosterViolation

@@ -1,9 +1,10 @@
-"""How many customers wait too long with so many people on duty: measured by simulating the map.
+"""Staffing curves, which give the number of customers who wait too long for each number of staff.
 
-The branch is simulated with about as many people as are busy, with fewer and with more. That gives a falling
-curve for each touchpoint, kind of day and half hour, which an integer program can read.
+The branch is simulated with staffing levels at, below and above the offered load. The result is a decreasing
+curve for each touchpoint, day type and half hour, for use in the integer program. A customer who is not
+served within the target wait is called late.
 
-`propose_extra_shifts` says when one more person would meet most customers who wait too long.
+`propose_extra_shifts` finds the hours in which one more employee would reach the most late customers.
 """
 
 from __future__ import annotations
@@ -25,40 +26,43 @@ from journeysim.search.staffing.targets import ServingGroups, Target, find_servi
 from journeysim.units import HALF_HOUR_MIN, FloatArray, IntArray, format_time
 
 STAFFING_LEVELS = (-1, 0, 1, 2, 4)
-"""People beyond those who are busy on average, with whom the branch is simulated."""
+"""The staffing levels that are simulated, as steps above or below the offered load."""
 _CARRY_OVER_WEIGHTS = {-1: 0.3, 0: 0.625, 1: 0.075}
-"""How much the people of the half hour before, of the same and of the next count for who comes: assumption.
+"""The weights of staff in the previous, same and next half hour for a half hour's arrivals.
 
-A queue outlives its cause.
+Assumption: these weights approximate how a queue carries over from one half hour to the next.
 """
 _ROUNDING_MIN = 1e-6
 
 StaffOnDuty = Mapping[tuple[str, str], IntArray]
-"""People on duty in each half hour, by staff group and kind of day."""
+"""The number of staff on duty in each half hour, keyed by (staff group, day type)."""
 RosterSimulator = Callable[[Mapping[str, Mapping[str, Any]]], pl.DataFrame]
-"""Steps of customers with each of some rosters, which are staff groups as a map has them."""
+"""A function that simulates rosters, given as staff groups in map notation, and returns their steps."""
 
 
 @dataclass(frozen=True)
 class StaffingCurves:
-    """Customers who wait too long on a day, by touchpoint and kind of day."""
+    """The daily arrivals and late customers per half hour, keyed by (touchpoint, day type)."""
 
-    # with so many people on duty, shape (half hours, people + 1); convex
+    # late customers by number of staff on duty, shape (half hours, staff + 1); convex in the number of staff
     late: Mapping[tuple[str, str], FloatArray]
-    arrivals: Mapping[tuple[str, str], FloatArray]  # all who come, shape (half hours,)
+    arrivals: Mapping[tuple[str, str], FloatArray]  # all arrivals, shape (half hours,)
 
     def build_carry_over_matrix(self, key: tuple[str, str]) -> FloatArray:
-        """How much people on duty in each half hour count for who comes in one; shape (half hours, same)."""
+        """Return the weights that convert staff per half hour to the effective staff for its arrivals.
+
+        The shape is (half hours, half hours), with one row per half hour of arrival.
+        """
         arrivals = self.arrivals[key]
         weights = np.zeros((len(arrivals), len(arrivals)))
         for at, (offset, weight) in product(range(len(arrivals)), _CARRY_OVER_WEIGHTS.items()):
             neighbour = min(max(at + offset, 0), len(arrivals) - 1)
-            # Nobody queues from a time at which nobody comes.
+            # No queue carries over from a half hour without arrivals.
             weights[at, neighbour if arrivals[neighbour] > 0 else at] += weight
         return weights
 
     def compute_attainable_targets(self, targets: Iterable[Target]) -> dict[tuple[str, str], float]:
-        """Shares to be served in time; those that even plenty of people miss are what these reach."""
+        """Return the target service levels, lowered to the attainable level where no staffing meets them."""
         shares = {target.touchpoint: target.share for target in targets}
         return {
             key: min(shares[key[0]], 0.995 - late.min(axis=1).sum() / self.arrivals[key].sum())
@@ -75,19 +79,21 @@ def measure_curves(
     targets: Sequence[Target],
     max_staff: int,
 ) -> StaffingCurves:
-    """Simulate the map with plenty of people, then at several levels, and read the curves off.
+    """Estimate the staffing curves by simulating the map at several staffing levels.
+
+    A first simulation with ample staff measures the offered load, around which the levels are chosen.
 
     Parameters
     ----------
-    group_settings : what the map says of each staff group, but for its roster.
-    max_staff : with so many people nobody waits long.
+    group_settings : the map's settings for each staff group, excluding its roster.
+    max_staff : a number of staff large enough to prevent long waits.
     """
 
     def build_groups(duty: StaffOnDuty) -> dict[str, Any]:
-        """Numbers of people as a map has them: ``count`` by day and time."""
+        """Convert staff on duty to staff groups in map notation, with ``count`` by day and time."""
         groups = {}
         for name, group in group_settings.items():
-            # Days beside a week by date must not end with a queue that waits for its first morning.
+            # Staff the days around a dated week too, so that they leave no queue for its first morning.
             count: dict[str, Any] = {"every day": max(int(duty[name, kind.name].max()) for kind in kinds)}
             for kind in kinds:
                 numbers = duty[name, kind.name].tolist()
@@ -127,7 +133,10 @@ def correct_curves(
     duty: StaffOnDuty,
     serving: ServingGroups,
 ) -> StaffingCurves:
-    """Curves that agree with what a roster showed, see `count_by_slot`: queues go on into the next half hour."""
+    """Rescale the curves to match the late customers observed when simulating a roster.
+
+    This corrects for queues that carry over between half hours. ``observed`` comes from `count_by_slot`.
+    """
     late = dict(curves.late)
     for key, curve in curves.late.items():
         if not all((group, key[1]) in duty for group in serving[key[0]]):
@@ -136,31 +145,35 @@ def correct_curves(
         people = curves.build_carry_over_matrix(key) @ staff_count
         at = np.arange(curve.shape[1])
         expected = np.array([np.interp(n, at, row) for n, row in zip(people, curve, strict=True)])
-        # Whoever passes by a greeting that nobody gives has no step, and was not served either.
+        # Customers who skip an unstaffed greeting leave no step in the results, but count as not served.
         observed_late = np.where(staff_count, observed[key][1], curves.arrivals[key])
-        # The half hours beside one say as much about it as it does itself.
+        # Smooth with the neighbouring half hours, which are just as informative.
         floor = 0.02 * max(float(curves.arrivals[key].mean()), 0.1)
         factor = np.clip((smooth(observed_late) + floor) / (smooth(expected) + floor), 0.25, 4)
         day_factor = np.clip((observed_late.sum() + floor) / (expected.sum() + floor), 0.25, 1)
-        # Slowly down: the program would choose just those half hours that look good by luck. A day is surer.
+        # Lower the curves cautiously, or the program would exploit half hours that look good only by chance.
+        # The daily total is more reliable.
         late[key] = curve * np.where(factor > 1, factor**0.8, factor**0.25 * day_factor**0.5)[:, None]
     return replace(curves, late=late)
 
 
 def count_on_duty(duty: StaffOnDuty, groups: Iterable[str], kind: str) -> IntArray:
-    """People of some groups together in each half hour."""
+    """Return the total staff of the given groups on duty in each half hour of a day type."""
     return np.asarray(np.sum([duty[name, kind] for name in groups], axis=0))
 
 
 def smooth(values: FloatArray) -> FloatArray:
-    """Each value with a little of those beside it."""
+    """Return a 3-point weighted moving average of the values."""
     return np.convolve(np.pad(values, 1, mode="edge"), [0.125, 0.75, 0.125], mode="valid")
 
 
 def flag_steps_within_target(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], targets: Sequence[Target]
 ) -> pl.DataFrame:
-    """Steps with a target: whether each customer was served in time, and the minute that decided it."""
+    """Return the queueing steps that have a target, flagging those served within the target wait.
+
+    ``in_time`` is the flag. ``decided_min``, halfway through the target wait, assigns a step to a half hour.
+    """
     wait = pl.col("started_min") - pl.col("joined_min")
     return (
         _filter_queue_steps(steps, kinds)
@@ -179,7 +192,10 @@ def flag_steps_within_target(
 def count_by_slot(
     flagged_steps: pl.DataFrame, kinds: Sequence[RosterDayKind], touchpoints: Iterable[str]
 ) -> dict[tuple[str, str], FloatArray]:
-    """Who comes on a mean day, and who of them waits too long; each of shape (2, half hours)."""
+    """Return the mean daily arrivals and late customers for each (touchpoint, day type).
+
+    Each array has shape (2, half hours), with arrivals in the first row.
+    """
     replications = max(flagged_steps["replication"].n_unique(), 1)
     counts = {}
     for name, kind in product(touchpoints, kinds):
@@ -195,7 +211,7 @@ def count_by_slot(
 
 
 def _filter_queue_steps(steps: pl.DataFrame, kinds: Sequence[RosterDayKind]) -> pl.DataFrame:
-    """Steps in which people may wait, on days that are judged, with their ``kind``."""
+    """Return the steps that have a queue and fall on an evaluated date, with a ``kind`` column added."""
     days = [(day, kind.name) for kind in kinds for day in kind.dates]
     table = pl.DataFrame(days, schema=["date", "kind"], orient="row")
     return steps.filter(pl.col("queue").is_not_null()).join(table, on="date")
@@ -204,7 +220,10 @@ def _filter_queue_steps(steps: pl.DataFrame, kinds: Sequence[RosterDayKind]) -> 
 def _compute_offered_loads(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], serving: ServingGroups
 ) -> dict[tuple[str, str], FloatArray]:
-    """People busy on average about each half hour, by group and kind of day; groups share work equally."""
+    """Return the smoothed mean number of busy staff per half hour, by (staff group, day type).
+
+    Groups that serve the same touchpoint share its load equally.
+    """
     served = _filter_queue_steps(steps, kinds).filter(pl.col("started_min").is_not_null())
     loads: dict[tuple[str, str], FloatArray] = {}
     for kind in kinds:
@@ -213,7 +232,7 @@ def _compute_offered_loads(
             part = served.filter(kind=kind.name, touchpoint=point)
             begun, ended = part["started_min"].to_numpy()[:, None], part["ended_min"].to_numpy()[:, None]
             busy = np.minimum(ended, slots + HALF_HOUR_MIN) - np.maximum(begun, slots)
-            # Sums of floats may differ in their last bits from run to run; numbers of people must not.
+            # Round, because floating-point sums can differ in their last bits and staff counts must not.
             mean_busy = np.round(np.clip(busy, 0, None).sum(axis=0) / HALF_HOUR_MIN / days, 6)
             for name in groups:
                 loads[name, kind.name] = loads.get((name, kind.name), 0.0) + mean_busy / len(groups)
@@ -221,10 +240,13 @@ def _compute_offered_loads(
 
 
 def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_staff: int) -> FloatArray:
-    """Late customers of a half hour with 0 to ``max_staff`` people on duty, from what was seen with some.
+    """Fit a convex curve of one half hour's late customers for 0 to ``max_staff`` staff on duty.
 
-    Convex from as many people on as are busy; with fewer it rises as steeply as it ever does. So it may say
-    that more are late than come: whoever is missing now makes others wait later.
+    Above the offered load, the curve is a convex fit to the simulated values. Below it, the curve is a
+    straight
+    line with the steepest observed slope. It can therefore exceed the number of arrivals, which reflects that
+    a
+    shortage also delays later customers.
     """
     from scipy.optimize import isotonic_regression
 
@@ -237,7 +259,7 @@ def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_s
         np.interp(np.arange(max_staff + 1), numbers, falling),
         int(people[STAFFING_LEVELS.index(0)]),
     )
-    # With slopes that only rise it is the highest convex curve below these values.
+    # Forcing the slopes to be non-decreasing gives the greatest convex minorant of the values.
     slopes = isotonic_regression(np.diff(values[enough:])).x
     curve = np.concatenate([values[: enough + 1], values[enough] + np.cumsum(slopes)])
     steepest = max(float((values[:-1] - values[1:]).max()), float(values[0]) / max(enough, 1))
@@ -246,27 +268,30 @@ def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_s
 
 
 _EXTRA_SHIFT_LENGTHS_MIN = (240, 480)
-"""How long somebody more may be there; where the day is shorter, all day."""
+"""The lengths of proposed extra shifts in minutes, which are capped at the opening hours."""
 _REPLICATIONS = 10
 _MAX_MARKET_DAYS = 28
 
 
 @dataclass(frozen=True)
 class ExtraShift:
-    """Hours of one more person."""
+    """A proposed shift for one additional employee."""
 
     group: str
-    on: str  # days, as a map names them
-    hours: Span  # of the day, in minutes after midnight
-    late_per_hour: float  # customers a paid hour who wait too long or give up then, at what the group serves
+    on: str  # the days, as a key of the map
+    hours: Span  # start and end, in minutes after midnight
+    late_per_hour: float  # the group's late or abandoning customers during the shift, per paid hour
 
 
 def propose_extra_shifts(scenario: Scenario, option: Option, execution: Execution) -> Iterator[ExtraShift]:
-    """When most customers of an option's only branch wait too long, by kind of day, group and length."""
+    """Yield the extra shift that covers the most late customers for each day type, group and length.
+
+    The option must have a single branch.
+    """
     journey, targets = option.journey, resolve_targets(option.journey, (), scenario.target_wait_min)
     if not targets:
-        return  # nobody can wait
-    # A market's days go on for years.
+        return  # no touchpoint has a queue served by staff
+    # A market runs for years, so use only its first days.
     days = tuple(day for day in option.days if option.market is None or day.number < _MAX_MARKET_DAYS)
     kinds, serving = classify_days(journey, [day.date for day in days]), find_serving_groups(journey)
     today = scenario.with_options(

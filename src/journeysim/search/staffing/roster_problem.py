@@ -1,6 +1,7 @@
-"""What the search for shifts is asked, and its answer: who works when, what it costs, whom it serves in time.
+"""The inputs and results of roster planning: available staff, planned shifts, costs and service levels.
 
-Of a week by date it says who can work on which day, and who does on the map.
+For a week planned by date, this module also derives each employee's availability and current shifts from the
+map.
 """
 
 from __future__ import annotations
@@ -53,43 +54,43 @@ from journeysim.statistics import Estimate
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
 ShiftAssignments = Mapping[tuple[str, str], PlannedShift]
-"""The shift of each person with a name, by kind of day and name."""
+"""The shift of each named employee, keyed by (day type, name)."""
 
 
 @dataclass(frozen=True)
 class NamedWorker:
-    """Somebody with a name who can be planned."""
+    """A named employee's availability, contract and recent history, for roster planning."""
 
     name: str
-    groups: tuple[str, ...]  # in which they can work, their own first
-    shifts_on: Mapping[str, frozenset[PlannedShift]]  # what they can work on each kind of day
-    most_days: int  # on how many of them they should at most
-    # paid hours that their contract leaves for these days; None: as many as are needed
+    groups: tuple[str, ...]  # the staff groups they can work in, own group first
+    shifts_on: Mapping[str, frozenset[PlannedShift]]  # the shifts they can work, by day type
+    most_days: int  # the maximum number of planned days they should work
+    # contracted paid hours remaining for the planned days, or None for no limit
     hours: float | None = None
-    keys: bool = False  # whether they may open and close the safe
-    turns: tuple[int, int] = (0, 0)  # Saturdays and late shifts that they had in the weeks before
-    # what they were to work, if people know that already; None: nobody does
+    keys: bool = False  # whether they are a keyholder, who can open and close the safe
+    turns: tuple[int, int] = (0, 0)  # the number of (Saturdays, late shifts) in recent weeks
+    # their published shifts by day type, or None if no roster has been published
     before: Mapping[str, PlannedShift] | None = None
 
 
 @dataclass(frozen=True)
 class RosterPlan:
-    """Who works when."""
+    """A planned roster, with the assignments of named employees and any violated rules."""
 
-    rosters: Mapping[str, Roster] = field(default_factory=dict)  # people by shift, by name of the kind of day
+    rosters: Mapping[str, Roster] = field(default_factory=dict)  # staff per shift, by day type
     works: ShiftAssignments = field(default_factory=dict)
-    lacks: tuple[RosterViolation, ...] = ()  # what cannot be held
-    # share by which a better one might be cheaper, rules and customers counted; 0: next to nothing
+    lacks: tuple[RosterViolation, ...] = ()  # the rules that the roster violates
+    # the solver's relative optimality gap, including penalties, or 0 if it is negligible
     gap: float = 0.0
 
     @property
     def broken_rules(self) -> float:
-        """How many people the rules miss, contracts apart."""
+        """The total staff shortfall over all violated rules, excluding unused contracted hours."""
         return sum(shortfall.missing for shortfall in self.lacks if shortfall.rule != "hours")
 
 
 def merge_plans(plans: Iterable[RosterPlan]) -> RosterPlan:
-    """The plans of different days or groups as one."""
+    """Merge the roster plans of different days or staff groups into one plan."""
     plans, rosters = [*plans], defaultdict[str, dict[PlannedShift, int]](dict)
     for kind, roster in (pair for plan in plans for pair in plan.rosters.items()):
         rosters[kind] |= roster
@@ -102,29 +103,29 @@ def merge_plans(plans: Iterable[RosterPlan]) -> RosterPlan:
 
 @dataclass(frozen=True)
 class RosterProblem:
-    """Days that are planned together."""
+    """The inputs for planning the roster of a set of days and staff groups together."""
 
     kinds: Sequence[RosterDayKind]
     shifts: Mapping[str, Sequence[PlannedShift]]
     serving: ServingGroups
-    cost_per_hour: Mapping[str, float]  # by group; all 1 where hours are to be few
+    cost_per_hour: Mapping[str, float]  # by staff group; all 1 if the map has no costs, to minimise hours
     rule: ShiftRule
     always_staffed: Mapping[str, bool]  # see `find_always_staffed`
-    workers: Sequence[NamedWorker] = ()  # people with names; in their own groups nobody else works
-    # people who are there anyway, by group and kind of day
+    workers: Sequence[NamedWorker] = ()  # named employees; their groups get no unnamed staff
+    # rosters that are worked in any case, by day type
     fixed_rosters: Mapping[str, Sequence[Roster]] = field(default_factory=dict)
-    # kind of day into which the nights of another go on
+    # the day type into which each day type's night shifts continue
     next_day_kind: Mapping[str, str] = field(default_factory=dict)
-    rest_min: int = 660  # least time between two days of work
-    # how many with keys open, and how many close; 0: two if there can be two every day, else one
+    rest_min: int = 660  # the minimum rest between working days, in minutes
+    # keyholders required at opening and at closing; 0 means 2 if possible on every day, otherwise 1
     keyholder_count: int = 0
 
     def filter_shares(self, shares: Mapping[tuple[str, str], float]) -> dict[tuple[str, str], float]:
-        """Of shares by touchpoint and kind of day, those of these days and groups."""
+        """Return the target service levels that belong to this problem's touchpoints and day types."""
         return {key: n for key, n in shares.items() if key[0] in self.serving and key[1] in self.slots}
 
     def compute_cost(self, rosters: Mapping[str, Roster]) -> float:
-        """Cost of rosters; the hours of a contract are paid anyway."""
+        """Return the wage cost of rosters, counting contracted hours whether or not they are worked."""
         contracts = {worker.groups[0] for worker in self.workers if worker.hours is not None}
         worked = [(shift, people) for roster in rosters.values() for shift, people in roster.items()]
         hours = [(shift.group, n * shift.paid_hours) for shift, n in worked if shift.group not in contracts]
@@ -132,7 +133,7 @@ class RosterProblem:
         return math.fsum(self.cost_per_hour[group] * n for group, n in hours)
 
     def list_shift_slots(self, kind: str, shift: PlannedShift) -> Iterator[tuple[str, int, bool]]:
-        """Kind of day and number of each half hour of a shift, and whether somebody on it is on duty then."""
+        """Yield (day type, slot index, is on duty) for each half hour of a shift, including its break."""
         for on, offset_min in ((kind, 0), (self.next_day_kind.get(kind, ""), MINUTES_PER_DAY)):
             for number, slot in enumerate(self.slots.get(on, ())):
                 if shift.start <= slot + offset_min < shift.end:
@@ -140,11 +141,11 @@ class RosterProblem:
 
     @cached_property
     def slots(self) -> dict[str, tuple[int, ...]]:
-        """Half hours of each kind of day, minutes after midnight."""
+        """The start times of each day type's open half hours, in minutes after midnight."""
         return {kind.name: kind.slots for kind in self.kinds}
 
     def count_on_duty(self, rosters: Mapping[str, Roster]) -> StaffOnDuty:
-        """People on duty in each half hour, beside those who are there anyway."""
+        """Return the staff on duty in each half hour, from the given rosters plus the fixed rosters."""
         duty: dict[tuple[str, str], IntArray] = {}
         for group in self.cost_per_hour:
             for kind, slots in self.slots.items():
@@ -152,7 +153,7 @@ class RosterProblem:
                     [sum(n for s, n in roster.items() if s.group == group and s.covers(t)) for t in slots]
                     for roster in self.fixed_rosters.get(kind, ())
                 ]
-                # Some of the days on which this kind falls may have fewer of them than others.
+                # Fixed staffing can differ between the dates of a day type, so use the minimum.
                 duty[group, kind] = np.min(fixed_staff or [[0] * len(slots)], axis=0)
         for kind, roster in rosters.items():
             for shift, people in roster.items():
@@ -163,36 +164,39 @@ class RosterProblem:
 
 _DAY, _WEEK = timedelta(days=1), timedelta(weeks=1)
 _ROTATION_WEEKS = 8
-"""Weeks of the map that count for whose turn it is."""
+"""The number of past weeks considered when rotating Saturdays and late shifts."""
 
 
 @dataclass(frozen=True)
 class Illness:
-    """Somebody who cannot work on a date."""
+    """A named employee's sick leave on one date."""
 
     name: str
     day: date
 
     @property
     def other_days(self) -> list[date]:
-        """The rest of that week, which begins on Monday."""
+        """The other 6 dates of the week (Monday to Sunday) that contains the sick day."""
         return [
             day for day in _list_week_dates(self.day - timedelta(days=self.day.weekday())) if day != self.day
         ]
 
     def as_leave(self, journey: Journey) -> Journey:
-        """The map with the person on leave on that date."""
+        """Return a copy of the map in which the employee is absent on the sick day."""
         group = next(name for name, group in journey.staff.items() if self.name in (group.people or ()))
         day, absent = self.day.isoformat(), journey.staff[group].absent or {}
         others = absent.get(day, ())
-        if isinstance(others, int):  # a number of people, and not who
+        if isinstance(others, int):  # the entry is a count rather than a list of names
             day, others = f"{day}..{day}", ()
         return journey.patched({join_path("staff", group, "absent", day): sorted({*others, self.name})})
 
     def able_to_help(
         self, journey: Journey, workers: Iterable[NamedWorker], before: RosterPlan
     ) -> list[NamedWorker]:
-        """Who may be asked to work on that date: nobody who works on five others of that week."""
+        """Return the employees who can work on the sick day.
+
+        An employee who is off that day is excluded if they already work 5 other days of the week.
+        """
         days = Counter(name for _, name in read_current_roster(journey, self.other_days).works)
         return [
             replace(worker, most_days=1, hours=None)
@@ -205,7 +209,10 @@ class Illness:
 def list_planning_dates(
     journey: Journey, first: date, closed: Collection[str] = (), absence: Illness | None = None
 ) -> list[date]:
-    """The open dates of seven days, or the one on which somebody is ill; refuses to plan without any."""
+    """Return the open dates in the week from ``first``, or only the sick day if there is an absence.
+
+    `InputError` is raised if no date is open or the absent employee is not in the map.
+    """
     if absence is not None and absence.name not in journey.people:
         problem = "the name of somebody on the map is required"
         raise InputError.at("--ill", problem, absence.name, suggest_name(absence.name, journey.people))
@@ -219,18 +226,19 @@ def list_planning_dates(
 
 @dataclass(frozen=True)
 class RosterSettings:
-    """How people with names are planned."""
+    """The settings for planning the shifts of named employees."""
 
-    shift_rule: ShiftRule  # which may be worked
-    from_scratch: bool = False  # whether a week that stands on the map may change as a whole
-    absence: Illness | None = None  # somebody who is ill: then everybody else's day stands
-    never_closes: bool = False  # whether work goes on past midnight
+    shift_rule: ShiftRule  # the allowed shifts
+    from_scratch: bool = False  # whether to ignore a roster that the map already has for the week
+    # a sick employee to cover for, changing other shifts as little as possible
+    absence: Illness | None = None
+    never_closes: bool = False  # whether shifts can continue past midnight
 
 
 def list_workers(
     journey: Journey, kinds: Sequence[RosterDayKind], groups: Collection[str], rules: RosterSettings
 ) -> tuple[NamedWorker, ...]:
-    """Everybody with a name in some groups, and what they may work on the dates that are planned."""
+    """Return the named employees of the given groups, with their availability on the planned dates."""
     planned = {day: kind for kind in kinds for day in kind.dates}
     first = find_week_start(planned)
     dates = {*find_rostered_dates(journey, first - _ROTATION_WEEKS * _WEEK, max(planned) + 2 * _DAY)}
@@ -251,17 +259,17 @@ def list_workers(
 
 @dataclass(frozen=True)
 class _WorkerBuilder:
-    """What contracts, leave and the weeks that stand on a map leave for people to work."""
+    """A builder that derives employees' availability from their contracts, leave and existing rosters."""
 
     journey: Journey
     planned: Mapping[date, RosterDayKind]
     groups: frozenset[str]
     rules: RosterSettings
     existing_work: WorkByName
-    week_start: date  # of the seven days by which contracts are counted
+    week_start: date  # the first of the 7 days over which contracted hours are counted
 
     def build_worker(self, name: str, group: str) -> NamedWorker:
-        """Somebody, with what they may work."""
+        """Return an employee's allowed shifts, remaining hours and history as a `NamedWorker`."""
         journey, members, rules = self.journey, self.journey.staff[group], self.rules
         worked = {day: day_work[name] for day, day_work in self.existing_work.items() if name in day_work}
         other_days = {day: work for day, work in worked.items() if day not in self.planned}
@@ -308,7 +316,7 @@ class _WorkerBuilder:
         )
 
     def _compute_available_window(self, name: str, day: date, other_days: Mapping[date, DailyWork]) -> Span:
-        """From when to when somebody can work on a date, rested from the day before and for the day after."""
+        """Return the hours in which an employee can work on a date, allowing for rest between days."""
         begin, end = self.journey.people[name].window_on(self.journey.calendar, day)
         rest = int(self.journey.rules.rest)
         if night := other_days.get(day - _DAY):
@@ -320,7 +328,7 @@ class _WorkerBuilder:
     def _list_shifts_in_window(
         self, hours: Sequence[Span], window: Span, groups: Collection[str]
     ) -> set[PlannedShift]:
-        """Shifts within somebody's own hours, which begin at the branch's half hours."""
+        """Return the allowed shifts within an employee's available hours, on the half-hour grid."""
         spans = []
         for opened, closed_min in hours:
             late = -(-max(window[0] - opened, 0) // HALF_HOUR_MIN) * HALF_HOUR_MIN
@@ -341,7 +349,7 @@ def _list_week_dates(first: date) -> list[date]:
 
 
 def read_current_roster(journey: Journey, dates: Iterable[date]) -> RosterPlan:
-    """Who works when on the map."""
+    """Return the roster that the map currently specifies for the given dates."""
     rosters: dict[str, Counter[PlannedShift]] = {}
     assignments: dict[tuple[str, str], PlannedShift] = {}
     for day in dates:
@@ -356,34 +364,36 @@ def read_current_roster(journey: Journey, dates: Iterable[date]) -> RosterPlan:
 
 
 def _convert_to_shift(work: DailyWork) -> PlannedShift:
-    """What somebody does on a day as a shift with one break."""
+    """Convert an employee's working periods on one day to a shift with at most one break."""
     start, end = work.spans[0][0], work.spans[-1][1]
     break_span = (work.spans[0][1], work.spans[1][0]) if len(work.spans) > 1 else (end, end)
     return PlannedShift(work.group, start, end, *break_span)
 
 
 TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
-"""Options of the run, in this order; there they are named in the language of the search."""
+"""The names of the confirmation run's two options, in order. The run uses their translations."""
 
 
 @dataclass(frozen=True)
 class Staffing:
-    """The cheapest shifts found.
+    """The result of a search for the cheapest shifts (`staff`).
 
     Parameters
     ----------
-    run : a run of today's roster and the shifts found, on fresh luck.
-    journey : the map with the shifts.
-    patches : what the shifts change in the map, by path.
-    served_in_time : share of customers served in time on fresh luck, by option, kind of day and touchpoint;
-        without those at which nobody came.
-    rounds : number of rosters that were simulated.
-    replications : of each of them.
-    to_match_today : weekly cost (hours on a map without costs) of the cheapest shifts found that serve as
-        many in time as today's roster does; None where today's roster meets every target or costs no more.
-    weeks : replications on which the shares served in time rest.
-    before : who was to work on these dates, where people know that already; None where nobody does.
-    ill : who is ill, if somebody is.
+    run : the confirmation run of today's roster and the proposed shifts, on independent replications.
+    journey : the map with the proposed shifts.
+    patches : the changes that the proposed shifts make to the map, by path.
+    served_in_time : the service level in the independent replications, keyed by (option, day type,
+        touchpoint).
+        Touchpoints without arrivals are omitted.
+    rounds : the number of rosters that were simulated.
+    replications : the replications of each of those rosters.
+    to_match_today : the weekly cost (or hours, if the map has no costs) of the cheapest shifts found that
+        match
+        today's service level. None if today's roster meets every target or costs no more.
+    weeks : the number of replications on which the service levels are based.
+    before : the roster that was already published for these dates, or None.
+    ill : the sick employee and date, or None.
     """
 
     run: Run
@@ -402,19 +412,19 @@ class Staffing:
 
     @property
     def rosters(self) -> Mapping[str, Roster]:
-        """People by shift, by name of the kind of day."""
+        """The number of staff on each proposed shift, by day type."""
         return self.plan.rosters
 
     @property
     def missed(self) -> tuple[tuple[str, str], ...]:
-        """Kinds of days and touchpoints that miss their target on fresh luck."""
+        """The (day type, touchpoint) pairs where the proposed shifts miss the target."""
         return tuple(
             (kind.name, t.touchpoint) for kind, t, _, proposed in self.results() if t.missed_by(proposed)
         )
 
     @property
     def nearly_met(self) -> tuple[tuple[str, str, float], ...]:
-        """Kinds of days and touchpoints just short of a target that counts as met, and their share."""
+        """The (day type, touchpoint, service level) of targets that are missed but within tolerance."""
         return tuple(
             (kind.name, target.touchpoint, proposed.mean)
             for kind, target, _, proposed in self.results()
@@ -423,11 +433,11 @@ class Staffing:
 
     @property
     def missed_today(self) -> tuple[tuple[str, str], ...]:
-        """The same of today's roster."""
+        """The (day type, touchpoint) pairs where today's roster misses the target."""
         return tuple((kind.name, t.touchpoint) for kind, t, today, _ in self.results() if t.missed_by(today))
 
     def results(self) -> Iterator[tuple[RosterDayKind, Target, Estimate, Estimate]]:
-        """Share served in time today and with the shifts found, for each kind of day and touchpoint."""
+        """Yield (day type, target, today's service level, proposed service level) for each target."""
         for kind, target in product(self.kinds, self.targets):
             today = self.served_in_time.get((TODAY, kind.name, target.touchpoint))
             proposed = self.served_in_time.get((SHIFTS_FOUND, kind.name, target.touchpoint))
@@ -436,30 +446,33 @@ class Staffing:
 
     @property
     def by_date(self) -> bool:
-        """Whether dates were planned, and no kinds of days."""
+        """Whether the plan is for specific dates rather than for recurring day types."""
         return self.kinds[0].name == self.kinds[0].dates[0].isoformat()
 
     @property
     def keeps_today(self) -> bool:
-        """Whether today's roster also meets every target, and costs no more; a week by date needs its own."""
+        """Whether to keep today's roster, because it meets every target and costs no more.
+
+        This is always false for a plan by date.
+        """
         today, proposed = self.amounts_per_week
         return not self.by_date and not self.missed_today and today <= proposed
 
     @property
     def amounts_per_week(self) -> tuple[float, float]:
-        """Costs of today's roster and of the shifts found; hours on a map without costs."""
+        """The weekly costs of today's roster and the proposed shifts, or hours if there are no costs."""
         costs = self.cost_per_week(TODAY), self.cost_per_week(SHIFTS_FOUND)
         return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(SHIFTS_FOUND))
 
     def cost_per_week(self, option: str) -> float:
-        """Cost of all staff in a week with every weekday that is open; see `compute_weekly_paid_hours`."""
+        """Return an option's staff cost for a full week (see `compute_weekly_paid_hours`)."""
         staff = self.journey.staff
         return math.fsum(
             n * staff[name].cost_per_hour for name, n in self._compute_paid_hours(option).items()
         )
 
     def hours_per_week(self, option: str) -> float:
-        """Hours for which people are paid in such a week."""
+        """Return an option's paid staff hours for a full week, excluding machines."""
         staff = self.journey.staff
         return math.fsum(
             n for name, n in self._compute_paid_hours(option).items() if staff[name].kind == "person"
@@ -467,7 +480,7 @@ class Staffing:
 
     @property
     def unplanned_hours(self) -> tuple[float, float]:
-        """Hours of the week for which contracts pay though nobody is planned, today and with these shifts."""
+        """The week's contracted hours that are paid but not scheduled, as (today, proposed)."""
         dates = [kind.dates[0] for kind in self.kinds if self.by_date]
         before, after = (option.journey for option in self.run.scenario.options[:2])
         return (
@@ -482,7 +495,7 @@ class Staffing:
         return compute_weekly_paid_hours(journey, [day.date for day in today.days])
 
     def usual_week(self) -> dict[str, Roster]:
-        """Shifts found for each weekday that is open, by its name; without those that busier dates add."""
+        """Return the proposed shifts by weekday name, excluding extra shifts for busier dates."""
         return {
             WEEKDAYS[day]: self.rosters[kind.name]
             for kind in self.kinds
@@ -491,7 +504,7 @@ class Staffing:
         }
 
     def people_needed(self, hours_a_week: float) -> dict[str, int]:
-        """How many people of each group the shifts of a usual week take, if each works so many hours."""
+        """Return the headcount each staff group needs for a typical week, given the hours per employee."""
         week = [[shift for shift, n in day.items() for _ in range(n)] for day in self.usual_week().values()]
         return {
             group: compute_headcount(
@@ -502,7 +515,7 @@ class Staffing:
 
     @property
     def document(self) -> dict[str, Any]:
-        """The answer as plain data, as ``--json`` prints it."""
+        """The result as the JSON-compatible data that ``--json`` prints."""
         assignments: dict[str, dict[str, Any]] = {on: {} for on in self.rosters if self.plan.works}
         for (on, name), shift in sorted(self.plan.works.items()):
             assignments[on][name] = shift.written([name], on)

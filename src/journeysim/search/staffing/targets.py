@@ -1,4 +1,4 @@
-"""Targets of touchpoints, such as ``counter: 85% in 10 min``."""
+"""Service-level targets for touchpoints, such as ``counter: 85% in 10 min``."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.statistics import Estimate
 
 DEFAULT_SERVICE_LEVEL = 0.8
-"""Share of customers to be served in time by default: the rule of thumb of call centres (Gans, Koole &
-Mandelbaum, 2003)."""
+"""The default target service level, a call-centre rule of thumb (Gans, Koole & Mandelbaum, 2003)."""
 
 _TARGET_TOLERANCE, _MAX_SAMPLING_TOLERANCE = 0.02, 0.03
-"""A target that is missed by less than the first, or by chance, counts as met, and the answer names it.
+"""The tolerated shortfall from a target, and the cap on the tolerance for sampling error.
 
-With few replications chance explains anything, so it explains no more than the second.
+A shortfall below the first value, or within the confidence interval, counts as meeting the target and is
+reported as a near miss. The cap is needed because the interval is very wide with few replications.
 """
 _SECONDARY_SERVER_WEIGHT = 0.9
-"""How much somebody counts at a touchpoint whose customers they call after others: assumption."""
+"""The weight of an employee at a touchpoint whose queue has lower priority for them (an assumption)."""
 
 ServingGroups = Mapping[str, Mapping[str, float]]
-"""By touchpoint, the groups of people who serve it, and how much one of each counts there."""
+"""The staff groups that serve each touchpoint, with the weight of one employee of each group there."""
 
 _TARGET_PATTERN = re.compile(
     r"(?:(?P<name>.+?)\s*:)?\s*(?P<share>[0-9]+(?:\.[0-9]+)?)\s*%\s*in\s+(?P<limit>.+)"
@@ -34,13 +34,13 @@ _TARGET_HINT = gettext_noop("80% in 10 min, or counter: 80% in 10 min")
 
 @dataclass(frozen=True)
 class Target:
-    """Target of a touchpoint, for every kind of day.
+    """A service-level target for a touchpoint, which applies on every day type.
 
     Parameters
     ----------
-    share : of the customers who come to its queue who are to be served in time, 0..1.
-    limit_min : longest wait that is still in time, minutes.
-    touchpoint : whose target it is; empty for all that have none of their own.
+    share : the share of customers joining the queue who must be served within the limit, from 0 to 1.
+    limit_min : the target wait in minutes.
+    touchpoint : the touchpoint's name, or empty for all touchpoints that have no target of their own.
     """
 
     share: float
@@ -48,19 +48,19 @@ class Target:
     touchpoint: str = ""
 
     def missed_by(self, served: Estimate) -> bool:
-        """Whether clearly fewer are served in time."""
+        """Return whether an estimated service level is below this target by more than the tolerance."""
         return served.mean < self.share - max(
             _TARGET_TOLERANCE, min(served.half_width, _MAX_SAMPLING_TOLERANCE)
         )
 
 
 def parse_target(text: str) -> Target:
-    """Read a target such as ``80% in 10 min`` or ``counter: 80% in 10 min``.
+    """Parse a service target such as ``80% in 10 min`` or ``counter: 80% in 10 min``.
 
     Raises
     ------
     InputError
-        The text is not a target.
+        If the text is not a valid target.
     """
     match = _TARGET_PATTERN.fullmatch(text.strip())
     if match is None:
@@ -68,16 +68,16 @@ def parse_target(text: str) -> Target:
         raise InputError.at("--target", problem, text, _TARGET_HINT)
     limit_min, share = parse_duration_option("--target", match["limit"]), float(match["share"]) / 100
     if not 0 < share < 1 or limit_min < 0:
-        # No number of people can serve every customer in time.
+        # No finite number of staff can guarantee a service level of 100%.
         problem = "a share above 0% and below 100%, and a wait of 0 or more, are required"
         raise InputError.at("--target", problem, text, "99% in 10 min")
     return Target(share, limit_min, match["name"] or "")
 
 
 def find_serving_groups(journey: Journey) -> ServingGroups:
-    """Who serves each touchpoint that needs people.
+    """Return the staff groups that serve each staffed touchpoint, with their weights.
 
-    Groups with slots for appointments are left out: with more people more customers would be booked.
+    Machines are omitted. So are groups with appointment slots, because more staff would mean more bookings.
     """
     serving, booked = {}, journey.groups_with_slots()
     for name, touchpoint in journey.touchpoints.items():
@@ -97,10 +97,11 @@ def find_serving_groups(journey: Journey) -> ServingGroups:
 
 
 def find_always_staffed(journey: Journey) -> dict[str, bool]:
-    """Touchpoints at which somebody works whenever customers come, and whether breaks are no exception.
+    """Return the touchpoints that must always be staffed, each mapped to whether breaks need cover.
 
-    Whoever is alone at a window may shut it for their break, but not where a colleague waits for them. Work
-    behind the scenes can wait, and customers pass a greeting by: there the target is enough.
+    A lone employee can close a counter for a break, unless a colleague has to wait for that counter.
+    Back-office
+    work can wait and customers can skip a greeting, so such touchpoints only need to meet their target.
     """
     rules = [rule for point in journey.touchpoints.values() for rule in point.next if rule.keep_server]
     waited_for = {name for rule in rules for name, _ in rule.targets}
@@ -114,16 +115,17 @@ def find_always_staffed(journey: Journey) -> dict[str, bool]:
 def resolve_targets(
     journey: Journey, targets: Iterable[Target], default_limit_min: float
 ) -> tuple[Target, ...]:
-    """A target for every touchpoint that people serve, in map order.
+    """Return a service target for every staffed touchpoint, in map order.
 
     Parameters
     ----------
-    targets : in place of `DEFAULT_SERVICE_LEVEL` within ``default_limit_min``; of two for one touchpoint the last counts.
+    targets : targets that replace the default of `DEFAULT_SERVICE_LEVEL` within ``default_limit_min``. If a
+        touchpoint has several targets, the last one applies.
 
     Raises
     ------
     InputError
-        A target names a touchpoint that people do not serve; all such problems at once.
+        If targets name touchpoints that no employees serve. All such targets are reported together.
     """
     known = find_serving_groups(journey)
     by_name = {"": Target(DEFAULT_SERVICE_LEVEL, default_limit_min)} | {
