@@ -1,4 +1,4 @@
-"""Describes any option, and in a market says whether it pays off and how sure that is."""
+"""Description of any option and, in a market, the verdict on whether the option pays off."""
 
 from __future__ import annotations
 
@@ -41,34 +41,37 @@ _RETENTION_VERDICTS: Mapping[PayoffVerdict, str] = {
     "probably does not pay": gettext_noop("probably does not keep more customers"),
     "pays on average": gettext_noop("keeps more customers on average"),
 }
-"""The same where no margins are known."""
+"""Verdicts used instead of `_NPV_VERDICTS` when the map has no margins."""
 _MAX_ALTERNATIVES = 2
 
 
 @dataclass(frozen=True)
 class Recommendation:
-    """Which option of a run to take."""
+    """The recommended option of a run, with the sentences that justify the choice."""
 
-    # name of the recommended option; None: keep the baseline, or there is nothing to choose from
+    # name of the recommended option; None to keep the baseline, or if there is nothing to choose from
     option: str | None
-    sentences: tuple[str, ...]  # the first says what to do
-    # name of the option that may be better than the baseline, where these runs cannot tell
+    sentences: tuple[str, ...]  # the first sentence says what to do
+    # name of an option that may be better than the baseline, if the run is inconclusive
     undecided: str | None = None
-    metric: str = ""  # the metric that the answer rests on; empty for the usual one
-    described: tuple[str, ...] = ()  # names of the options that the choice itself describes
+    metric: str = ""  # the deciding metric; empty for the default
+    described: tuple[str, ...] = ()  # names of the options that the sentences already describe
     lines: tuple[str, ...] = ()  # YAML to show verbatim after the sentences
 
     @property
     def subject(self) -> str | None:
-        """Name of the option that the answer is about; None where it keeps the baseline."""
+        """The name of the recommended or undecided option, or None if the baseline is kept."""
         return self.option or self.undecided
 
 
 class Adviser(OptionDescriber):
-    """Compares options, and writes what speaks for one and against it."""
+    """Writer of the arguments for and against each option, and chooser of the option in a market."""
 
     def describe(self, option: OptionResult, reason: MetricEffect | None = None) -> list[str]:
-        """Return sentences on what an option does; ``reason`` is the effect for which it is recommended."""
+        """Return sentences that describe an option's effects.
+
+        ``reason`` is the effect for which the option is recommended, if any.
+        """
         if option.name in self.exclusions:
             return [self.explain_exclusion([option])]
         if not self.has_market:
@@ -81,7 +84,7 @@ class Adviser(OptionDescriber):
         return [add_full_stop(lead), *self.describe_market_details(option)]
 
     def describe_break_even(self, option: OptionResult) -> list[str]:
-        """Return sentences on the effect that an option's programmes need; none if it has no programmes."""
+        """Return sentences on the break-even of an option's programmes, if it has any."""
         break_even = find_break_even(self, option)
         if break_even is None or option.name in self.exclusions:
             return []
@@ -90,7 +93,10 @@ class Adviser(OptionDescriber):
         )
 
     def suggest_event_baseline(self) -> list[str]:
-        """How to ask what helps in an event, where an option includes one that the baseline is without."""
+        """Return a hint to make an event the baseline, if an option responds to that event.
+
+        The hint applies when an option includes an event that the baseline does not include.
+        """
         for event in self.others:
             if not self.definitions[event.name].compare_only or self.includes_event(self.baseline, event):
                 continue
@@ -103,22 +109,22 @@ class Adviser(OptionDescriber):
                     "baseline, with this line in the scenario: {line}"
                 )
                 names = {"option": remedy.name, "event": event.name, "baseline": self.baseline.name}
-                # In quotes a name may hold anything, even the line break of a narrow terminal.
+                # Quoting keeps the name valid YAML whatever it contains, even if a narrow terminal wraps it.
                 line = f"baseline: {json.dumps(event.name, ensure_ascii=False)}"
                 return [sentence.format(**names, line=line)]
         return []
 
     @property
     def has_pending_replications(self) -> bool:
-        """Whether more replications were asked for than these, so that nobody has to ask for them."""
+        """Whether the user requested more replications than this result contains."""
         return self.run.asked > self.run.scenario.replications
 
-    # With a market and without
+    # Runs with or without a market
 
     def find_cheapest_near_best(
         self, options: Sequence[OptionResult], metric: str, min_difference: float
     ) -> OptionResult:
-        """The cheapest option that is not clearly worse than the best by a metric."""
+        """Return the cheapest option that is not clearly worse than the best option on a metric."""
         best = max(options, key=lambda option: option.metrics[metric].mean)
         return min(
             (
@@ -130,24 +136,24 @@ class Adviser(OptionDescriber):
         )
 
     def advise_too_few_replications(self) -> Recommendation:
-        """The answer where there are too few replications to compare options."""
+        """Return the answer for a run with too few replications to compare options."""
         sentence = _("So few runs cannot tell whether a change helps: ask for more replications.")
         return Recommendation(None, (sentence,))
 
     def get_deciding_metric(self, advice: Recommendation) -> str:
-        """Return the metric by which pages rank and draw the options."""
+        """Return the metric by which reports rank and plot the options."""
         if self.has_market:
             return self.market_metric
         return advice.metric or (SUCCESS_RATE if self.has_outcomes else SERVICE_LEVEL)
 
     def advise_keeping_baseline(self) -> str:
-        """Return the sentence that no option is better than the baseline."""
+        """Return the sentence that recommends keeping the baseline."""
         return _("Keep {baseline}: no change is clearly better.").format(baseline=self.baseline.name)
 
-    # In a market
+    # Runs with a market
 
     def format_verdict(self, option: OptionResult) -> str:
-        """Whether an option pays; empty where the worlds are too few for a word."""
+        """Return a phrase such as "pays off", or an empty string if no verdict is justified."""
         summary = self.get_gain_distribution(option)
         if summary.display_verdict is None or (self.has_unpriced_gain(option) and not summary.pays_off):
             return ""
@@ -156,7 +162,7 @@ class Adviser(OptionDescriber):
         return _((_NPV_VERDICTS if self.uses_npv else _RETENTION_VERDICTS)[summary.display_verdict])
 
     def choose_for_market(self) -> Recommendation:
-        """Return the option with the highest NPV, or the most customers, among those that seem to pay off."""
+        """Recommend the option with the highest NPV, or most customers, among those that pay off."""
         best = self.leading_option
         if best is None:
             return Recommendation(None, self._describe_negligible_effects())
@@ -182,7 +188,7 @@ class Adviser(OptionDescriber):
         return Recommendation(None, (first, lead, *details))
 
     def _explain_passed_over(self, best: OptionResult) -> list[str]:
-        """Return a sentence on the option with the highest NPV, if it was passed over for its service."""
+        """Return a sentence on the option with the highest NPV, if it was rejected for poor service."""
         highest_npv = max(self.ranked_options, key=self._get_mean_gain)
         if highest_npv is best or not self.uses_npv or not self.saves_by_serving_fewer(highest_npv):
             return []
@@ -190,7 +196,7 @@ class Adviser(OptionDescriber):
         return [sentence.format(option=highest_npv.name)]
 
     def _describe_negligible_effects(self) -> tuple[str, ...]:
-        """Return the answer if no option costs anything or changes as much as one customer is worth."""
+        """Return the answer for a run in which no option has a material cost or effect."""
         certain = [
             option for option in self.ranked_options if self.get_gain_distribution(option).is_significant
         ]
@@ -213,7 +219,7 @@ class Adviser(OptionDescriber):
 
     @cached_property
     def leading_option(self) -> OptionResult | None:
-        """The best option, or the one that comes nearest to paying; None where none changes anything."""
+        """The best option, or the one closest to paying off, or None if no option has an effect."""
         if self._promising_options and not self.uses_npv:
             return self.find_cheapest_near_best(self._promising_options, CUSTOMERS, 1.0)
         effective = [option for option in self.ranked_options if self._has_material_effect(option)]
@@ -224,7 +230,7 @@ class Adviser(OptionDescriber):
         return max(self._promising_options or undecided or effective, key=self._get_mean_gain, default=None)
 
     def _has_material_effect(self, option: OptionResult) -> bool:
-        """Whether an option costs or saves anything, or is worth more than a customer in some worlds."""
+        """Return whether an option changes costs, or its range exceeds the value of one customer."""
         customer = 1.0
         if self.uses_npv:
             margin, customers = (
@@ -239,14 +245,14 @@ class Adviser(OptionDescriber):
         return self.get_gain_distribution(option).mean
 
     def _suggest_more_simulations(self, option: OptionResult) -> list[str]:
-        """Return a sentence on how many simulations may decide about an option, if a feasible number may."""
+        """Return a sentence on how many simulations could settle an undecided option, if feasible."""
         summary = self.get_gain_distribution(option)
         count = None if self.has_pending_replications else summary.samples_needed
         if count is None:
             return [] if summary.is_significant else [_("The average may be random variation.")]
         if not summary.is_significant:
             return [self.suggest_replications(count)]
-        # These simulations agree, but the rare assumptions under which it gains much may be missing.
+        # These simulations agree, but they may miss rare parameter values that give a large gain.
         sentence = (
             _("To see whether this holds under other plausible assumptions, add --replications {n}.")
             if self.reader == "terminal"
@@ -255,7 +261,7 @@ class Adviser(OptionDescriber):
         return [sentence.format(n=count)]
 
     def suggest_replications(self, count: int) -> str:
-        """Return a sentence that asks for a number of replications."""
+        """Return a sentence that suggests running ``count`` replications."""
         sentence = (
             _("More simulations would tell: add --replications {n}.")
             if self.reader == "terminal"
@@ -298,7 +304,7 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Whether an option makes staff more attentive, and only service training says what that brings."""
+        """Return whether an option changes staff attentiveness under the service-training preset."""
         before, after = (defined.journey.staff for defined in self.get_definition_pair(option))
         if all(group.attentive == before[name].attentive for name, group in after.items() if name in before):
             return False
@@ -308,7 +314,7 @@ class Adviser(OptionDescriber):
         )
 
     def _describe_event(self, option: OptionResult) -> str:
-        """Return what something that nobody chooses does to money and customers, without a verdict."""
+        """Return the effect of an event on the NPV or on customer numbers, without a verdict."""
         has_npv = self.uses_npv and self.get_gain_distribution(option).gains.any()
         effect = self._describe_npv(option) if has_npv else self._describe_customer_change(option)
         return _("{option}: {effect}").format(option=option.name, effect=effect)
@@ -366,7 +372,7 @@ class Adviser(OptionDescriber):
         return [_("The extra successes are not counted as money: give each outcome in the map a value.")]
 
     def _describe_other_costs(self, option: OptionResult) -> list[str]:
-        """Return sentences on the costs that the running cost leaves out: one-off and acquisition costs."""
+        """Return sentences on an option's one-off cost and customer acquisition cost."""
         one_off_cost, acquisition = self.compute_one_off_cost(option), self.compute_acquisition_cost(option)
         before, after = self.get_definition_pair(option)
         sentences = []
@@ -389,7 +395,7 @@ class Adviser(OptionDescriber):
         return sentences
 
     def format_money_range(self, low: float, high: float) -> str:
-        """A range of money with its unit, without plus signs."""
+        """Format a range of amounts of money with its unit and without plus signs."""
         factor, decimals, unit = self.choose_money_scale(max(abs(low), abs(high)))
         first, last = (format_signed(end * factor, decimals).removeprefix("+") for end in (low, high))
         ends = first if first == last else _("{low} to {high}").format(low=first, high=last)
@@ -397,7 +403,10 @@ class Adviser(OptionDescriber):
 
     @cached_property
     def most_influential_parameter(self) -> str | None:
-        """Name of the unknown that tells most of the best option; None where none stands out or matters."""
+        """The uncertain parameter that most influences the leading option's result.
+
+        None if no parameter stands out, or if the option is ruled out anyway.
+        """
         if self.leading_option is None or self.get_gain_distribution(self.leading_option).pays_off is False:
             return None
         if NO_STAFF_PARAMETER in self.run.worlds.columns and self._replaces_staff_with_machines(
@@ -407,12 +416,12 @@ class Adviser(OptionDescriber):
         return self.get_gain_distribution(self.leading_option).most_influential
 
     def _replaces_staff_with_machines(self, option: OptionResult) -> bool:
-        """Whether machines do most of what people do on the baseline."""
+        """Return whether an option moves most of the baseline's staffed services to machines."""
         (people, machines), (_, machines_now) = map(self._count_daily_services, (self.baseline, option))
         return machines_now - machines > people / 2
 
     def _count_daily_services(self, option: OptionResult) -> tuple[float, float]:
-        """Visits a day to touchpoints where people serve, and to those where only machines do."""
+        """Return the daily visits to staffed touchpoints and to machine-only touchpoints."""
         journey, by_people, by_machines = self.definitions[option.name].journey, 0.0, 0.0
         for name, metrics in option.by("touchpoint").items():
             point = journey.touchpoints.get(name)
@@ -425,7 +434,10 @@ class Adviser(OptionDescriber):
         return by_people, by_machines
 
     def suggest_parameter_to_measure(self) -> list[str]:
-        """Which number would tell most, and how to enter it; or to try the option where nobody can know."""
+        """Return advice on which uncertain parameter to measure and how to enter its value.
+
+        If the parameter cannot be measured, the advice is to pilot the option at one branch.
+        """
         if self.most_influential_parameter is None:
             return []
         parameter = get_parameter_guide(self.run.scenario, self.most_influential_parameter)
@@ -455,7 +467,7 @@ class Adviser(OptionDescriber):
         return [sentence.format(what=_(self.format_key(parameter.description)), **texts)]
 
     def _describe_close_alternatives(self, best: OptionResult) -> list[str]:
-        """Other options that may be as good; of equals, many would take the one that costs nothing."""
+        """Return a sentence on options nearly tied with the best, preferring those at no extra cost."""
         if not self.uses_npv:
             return []
         alternatives = [

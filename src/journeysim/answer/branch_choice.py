@@ -31,18 +31,18 @@ from journeysim.language import _
 
 _VISIT_METRICS = (SERVICE_LEVEL, SATISFIED_VISITS)
 _REPLICATION_FACTOR = 4
-"""Factor on the replications that halves a confidence interval."""
+"""Multiple of the number of replications that halves a confidence interval."""
 _MIN_PAID_DAY_GAIN = 0.05
-"""Gain in the service level of some days that is worth paying for on all days (assumption)."""
+"""Smallest service level gain on some days that justifies a cost on all days (assumption)."""
 _MAX_SATISFACTION_FROM_WAITS = 2.0
-"""Satisfaction follows the service level; a gain more than this many times as large has another cause."""
+"""A satisfaction gain above this multiple of the service level gain is not due to waits alone."""
 
 
 class BranchChooser(Adviser):
-    """Chooses the option to recommend in a run without a market."""
+    """Chooser of the option to recommend in a run without a market."""
 
     def choose_for_branch(self) -> Recommendation:
-        """Return the recommended option with its sentences, or why none is recommended."""
+        """Return the recommended option and its description, or the reason for recommending none."""
         visit_criteria = [self._choose_by_service_level, self._choose_by_satisfaction]
         leading = [
             gain
@@ -52,16 +52,17 @@ class BranchChooser(Adviser):
         if leading and min(leading, key=get_importance_key).key.metric == SATISFIED_VISITS:
             visit_criteria.reverse()
         criteria = (
-            self._choose_by_net_result, self._choose_by_successes, self._choose_by_contacts, *visit_criteria, self._choose_by_day_effect,
-            self._choose_by_duration, self._report_trade_off, self._report_undecided, self._report_small_gain,
+            self._choose_by_net_result, self._choose_by_successes, self._choose_by_contacts, *visit_criteria,
+            self._choose_by_day_effect, self._choose_by_duration, self._report_trade_off,
+            self._report_undecided, self._report_small_gain,
         )  # fmt: skip
         advice = next(filter(None, (criterion() for criterion in criteria)), None)
         return advice or Recommendation(None, (self.advise_keeping_baseline(),))
 
     def find_runners_up(self, advice: Recommendation, others: Sequence[OptionResult]) -> list[OptionResult]:
-        """Return the option with the largest gain that the answer does not yet account for, if there is one.
+        """Return the option with the largest gain that the answer does not yet mention, if any.
 
-        Without a recommendation, a small but certain gain is worth a sentence, too.
+        If no option is recommended, a small but significant gain also qualifies.
         """
         subject = self.get_result(advice.subject)
         gains = [
@@ -79,7 +80,7 @@ class BranchChooser(Adviser):
         return [min(gains, key=lambda pair: get_importance_key(pair[0]))[1]] if gains else []
 
     def _find_leading_gain(self, option: OptionResult) -> MetricEffect | None:
-        """Return an option's most important gain, not counting satisfaction that comes from shorter waits."""
+        """Return an option's most important gain, ignoring satisfaction due to shorter waits."""
         from_waits = _MAX_SATISFACTION_FROM_WAITS * self.get_effect(option, SERVICE_LEVEL).gain
         has_service_gain = self.get_effect(option, SERVICE_LEVEL).is_gain
         gains = self.list_gains(option)
@@ -104,11 +105,11 @@ class BranchChooser(Adviser):
             described=tuple(each.name for each in shortlist),
         )
 
-    # Who can be recommended
+    # Eligibility
 
     @cached_property
     def _eligible_options(self) -> list[OptionResult]:
-        """Options that neither turn customers away nor save money by leaving more of them unserved."""
+        """The options that neither turn customers away nor save money by serving fewer customers."""
         return [
             option
             for option in self.ranked_options
@@ -117,7 +118,7 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _harmless_options(self) -> list[OptionResult]:
-        """Eligible options that do not clearly lower the service level or the share served."""
+        """The eligible options that do not clearly lower the service level or the share served."""
         return [
             option
             for option in self._eligible_options
@@ -125,7 +126,10 @@ class BranchChooser(Adviser):
         ]
 
     def _shifts_no_burden(self, option: OptionResult) -> bool:
-        """Whether nobody else pays for a higher service level, by waiting longer or leaving unserved."""
+        """Return whether an option raises the service level without harming other customers.
+
+        Harm means a longer mean wait, or a loss in the share served or satisfied that exceeds the gain.
+        """
         wait, service_level, served = (
             self.get_effect(option, metric) for metric in (MEAN_WAIT, SERVICE_LEVEL, SERVED)
         )
@@ -136,16 +140,16 @@ class BranchChooser(Adviser):
         return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
-        """Whether the confidence intervals rule out that notably fewer are served, in time or at all."""
+        """Return whether confidence intervals rule out a fall in service level and share served."""
         return (
             min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))
             > -MIN_SHARE_CHANGE
         )
 
-    # Criteria that recommend
+    # Criteria that recommend an option
 
     def _choose_by_net_result(self) -> Recommendation | None:
-        """Return the highest clear gain after costs, among the options that change the value of outcomes."""
+        """Recommend the option with the highest net result among those that change outcome value."""
         better = [
             option
             for option in self._eligible_options
@@ -163,7 +167,7 @@ class BranchChooser(Adviser):
         return replace(advice, sentences=(*advice.sentences, spread))
 
     def _choose_by_successes(self) -> Recommendation | None:
-        """Return the option with the most successes, unless it costs more than their values bring."""
+        """Recommend the option with the most successes, unless its cost exceeds their value."""
         better = [
             (option, gain)
             for option in self._eligible_options
@@ -200,7 +204,7 @@ class BranchChooser(Adviser):
         return self._recommend(best, self.get_effect(best, metric))
 
     def _choose_by_service_level(self) -> Recommendation | None:
-        """Return a free improvement or a harmless saving first, then what more money buys."""
+        """Recommend by service level: free improvements or harmless savings first, then paid ones."""
 
         def get_level_effect(option: OptionResult) -> MetricEffect:
             return self.get_effect(option, SERVICE_LEVEL)
@@ -232,7 +236,7 @@ class BranchChooser(Adviser):
         if paid:
             cheapest = self.find_cheapest_near_best(paid, SERVICE_LEVEL, MIN_SHARE_CHANGE)
             for option in (*self._find_cheaper_alternative(cheapest, paid), cheapest):
-                # Nobody pays more for a number that reads the same.
+                # Skip an option that costs more but shows the same rounded service level.
                 if all(
                     get_level_effect(option).cell_text != get_level_effect(other).cell_text
                     for other in shortlist
@@ -247,7 +251,7 @@ class BranchChooser(Adviser):
     def _find_cheaper_alternative(
         self, option: OptionResult, others: Sequence[OptionResult]
     ) -> list[OptionResult]:
-        """The best option with at least half the gain for at most half the cost; empty if there is none."""
+        """Return the best option with at least half the gain at no more than half the cost, if any."""
 
         def get_gain(each: OptionResult) -> float:
             return self.get_effect(each, SERVICE_LEVEL).gain
@@ -260,7 +264,7 @@ class BranchChooser(Adviser):
         ]
 
     def _choose_by_day_effect(self) -> Recommendation | None:
-        """Return the option that raises the service level most on the days on which it acts."""
+        """Recommend the option that most raises the service level on the days that it affects."""
         better = [
             (option, day)
             for option in self._eligible_options
@@ -274,10 +278,10 @@ class BranchChooser(Adviser):
     def _get_day_gain_threshold(self, option: OptionResult) -> float:
         return _MIN_PAID_DAY_GAIN if self.costs_more(option) else MIN_SHARE_CHANGE
 
-    # Answers that recommend nothing
+    # Answers without a recommendation
 
     def _report_trade_off(self) -> Recommendation | None:
-        """Return the option with the largest clear gain, if that exceeds what it makes worse."""
+        """Report the option with the largest clear gain, if that gain outweighs the option's losses."""
         mixed = [
             (gains[0], option)
             for option in self._eligible_options
@@ -295,7 +299,7 @@ class BranchChooser(Adviser):
         return Recommendation(None, sentences, option.name, gain.key.metric, (option.name,))
 
     def _report_undecided(self) -> Recommendation | None:
-        """Return the option for which more replications may show an improvement that matters."""
+        """Report an option for which more replications may reveal a worthwhile improvement."""
         savings = [
             option
             for option in self._eligible_options
@@ -312,7 +316,7 @@ class BranchChooser(Adviser):
             if max(effect.display.direction * end for end in (effect.low, effect.high)) >= threshold
         ]
         if self._list_small_gains(self._harmless_options):
-            # A certain small gain is a better answer than a difference that is not even visible.
+            # A small but significant gain is a better answer than a difference too small to display.
             possible_gains = [
                 (effect, option) for effect, option in possible_gains if effect.size is not EffectSize.SAME
             ]
@@ -334,7 +338,7 @@ class BranchChooser(Adviser):
         return Recommendation(None, tuple(sentences), option.name, effect.key.metric, (option.name,))
 
     def _list_uncertain_effects(self, option: OptionResult) -> list[tuple[MetricEffect, float]]:
-        """Return the effects that are not significant, each with the gain from which it would matter."""
+        """Return an option's non-significant gains, each with the threshold at which it matters."""
         effects = [(effect, effect.threshold) for effect in self.list_key_effects(option)]
         day, threshold = self.find_day_effect(option), self._get_day_gain_threshold(option)
         if day is not None and day.gain >= threshold / 2:
@@ -346,7 +350,7 @@ class BranchChooser(Adviser):
         ]
 
     def _report_small_gain(self) -> Recommendation | None:
-        """Return the largest gain that is certain but too small to recommend."""
+        """Report the largest gain that is significant but too small to recommend."""
         small = self._list_small_gains(self._harmless_options)
         if not small:
             return None

@@ -26,7 +26,7 @@ from journeysim.statistics import paired_difference
 from journeysim.units import FloatArray
 
 _FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
-"""The best that each kind of programme can do."""
+"""The largest possible effect of each kind of programme."""
 _BREAK_EVEN_TEMPLATES = {
     "churn": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
     "win_back": gettext_noop("{option} pays off if more than {size} of leavers are won back{range}."),
@@ -38,7 +38,7 @@ _BREAK_EVEN_TEMPLATES = {
 
 
 class BreakEvenStatus(StrEnum):
-    """Whether an option has a break-even, or why not."""
+    """The result of looking for an option's break-even: found, or the reason why there is none."""
 
     FOUND = auto()
     ALWAYS = auto()  # its NPV is not negative even if the programmes have no effect
@@ -48,16 +48,19 @@ class BreakEvenStatus(StrEnum):
 
 @dataclass(frozen=True)
 class BreakEven:
-    """An option's NPV with and without the effects of its programmes; arrays of shape (replications,)."""
+    """An option's NPV with and without the effects of its programmes.
+
+    Both arrays have shape (replications,).
+    """
 
     option: str
-    programmes: Mapping[str, Programme]  # those that the option adds or changes
+    programmes: Mapping[str, Programme]  # the programmes that the option adds or changes
     npv: FloatArray  # relative to the baseline
     npv_without_effect: FloatArray
 
     @property
     def status(self) -> BreakEvenStatus:
-        """Whether there is a break-even."""
+        """Whether a break-even exists and, if not, the reason."""
         gain = self.npv - self.npv_without_effect
         is_clear = (gain > 0).all() or paired_difference(self.npv, self.npv_without_effect).low > 0
         if not is_clear or not 0 < self._max_fraction < math.inf:
@@ -68,7 +71,7 @@ class BreakEven:
 
     @property
     def is_found(self) -> bool:
-        """Whether the NPV crosses zero at a possible effect."""
+        """Whether the NPV crosses zero at a feasible effect size."""
         return self.status is BreakEvenStatus.FOUND
 
     @property
@@ -78,7 +81,10 @@ class BreakEven:
 
     @property
     def _max_fraction(self) -> float:
-        """The fraction at which the first programme has its full effect; negative if one does harm."""
+        """The multiple of the assumed effects at which a programme first reaches its maximum effect.
+
+        Negative if a programme is harmful.
+        """
         fractions = (
             (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _compute_effect_size(each)
             for each in self.programmes.values()
@@ -88,7 +94,7 @@ class BreakEven:
 
     @property
     def _fraction_range(self) -> tuple[float, float] | None:
-        """The range of the fraction over the simulations; None if too many of them have no break-even."""
+        """The range of the break-even fraction across simulations, or None if too many have none."""
         gain, unreachable = self.npv - self.npv_without_effect, 1000 * self._max_fraction
         fractions = np.divide(
             -self.npv_without_effect, gain, out=np.full(gain.size, unreachable), where=gain > 0
@@ -102,7 +108,7 @@ class BreakEven:
         return FormattedRange(*map(self._format_fraction, (self._fraction, low, high)))
 
     def _format_fraction(self, fraction: float) -> str:
-        """Return a fraction of the assumed effect in the programme's own unit, to two significant digits."""
+        """Format a fraction of the assumed effect in the programme's unit, to 2 significant digits."""
         first, *others = self.programmes.values()
         size = fraction if others else abs(fraction * _compute_effect_size(first))
         factor, unit = (1, "") if first.effect == "stars" and not others else (100, "%")
@@ -158,12 +164,12 @@ class BreakEven:
 
 
 def _compute_effect_size(programme: Programme) -> float:
-    """Return how far a programme's effect is from none."""
+    """Return the difference between a programme's effect size and the neutral value."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
 
 def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven | None:
-    """Return an option's break-even; None if it has no programme of its own, or the map has no margins."""
+    """Return an option's break-even, or None if it adds no programme or the map has no margins."""
     key = MetricKey(*NPV_WITHOUT_EFFECT)
     before, after = comparer.get_definition_pair(option)
     if key not in option.estimates or not comparer.uses_npv or before.market is None or after.market is None:

@@ -1,6 +1,6 @@
-"""Caveats of an answer: where it hurts, who is worse off, what the answer rests on.
+"""Caveats shown with an answer: bottlenecks, who is worse off, and what the answer is based on.
 
-Each is a function of a run that returns short lines without a full stop, the most important first.
+Each public function returns short lines without a full stop, the most important first.
 """
 
 from __future__ import annotations
@@ -45,24 +45,24 @@ from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _MEAN_WAIT = "wait_mean_min"
 _WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD = 0.5, 0.1
-"""Nobody notices a wait that grows by less than half a minute, or by less than a tenth: an assumption."""
+"""Assumption: customers do not notice a wait that grows by less than 0.5 min or by less than 10%."""
 _SATISFACTION_THRESHOLD = 0.02
-"""Nor that 1 of 100 more visits disappoints: an assumption."""
+"""Assumption: a fall in satisfied visits of less than 2 percentage points goes unnoticed."""
 _SERVICE_LEVEL_THRESHOLD = 0.05
-"""Nor that 4 of 100 more wait too long at some time of the day: an assumption."""
+"""Assumption: a fall in a half hour's service level of less than 5 percentage points goes unnoticed."""
 _MAX_LISTED = 2
 _MIN_CHURN_CAUSE_SHARE = 0.1
-"""The smallest share of leavers for which a cause is named."""
+"""The smallest share of churned customers for which a cause is reported."""
 _CHURN_CAUSES = {
     "indifferent_staff": gettext_noop("indifferent staff"),
     "waiting": gettext_noop("waiting"),
     "product": gettext_noop("what went wrong"),
 }
-"""Reasons for leaving that the branch can do something about."""
+"""The causes of churn that a branch can influence."""
 
 
 def describe_adverse_effects(run: ComparedRun, option: str | None) -> tuple[str, ...]:
-    """Say who is clearly worse off with an option than on the baseline; empty if nobody is."""
+    """Return lines on the customers and staff who are clearly worse off with an option, if any."""
     caveats = _CaveatWriter(run)
     result = caveats.get_result(option)
     return (
@@ -73,7 +73,7 @@ def describe_adverse_effects(run: ComparedRun, option: str | None) -> tuple[str,
 
 
 def describe_bottlenecks(run: ComparedRun) -> tuple[str, ...]:
-    """Say at which touchpoints most customers wait too long on the baseline, and why customers leave."""
+    """Return lines on the baseline's slowest touchpoints and on its main cause of churn."""
     caveats = _CaveatWriter(run)
     return (*caveats.describe_late_touchpoints(), *caveats.describe_main_churn_cause())
 
@@ -81,12 +81,12 @@ def describe_bottlenecks(run: ComparedRun) -> tuple[str, ...]:
 def describe_basis(
     run: ComparedRun, option: str | None, reader: OutputMedium = "terminal"
 ) -> tuple[str, ...]:
-    """Say what the answer rests on: the runs, what was assumed, and how to enter one's own numbers.
+    """Return lines on the sample size, the assumptions and how to replace these with the user's data.
 
     Parameters
     ----------
-    option : the recommended one; None where there is none.
-    reader : as of `OptionComparer`.
+    option : name of the recommended option, or None.
+    reader : see `OptionComparer`.
     """
     caveats = _CaveatWriter(run, reader)
     recommended = caveats.get_result(option)
@@ -108,7 +108,7 @@ def describe_basis(
 
 
 def summarise_basis(run: ComparedRun) -> tuple[str, ...]:
-    """The same in short, for whoever reads an answer: the runs, and what limits them or is assumed most."""
+    """Return a short version of `describe_basis`: the sample size and the main limitation or assumption."""
     caveats = _CaveatWriter(run)
     limits = [
         *caveats.note_different_demand(),
@@ -129,7 +129,7 @@ def summarise_basis(run: ComparedRun) -> tuple[str, ...]:
 
 
 def list_map_warnings(scenario: Scenario) -> tuple[str, ...]:
-    """Return warnings about a scenario's maps: a poor verdict, and what the maps cannot represent."""
+    """Return warnings about a scenario's maps: poor validation results and known limitations."""
     levels = dict.fromkeys(journey.trust for journey in list_journeys(scenario))
     limitations = dict.fromkeys(kind for journey in list_journeys(scenario) for kind in journey.limitations)
     return (
@@ -139,15 +139,15 @@ def list_map_warnings(scenario: Scenario) -> tuple[str, ...]:
 
 
 def describe_simulated_days(run: ComparedRun) -> str:
-    """Say whether a run takes the recorded days of its map or usual ones; empty where it has but one kind."""
+    """Return a line on whether a run simulates recorded or typical days; empty if the map has no log."""
     return _CaveatWriter(run).describe_simulated_days()
 
 
 class _CaveatWriter(Adviser):
-    """Writes the lines, each by itself; what the advice has said is not said again."""
+    """Writer of the individual caveat lines, which avoids repeating the recommendation."""
 
     def describe_late_touchpoints(self) -> list[str]:
-        """Touchpoints where most customers a day are not served in time."""
+        """Return lines on the touchpoints where the most customers miss the target wait."""
         late_places = []
         for name, metrics in self.baseline.by("touchpoint").items():
             visits, service_level = metrics.get("visits_per_day"), metrics.get(SERVICE_LEVEL)
@@ -158,7 +158,7 @@ class _CaveatWriter(Adviser):
                 (visits.mean * (1 - service_level.mean), visits.mean, visits.mean * share, name)
             )
         touchpoints = self.run.scenario.baseline_option.journey.touchpoints
-        # What waits there is a file or a form, often without its customer.
+        # In the back office a file or form waits, often without the customer present.
         back_office = {name for name, touchpoint in touchpoints.items() if touchpoint.lane == "back"}
         lines = []
         for late, arrivals, abandoned, name in sorted(late_places, reverse=True)[:_MAX_LISTED]:
@@ -179,7 +179,10 @@ class _CaveatWriter(Adviser):
         return lines
 
     def describe_main_churn_cause(self) -> list[str]:
-        """The part of service that makes most customers leave the bank; no finding where worlds draw it."""
+        """Return a line on the aspect of service that causes the most churn.
+
+        There is no line if the causes are sampled parameters, since the result would only restate the input.
+        """
         if not {"for_service", "waiting"}.isdisjoint(self.run.worlds.columns):
             return []
         reasons = self.baseline.by("reason")
@@ -197,7 +200,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def describe_adverse_effects(self, option: OptionResult) -> tuple[str, ...]:
-        """Lines on staff, on customers who can no longer come, and on longer waits wherever they are."""
+        """Return lines on higher prices, unserved customers, longer waits and worse staff terms."""
         lines: list[str] = []
         expected, unserved = self.get_expected_visits(option), self.count_extra_unserved(option)
         if unserved:
@@ -265,7 +268,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def _describe_worse_hours(self, option: OptionResult) -> list[str]:
-        """Times of the day at which clearly fewer are served in time, the worst first."""
+        """Return lines on the times of day with a clearly lower service level, the worst first."""
         spans: list[list[tuple[int, float, float, float]]] = []
         by_half_hour = self.baseline.by("half_hour")
         for start, name in self.run.half_hours.items():
@@ -293,7 +296,7 @@ class _CaveatWriter(Adviser):
         return [text for _, text in sorted(texts)[:_MAX_LISTED]]
 
     def _describe_lower_satisfaction(self, option: OptionResult) -> list[str]:
-        """Segments of which clearly fewer visits end satisfied."""
+        """Return lines on the segments with a clearly lower share of satisfied visits."""
         line = _("{segment} customers are satisfied with {after} of their visits, not {before}")
         texts = []
         for name, metrics in self.baseline.by("segment").items():
@@ -307,7 +310,7 @@ class _CaveatWriter(Adviser):
         return texts[:_MAX_LISTED]
 
     def _find_longer_waits(self, scope: str, option: OptionResult) -> list[tuple[str, float, float]]:
-        """Parts of a scope where people notice a longer wait, with its mean before and after, in minutes."""
+        """Return (name, before, after) in minutes for each part of a scope with a longer mean wait."""
         longer = []
         for name, metrics in self.baseline.by(scope).items():
             change = self.get_comparison(option, _MEAN_WAIT, scope, name)
@@ -317,7 +320,7 @@ class _CaveatWriter(Adviser):
         return sorted(longer, key=lambda part: part[1] - part[2])
 
     def summarise_sample_size(self) -> str:
-        """How many replications of how many days were simulated."""
+        """Return a line with the number of replications and their length in days or months."""
         baseline, runs = self.run.scenario.baseline_option, self.baseline.replications
         months = 0 if baseline.market is None else baseline.market.months
         count = months or len(baseline.days)
@@ -335,14 +338,14 @@ class _CaveatWriter(Adviser):
         ).format(runs=runs, span=span)
 
     def note_different_demand(self) -> list[str]:
-        """That options differ in how many customers come, if they do."""
+        """Return a note if the number of arriving customers differs between the options."""
         adds_customers = any(option.new_customers for option in self.run.scenario.options)
         if not self.others or (self.has_equal_demand and not adds_customers):
             return []
         return [_("options differ in how many customers come")]
 
     def warn_few_replications(self) -> list[str]:
-        """That there are too few replications to rely on, if so."""
+        """Return a warning if there are too few replications for a reliable comparison."""
         if (
             not self.others
             or not 1 < self.baseline.replications < MIN_IDENTICAL_REPLICATIONS
@@ -356,7 +359,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def describe_sample_size(self) -> list[str]:
-        """The same in full, and how many worlds tell which number matters most."""
+        """Return lines on the sample size and the replications needed to rank the assumptions."""
         summary, runs = self.summarise_sample_size(), self.baseline.replications
         if not self.others or (runs == 1 and not self.run.recorded_days):
             return [summary]
@@ -376,13 +379,13 @@ class _CaveatWriter(Adviser):
         return lines
 
     def note_waits_cover_all_visits(self) -> str:
-        """That waits are those of all who come, where options differ in who has to queue."""
+        """Return a note if waiting metrics include customers who do not need to queue."""
         if not (self.others and waits_cover_all_visits(self.run.scenario)):
             return ""
         return _("whoever needs no queue counts as served at once")
 
     def describe_unmeasured_inputs(self) -> str:
-        """Which numbers of the map nobody measured; the worlds of a market draw them anew."""
+        """Return a line on the map's inputs that are assumed; empty in a market, which samples them."""
         journey = self.run.scenario.baseline_option.journey
         numbers = {"arrivals": journey.arrivals.recorded is None, "service": True}
         assumed = [
@@ -396,7 +399,7 @@ class _CaveatWriter(Adviser):
         return line.format(numbers=join_names(assumed, _("and")))
 
     def compare_with_branch_rating(self) -> str:
-        """What the simulated satisfied share counts, and what the branch's own does; empty without that."""
+        """Return a line that contrasts simulated satisfaction with the branch's own rating, if given."""
         rating = self.run.scenario.baseline_option.journey.rating
         if rating is None or self.has_market or SATISFIED_VISITS not in self.baseline.metrics:
             return ""
@@ -410,7 +413,7 @@ class _CaveatWriter(Adviser):
         )
 
     def warn_missing_days(self) -> list[str]:
-        """A line on the days that the map names and the run did not simulate."""
+        """Return a warning about day types that the map defines but the run did not simulate."""
         baseline = self.run.scenario.baseline_option
         holds, days = baseline.journey.calendar.holds, baseline.days
         missing = [name for name in baseline.journey.days if not any(holds(name, day.date) for day in days)]
@@ -421,7 +424,7 @@ class _CaveatWriter(Adviser):
         return [line.format(days=names, first=days[0].date, last=days[-1].date)]
 
     def describe_assumed_behaviour(self) -> list[str]:
-        """How many leave in a year and what one brings, as far as assumed, and how to enter one's own."""
+        """Return lines on the assumed churn rate and margin, and on how to enter the actual churn."""
         behaviour = self.run.scenario.behaviour.behaviour
         churn, margin = self._format_assumed_churn(), self._format_assumed_margin()
         texts = {"rules": self.format_preset_name(behaviour.behaviour), "leaving": churn, "margin": margin}
@@ -450,7 +453,7 @@ class _CaveatWriter(Adviser):
         return lines
 
     def _format_assumed_churn(self) -> str:
-        """The share that leaves in a year, or its range over the worlds; empty where it was entered."""
+        """Format the assumed annual churn rate or its sampled range; empty if the user entered it."""
         if "leaving" in self.run.worlds.columns:
             shares = self.run.worlds["leaving"].to_numpy()
             return _("{low} to {high}").format(low=f"{min(shares):.0%}", high=f"{max(shares):.0%}")
@@ -461,7 +464,7 @@ class _CaveatWriter(Adviser):
         return "" if known or churn is None or math.isnan(churn.mean) else f"{churn.mean:.0%}"
 
     def _format_assumed_margin(self) -> str:
-        """What a customer brings in a year over the worlds, in two digits; empty where it was entered."""
+        """Format the sampled range of annual margin per customer; empty if the user entered it."""
         if "margin" not in self.run.worlds.columns or not self.uses_npv:
             return ""
         factors = self.run.worlds["margin"].to_numpy()
@@ -473,7 +476,7 @@ class _CaveatWriter(Adviser):
         return self.format_money_range(low, high)
 
     def describe_simulated_days(self) -> str:
-        """Whether the days are those of the map's records, or usual ones though it has some."""
+        """Return a line on whether the run simulates the map's recorded days or typical days."""
         log = self.run.scenario.baseline_option.journey.arrivals.recorded
         if log is not None:
             line = (
@@ -490,7 +493,7 @@ class _CaveatWriter(Adviser):
         return ""
 
     def warn_few_recorded_days(self) -> str:
-        """That a handful of recorded days says nothing of others, however often they are simulated."""
+        """Return a warning if the log has too few days to generalise from."""
         option = self.run.scenario.baseline_option
         if (
             option.journey.arrivals.recorded is None
@@ -501,13 +504,13 @@ class _CaveatWriter(Adviser):
         return _("so few days say little about others: even a clear difference may be chance")
 
     def warn_midnight_reset(self) -> str:
-        """That waits after midnight are too short, where an option forgets who waits then."""
+        """Return a warning if an option empties its queues at midnight, which understates waits."""
         if not any(option.journey.empties_at_midnight for option in self.run.scenario.options):
             return ""
         return _("each day begins with nobody inside: waits after midnight are too short")
 
     def note_unplanned_paid_hours(self) -> str:
-        """Hours that contracts pay, planned or not, where options differ in how many of them they plan."""
+        """Return a note on contracted hours that are paid but not rostered, if options differ in them."""
         hours = {
             option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
@@ -522,7 +525,7 @@ class _CaveatWriter(Adviser):
         return line.format(hours=named)
 
     def note_extrapolated_months(self) -> str:
-        """That money of later months than those simulated goes on as lately, and how to simulate them."""
+        """Return a note that the NPV extrapolates beyond the horizon, and how to simulate all months."""
         market = self.run.scenario.baseline_option.market
         if self.reader != "terminal" or not self.uses_npv or market is None or market.months >= NPV_MONTHS:
             return ""
@@ -537,7 +540,7 @@ class _CaveatWriter(Adviser):
         return line.format(months=market.months, all=NPV_MONTHS)
 
     def describe_realised_effect(self, option: OptionResult) -> str:
-        """How much of the option's effect on satisfaction the horizon shows."""
+        """Return a line on how much of an option's effect on satisfaction appears within the horizon."""
         market = self.run.scenario.baseline_option.market
         realised = None if market is None else estimate_realised_effect(option, market.months)
         if market is None or realised is None:
@@ -548,11 +551,11 @@ class _CaveatWriter(Adviser):
 
 _ROSTER_WEEKS = 4
 _MIN_PAY_CUT = 0.005
-"""The smallest cut in pay that a whole percent shows."""
+"""The smallest pay cut that rounds to 1%."""
 
 
 def describe_worse_staff_terms(before: Option, after: Option) -> tuple[str, ...]:
-    """Lines without a full stop on staff who earn less, work fewer hours or lose their break."""
+    """Return lines, without full stops, on staff who earn less, work fewer hours or lose a break."""
     lines = [*_describe_pay_cuts(before.journey, after.journey)]
     first = before.days[0].date
     hours_before, hours_after = (_compute_weekly_hours(option.journey, first) for option in (before, after))
@@ -573,7 +576,7 @@ def _list_human_groups(journey: Journey) -> list[str]:
 
 
 def _describe_pay_cuts(before: Journey, after: Journey) -> Iterator[str]:
-    """One line on those whose hour is paid less, by how much."""
+    """Yield a line for each size of cut in hourly pay, naming the staff groups affected."""
     groups: dict[str, list[str]] = {}
     for name in _list_human_groups(before):
         wage_before = before.staff[name].cost_per_hour
@@ -587,7 +590,7 @@ def _describe_pay_cuts(before: Journey, after: Journey) -> Iterator[str]:
 
 
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
-    """Return the rostered hours of each staff group while the branch is open, absences included."""
+    """Return each staff group's weekly rostered hours within opening hours, including absent staff."""
     minutes = dict.fromkeys(_list_human_groups(journey), 0.0)
     for day in (first + timedelta(days=number) for number in range(7 * _ROSTER_WEEKS)):
         hours = journey.hours_on(day)
@@ -604,7 +607,7 @@ def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
 
 
 def _describe_shorter_breaks(before: Journey, after: Journey) -> Iterator[str]:
-    """A line for each group with shifts whose break is gone, or shorter than usual in so long a shift."""
+    """Yield a line for each staff group whose break is cut below the norm for the length of the shift."""
     for name in _list_human_groups(after):
         shifts_before = (before.staff[name].shifts if name in before.staff else None) or {}
         for key, shift in (after.staff[name].shifts or {}).items():

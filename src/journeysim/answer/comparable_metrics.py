@@ -1,13 +1,15 @@
-"""What a run's metrics are turned into, so that options can be held against each other.
+"""Adjustments to a run's metrics that make the comparison between options fair.
 
-Metrics are of those who come, on the days on which an option is open. By them it would look better for
-turning people away, and dearer for closing on a quiet day. So whoever wants to come and never does counts as
-not served here, and what is counted a day is counted for each day on which the baseline is open.
+Raw metrics cover the customers who arrive, on the days on which an option is open. An option would therefore
+look better for turning customers away, and more expensive for closing on a quiet day. To prevent this,
+customers who want to visit but never do count as unserved, and daily metrics are expressed per open day of
+the baseline.
 
-Metrics of waits are of those who come to a queue. By them an option would look worse for sparing people the
-queue. So where options differ in how many queue, whoever needs no queue counts as well, as served at once.
+Raw waiting metrics cover only the customers who reach a queue, so an option would look worse for letting
+customers skip the queue. If the options differ in the share who queue, customers who need no queue count as
+served immediately.
 
-The net result of a day is reduced by the costs that are entered for the option.
+The daily net result is reduced by the costs entered for the option.
 """
 
 from __future__ import annotations
@@ -25,16 +27,16 @@ from journeysim.scenario import Option, Scenario
 DAILY_NET_VALUE = "net_value_per_day"
 WEEKS_PER_YEAR = 365.25 / 7
 PAYBACK_YEARS = NPV_MONTHS // MONTHS_PER_YEAR
-"""Years over which a one-off cost is spread in the net result of a day: the horizon of the NPV."""
+"""Years over which a one-off cost is spread in the daily net result, equal to the NPV horizon."""
 
 _ALL_VISIT_METRICS = {
     "wait_mean_min": "wait_all_mean_min",
     "wait_p90_min": "wait_all_p90_min",
     "wait_within_target_fraction": "wait_all_within_target_fraction",
 }
-"""Metrics of waits by which answers judge, and the same of all who come."""
+"""The waiting metrics used by answers, each mapped to its equivalent over all visits."""
 _NO_QUEUE_VALUES = {"wait_mean_min": 0.0, "wait_p90_min": 0.0, "wait_within_target_fraction": 1.0}
-"""What they are where nobody queues."""
+"""The value of each waiting metric when no customer queues."""
 _SERVED_METRICS = ("served_fraction", "wait_within_target_fraction", "wait_all_within_target_fraction")
 _DAILY_METRICS = (
     "visits_per_day", "staff_cost_per_day", "overtime_min_per_day", "step_cost_per_day", "successes_per_day",
@@ -44,7 +46,10 @@ _SHARE_TOLERANCE = 1e-6
 
 
 def waits_cover_all_visits(scenario: Scenario) -> bool:
-    """Whether whoever needs no queue counts in waits: options differ in how many do, or nobody queues."""
+    """Return whether waiting metrics should include customers who need no queue.
+
+    This is the case if the options differ in the share who queue, or if no customer queues in the baseline.
+    """
     baseline, *others = sorted(scenario.options, key=lambda option: option.name != scenario.baseline)
     baseline_shares = _compute_queueing_shares(baseline)
     return not any(baseline_shares) or any(
@@ -55,19 +60,23 @@ def waits_cover_all_visits(scenario: Scenario) -> bool:
 
 
 def _compute_queueing_shares(option: Option) -> list[float]:
-    """Share of the visits to each of our branches that come to a queue."""
+    """Return, for each of our branches, the share of visits that reach a queue."""
     if option.market is None:
         return [compute_queueing_share(option.journey)]
     return [compute_queueing_share(branch.journey) for branch in option.market.banks[OURS].branches]
 
 
 def get_comparable_metric(metric: str, scenario: Scenario) -> str:
-    """The metric whose values stand for one that an answer judges by."""
+    """Return the name of the metric that replaces ``metric`` when a scenario's options are compared."""
     return _ALL_VISIT_METRICS.get(metric, metric) if waits_cover_all_visits(scenario) else metric
 
 
 def get_representative_days(option: Option) -> Sequence[OpenDay]:
-    """Open days by which a year is reckoned: those simulated, or where they are no week, the weeks after."""
+    """Return the open days from which annual figures are extrapolated.
+
+    These are the simulated days or, if those span less than a week and are not recorded, the weeks that start
+    on the first simulated day.
+    """
     days = option.days
     if days[-1].number >= 6 or option.journey.arrivals.recorded is not None:
         return days
@@ -75,7 +84,7 @@ def get_representative_days(option: Option) -> Sequence[OpenDay]:
 
 
 def count_open_days_per_year(option: Option) -> float:
-    """Open days of a year like the days that are simulated, by whole weeks."""
+    """Return the number of open days in a year, extrapolated from whole simulated weeks."""
     days = get_representative_days(option)
     last = days[-1]
     rest = (last.date + timedelta(days=number) for number in range(1, 7 - last.number % 7))
@@ -84,12 +93,15 @@ def count_open_days_per_year(option: Option) -> float:
 
 
 def compute_metric_factors(scenario: Scenario) -> dict[str, dict[str, float]]:
-    """Factors on the metrics of all visits, by option and metric, without options that need none."""
+    """Return correction factors for the overall metrics, by option and metric.
+
+    Options that need no correction are omitted.
+    """
     baseline, factors = scenario.baseline_option, {}
     for option in scenario.options:
-        # What passes turns nobody away for good.
+        # A temporary change turns no customer away permanently.
         admitted_share = 1.0 if option.passes else option.expected_beside(baseline).let_in
-        # In a market what days cost is summed up by the year.
+        # In a market, daily costs are already totalled per year.
         days = 1.0 if option.market is not None else len(option.days) / len(baseline.days)
         option_factors = dict.fromkeys(_SERVED_METRICS, admitted_share) | dict.fromkeys(_DAILY_METRICS, days)
         if not all(math.isclose(factor, 1) for factor in option_factors.values()):
@@ -98,7 +110,7 @@ def compute_metric_factors(scenario: Scenario) -> dict[str, dict[str, float]]:
 
 
 def compute_daily_option_costs(scenario: Scenario) -> dict[str, float]:
-    """Return the entered costs for each open day of the baseline, by option, for options that have any."""
+    """Return the entered costs per open day of the baseline, for each option that has any."""
     days = count_open_days_per_year(scenario.baseline_option)
     return {
         option.name: (option.cost_per_year + option.cost_once / PAYBACK_YEARS) / days
@@ -108,7 +120,7 @@ def compute_daily_option_costs(scenario: Scenario) -> dict[str, float]:
 
 
 def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
-    """Metrics of a run, see `Run.metrics`, with which options can be held against each other."""
+    """Return a run's metrics (see `Run.metrics`) adjusted for a fair comparison between options."""
     if waits_cover_all_visits(scenario):
         metrics = _substitute_all_visit_waits(metrics)
     is_overall = (pl.col("scope") == "all") & (pl.col("month") == 0)
@@ -130,9 +142,10 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
 
 
 def _substitute_all_visit_waits(metrics: pl.DataFrame) -> pl.DataFrame:
-    """The same with waits of all who come in place of those of who queues.
+    """Replace the waiting metrics of queueing customers with the equivalents over all visits.
 
-    Runs of earlier versions do not have them, but for options in which nobody queues.
+    Runs saved by earlier versions lack these equivalents, so values are filled in only for options in which
+    no customer queues.
     """
     original_names = {all_visits: metric for metric, all_visits in _ALL_VISIT_METRICS.items()}
     is_all_visit_metric = pl.col("metric").is_in([*original_names])

@@ -1,6 +1,6 @@
-"""The numbers of a run: each option estimated and compared with the baseline, and the log beside them.
+"""A run with estimates for each option, comparisons with the baseline, and metrics of the recorded log.
 
-What is said of them, such as which option to take, rests on this and is not known here.
+This module holds only numbers. The recommendation is built on it elsewhere.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ from journeysim.statistics import finite_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
 _ROUNDING_TOLERANCE = 1e-9
-"""Difference between a log and its simulation that is none, as files round numbers."""
+"""Differences between a log and its simulation up to this size are rounding errors."""
 
 
 @dataclass(frozen=True)
 class ComparedRun(RunData):
-    """A run whose options are compared."""
+    """A finished run with estimates for each option and comparisons with the baseline."""
 
     @cached_property
     def options(self) -> tuple[OptionResult, ...]:
@@ -57,10 +57,10 @@ class ComparedRun(RunData):
 
     @cached_property
     def on_equal_terms(self) -> Self:
-        """The run with the metrics that answers weigh, in which options can be held against each other.
+        """A copy of the run with metrics adjusted for a fair comparison between options.
 
-        Who wants to come and never gets in counts as not served, and what is counted a day is counted for
-        each day on which the baseline is open.
+        Customers who want to visit but never get in count as unserved, and daily metrics are expressed per
+        open day of the baseline. Answers are based on these metrics.
         """
         metrics = make_metrics_comparable(self.metrics, self.scenario)
         if metrics is self.metrics:
@@ -71,17 +71,17 @@ class ComparedRun(RunData):
             else make_metrics_comparable(self._jackknife_samples, self.scenario)
         )
         run = replace(self, metrics=metrics, _jackknife_samples=by_part)
-        # Its numbers are not to be changed twice.
+        # Prevent the metrics from being adjusted a second time.
         vars(run)["on_equal_terms"] = run
         return run
 
     @cached_property
     def observed(self) -> ObservedMetrics | None:
-        """What the log of recorded arrivals says; None without one."""
+        """The metrics observed in the log of recorded arrivals, or None without a log."""
         return compute_observed_metrics(self.scenario.baseline_option)
 
     def agrees_with_log(self, metric: str, segment: str = "") -> bool | None:
-        """Whether the baseline is as near the log as chance explains; None where nobody can tell."""
+        """Return whether the baseline matches the log within sampling error, or None if unknown."""
         assert self.observed is not None
         observed, scope = self.observed.value(segment, metric), "segment" if segment else "all"
         key = MetricKey(scope, segment, metric)
@@ -100,7 +100,7 @@ class ComparedRun(RunData):
 
     @cached_property
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
-        """What the log says without each part of its days; see `assign_jackknife_parts`."""
+        """The log's metrics with each group of days left out in turn (see `assign_jackknife_parts`)."""
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
         logs = (
@@ -110,11 +110,11 @@ class ComparedRun(RunData):
 
     @cached_property
     def contrasted(self) -> tuple[ContrastResult, ...]:
-        """Answers to the scenario's contrasts, in its order."""
+        """The results of the scenario's contrasts, in the order of the scenario."""
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
-        """The run to show to people: the only option of a bare map, "Today", is named in their language."""
+        """Return the run with the default option name of a bare map, "Today", translated."""
         name = get_translations(language).gettext(DEFAULT_OPTION_NAME)
         if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
             DEFAULT_OPTION_NAME
@@ -135,14 +135,14 @@ class ComparedRun(RunData):
 
     @property
     def baseline(self) -> OptionResult:
-        """The option that the others are compared with."""
+        """The results of the baseline, the option that all others are compared with."""
         return next(option for option in self.options if option.name == self.scenario.baseline)
 
     @cached_property
     def half_hours(self) -> dict[int, str]:
-        """Names of the baseline's half hours, by the minute of the day at which each begins, ascending.
+        """The names of the baseline's half-hour periods, keyed by start minute in ascending order.
 
-        Those that are over before the doors open are of the next morning.
+        Periods that end before opening time belong to the next morning.
         """
         journey = self.scenario.baseline_option.journey
         opens_min = min(hours.open_min for hours in map(journey.hours_on, journey.open_dates) if hours)
@@ -155,19 +155,20 @@ class ComparedRun(RunData):
 
     @cached_property
     def summary(self) -> pl.DataFrame:
-        """Estimates over replications.
+        """The mean and 95% confidence interval of every metric across replications.
 
-        Columns ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`; ``mean``; ``low``
-        and ``high``, ends of its 95% interval, null with one replication; ``n``, replications with a value.
+        The columns are ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`; ``mean``;
+        ``low`` and ``high``, the limits of the interval (null with one replication); and ``n``, the number of
+        replications with a value.
         """
         return build_summary_frame(self.options)
 
     @cached_property
     def option_values(self) -> pl.DataFrame:
-        """What each option sets: a column ``option``, and one for each path that any of them sets.
+        """A table of the settings of each option, with a column for each path that any option sets.
 
-        Where an option does not set one, it is what the map has. Joined with `summary` the value is beside
-        the result. What is no number or text stands as JSON.
+        The first column is ``option``, so the table can be joined with `summary`. If an option does not set a
+        path, the cell holds the map's value. Values other than numbers and text are encoded as JSON.
         """
         written = self.scenario.resolved["options"]
         changes = {
@@ -189,23 +190,24 @@ class ComparedRun(RunData):
 
     @cached_property
     def differences(self) -> pl.DataFrame:
-        """Differences of the options from the baseline, paired by replication.
+        """The differences between each option and the baseline, paired by replication.
 
-        Columns ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`; ``difference``, the
-        mean; ``low`` and ``high``, ends of its unadjusted 95% interval; ``p``, unadjusted; ``p_adjusted``,
-        Holm's over the options; ``variance_removed_fraction``, what sharing luck took off the difference's
-        variance; ``n``, replications with both; ``real``, whether ``p_adjusted`` lies below .05.
+        The columns are ``option``, ``scope``, ``name``, ``metric`` and ``month`` as in `metrics`;
+        ``difference``, the mean; ``low`` and ``high``, the limits of its unadjusted 95% confidence interval;
+        ``p``, the unadjusted p-value; ``p_adjusted``, the p-value with Holm's correction over the options;
+        ``variance_removed_fraction``, the variance reduction from common random numbers; ``n``, the number of
+        replications with both values; and ``real``, whether ``p_adjusted`` is below 0.05.
         """
         return build_differences_frame(self.options)
 
     @cached_property
     def contrasts(self) -> pl.DataFrame:
-        """Differences of differences, of whole replications and of months; see `build_contrasts_frame`."""
+        """The scenario's differences of differences, overall and by month (see `build_contrasts_frame`)."""
         return build_contrasts_frame(self.contrasted)
 
 
 def _get_map_value(journey: Journey, path: str) -> Any:
-    """What a map says at a path, or what holds where it says nothing; None where that is no single value."""
+    """Return the map's value at a path, or the default if unset, or None if that is not a scalar."""
     parts = split_path(path)
     written = get_nested(journey.document.data, parts)
     if written is not None:
@@ -218,22 +220,23 @@ def _get_map_value(journey: Journey, path: str) -> Any:
 
 _UNQUEUED_OUTCOMES = ("balked", "rejected")
 _CALL_DELAY_MIN, _ZERO_WAIT_SHARE_THRESHOLD = 0.5, 0.01
-"""Where hardly any recorded wait is 0, machines take so long between a ticket and its call for everybody."""
+"""If almost no recorded wait is 0, waits up to this length are treated as the ticket machine's delay."""
 
 
 @dataclass(frozen=True)
 class ObservedMetrics:
-    """Metrics of a log of recorded arrivals, named and defined like the simulated ones."""
+    """The metrics of a log of recorded arrivals, named and defined like the simulated metrics."""
 
-    metrics: Mapping[str, float]  # over all arrivals of the simulated days; NaN where the log does not tell
-    by_segment: Mapping[str, Mapping[str, float]]  # the same by segment; empty where the log names none
+    metrics: Mapping[str, float]  # over all arrivals on the simulated days; NaN if the log lacks the data
+    # the same metrics by segment; empty if the log has no segments
+    by_segment: Mapping[str, Mapping[str, float]]
 
     def value(self, segment: str, metric: str) -> float:
-        """A metric of a segment, or of everybody where that is empty; NaN where the log does not tell."""
+        """Return a metric for a segment, or for all customers if ``segment`` is empty; NaN if unknown."""
         return (self.by_segment.get(segment, {}) if segment else self.metrics).get(metric, math.nan)
 
     def document(self) -> dict[str, Any]:
-        """Entry ``observed`` of the JSON document."""
+        """Return the ``observed`` entry of the JSON document."""
         return {
             "metrics": _replace_nan_with_none(self.metrics),
             "by_segment": {
@@ -243,11 +246,12 @@ class ObservedMetrics:
 
 
 def compute_observed_metrics(option: Option, excluded_days: Collection[date] = ()) -> ObservedMetrics | None:
-    """Metrics of the log for the days that an option simulates, ``excluded_days`` some; None without such a log.
+    """Return the log's metrics for the days that an option simulates, or None without a suitable log.
 
-    Metrics: ``visits_per_day``; ``wait_mean_min`` and ``waited_fraction`` over those who joined a queue and
-    whose wait was noted (a few seconds between ticket and call are none); ``reneged_fraction`` over those
-    whose outcome was noted.
+    ``excluded_days`` are left out. The metrics are ``visits_per_day``; ``wait_mean_min`` and
+    ``waited_fraction``, over customers who joined a queue and have a recorded wait (a few seconds between
+    ticket and call do not count as waiting); and ``reneged_fraction``, over customers with a recorded
+    outcome.
     """
     log = option.journey.arrivals.recorded
     if (

@@ -1,4 +1,4 @@
-"""Comparing the options of a run: differences from the baseline, costs, and amounts as text."""
+"""Comparison of a run's options with the baseline: differences, costs and formatted amounts."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
     "customers_end",
 )
 ALL_VISIT_SERVICE_LEVEL = "wait_all_within_target_fraction"
-"""The same as `SERVICE_LEVEL` of all who come, whether they need a queue or not."""
+"""The service level over all visits, including those that need no queue."""
 NPV, ABANDONMENT_RATE, SATISFIED_VISITS = "worth_3_years", "reneged_fraction", "good_visits_fraction"
 SERVED = "served_fraction"
 
 MIN_VISIBLE_SHARE = 0.0005
 """The smallest share worth mentioning."""
 MIN_SHARE_CHANGE = 0.01
-"""The smallest change that a table in whole percent shows."""
+"""The smallest change that is visible in a table of whole percentages."""
 CONTACTS = "contacts_per_case"
 DAYS_TO_RESOLUTION = "days_to_resolution_mean"
 SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
@@ -45,10 +45,10 @@ _METRICS_WITH_OPTION_COSTS = (
 )  # fmt: skip
 """Metrics that contain the costs entered for an option."""
 _MULTI_CONTACT_THRESHOLD = 1.5
-"""Contacts a case from which on options are judged by them."""
+"""Mean contacts per case at or above which options are judged by the number of contacts."""
 _MIN_COST_CHANGE = 0.5
 _STAFF_COST_TOLERANCE = 0.001
-"""Changes of the staff cost below this share are a few minutes at closing, and count as none."""
+"""Relative changes in staff cost below this value are ignored, being a few minutes of overtime."""
 MIN_CUSTOMER_CHANGE = 0.5
 """The smallest change in customers a day, or a week, worth mentioning."""
 _MINUS = "\N{MINUS SIGN}"
@@ -60,12 +60,13 @@ _PRESET_LABELS = {
     CALIBRATED_PRESET_LABEL: gettext_noop("rules of thumb with the bank's own counts"),
     "Evidence": gettext_noop("published research"),
 }
-"""Names of the presets in a sentence."""
+"""The names of the presets as they appear in a sentence."""
 
 
 OutputMedium = Literal["terminal", "page"]
 MAX_MEASURED_PRICE_RISE = 0.2
-"""Part by which prices rose where anybody has looked at who left: beyond it nothing is recommended."""
+"""The largest relative price rise whose effect on churn has been studied. Larger rises are never recommended.
+"""
 _MIN_PRICE_CHANGE = 0.0005
 
 
@@ -76,12 +77,13 @@ def get_programme_cost(option: OptionResult) -> float:
 
 
 class OptionComparer:
-    """Compares the options of a run with the baseline, and puts amounts into words.
+    """Comparison of a run's options with the baseline, with helpers that format amounts.
 
     Parameters
     ----------
-    run : a finished run; what it says of its options is taken on equal terms.
-    reader : whether commands can be advised, or only what to find out and where it is entered.
+    run : a finished run. Its adjusted metrics are used (see `ComparedRun.on_equal_terms`).
+    reader : where the text appears. Hints for a terminal name command-line flags, and hints for a page name
+        scenario keys.
     """
 
     def __init__(self, run: ComparedRun, reader: OutputMedium = "terminal") -> None:
@@ -97,16 +99,16 @@ class OptionComparer:
         self.target_label = format_duration(run.scenario.target_wait_min)
 
     def get_result(self, name: str | None) -> OptionResult | None:
-        """The results of an option by its name; None where none has it."""
+        """Return the results of the option with this name, or None if there is no such option."""
         return next((option for option in self.options if option.name == name), None)
 
-    # Numbers
+    # Figures
 
     @cached_property
     def uses_npv(self) -> bool:
-        """Whether options can be judged by money: without margins every change would only cost.
+        """Whether options can be judged by NPV, which requires margins or outcome values.
 
-        Runs of earlier versions do not say what an option is worth.
+        Without these, every change would show only its cost. Runs saved by earlier versions have no NPV.
         """
         margin = self.baseline.metrics.get("margin_per_year")
         has_money = (margin is not None and margin.mean > 0) or self.has_outcome_values
@@ -114,19 +116,19 @@ class OptionComparer:
 
     @cached_property
     def has_outcomes(self) -> bool:
-        """Whether the baseline's map names outcomes."""
+        """Whether the baseline's map defines outcomes."""
         successes = self.baseline.metrics.get(SUCCESSES)
         return successes is not None and not math.isnan(successes.mean)
 
     @cached_property
     def has_outcome_values(self) -> bool:
-        """Whether the outcomes bring or cost money in any option."""
+        """Whether outcomes have a non-zero monetary value in any option."""
         return self.has_outcomes and any(
             abs(option.metrics[OUTCOME_VALUE].mean) > 0 for option in self.options
         )
 
     def _compute_step_costs(self, option: OptionResult) -> FloatArray:
-        """Return the cost of the steps in a `cost_period`, for each replication; a map without any has 0."""
+        """Return the cost of steps per `cost_period` in each replication, or zeros if steps are free."""
         if _STEP_COST not in option.metrics or math.isnan(option.metrics[_STEP_COST].mean):
             return np.zeros(option.replications)
         return (
@@ -136,7 +138,7 @@ class OptionComparer:
         )
 
     def _compute_extra_step_cost(self, option: OptionResult) -> float:
-        """Return the difference in the cost of steps in a `cost_period`; 0 if it may be random variation."""
+        """Return the change in the cost of steps per `cost_period`, or 0 if it is not significant."""
         change = paired_difference(self._compute_step_costs(option), self._compute_step_costs(self.baseline))
         return 0.0 if change.low <= 0 <= change.high else change.difference
 
@@ -149,12 +151,12 @@ class OptionComparer:
     def get_comparison(
         self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
     ) -> Comparison:
-        """The difference from the baseline; 0 and not real if the option lacks the metric."""
+        """Return an option's difference from the baseline, or a zero difference if the metric is absent."""
         comparison = option.comparisons.get(MetricKey(scope, name, metric))
         return comparison or Comparison(paired_difference(np.zeros(1), np.zeros(1)), math.nan, real=False)
 
     def get_gain_distribution(self, option: OptionResult, metric: str | None = None) -> GainDistribution:
-        """How an option does in each world of a market, by its worth or as ``metric`` says."""
+        """Return an option's gain over the baseline in each replication, by default in `market_metric`."""
         metric = metric or self.market_metric
         if (option.name, metric) not in self._gain_distributions:
             gains = self.get_samples(option, metric) - self.get_samples(self.baseline, metric)
@@ -180,7 +182,7 @@ class OptionComparer:
         return {}
 
     def _drop_money_parameters(self, parameter_samples: pl.DataFrame) -> pl.DataFrame:
-        """Worlds without what only prices customers: it tells nothing of their number."""
+        """Drop the sampled parameters that affect only money and so cannot explain customer numbers."""
         ranges = self.run.scenario.behaviour.behaviour.worlds
         return parameter_samples.drop(
             [name for name, paths in ranges.items() if affects_only_money(paths)], strict=False
@@ -188,28 +190,29 @@ class OptionComparer:
 
     @property
     def market_metric(self) -> str:
-        """The metric that decides in a market: the NPV, or the number of customers if nothing has a price."""
+        """The deciding metric in a market: the NPV, or the number of customers if there are no margins."""
         return NPV if self.uses_npv else CUSTOMERS
 
     def is_clearly_better(
         self, option: OptionResult, other: OptionResult, metric: str, min_difference: float
     ) -> bool:
-        """Whether an option is clearly ahead of another, with Bonferroni's adjustment for all options."""
+        """Return whether one option significantly beats another, with Bonferroni's correction."""
         difference = paired_difference(self.get_samples(option, metric), self.get_samples(other, metric))
         return (
             difference.difference >= min_difference and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
         )
 
     def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
-        """An option's values of a metric, from whose spread intervals come."""
+        """Return an option's sample values of a metric, from which confidence intervals are computed."""
         rows = self.comparable_run.samples.filter(pl.col("metric") == metric)
         return group_values_by_metric(rows, option.name)[MetricKey("all", "", metric)]
 
     @cached_property
     def cost_period(self) -> Literal["year", "week", "day"]:
-        """Period that costs and customers are given for.
+        """The period for which costs and customer counts are reported.
 
-        A year in a market, else a day; a week where options are open on other days than the baseline.
+        This is a year in a market and otherwise a day, or a week if an option has a different number of open
+        days from the baseline.
         """
         if self.has_market:
             return "year"
@@ -219,12 +222,12 @@ class OptionComparer:
 
     @cached_property
     def periods_per_year(self) -> float:
-        """How many such periods a year has."""
+        """The number of cost periods in a year."""
         return {"year": 1.0, "week": WEEKS_PER_YEAR, "day": self._open_days_per_year}[self.cost_period]
 
     @property
     def days_per_period(self) -> float:
-        """Open days of the baseline in a week, or in a day; 1 in a market."""
+        """The number of the baseline's open days per cost period, or 1 in a market."""
         return 1.0 if self.has_market else self._open_days_per_year / self.periods_per_year
 
     @cached_property
@@ -233,16 +236,16 @@ class OptionComparer:
 
     @property
     def period_label(self) -> str:
-        """How a sentence names a day, or a week where that is the `cost_period`."""
+        """The phrase "a week" or "a day", according to `cost_period`."""
         return _("a week") if self.cost_period == "week" else _("a day")
 
     def compute_extra_cost(self, option: OptionResult) -> float:
-        """Extra cost of an option over the baseline in a `cost_period`."""
+        """Return an option's extra running cost over the baseline per `cost_period`."""
         before, after = self.get_definition_pair(option)
         metric = "staff_cost_per_year" if self.has_market else "staff_cost_per_day"
         staff = self.get_comparison(option, metric)
-        # A cost that is the same in all replications is certain, though so few of them give no interval.
-        # So is that of a roster, though recorded days differ.
+        # A cost that is equal in all replications is certain, even if they are too few for an interval. So is
+        # the cost of a roster change, even though recorded days vary.
         is_constant = staff.difference.n > 1 and not staff.difference.low < staff.difference.high
         is_planned = self.run.recorded_days > 0 and self.changes_roster(option)
         known = staff.real or is_constant or is_planned
@@ -259,17 +262,17 @@ class OptionComparer:
         return total if abs(total) >= _MIN_COST_CHANGE else 0.0
 
     def compute_one_off_cost(self, option: OptionResult) -> float:
-        """What an option costs once more than the baseline; it stands apart from costs in a `cost_period`."""
+        """Return an option's one-off cost minus the baseline's, excluding running costs."""
         before, after = self.get_definition_pair(option)
         return after.cost_once - before.cost_once
 
     def costs_more(self, option: OptionResult) -> bool:
-        """Whether an option costs more than the baseline, in a `cost_period` or once."""
+        """Return whether an option has a higher running cost, or failing that a higher one-off cost."""
         cost = self.compute_extra_cost(option)
         return cost > 0 or (cost == 0 and self.compute_one_off_cost(option) > 0)
 
     def changes_roster(self, option: OptionResult) -> bool:
-        """Whether an option changes when staff whose cost is entered work, or whom they serve."""
+        """Return whether an option changes the hours or queues of staff that have an hourly cost."""
         before, after = (
             [
                 (group.count, group.shifts, group.people, group.more, group.serves)
@@ -281,7 +284,7 @@ class OptionComparer:
         return before != after
 
     def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
-        """Who comes to an option in a week, or no longer does."""
+        """Return the expected weekly visits that an option keeps, moves or loses."""
         before, after = self.get_definition_pair(option)
         return after.expected_beside(before)
 
@@ -306,7 +309,7 @@ class OptionComparer:
         return max([0.0, *self.compute_price_changes(option).values()])
 
     def includes_event(self, option: OptionResult, event: OptionResult) -> bool:
-        """Whether an option has all changes of an event, and for the same time."""
+        """Return whether an option includes all of an event's changes, over the same period."""
         written = self.run.scenario.resolved["options"]
         ours, others = (written.get(each.name, {}) for each in (option, event))
         changes, removed = others.get("set", {}), others.get("remove", ())
@@ -317,33 +320,33 @@ class OptionComparer:
         )
 
     def displaces_customers(self, option: OptionResult) -> bool:
-        """Whether customers find an option closed at their time, or get no appointment."""
+        """Return whether an option makes customers find the branch closed or get no appointment."""
         expected = self.get_expected_visits(option)
         return float((expected.missed + expected.unbooked).sum()) >= MIN_CUSTOMER_CHANGE
 
     def turns_customers_away(self, option: OptionResult) -> bool:
-        """Whether some of them never come."""
+        """Return whether an option causes some customers not to visit at all."""
         return self.get_expected_visits(option).turned_away >= MIN_CUSTOMER_CHANGE
 
     def count_customers(self, option: OptionResult) -> float:
-        """Customers in a `cost_period`; NaN in a market, and where cases take several visits."""
+        """Return the customers per `cost_period`, or NaN in a market or if cases take several visits."""
         contacts = option.metrics.get("contacts_per_case")
         if self.has_market or (contacts is not None and contacts.mean > 1):
             return math.nan
         return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
 
     def get_demand_reference(self, option: OptionResult) -> OptionResult:
-        """The option itself, or the baseline where as many come as far as can be told."""
+        """Return the option if its arrivals clearly differ from the baseline, otherwise the baseline."""
         visits = "visits_per_day"
         differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
         return option if differs else self.baseline
 
     def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
-        """The results of an option by its metrics as they are: of those who came."""
+        """Return an option's results based on raw metrics, which cover only customers who arrived."""
         return next(result for result in self.run.options if result.name == option.name)
 
     def count_unserved(self, option: OptionResult) -> float:
-        """Customers who come and leave unserved, a day; a week where that is the `cost_period`."""
+        """Return the number of customers per `cost_period` who arrive and leave unserved."""
         served = self.get_unadjusted_result(option).metrics[SERVED].mean
         return option.metrics["visits_per_day"].mean * self.days_per_period * (1 - served)
 
@@ -357,15 +360,15 @@ class OptionComparer:
         )
 
     def count_extra_unserved(self, option: OptionResult) -> int:
-        """How many more people leave unserved with an option beyond chance; 0 where no more do."""
+        """Return how many more customers leave unserved with an option, or 0 if not significant."""
         served = self.get_unadjusted_result(option).versus_baseline.get(SERVED)
         if served is None or not served.real or served.difference.difference >= 0:
             return 0
-        # Where fewer come, a larger share may be fewer people.
+        # With fewer arrivals, a larger share may still be fewer customers.
         return max(round(self.count_unserved(option) - self.count_unserved(self.baseline)), 0)
 
     def changes_nothing(self, option: OptionResult) -> bool:
-        """Whether an option has the baseline's numbers in every replication, apart from its entered costs."""
+        """Return whether an option matches the baseline in every replication, entered costs aside."""
         before, after = self.get_definition_pair(option)
         has_costs = (before.cost_per_year, before.cost_once) != (after.cost_per_year, after.cost_once)
         is_inert = has_costs and find_option_effect(after, before).is_inert
@@ -385,7 +388,7 @@ class OptionComparer:
         return True
 
     def compute_total_cost(self, option: OptionResult) -> float:
-        """Cost of staff and option in a `cost_period`; 0 where the map has no costs."""
+        """Return an option's total running cost per `cost_period`, or 0 if the map has no costs."""
         staff_cost = option.metrics.get("staff_cost_per_year" if self.has_market else "staff_cost_per_day")
         staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
         option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
@@ -393,47 +396,50 @@ class OptionComparer:
         return staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).mean())
 
     def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
-        """The baseline and an option as the scenario defines them."""
+        """Return the scenario's definitions of the baseline and of an option."""
         return self.definitions[self.baseline.name], self.definitions[option.name]
 
-    # Words
+    # Formatting
 
     def format_share(self, option: OptionResult, metric: str) -> str:
-        """A share of an option in whole percent."""
+        """Format an option's mean of a share metric as a whole percentage."""
         return f"{option.metrics[metric].mean:.0%}"
 
     def choose_money_scale(self, largest: float) -> tuple[float, int, str]:
-        """Factor, decimals and unit for amounts up to ``largest``."""
+        """Return the scale factor, decimals and unit for amounts of money up to ``largest``."""
         factor, unit = choose_money_unit(largest, self.currency)
         return factor, MONEY_DECIMALS.get(factor, 0), unit
 
     def choose_column_scale(self, largest: float) -> tuple[float, int, str]:
-        """`choose_money_scale` for a column, where millions have two decimals: smaller amounts stand there, too."""
+        """Return the factor, decimals and unit for a column of amounts, with 2 decimals for millions.
+
+        The extra decimal keeps the smaller amounts in the column readable.
+        """
         factor, decimals, unit = self.choose_money_scale(largest)
         return factor, decimals + (factor == 1e-6), unit
 
     @cached_property
     def npv_scale(self) -> tuple[float, int, str]:
-        """Factor, decimals and unit for what the options of a market are worth."""
+        """The scale factor, decimals and unit of the NPV column."""
         return self.choose_column_scale(
             max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
         )
 
     def format_amount(self, value: float) -> str:
-        """An amount of money with its unit, without its sign."""
+        """Format an amount of money with its unit and without a sign."""
         return format_money(value, self.currency)
 
     def format_preset_name(self, behaviour: str) -> str:
-        """Name of a behaviour, as it stands in a sentence."""
+        """Return the name of a behaviour preset as it appears in a sentence."""
         return _(_PRESET_LABELS[behaviour]) if behaviour in _PRESET_LABELS else behaviour
 
     def format_key(self, key: str) -> str:
-        """A key of the map as people would write it."""
+        """Format a key of the map for display, with spaces instead of underscores."""
         return key.replace("_", " ")
 
 
 def format_signed(value: float, decimals: int = 0) -> str:
-    """Number with its sign; plain 0 if it rounds to that."""
+    """Format a number with its sign, or as a plain 0 if it rounds to zero."""
     text = f"{abs(value):,.{decimals}f}"
     if not any(digit in text for digit in "123456789"):
         return "0"

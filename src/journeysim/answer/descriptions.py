@@ -1,4 +1,4 @@
-"""Sentences on what one option does: its largest effects, its trade-offs and its costs.
+"""Sentences that describe one option: its largest effects, its trade-offs and its costs.
 
 Every figure comes from the `Scorecard`, which the table shows as well.
 """
@@ -40,10 +40,10 @@ _PRECEDENCE = {
     DAYS_TO_RESOLUTION: 2,
     DAYS_TO_SUCCESS: 2,
 }
-"""How a case ends matters more than how long it takes, and both more than a single visit."""
+"""Rank of each metric: a case's outcome matters more than its duration, and both more than one visit."""
 _VISIT_PRECEDENCE = 3
 _MAX_CLAUSES = 2
-"""Gains, and likewise losses, that one sentence names."""
+"""The maximum number of gains, and of losses, named in one sentence."""
 
 
 def get_importance_key(effect: MetricEffect) -> tuple[int, float]:
@@ -52,16 +52,16 @@ def get_importance_key(effect: MetricEffect) -> tuple[int, float]:
 
 
 class OptionDescriber(SideEffectDescriber):
-    """Writes what an option does to the days of a branch."""
+    """Writer of the sentences that describe an option's effects on a branch."""
 
     def list_key_effects(self, option: OptionResult) -> list[MetricEffect]:
-        """Return an option's effects on the measures that matter in this run, the most important first."""
+        """Return an option's effects on the metrics that matter in this run, the most important first."""
         metrics = [SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS]
         if self.is_judged_by_contacts(option):
             metrics.append(CONTACTS)
         if self.has_outcomes:
             rate, count = self.get_effect(option, SUCCESS_RATE), self.get_effect(option, SUCCESSES)
-            # The count says the same as the rate unless the number of cases changes.
+            # The count adds nothing to the rate unless the number of cases changes.
             is_by_count = count.size > rate.size or (
                 count.size is EffectSize.CLEAR and count.gain * rate.gain < 0
             )
@@ -77,14 +77,14 @@ class OptionDescriber(SideEffectDescriber):
         return [effect for effect in self.list_key_effects(option) if effect.is_gain]
 
     def list_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return what an option clearly makes worse, the most important first."""
+        """Return the clear losses that an option causes, the most important first."""
         losses = [effect for effect in self.list_key_effects(option) if effect.is_loss]
         wait = self.get_effect(option, MEAN_WAIT)
         # A queue rule can raise the service level by making others wait much longer.
         return [*losses, wait] if wait.is_loss and self.get_effect(option, SERVICE_LEVEL).is_gain else losses
 
     def describe_branch_option(self, option: OptionResult, reason: MetricEffect | None = None) -> list[str]:
-        """Return sentences on an option in a run without a market.
+        """Return sentences that describe an option in a run without a market.
 
         Parameters
         ----------
@@ -118,13 +118,13 @@ class OptionDescriber(SideEffectDescriber):
         return [sentence, *self.describe_day_effect(option), *self.describe_side_effects(option)]
 
     def _describe_clear_effects(self, option: OptionResult, reason: MetricEffect | None) -> tuple[str, bool]:
-        """Return the clear effects as one clause, and whether it begins with a gain."""
+        """Return an option's clear effects as one clause, and whether the clause begins with a gain."""
         gains, losses = self.list_gains(option), self.list_losses(option)
         if reason is not None and reason.key.of_all and reason.is_significant and reason.gain > 0:
             more_important = [
                 effect for effect in gains if get_importance_key(effect) < get_importance_key(reason)
             ]
-            # What visits gain from a better service level goes without saying.
+            # Other per-visit gains follow from a better service level and need no mention.
             less_important = (
                 [] if get_importance_key(reason)[0] == _VISIT_PRECEDENCE else gains[len(more_important) :]
             )
@@ -145,14 +145,14 @@ class OptionDescriber(SideEffectDescriber):
         return _join_contrasting_clauses(first, second), first is good
 
     def is_outweighed(self, option: OptionResult) -> bool:
-        """Whether an option's most important loss is at least as important as its most important gain."""
+        """Return whether an option's most important loss ranks at least as high as its top gain."""
         gains, losses = self.list_gains(option), self.list_losses(option)
         if self.count_extra_unserved(option) and (served := self.get_effect(option, SERVED)).is_loss:
             losses = sorted([*losses, served], key=get_importance_key)
         return bool(losses) and (not gains or get_importance_key(losses[0]) <= get_importance_key(gains[0]))
 
     def list_small_effects(self, option: OptionResult) -> list[MetricEffect]:
-        """Return an option's effects that are certain but too small to matter, the most important first."""
+        """Return an option's significant effects that are too small to matter, most important first."""
         return [effect for effect in self.list_key_effects(option) if effect.size is EffectSize.SMALL]
 
     def _describe_small_effects(self, option: OptionResult) -> str:
@@ -171,7 +171,7 @@ class OptionDescriber(SideEffectDescriber):
         return _join_contrasting_clauses(clauses[:1], clauses[1:])
 
     def _describe_unclear_effect(self, option: OptionResult) -> str:
-        """Return a clause on an option without a clear effect."""
+        """Return a clause that describes an option without a clear effect."""
         if small := self._describe_small_effects(option):
             return small
         if effect := next(
@@ -205,7 +205,7 @@ class OptionDescriber(SideEffectDescriber):
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
     def _format_day_clause(self, option: OptionResult, day: MetricEffect) -> str:
-        """Return the service level and abandonment on some days as one clause."""
+        """Return one clause on the service level and abandonment on the days that an option affects."""
         abandonment = self.get_effect(option, ABANDONMENT_RATE, day.key.scope, day.key.name)
         effects = (
             [day, abandonment]
@@ -234,7 +234,7 @@ class OptionDescriber(SideEffectDescriber):
         return [sentence.format(effects=_join_contrasting_clauses(clauses, []))]
 
     def describe_interval(self, effect: MetricEffect) -> list[str]:
-        """Return a sentence with the confidence interval of an effect on a share that the table shows."""
+        """Return a sentence with the 95% confidence interval of an effect on a percentage metric."""
         if effect.size is EffectSize.SAME or not effect.display.is_share or math.isnan(effect.low):
             return []
         decimals = 1 if min(abs(effect.low), abs(effect.high)) < 0.02 else effect.decimals
@@ -248,7 +248,7 @@ class OptionDescriber(SideEffectDescriber):
         self, option: OptionResult, effects: str, template: str = "", *, is_good: bool = False
     ) -> str:
         """Return the first sentence on an option: its name, its effects, and what it costs or saves."""
-        # The running cost of an event, such as overtime, is nobody's decision.
+        # The running cost of an event, such as overtime, is not a spending decision.
         running = self.compute_extra_cost(option) if option in self.proposals else 0.0
         amounts = (
             (
@@ -287,7 +287,10 @@ class OptionDescriber(SideEffectDescriber):
     # Options that are not ranked
 
     def explain_exclusion(self, options: Sequence[OptionResult]) -> str:
-        """Return why options are not ranked; they share one reason, and the first supplies the details."""
+        """Return a sentence that explains why some options are not ranked.
+
+        The options must share one reason. The details are taken from the first option.
+        """
         first, names = options[0], format_name_preview([option.name for option in options])
         reason = self.exclusions.get(first.name) or self.find_outcome_exclusion(first)
         if reason is Exclusion.INERT:
@@ -324,7 +327,7 @@ class OptionDescriber(SideEffectDescriber):
 
 
 def _join_contrasting_clauses(first: Sequence[str], second: Sequence[str]) -> str:
-    """Join clauses that point one way with "and", and contrast them with those that point the other way."""
+    """Join each list of clauses with "and", then join the two lists with "but"."""
 
     def join_clauses(clauses: Sequence[str]) -> str:
         *others, last = clauses or [""]

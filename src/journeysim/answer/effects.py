@@ -1,6 +1,6 @@
-"""The measures by which options are judged, and the effect of an option on one of them.
+"""The metrics by which options are judged, and the effect of an option on one metric.
 
-An `MetricEffect` decides once whether a difference counts and how its numbers are rounded. Table cells and
+A `MetricEffect` decides once whether a difference counts and how its numbers are rounded. Table cells and
 sentences both take their text from it.
 """
 
@@ -33,36 +33,36 @@ from journeysim.language import _, gettext_noop
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
 UNCERTAIN_MARK = "?"
-"""Follows a number in the table whose difference from the baseline may be random variation."""
+"""Mark appended to a table cell whose difference from the baseline may be random variation."""
 _MIN_SIGNIFICANT_FRACTION, _MIN_UNCERTAIN_FRACTION = 0.2, 0.5
-"""Fractions of a measure's threshold below which a significant or an uncertain difference counts as none."""
+"""Fractions of a metric's threshold below which significant and non-significant differences are hidden."""
 
 
 class EffectSize(IntEnum):
-    """How much an effect counts."""
+    """Classification of an effect by its statistical significance and practical size."""
 
     SAME = 0  # no difference worth showing; no sentence may quote it
     UNCERTAIN = 1  # large enough to show, but not statistically significant
-    SMALL = 2  # significant, but below the measure's threshold
+    SMALL = 2  # significant, but below the metric's threshold
     CLEAR = 3  # significant, and at or above the threshold
 
 
 @dataclass(frozen=True)
 class MetricDisplay:
-    """How the answer shows a metric, and which change of it matters."""
+    """The heading, phrase and rounding of a metric in the answer, and the smallest change that matters."""
 
-    heading: str  # of its table column; may contain a line break, ``{target}`` and ``{unit}``
-    phrase: str = ""  # its clause in a sentence, with ``{after}`` and ``{before}``, or with ``{change}``
+    heading: str  # column heading; can contain a line break, ``{target}`` and ``{unit}``
+    phrase: str = ""  # clause template with ``{after}`` and ``{before}``, or with ``{change}``
     direction: int = 1  # 1 if more is better, -1 if less is
-    factor: float = 100.0  # from the metric to the displayed number; 100 for percentages
-    decimals: tuple[int, int] = (0, 1)  # the fewest and the most decimals of its column
+    factor: float = 100.0  # multiplies the metric for display; 100 for percentages
+    decimals: tuple[int, int] = (0, 1)  # minimum and maximum decimals in the column
     threshold: float = MIN_SHARE_CHANGE  # the smallest change that matters, in the unit of the metric
-    relative_threshold: float = 0.0  # the same as a fraction of the baseline; the larger of the two applies
+    relative_threshold: float = 0.0  # threshold as a fraction of the baseline; the larger threshold applies
     is_shown_as_change: bool = False  # whether the table shows options as differences from the baseline
 
     @property
     def is_share(self) -> bool:
-        """Whether the measure is shown as a percentage."""
+        """Whether the metric is shown as a percentage."""
         return self.factor == 100
 
 
@@ -143,12 +143,12 @@ METRIC_DISPLAYS: Mapping[str, MetricDisplay] = {
         is_shown_as_change=True,
     ),
 }
-"""The measures by metric name. The thresholds are assumptions about what a planner would act on."""
+"""Display settings by metric name. The thresholds are assumptions about what a planner would act on."""
 
 
 @dataclass(frozen=True)
 class MetricEffect:
-    """The difference between an option and the baseline in one measure."""
+    """The difference between an option and the baseline in one metric."""
 
     key: MetricKey  # the metric, and the visits or days that it covers
     before: float  # mean of the baseline; NaN if it has none
@@ -160,7 +160,7 @@ class MetricEffect:
 
     @property
     def display(self) -> MetricDisplay:
-        """The measure of the effect's metric."""
+        """The display settings of the effect's metric."""
         return METRIC_DISPLAYS[self.key.metric]
 
     @property
@@ -176,7 +176,7 @@ class MetricEffect:
 
     @property
     def magnitude(self) -> float:
-        """The size of the change in percentage points for a share, else in percent of the baseline."""
+        """The size of the change: percentage points for a share, otherwise percent of the baseline."""
         return (
             100 * abs(self.gain) / (1.0 if self.display.is_share else max(abs(self.before), self.threshold))
         )
@@ -202,7 +202,7 @@ class MetricEffect:
 
     @property
     def change_text(self) -> str:
-        """The signed difference; for levels it is that of the two rounded numbers, so that they add up."""
+        """The signed difference as text, computed from rounded levels so that the table adds up."""
         after, before = (value * self.display.factor for value in (self.after, self.before))
         if not self.display.is_shown_as_change:
             after, before = round(after, self.decimals), round(before, self.decimals)
@@ -210,7 +210,7 @@ class MetricEffect:
 
     @property
     def cell_text(self) -> str:
-        """The option's cell in the table."""
+        """The text of the option's cell in the main table."""
         if math.isnan(self.after) or math.isnan(self.before):
             return self.format(self.after)
         if self.size is EffectSize.SAME:
@@ -219,12 +219,12 @@ class MetricEffect:
         return text + UNCERTAIN_MARK * (self.size is EffectSize.UNCERTAIN)
 
     def format_clause(self, target: str, currency: str) -> str:
-        """Return the effect as a clause, such as "89% are served within 10 min, not 86%".
+        """Return the effect as a clause, such as "89% of customers are served within 10 min (up from 86%)".
 
         Raises
         ------
         ValueError
-            The table says "same" for this effect.
+            The table shows "same" for this effect.
         """
         if self.size is EffectSize.SAME:
             raise ValueError(f"{self.key.metric}: an effect that the table calls same cannot be quoted")
@@ -240,7 +240,10 @@ class MetricEffect:
 def compare_options(
     key: MetricKey, baseline: OptionResult, others: Sequence[OptionResult]
 ) -> dict[str, MetricEffect]:
-    """Return the effect of every option on one measure, by option name; the baseline's own is `EffectSize.SAME`."""
+    """Return the effect of every option on one metric, by option name.
+
+    The baseline's own effect has size `EffectSize.SAME`.
+    """
     min_decimals, max_decimals = METRIC_DISPLAYS[key.metric].decimals
     effects = {option.name: _measure_effect(key, baseline, option) for option in (baseline, *others)}
     changes = [
@@ -270,7 +273,7 @@ def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult
 
 
 def _classify_effect_size(comparison: Comparison, thresholds: float) -> EffectSize:
-    """Classify a difference whose size is given in multiples of the measure's threshold."""
+    """Classify a difference whose size is given in multiples of the metric's threshold."""
     if not comparison.real:
         return EffectSize.UNCERTAIN if thresholds >= _MIN_UNCERTAIN_FRACTION else EffectSize.SAME
     if thresholds >= 1 - 1e-9:

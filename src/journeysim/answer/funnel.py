@@ -32,16 +32,16 @@ _BUILT_IN_LOSSES = {
 
 @dataclass(frozen=True)
 class FunnelRow:
-    """A step, or one way in which cases end at the step above."""
+    """A row of a funnel table: a step, or one way in which cases end at the preceding step."""
 
     label: str
     kind: FunnelRowKind
     cases_per_day: tuple[float, ...]  # by option
-    shares: tuple[float, ...]  # by option, of all its cases
+    shares: tuple[float, ...]  # by option, as a fraction of all the option's cases
 
     @property
     def cells(self) -> list[tuple[str, str]]:
-        """Cases a day and their share as text, by option."""
+        """The formatted number of cases per day and their share, for each option."""
         return [
             (_format_cases(cases), _format_share(share)) if cases else ("0", "")
             for cases, share in zip(self.cases_per_day, self.shares, strict=True)
@@ -50,14 +50,14 @@ class FunnelRow:
 
 @dataclass(frozen=True)
 class Funnel:
-    """The funnels of some options, side by side."""
+    """The funnels of several options, shown side by side in one table."""
 
     options: tuple[str, ...]
     rows: tuple[FunnelRow, ...]
 
 
 def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Funnel]:
-    """Return the funnels of some options of a run, a few per table; none without outcomes."""
+    """Return the funnels of the given options, a few per table, or an empty list without outcomes."""
     shown = [option for option in options if _CASES in option.metrics and option.metrics[_CASES].mean > 0]
     groups = (shown[first : first + _OPTIONS_PER_TABLE] for first in range(0, len(shown), _OPTIONS_PER_TABLE))
     return [

@@ -1,6 +1,6 @@
-"""Metrics as people read them, with no more digits than are known: as columns of a table, and in sentences.
+"""Formatting of metrics for tables and sentences, rounded to the precision of the estimates.
 
-Sums of money stand in one unit.
+All amounts of money in a table share one unit.
 """
 
 from __future__ import annotations
@@ -20,17 +20,17 @@ MISSING_CELL = "-"
 
 @dataclass(frozen=True)
 class MetricColumn:
-    """A metric as a column."""
+    """The heading, scale and rounding of a metric in a table."""
 
     metric: str  # name of the metric
-    heading: str  # text above the column; may have line breaks
+    heading: str  # column heading; can contain line breaks
     factor: float = 1.0  # 100 for fractions shown in percent
-    only_if_seen: bool = False  # leave the column out where every value is ``usual`` or missing
-    usual: float = 0.0  # the value that is not worth a column
-    decimals: int = 2  # the most to show
+    only_if_seen: bool = False  # omit the column if every value is ``usual`` or missing
+    usual: float = 0.0  # the uninformative value, for ``only_if_seen``
+    decimals: int = 2  # maximum decimal places
 
     def heading_in(self) -> str:
-        """The heading in a language: that of the table of metrics, or a marked one of its own."""
+        """Return the column's heading in the current language."""
         entry = METRICS.get(self.metric)
         if entry is not None and self.heading == entry.headings["en"]:
             return entry.headings[get_language()]
@@ -38,7 +38,7 @@ class MetricColumn:
 
 
 def build_column(metric: str, **changes: Any) -> MetricColumn:
-    """Column for a metric, with heading and factor from the table of metrics."""
+    """Return the column for a metric, with the heading and scale factor from ``metrics.yaml``."""
     entry = METRICS[metric]
     return replace(MetricColumn(metric, entry.headings["en"], entry.display_factor), **changes)
 
@@ -80,14 +80,14 @@ _DISPLAY_ORDER = (
     FAILED, QUEUE_LENGTH, SCORE, WAIT_SCORE, ENCOUNTER_SCORE, SATISFIED, PROMOTERS, UTILISATION, AWAY,
     OVERTIME, COST,
 )  # fmt: skip
-"""Order in which a branch's columns stand."""
+"""The left-to-right order of the columns in a branch's tables."""
 
-# Columns of each table by importance: the last are left out where not all fit.
+# The columns of each table in order of importance. The last ones are dropped if space runs out.
 VISIT_COLUMNS = (
     CONTACTS, CASE_DAYS, AWAY, WAIT, SERVED, SCORE, SATISFIED, PROMOTERS, COST, WITHIN_TARGET, WAIT_P90,
     UTILISATION, RENEGED, BALKED, CLOSED, REJECTED, FAILED,
 )  # fmt: skip
-"""For options without a market."""
+"""Columns of the options table in a run without a market."""
 TOUCHPOINT_COLUMNS = (
     SCORE, VISITS, WAIT, WAIT_P90, WAIT_SCORE, ENCOUNTER_SCORE, RENEGED, FAILED, WITHIN_TARGET, QUEUE_LENGTH,
     SERVED, BALKED, REJECTED,
@@ -97,9 +97,9 @@ SEGMENT_COLUMNS = (
     BALKED, CLOSED, REJECTED, FAILED,
 )  # fmt: skip
 MARKET_SEGMENT_COLUMNS = tuple(column for column in SEGMENT_COLUMNS if column not in (SATISFIED, PROMOTERS))
-"""In a market another table shows satisfaction, by customer instead of by visit."""
+"""Segment columns in a market, where another table shows satisfaction per customer instead of per visit."""
 STAFF_COLUMNS = (UTILISATION, OVERTIME, COST)
-# The visits are those of the log by construction.
+# Visits are omitted because the simulation replays the log's arrivals.
 OBSERVED_COLUMNS = (WAIT, WAITED, replace(RENEGED, only_if_seen=False))
 CUSTOMER_COLUMNS = (
     CUSTOMERS_END, RETAINED, SATISFIED_CUSTOMERS,
@@ -117,12 +117,12 @@ _MONEY_COLUMNS = tuple(
 
 
 def get_display_order(columns: Sequence[MetricColumn]) -> Sequence[MetricColumn]:
-    """Columns in their usual order, or as given if some have no place in it."""
+    """Return the standard column order if it covers all ``columns``, otherwise ``columns`` unchanged."""
     return _DISPLAY_ORDER if all(column in _DISPLAY_ORDER for column in columns) else columns
 
 
 def has_values_to_show(column: MetricColumn, rows: Mapping[str, Estimates]) -> bool:
-    """Whether a column has anything to show."""
+    """Return whether a column has an informative value in any row."""
     values = [estimates[column.metric].mean for estimates in rows.values() if column.metric in estimates]
     if column.only_if_seen:
         return any(abs(value - column.usual) >= 0.0005 for value in values)
@@ -130,7 +130,7 @@ def has_values_to_show(column: MetricColumn, rows: Mapping[str, Estimates]) -> b
 
 
 def format_estimate_cells(column: MetricColumn, estimates: Sequence[Estimate | None]) -> list[str]:
-    """Cells of a column, all with the same number of decimals."""
+    """Format the estimates of a column, all with the same number of decimals."""
     half_widths = [estimate.half_width * column.factor for estimate in estimates if estimate is not None]
     digits = choose_decimals(half_widths, column.decimals)
     return [
@@ -140,22 +140,22 @@ def format_estimate_cells(column: MetricColumn, estimates: Sequence[Estimate | N
 
 
 def format_estimate(estimate: Estimate, factor: float, digits: int) -> str:
-    """Mean ± half its interval."""
+    """Format an estimate as its mean ± the half-width of its confidence interval."""
     if math.isnan(estimate.mean):
         return MISSING_CELL
     mean = f"{estimate.mean * factor:,.{digits}f}"
-    # What does not vary, such as the arrivals of a log, is no estimate.
+    # A constant, such as the arrivals of a log, needs no interval.
     return (
         mean if estimate.half_width == 0 else _append_half_width(mean, estimate.half_width * factor, digits)
     )
 
 
 def format_difference(difference: Difference, column: MetricColumn, mark: str) -> str:
-    """Difference with its sign ± half its interval, then ``mark``."""
+    """Format a signed difference ± the half-width of its confidence interval, followed by ``mark``."""
     if math.isnan(difference.difference):
         return MISSING_CELL
     half_width = (difference.high - difference.low) / 2 * column.factor
-    # One more than an estimate, but no parts of a sum of money.
+    # Allow one more decimal than for an estimate, except in whole-number columns such as money.
     digits = choose_decimals([half_width], max_decimals=column.decimals + bool(column.decimals))
     text = f"{difference.difference * column.factor:+,.{digits}f}"
     if not any(digit in text for digit in "123456789"):
@@ -164,19 +164,19 @@ def format_difference(difference: Difference, column: MetricColumn, mark: str) -
 
 
 def format_comparison(comparison: Comparison | None, column: MetricColumn) -> str:
-    """Difference from the baseline, with a star if it is real."""
+    """Format a difference from the baseline, with an asterisk if it is statistically significant."""
     if comparison is None:
         return MISSING_CELL
     return format_difference(comparison.difference, column, "*" if comparison.real else " ")
 
 
 def format_comparison_cells(column: MetricColumn, options: Sequence[OptionResult]) -> list[str]:
-    """Differences of options from the baseline, as one column."""
+    """Format each option's difference from the baseline as a cell of one column."""
     return [format_comparison(option.versus_baseline.get(column.metric), column) for option in options]
 
 
 def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResult]) -> list[str]:
-    """Differences of differences as one column, with a star where p is below .05."""
+    """Format each contrast as a cell of one column, with an asterisk if p < 0.05."""
     differences = [result.metrics.get(column.metric) for result in contrasts]
     return [
         MISSING_CELL
@@ -187,7 +187,7 @@ def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResu
 
 
 def build_option_rows(options: Sequence[OptionResult], baseline: str) -> dict[str, Estimates]:
-    """Estimates by option, with "(baseline)" after the baseline's name."""
+    """Return the estimates by option name, with "(baseline)" appended to the baseline's name."""
     return {
         _("{option} (baseline)").format(option=option.name)
         if option.name == baseline
@@ -197,12 +197,12 @@ def build_option_rows(options: Sequence[OptionResult], baseline: str) -> dict[st
 
 
 def format_number(value: float, digits: int) -> str:
-    """A number without an interval."""
+    """Format a number with thousands separators, or as a dash if it is NaN."""
     return MISSING_CELL if math.isnan(value) else f"{value:,.{digits}f}"
 
 
 def choose_decimals(half_widths: Sequence[float], max_decimals: int = 2) -> int:
-    """Decimals that show the first digit of a typical half-width."""
+    """Return the number of decimals that shows the first significant digit of the median half-width."""
     positive = sorted(half_width for half_width in half_widths if half_width > 0)
     if not positive:
         return 1
@@ -216,18 +216,18 @@ def _append_half_width(mean: str, half_width: float, digits: int) -> str:
 def select_headline_columns(
     options: Sequence[OptionResult], currency: str, *, has_market: bool
 ) -> tuple[MetricColumn, ...]:
-    """Columns by which options are judged, in order of importance.
+    """Return the columns by which options are judged, in order of importance.
 
     Parameters
     ----------
     options : all options in the table.
-    currency : of the map; may be empty.
+    currency : the map's currency; can be empty.
     has_market : whether a market was simulated.
     """
     if not has_market:
         return VISIT_COLUMNS
     factor, unit = choose_money_unit(find_largest_amount((NET_VALUE, NPV_COLUMN), options), currency)
-    # On three lines: the differences of a narrower column fit beside the others.
+    # A three-line heading keeps the column narrow enough for the differences table.
     heading = _("net value\na year")
     value = replace(NET_VALUE, heading=f"{heading}\n{unit}".rstrip(), factor=factor)
     npv = replace(NPV_COLUMN, heading=f"{NPV_COLUMN.heading_in()}\n{unit}", factor=factor)
@@ -235,14 +235,14 @@ def select_headline_columns(
 
 
 def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[MetricColumn]:
-    """Order columns of differences by importance: where not all fit, the last are left out.
+    """Sort the columns of the differences table by importance, so that the last can be dropped.
 
-    The number of customers comes late: the share retained and the option's sentence cover it, and what
-    customers are worth needs the room.
+    The number of customers comes late, because the retention rate and the option's description cover it and
+    the NPV needs the space.
 
     Parameters
     ----------
-    columns : of `select_headline_columns`.
+    columns : the result of `select_headline_columns`.
     """
     has_market = any(column.metric == NPV_COLUMN.metric for column in columns)
     later = (CUSTOMERS_END.metric, SCORE.metric) if has_market else ()
@@ -250,9 +250,9 @@ def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[Metri
 
 
 def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[OptionResult]) -> float:
-    """The largest change of an amount by any option, which decides the unit.
+    """Return the largest change in money caused by any option, which determines the display unit.
 
-    If nothing changes, the largest amount itself; 0 if there is none.
+    If nothing changes, return the largest amount itself, or 0 if there is none.
     """
     metrics = [column.metric for column in columns]
     changes = [
@@ -274,12 +274,12 @@ def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[Optio
 def build_money_columns(
     options: Sequence[OptionResult], currency: str
 ) -> tuple[tuple[MetricColumn, ...], str]:
-    """Columns of money on one scale, and a title for them; none where there is no money.
+    """Return the money columns on a common scale and their title, or no columns if all are zero.
 
     Parameters
     ----------
     options : all options in the table.
-    currency : of the map; may be empty.
+    currency : the map's currency; can be empty.
     """
     rows = {option.name: option.metrics for option in options}
     if not any(has_values_to_show(column, rows) for column in _MONEY_COLUMNS):
@@ -292,7 +292,7 @@ def build_money_columns(
 
 
 def list_visited_parts(option: OptionResult, scope: str) -> list[str]:
-    """Names of the parts of a scope that have visits."""
+    """Return the names within a scope, such as the segments, that have visits."""
     return [name for name, estimates in option.by(scope).items() if VISITS.metric in estimates]
 
 
@@ -301,16 +301,17 @@ _MONEY_UNITS = (
     (1e4, 1e-3, gettext_noop("thousand")),
     (0.0, 1.0, ""),
 )
-"""From which amount on, the factor, and the word; what would be rounded to 1,000 thousand is a million."""
+"""Minimum amount, scale factor and word of each unit. An amount that rounds to 1,000 thousand is a million.
+"""
 _CHINESE_MONEY_UNITS = ((1e8, 1e-8, "亿"), (1e4, 1e-4, "万"), (0.0, 1.0, ""))
-"""Chinese counts in ten thousands."""
+"""Chinese groups large numbers in units of 10,000."""
 
 MONEY_DECIMALS = {1e-8: 2, 1e-4: 1, 1e-6: 1}
-"""Of an amount, by the factor of its unit; none in any other."""
+"""Decimal places of an amount by the scale factor of its unit. Other units have no decimals."""
 
 
 def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
-    """Factor and unit of amounts of money up to ``largest``."""
+    """Return the scale factor and unit for amounts of money up to ``largest``."""
     in_chinese = get_language() == "zh"
     units = _CHINESE_MONEY_UNITS if in_chinese else _MONEY_UNITS
     factor, word = next((factor, word) for threshold, factor, word in units if largest >= threshold)
@@ -320,45 +321,46 @@ def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
 
 
 def format_currency(currency: str) -> str:
-    """What people call the currency of a map, which may be empty."""
+    """Return the display name of a map's currency, which can be empty."""
     return choose_money_unit(0.0, currency)[1]
 
 
 def format_money(value: float, currency: str) -> str:
-    """An amount with its unit, without its sign."""
+    """Format an amount of money with its unit and without a sign."""
     factor, unit = choose_money_unit(abs(value), currency)
     return f"{abs(value) * factor:,.{MONEY_DECIMALS.get(factor, 0)}f} {unit}".rstrip()
 
 
 def amount(value: float) -> str:
-    """Money with thousands separated, to three digits or hundredths where it is small."""
+    """Format an amount of money to 3 significant digits, or to 2 decimals if it is below 1."""
     rounded = float(f"{value:.3g}")
     text = f"{value:.2f}" if abs(value) < 1 else f"{rounded:,.0f}" if abs(rounded) >= 100 else f"{value:#.3g}"
     return text.replace("-", "\N{MINUS SIGN}")
 
 
 def add_full_stop(clause: str) -> str:
-    """Give a clause its full stop."""
+    """Append a full stop to a clause, in the current language."""
     return _("{clause}.").format(clause=clause)
 
 
 def join_names(names: Sequence[str], conjunction: str = "and") -> str:
-    """Names with commas, and a word such as "and" before the last."""
+    """Join names with commas, and with a conjunction such as "and" before the last name."""
     comma, gap = ("、", "") if get_language() == "zh" else (", ", " ")
     return f"{gap}{conjunction}{gap}".join([comma.join(names[:-1]), names[-1]] if len(names) > 1 else names)
 
 
 PART_NAMES = (
-    gettext_noop("enthusiast"), gettext_noop("active"), gettext_noop("stable"), gettext_noop("indifferent"), gettext_noop("freezing"),
-    gettext_noop("at risk"), gettext_noop("died"), gettext_noop("moved"), gettext_noop("other relationships"), gettext_noop("rival"),
-    gettext_noop("product"), gettext_noop("indifferent staff"), gettext_noop("waiting"), gettext_noop("price"), gettext_noop("branch"),
+    gettext_noop("enthusiast"), gettext_noop("active"), gettext_noop("stable"), gettext_noop("indifferent"),
+    gettext_noop("freezing"), gettext_noop("at risk"), gettext_noop("died"), gettext_noop("moved"),
+    gettext_noop("other relationships"), gettext_noop("rival"), gettext_noop("product"),
+    gettext_noop("indifferent staff"), gettext_noop("waiting"), gettext_noop("price"), gettext_noop("branch"),
     gettext_noop("ours"), gettext_noop("Rival A"), gettext_noop("Rival B"),
 )  # fmt: skip
-"""Rungs of loyalty, reasons to leave and banks that the program names itself."""
+"""The built-in names of loyalty tiers, churn reasons and banks."""
 
 
 def format_part_name(name: str) -> str:
-    """A rung of loyalty, a reason to leave or a bank as people write it."""
+    """Return the display name of a loyalty tier, churn reason or bank."""
     words = name.replace("_", " ")
     return _(words) if words in PART_NAMES else name
 
@@ -368,12 +370,12 @@ _DEFAULT_VALUE_TOLERANCE = 0.0005
 
 @dataclass(frozen=True)
 class MetricPhrase:
-    """A metric as part of a sentence."""
+    """A template that states the value of a metric in a sentence."""
 
     metric: str  # name of the metric
-    text: str  # with ``{}`` where the number stands
+    text: str  # template with ``{}`` in place of the number
     factor: float = 1.0  # 100 for shares shown in percent
-    omitted_value: float = math.nan  # value that is left out; NaN for none
+    omitted_value: float = math.nan  # the phrase is omitted at this value; NaN to always show it
 
 
 _BRANCH_PHRASES = (
@@ -398,7 +400,7 @@ _MARKET_PHRASES = (
 
 
 def describe_main_results(option: OptionResult, *, has_market: bool) -> str:
-    """Main results of an option, with 95% intervals where there are some.
+    """Describe an option's main results, with 95% confidence intervals where available.
 
     Parameters
     ----------
@@ -407,8 +409,7 @@ def describe_main_results(option: OptionResult, *, has_market: bool) -> str:
 
     Returns
     -------
-    Parts of a sentence joined by semicolons, without the option's name and without a full stop; empty where
-    nothing was observed.
+    Clauses joined by semicolons, without the option's name or a full stop. Empty if nothing was observed.
     """
     metrics = option.metrics
     parts = [
@@ -420,7 +421,7 @@ def describe_main_results(option: OptionResult, *, has_market: bool) -> str:
 
 
 def format_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
-    """Mean with no more digits than are known, then its interval in brackets if it has one."""
+    """Format a mean, rounded to its precision, followed by its confidence interval in brackets."""
     ends = (estimate.low, estimate.high)
     half_width = estimate.half_width * factor
     digits = choose_decimals([] if math.isnan(half_width) else [half_width])
@@ -433,14 +434,14 @@ def format_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
 
 
 def format_name_preview(names: Sequence[str]) -> str:
-    """The first three names, and how many more there are."""
+    """Join the first three names, and add a count of any remaining names."""
     if (more := len(names) - 3) > 0:
         return _("{names} and {n} more").format(names=_(", ").join(names[:3]), n=more)
     return join_names(names, _("and"))
 
 
 def _is_informative(phrase: MetricPhrase, estimate: Estimate) -> bool:
-    # Written with `not`, so that a `usual` of NaN leaves nothing out.
+    # Written with `not` so that an ``omitted_value`` of NaN omits nothing.
     return (
         not math.isnan(estimate.mean)
         and not abs(estimate.mean - phrase.omitted_value) < _DEFAULT_VALUE_TOLERANCE

@@ -1,4 +1,4 @@
-"""Remarks beside the numbers: replications, horizon, costs, what was measured, and what is assumed."""
+"""Remarks that accompany the results: sample size, horizon, costs, measurements and assumptions."""
 
 from __future__ import annotations
 
@@ -47,38 +47,39 @@ from journeysim.units import FloatArray, format_duration
 
 MIN_FIT_MONTHS = 4
 _MIN_TIME_CONSTANT, _MAX_TIME_CONSTANT = 0.02, 3.0
-"""Time constants that are tried, in horizons; a slower one leaves the final effect a guess."""
+"""Range of time constants tried, in horizons. With a slower one, the final effect would be a guess."""
 _FIT_GRID_SIZE = 10_000
 _UPPER_BOUND_FRACTION = 0.95
-"""A constant above this part of the slowest one counts as the slowest."""
+"""A time constant above this fraction of the upper bound counts as having reached the bound."""
 _MAX_UNEXPLAINED_SHARE = 0.1
-"""Share of the path's sum of squares beyond which the curve does not describe it."""
+"""The curve is rejected if it leaves more than this share of the sum of squares unexplained."""
 _MAX_TAIL_DEVIATION = 0.1
-"""How far the last third of the months may lie off the curve, as a part of it; if further, it still moves."""
+"""The curve is rejected if the last third of the months deviates from it by more than this fraction."""
 
 
 def estimate_realised_fraction(differences: FloatArray) -> float | None:
-    """Part of a final effect that is reached by the end of a horizon, 0..1.
+    """Estimate the fraction (0 to 1) of a long-run effect that is reached by the end of the horizon.
 
-    A curve that levels off, D (1 - exp(-t/T)), is fitted to the path by least squares: for a given T the best
-    D is linear in the path, so only T is tried.
+    The saturating curve D (1 - exp(-t/T)) is fitted to the monthly differences by least squares. For a given
+    T the best D has a closed form, so only T is searched.
 
     Parameters
     ----------
-    differences : shape (months,), mean difference from the baseline at the end of each month; NaN where
+    differences : shape (months,), the mean difference from the baseline at the end of each month. NaN if
         nothing was observed.
 
     Returns
     -------
-    None where the fit means nothing: with fewer than four months, where the path returns or changes its sign,
-    and where it has hardly begun to level off.
+    The fraction, or None if the fit is meaningless: there are fewer than 4 months, the differences fall back
+    or change sign, or they have barely begun to level off.
 
     Notes
     -----
-    Noise in a single month moves the result, so use it for differences that are real.
+    The result is sensitive to noise in single months, so use it only for significant differences.
 
-    Assumption: opinions move towards what visits are now like by a constant share of the distance; that is
-    exact for exponential smoothing, which is what each visit does to its visitor's satisfaction.
+    Assumption: satisfaction closes a constant share of the gap to the current quality of visits in each
+    period. This is exact for exponential smoothing, which is how each visit updates a customer's
+    satisfaction.
     """
     count = differences.size
     if count < MIN_FIT_MONTHS or np.isnan(differences).any() or not differences.any():
@@ -101,10 +102,10 @@ def estimate_realised_fraction(differences: FloatArray) -> float | None:
 
 
 SIGNIFICANCE_NOTE = gettext_noop("real: p < .05 after Holm's adjustment for the number of options")
-"""What the star beside a difference means."""
+"""The footnote for the asterisk on a difference from the baseline."""
 
 UNADJUSTED_NOTE = gettext_noop("p < .05, not adjusted for the number of contrasts")
-"""What the star beside a difference of differences means."""
+"""The footnote for the asterisk on a difference of differences."""
 
 _MEAN_SATISFACTION = "satisfaction_mean"
 _FULL_EFFECT_THRESHOLD = 0.995
@@ -112,7 +113,7 @@ _MONTHS_PER_YEAR = 12
 
 
 def describe_sampling(run: ComparedRun) -> str:
-    """How many replications the numbers come from, and their seed."""
+    """Return a line with the number and length of the replications and the random seed."""
     count = run.options[0].replications
     sampled = translate_plural("{n} replication", "{n} replications", count).format(n=count)
     if run.asked > count:
@@ -143,11 +144,13 @@ def describe_sampling(run: ComparedRun) -> str:
 
 
 def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
-    """Warn of too few replications; empty where there are enough, or where recorded days make intervals.
+    """Return a warning about too few replications, or an empty string if there are enough.
+
+    No warning is needed if the confidence intervals are computed from recorded days.
 
     Parameters
     ----------
-    replications : of each option, >= 1.
+    replications : number per option, >= 1.
     recorded_days : see `Run.recorded_days`.
 
     Returns
@@ -167,11 +170,13 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
 
 
 def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
-    """How much variance sharing luck removed from the difference in waits; empty with few replications.
+    """Return a sentence on the variance reduction that common random numbers gave for the mean wait.
+
+    The result is empty if there are too few replications.
 
     Parameters
     ----------
-    others : options without the baseline.
+    others : all options except the baseline.
     """
     removed = [
         comparison.difference.variance_removed
@@ -190,13 +195,16 @@ def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
 
 
 def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
-    """Options whose changes last, without the baseline; a change for some days has no final effect."""
+    """Return the non-baseline options whose changes are permanent and so have a long-run effect."""
     names = {option.name for option in run.scenario.options if not option.passes}
     return [option for option in run.options if option.name in names and option.name != run.scenario.baseline]
 
 
 def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
-    """Part of an option's final effect on satisfaction that a horizon shows; None if unknown or all of it."""
+    """Return the fraction of an option's long-run effect on satisfaction reached within the horizon.
+
+    The result is None if the fraction is unknown or practically 1.
+    """
     path = [MetricKey("all", "", _MEAN_SATISFACTION, month) for month in range(1, months + 1)]
     if not (last := option.comparisons.get(path[-1])) or not last.real:
         return None
@@ -207,16 +215,16 @@ def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
 
 
 def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
-    """Say what part of an option's final effect on satisfaction the horizon shows.
+    """Describe how much of each option's long-run effect on satisfaction appears within the horizon.
 
     Parameters
     ----------
-    options : whose changes last; without the baseline.
-    months : of the horizon.
+    options : the non-baseline options whose changes are permanent.
+    months : length of the horizon.
 
     Returns
     -------
-    A sentence without its full stop; empty if that is known of no option.
+    A sentence without its full stop. Empty if the fraction is unknown for every option.
     """
     parts: list[str] = []
     for option in options:
@@ -236,7 +244,7 @@ def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
 
 
 def describe_annualisation(months: int) -> str:
-    """How a year's money is computed from another horizon; empty for a horizon of a year."""
+    """Return a sentence on how amounts are annualised, or an empty string for a 12-month horizon."""
     if months == _MONTHS_PER_YEAR:
         return ""
     return translate_plural(
@@ -247,7 +255,7 @@ def describe_annualisation(months: int) -> str:
 
 
 def describe_behaviour(scenario: Scenario) -> str:
-    """Which behaviour a market follows, and how far to trust it; no full stop."""
+    """Return a remark, without its final full stop, that names the behaviour preset and its limits."""
     name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
         "Behaviour: {name}. Take customers and money as an illustration until you have calibrated them "
@@ -265,7 +273,7 @@ def format_days_phrase(name: str) -> str:
 
 
 def describe_option_costs(scenario: Scenario) -> list[str]:
-    """A sentence without its full stop for each cost or saving that an option has beside its staff."""
+    """Return a sentence, without its full stop, for each non-staff cost or saving of an option."""
     unit = format_currency(scenario.baseline_option.journey.currency)
     texts = []
     for option in scenario.options:
@@ -285,11 +293,11 @@ SET_BY_SCENARIO = (
     gettext_noop("set by the scenario"),
     gettext_noop("set by the scenario, in place of {value}"),
 )
-"""Source of a constant that a scenario has changed, where nothing stood before, and where something did."""
+"""Source labels for a parameter that the scenario sets, without and with a previous value."""
 
 
 def format_source(source: str) -> str:
-    """Where a constant comes from, in the language that is spoken; comments of own files stay as they are."""
+    """Translate a parameter's source note. Comments from a user's own files are returned unchanged."""
     return translate_lazy(lazy_format(source))
 
 
@@ -297,7 +305,7 @@ _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
 
 
 class SourceKind(StrEnum):
-    """Kind of source of a constant, the firmest first."""
+    """The kind of evidence behind a behaviour parameter, from strongest to weakest."""
 
     PUBLISHED = gettext_noop("measured and published")
     PARTLY = gettext_noop("published in part, with an assumed size")
@@ -308,7 +316,7 @@ class SourceKind(StrEnum):
 
 
 def classify_source(source: str) -> SourceKind:
-    """Kind of a constant's source, by how comments in behaviour files begin, or as the program says it."""
+    """Classify a parameter's source note, by its prefix in a behaviour file or as a built-in message."""
     if any(contains_message(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO
     if source == NO_SOURCE:
@@ -322,26 +330,26 @@ def classify_source(source: str) -> SourceKind:
 
 @dataclass(frozen=True)
 class ParameterChange:
-    """A constant that an option changes."""
+    """A behaviour parameter that an option changes."""
 
     option: str  # the option's name
-    # before, after: the constant in the scenario, and in this option
+    # before, after: the parameter in the scenario and in this option
     before: BehaviourParameter
     after: BehaviourParameter
 
 
 @dataclass(frozen=True)
 class BehaviourAssumptions:
-    """Assumptions about how people behave."""
+    """The behaviour parameters that a scenario assumes, with their sources and changes by option."""
 
-    # name, description: of the behaviour
+    # name, description: taken from the behaviour file
     name: str
     description: str
-    parameters: tuple[BehaviourParameter, ...]  # all, in the order of the behaviour file
-    changes: tuple[ParameterChange, ...] = ()  # constants that options change, option by option
+    parameters: tuple[BehaviourParameter, ...]  # all parameters, in the order of the behaviour file
+    changes: tuple[ParameterChange, ...] = ()  # parameters that options change, grouped by option
 
     def to_document(self) -> dict[str, Any]:
-        """The same as plain data, as ``--json`` prints it."""
+        """Return the assumptions as plain data, as printed by ``--json``."""
         options: dict[str, list[dict[str, Any]]] = {}
         for change in self.changes:
             entry = {"path": change.after.path, "value": change.after.value, "before": change.before.value}
@@ -355,9 +363,9 @@ class BehaviourAssumptions:
 
 
 def collect_assumptions(subject: Scenario | LoadedBehaviour) -> BehaviourAssumptions:
-    """Return what a scenario or a behaviour assumes.
+    """Return the behaviour parameters of a scenario or behaviour file, with their sources.
 
-    The source of a constant that the scenario sets for all options is the scenario, with the former value.
+    If the scenario sets a parameter for all options, the source names the scenario and the previous value.
     """
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     rows = tuple(
@@ -393,12 +401,12 @@ def _list_parameter_changes(
 
 
 def describe_measured_gaps(journey: Journey) -> tuple[str, ...]:
-    """Lines without a full stop on every measured number of a map; none where nothing was measured."""
+    """Return a line, without a full stop, comparing each measurement in a map with the simulated value."""
     return tuple(map(_describe_measured_gap, compare_with_measurements(journey)))
 
 
 def _describe_measured_gap(comparison: MeasurementComparison) -> str:
-    """How far the map is from a number, and what would explain it."""
+    """Describe the gap between a measurement and the map's prediction, and what would explain it."""
     measurement = comparison.measurement
     texts = {
         "place": measurement.touchpoint.replace("_", " "),
@@ -449,12 +457,12 @@ def _format_explanation(comparison: MeasurementComparison, explanation: GapExpla
 
 
 def _format_measured_value(measurement: TouchpointMeasurement, value: float) -> str:
-    """A value of the measured number in the words in which it is known."""
+    """Format a value in the same terms as the user's measurement: a duration or a percentage."""
     if measurement.quantity == MeasuredQuantity.WAIT:
         return _format_mean_duration(value)
     return f"{1 - value if measurement.quantity == MeasuredQuantity.LATE else value:.0%}"
 
 
 def _format_mean_duration(minutes: float) -> str:
-    """A mean duration, to the second below a minute and to a tenth of a minute above."""
+    """Format a mean duration to the nearest second below 1 min, and otherwise to 0.1 min."""
     return format_duration(round(60 * minutes) / 60 if minutes < 1 else round(minutes, 1))

@@ -47,41 +47,40 @@ _MARKET_SCOPE_KEYS = {
 
 
 class MetricKey(NamedTuple):
-    """Key of a number: its metric, and the visits, touchpoint, segment or staff group that it describes."""
+    """The key of one result: a metric, the part of the system that it describes, and a month."""
 
-    # ``all``, ``touchpoint``, ``segment``, ``staff``, ``half_hour``, (kind of) ``day`` or
-    # ``changed_days``; of a market also
-    # ``rung``, ``reason``, ``complaint``, ``bank``, ``flow`` (from one bank to another),
-    # ``branch`` or ``ahead`` (what is earned within so many months)
+    # ``all``, ``touchpoint``, ``segment``, ``staff``, ``half_hour``, ``day`` (a day type) or
+    # ``changed_days``. A market also has ``rung`` (loyalty tier), ``reason``, ``complaint``, ``bank``,
+    # ``flow`` (from one bank to another), ``branch`` and ``ahead`` (cumulative NPV up to a month).
     scope: str
-    name: str  # within the scope; empty for all
+    name: str  # the name within the scope; empty for ``all``
     metric: str  # such as ``wait_mean_min``
-    month: int = 0  # of a market's horizon, from 1; 0 for a whole replication
+    month: int = 0  # month of a market's horizon, from 1; 0 for the whole replication
 
     @property
     def of_all(self) -> bool:
-        """Whether the number covers all visits of the whole replication."""
+        """Whether the key refers to all visits of the whole replication."""
         return self.scope == "all" and self.month == 0
 
 
 @dataclass(frozen=True)
 class Comparison:
-    """A difference from the baseline, with its p adjusted for the number of options."""
+    """A difference from the baseline, with its p-value adjusted for the number of options."""
 
-    difference: Difference  # paired by replication, with its unadjusted p
-    p_adjusted: float  # Holm's p over the options, for this metric; NaN where there is no p
-    real: bool  # whether ``p_adjusted`` lies below 0.05
+    difference: Difference  # paired by replication, with the unadjusted p-value
+    p_adjusted: float  # with Holm's correction over the options for this metric; NaN if undefined
+    real: bool  # whether ``p_adjusted`` is below 0.05
 
 
 @dataclass(frozen=True)
 class OptionResult:
-    """The results of one option."""
+    """The estimates of one option and its comparisons with the baseline."""
 
     name: str  # the option's name
-    description: str  # as the scenario gives it; may be empty
+    description: str  # from the scenario; can be empty
     replications: int  # number of replications behind every estimate
     estimates: Mapping[MetricKey, Estimate] = field(repr=False)  # by metric
-    # with the baseline, by metric; empty for the baseline itself
+    # comparisons with the baseline, by metric; empty for the baseline itself
     comparisons: Mapping[MetricKey, Comparison] = field(repr=False)
 
     @cached_property
@@ -98,7 +97,7 @@ class OptionResult:
 
     @cached_property
     def payback_month(self) -> int | None:
-        """First month from which the option's worth stays clearly above 0; None if it never does."""
+        """The first month from which the cumulative NPV stays significantly above 0, or None."""
         npv = {
             int(key.name): comparison.difference
             for key, comparison in self.comparisons.items()
@@ -108,7 +107,7 @@ class OptionResult:
         return last_unpaid + 1 if last_unpaid + 1 in npv else None
 
     def by(self, scope: str) -> dict[str, dict[str, Estimate]]:
-        """Estimates for each part of a scope such as ``touchpoint``, by name and metric."""
+        """Return the estimates for each part of a scope, such as each touchpoint, by name and metric."""
         by_name: dict[str, dict[str, Estimate]] = {}
         for key, estimate in self.estimates.items():
             if key.scope == scope and key.month == 0:
@@ -116,9 +115,10 @@ class OptionResult:
         return by_name
 
     def by_month(self) -> dict[str, list[Estimate]]:
-        """Estimates of each month of a market's horizon, by metric, over all customers; empty without one.
+        """Return the monthly estimates of a market by metric, or an empty dict without a market.
 
-        Values of a part stand under its scope, name and metric, such as ``rung/active/customers``.
+        Metrics over all customers are keyed by name. Others are keyed by scope, name and metric, such as
+        ``rung/active/customers``.
         """
         by_metric: dict[str, list[Estimate]] = {}
         for key, estimate in self.estimates.items():
@@ -139,11 +139,11 @@ def summarise_options(
 
     Parameters
     ----------
-    metrics : columns option, replication, scope, name, metric, value; one row each.
-    options : names, in the order wanted.
-    baseline : the option that the others are compared with.
-    descriptions : of the options that have one, by name.
-    replications : behind the metrics; None: as many as there are values.
+    metrics : one row per value, with the columns option, replication, scope, name, metric and value.
+    options : option names, in the order of the result.
+    baseline : name of the option that the others are compared with.
+    descriptions : by option name, for the options that have one.
+    replications : the number of replications. None uses the number of values per metric.
     """
     observed = group_values_by_option(metrics)
     values = {option: observed.get(option, {}) for option in options}
@@ -161,7 +161,7 @@ def summarise_options(
 
 
 def build_summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
-    """Estimates as a table, a row for each option and metric; null where nothing was observed."""
+    """Return the estimates as a DataFrame with a row per option and metric, using null for no data."""
     rows = [
         (option.name, *key, estimate.mean, estimate.low, estimate.high, estimate.n)
         for option in options
@@ -171,7 +171,7 @@ def build_summary_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
 
 
 def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
-    """Comparisons with the baseline as a table, a row for each option and metric."""
+    """Return the comparisons with the baseline as a DataFrame with a row per option and metric."""
     rows = [
         (
             option.name, *key, difference.difference, difference.low, difference.high, difference.p,
@@ -186,7 +186,7 @@ def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
 
 
 def serialise_option(option: OptionResult) -> dict[str, Any]:
-    """One entry of ``options`` in the JSON document."""
+    """Return one option's entry in the ``options`` list of the JSON document."""
     document: dict[str, Any] = {
         "name": option.name,
         "replications": option.replications,
@@ -222,7 +222,7 @@ def _serialise_estimates(estimates: Estimates) -> dict[str, Any]:
 
 
 def serialise_estimate(estimate: Estimate) -> dict[str, Any]:
-    """An estimate in a JSON document; null where nothing was observed."""
+    """Return an estimate as a JSON-ready dict, with None for missing values."""
     return {
         "mean": finite_or_none(estimate.mean),
         "low": finite_or_none(estimate.low),
@@ -232,7 +232,7 @@ def serialise_estimate(estimate: Estimate) -> dict[str, Any]:
 
 
 def serialise_difference(difference: Difference) -> dict[str, Any]:
-    """A difference in a JSON document; null where there is none."""
+    """Return a difference as a JSON-ready dict, with None for missing values."""
     return {
         "difference": finite_or_none(difference.difference),
         "low": finite_or_none(difference.low),
@@ -242,7 +242,7 @@ def serialise_difference(difference: Difference) -> dict[str, Any]:
 
 
 def serialise_comparison(comparison: Comparison) -> dict[str, Any]:
-    """A comparison in a JSON document: the difference, with its p adjusted for the number of options."""
+    """Return a comparison with the baseline as a JSON-ready dict, including the adjusted p-value."""
     return serialise_difference(comparison.difference) | {
         "p_adjusted": finite_or_none(comparison.p_adjusted),
         "real": comparison.real,
@@ -251,12 +251,12 @@ def serialise_comparison(comparison: Comparison) -> dict[str, Any]:
 
 
 def group_values_by_metric(metrics: pl.DataFrame, option: str) -> dict[MetricKey, FloatArray]:
-    """Values of each metric over the replications of an option, in order of replication."""
+    """Return one option's values of each metric as an array in order of replication."""
     return group_values_by_option(metrics.filter(pl.col("option") == option)).get(option, {})
 
 
 def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, FloatArray]]:
-    """Values of each metric over the replications, in their order, by option; NaN where there is none."""
+    """Return the values by option and metric as arrays in order of replication, with NaN for gaps."""
     keys = ("option", "scope", "name", "metric", "month")
     place = pl.col("replication").rank("dense") - 1
     by_metric = (
@@ -275,7 +275,7 @@ def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, F
     by_option: dict[str, dict[MetricKey, FloatArray]] = {}
     for (option, *key), row in zip(by_metric.select(keys).iter_rows(), values, strict=True):
         by_option.setdefault(option, {})[MetricKey._make(key)] = row
-    # A branch that is closed for good has no visits to measure.
+    # A permanently closed branch has no visits to measure.
     overall_keys = dict.fromkeys(key for by_key in by_option.values() for key in by_key if key.of_all)
     missing = np.full(values.shape[1], math.nan)
     return {
@@ -287,7 +287,7 @@ def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, F
 def _compare_with_baseline(
     values: Mapping[str, Mapping[MetricKey, FloatArray]], baseline: str
 ) -> dict[str, dict[MetricKey, Comparison]]:
-    """Compare every option with the baseline, with Holm's p over the options for each metric."""
+    """Compare every option with the baseline, applying Holm's correction separately for each metric."""
     reference = values[baseline]
     differences = {
         option: _compute_differences(by_key, reference)
@@ -315,7 +315,7 @@ def _compare_with_baseline(
 def _compute_differences(
     option: Mapping[MetricKey, FloatArray], baseline: Mapping[MetricKey, FloatArray]
 ) -> dict[MetricKey, Difference]:
-    """Difference from the baseline in every metric that both have."""
+    """Return an option's paired difference from the baseline for every metric that both have."""
     keys = [key for key in baseline if key in option]
     both = (np.array([values[key] for key in keys]) for values in (option, baseline))
     return dict(zip(keys, paired_differences(*both), strict=True))
@@ -324,10 +324,10 @@ def _compute_differences(
 def _build_frame(
     rows: Sequence[tuple[Any, ...]], numbers: Sequence[str], others: Mapping[str, Any], first: str = "option"
 ) -> pl.DataFrame:
-    """Rows as a table; NaN among the ``numbers`` becomes null."""
+    """Build a DataFrame from rows, converting NaN to null in the columns listed in ``numbers``."""
     schema: dict[str, Any] = dict.fromkeys((first, "scope", "name", "metric"), pl.String)
     schema |= {"month": pl.Int64, **dict.fromkeys(numbers, pl.Float64), **others}
-    # Column by column is several times as quick as row by row.
+    # Building by column is several times faster than building by row.
     columns = zip(*rows, strict=True) if rows else [()] * len(schema)
     frame = pl.DataFrame(dict(zip(schema, columns, strict=True)), schema=schema)
     return frame.with_columns(pl.col(numbers).fill_nan(None))
@@ -335,10 +335,10 @@ def _build_frame(
 
 @dataclass(frozen=True)
 class ContrastResult:
-    """The result of a contrast."""
+    """The estimated difference of differences for one of a scenario's contrasts."""
 
-    contrast: Contrast  # as the scenario asks for it
-    # by metric, with the unadjusted interval and p
+    contrast: Contrast  # the definition from the scenario
+    # by metric, with the unadjusted confidence interval and p-value
     differences: Mapping[MetricKey, Difference] = field(repr=False)
 
     @property
@@ -352,8 +352,8 @@ def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> t
 
     Parameters
     ----------
-    metrics : columns option, replication, scope, name, metric, month, value; one row each.
-    contrasts : between options in ``metrics``.
+    metrics : one row per value, with the columns option, replication, scope, name, metric, month and value.
+    contrasts : must refer to options in ``metrics``.
     """
     names = dict.fromkeys(name for contrast in contrasts for name in (*contrast.of, *contrast.less))
     values = {name: group_values_by_metric(metrics, name) for name in names}
@@ -369,9 +369,10 @@ def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> t
 
 
 def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
-    """Contrasts as a table: contrast, scope, name, metric, month, difference, low, high, p, n.
+    """Return the contrasts as a DataFrame with a row per contrast and metric.
 
-    Null where there is no value; ``month`` is 0 for a whole replication.
+    The columns are contrast, scope, name, metric, month, difference, low, high, p, variance_removed_fraction
+    and n. Missing values are null, and ``month`` is 0 for a whole replication.
     """
     rows = [
         (
@@ -386,7 +387,7 @@ def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
 
 
 def serialise_contrasts(results: Sequence[ContrastResult]) -> dict[str, Any]:
-    """Entry ``contrasts`` of the JSON document: the four options and the differences, by contrast."""
+    """Return the ``contrasts`` entry of the JSON document: each contrast's options and differences."""
     return {
         result.contrast.name: {
             "of": list(result.contrast.of),

@@ -33,7 +33,7 @@ _ACQUISITION_COST = "acquisition_cost_per_year"
 _ACQUISITION_THRESHOLD = 0.5
 """Acquisition cost, as a fraction of an option's NPV, from which it is reported for any option."""
 _MIN_AMOUNT_IN_UNIT = 0.1
-"""A sentence uses a smaller unit than the table for amounts below this many of the table's unit."""
+"""A sentence switches to a smaller unit than the table's for amounts below this value."""
 _DAY_CONCENTRATION_FACTOR = 2.0
 """How many times its overall effect an option must have on one kind of day for that day to be reported."""
 
@@ -41,14 +41,14 @@ _DAY_CONCENTRATION_FACTOR = 2.0
 class Exclusion(StrEnum):
     """Why an option is not ranked with the others."""
 
-    INERT = auto()  # it has no effect on the simulation, so that its costs are all there is to see
-    SHORT_LOG = auto()  # the recorded days end before the first slow cases do
+    INERT = auto()  # it has no effect on the simulation, so only its costs would show
+    SHORT_LOG = auto()  # the log ends before the first slow cases finish
     UNNAMED_EXIT = auto()  # it moves cases to or from an exit that may be a success or a loss
-    LOSES_SUCCESSES = auto()  # fewer cases succeed, and no values show that this pays
+    LOSES_SUCCESSES = auto()  # fewer cases succeed, and outcome values do not show a net gain
 
     @property
     def label(self) -> str:
-        """The reason in a word or two, for a table."""
+        """A short label for the reason, for use in a table cell."""
         if self is Exclusion.LOSES_SUCCESSES:
             return _("loses successes")
         return _("no effect") if self is Exclusion.INERT else _("not ranked")
@@ -79,7 +79,7 @@ class Scorecard(OptionComparer):
     def get_effect(
         self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
     ) -> MetricEffect:
-        """Return the effect of an option on a metric of `MEASURES`, over all visits or a part of them."""
+        """Return an option's effect on a metric in `METRIC_DISPLAYS`, overall or within one scope."""
         key = MetricKey(scope, name, metric)
         if key not in self._effects:
             self._effects[key] = compare_options(key, self.baseline, self.others)
@@ -94,13 +94,17 @@ class Scorecard(OptionComparer):
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Whether contacts per case say anything: a lost case needs fewer than one that succeeds."""
+        """Return whether contacts per case is a fair metric for an option.
+
+        It is not if the success rate changes, because a lost case needs fewer contacts than a successful one.
+        """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
-        """Return the effect on the service level on the days where the option acts, if it acts on some only.
+        """Return an option's effect on the service level on the days that it affects, if only some.
 
-        These are the days that it changes, or else the kind of day on which its effect is concentrated.
+        These are the days that the option changes or, failing that, the day type on which its effect is
+        concentrated.
         """
         if name := self._changed_days.get(option.name):
             effect = self.get_effect(option, SERVICE_LEVEL, CHANGED_DAYS, name)
@@ -119,51 +123,54 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def _changed_days(self) -> dict[str, str]:
-        """Name of the changed days by option; runs saved by earlier versions did not measure them."""
+        """The name of each option's set of changed days, empty for runs saved by earlier versions."""
         if not self.baseline.by(CHANGED_DAYS):
             return {}
         return {option: days.name for option, days in find_changed_days(self.run.scenario).items()}
 
-    # Which options are ranked
+    # Ranking
 
     @cached_property
     def ranked_options(self) -> list[OptionResult]:
-        """The options that may be recommended, sorted by name so that the order of the file breaks no tie."""
+        """The options that can be recommended, sorted by name so that file order never breaks a tie."""
         ranked = [option for option in self.proposals if option.name not in self.exclusions]
         return sorted(ranked, key=lambda option: option.name)
 
     @cached_property
     def proposals(self) -> list[OptionResult]:
-        """The options that a planner could choose, in the order of the scenario; the others are events."""
+        """The options that a planner could choose, as opposed to events, in scenario order."""
         is_event = self.definitions[self.baseline.name].compare_only
         return [
             option
             for option in self.others
             if not self.definitions[option.name].compare_only
             and self.compute_max_price_rise(option) <= MAX_MEASURED_PRICE_RISE
-            # What happens to the branch in the baseline cannot be chosen away.
+            # An event that is part of the baseline cannot be avoided by choosing an option.
             and (not is_event or self.includes_event(option, self.baseline))
         ]
 
     @cached_property
     def exclusions(self) -> dict[str, Exclusion]:
-        """The reason by option name, for every option that cannot be ranked."""
+        """The reason why each unranked option is excluded, by option name."""
         reasons = {option.name: self._find_exclusion(option) for option in self.others}
         return {name: reason for name, reason in reasons.items() if reason is not None}
 
     def _find_exclusion(self, option: OptionResult) -> Exclusion | None:
         before, after = self.get_definition_pair(option)
         is_saving = self.compute_extra_cost(option) < 0 or self.compute_one_off_cost(option) < 0
-        # A plain saving, such as a lower rent, needs no effect on the simulation to be worth having.
+        # A plain saving, such as a lower rent, is worthwhile even without an effect on the simulation.
         if self.changes_nothing(option) and not (is_saving and not find_option_effect(after, before).inert):
             return Exclusion.INERT
         exclusion = self.find_outcome_exclusion(option)
-        # Nobody chooses an event, so its losses are simply reported.
+        # An event is not a choice, so its losses are simply reported.
         is_event = self.definitions[option.name].compare_only
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return why the outcomes of cases rule an option out, if they do; searches apply this, too."""
+        """Return the reason why case outcomes rule an option out, or None if they do not.
+
+        Searches apply the same test.
+        """
         if self.short_log is not None:
             return Exclusion.SHORT_LOG
         if self.find_changed_exits(option):
@@ -200,27 +207,27 @@ class Scorecard(OptionComparer):
         rate, count, value = (
             self.get_effect(option, metric) for metric in (SUCCESS_RATE, SUCCESSES, OUTCOME_VALUE)
         )
-        # More applicants may succeed in a smaller share of the cases.
+        # With more applicants, successes can rise even though the success rate falls.
         effects = (count, value) if count.is_significant and count.gain > 0 else (rate, count, value)
         return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
-        """Whether an option's outcomes are worth less although no fewer cases succeed, as with a discount."""
+        """Return whether an option lowers the value of outcomes but not their number, like a discount."""
         return [effect.key.metric for effect in self.find_success_losses(option)] == [OUTCOME_VALUE]
 
     @cached_property
     def _has_priced_successes(self) -> bool:
-        """Whether every kind of success has a value."""
+        """Whether every successful outcome in the map has a monetary value."""
         outcomes = self.definitions[self.baseline.name].journey.outcomes.values()
         return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
     def has_unpriced_gain(self, option: OptionResult) -> bool:
-        """Whether an option raises the success rate, and the NPV misses that for want of values."""
+        """Return whether an option raises the success rate but the NPV omits this for lack of values."""
         is_counted = self._has_priced_successes or self.get_effect(option, OUTCOME_VALUE).is_gain
         return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
     def _earns_more(self, option: OptionResult) -> bool:
-        """Whether the values of the outcomes show that an option pays although it loses successes."""
+        """Return whether outcome values show that an option pays off although it loses successes."""
         net, value = self.get_effect(option, DAILY_NET_VALUE), self.get_effect(option, OUTCOME_VALUE)
         if self._has_priced_successes and self.compute_mean_price_change(option) > 0:
             return True  # The higher margin is in the NPV, which then decides.
@@ -230,7 +237,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def cost_scale(self) -> tuple[float, int, str]:
-        """Factor, decimals and unit of running costs; the changes decide, since sentences quote those."""
+        """The scale factor, decimals and unit of running costs, chosen to suit the cost changes."""
         changes = [abs(self.compute_extra_cost(option)) for option in self.others]
         totals = [abs(self.compute_total_cost(option)) for option in self.options]
         return self.choose_column_scale(max(changes, default=0.0) or max(totals))
@@ -247,9 +254,9 @@ class Scorecard(OptionComparer):
         return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
 
     def compute_acquisition_cost(self, option: OptionResult) -> float:
-        """Return what the model charges over the simulated months for the customers that an option adds.
+        """Return the acquisition cost, over the horizon, of the customers that an option adds.
 
-        It is 0 unless the option brings in ``new_customers`` or the cost is large next to its NPV.
+        The result is 0 unless the option sets ``new_customers`` or the cost is large compared with its NPV.
         """
         before, after = self.get_definition_pair(option)
         change = self.get_comparison(option, _ACQUISITION_COST)
@@ -262,7 +269,7 @@ class Scorecard(OptionComparer):
         return cost if is_notable or after.new_customers > before.new_customers else 0.0
 
     def has_npv(self, option: OptionResult) -> bool:
-        """Whether an option's NPV means anything; that of an excluded option misses what matters most."""
+        """Return whether an option's NPV is meaningful, which is not so for most excluded options."""
         exclusion = self.exclusions.get(option.name)
         return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)
 
@@ -271,14 +278,14 @@ class Scorecard(OptionComparer):
         return self._format_scaled_npv(option, self.npv_scale)
 
     def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
-        """Return the same as `format_npv`, in a smaller unit if the table's would leave little of the number."""
+        """Return an option's 3-year NPV, in a smaller unit than the table's if the amount is tiny."""
         largest = self._get_max_abs_npv(option)
         if largest * self.npv_scale[0] >= _MIN_AMOUNT_IN_UNIT:
             return self.format_npv(option)
         return self._format_scaled_npv(option, self.choose_money_scale(largest))
 
     def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:
-        """Return the difference in a count of customers, in whole customers."""
+        """Return the mean and range of an option's change in a customer count, in whole customers."""
         summary = self.get_gain_distribution(option, metric)
         return FormattedRange(*(format_signed(value) for value in (summary.mean, *summary.range)))
 
@@ -289,7 +296,7 @@ class Scorecard(OptionComparer):
     def _format_scaled_npv(self, option: OptionResult, scale: tuple[float, int, str]) -> FormattedRange:
         factor, decimals, unit = scale
         summary, largest = self.get_gain_distribution(option), self._get_max_abs_npv(option)
-        # Less than one unit of the currency is rounding.
+        # Less than one unit of the currency is a rounding error.
         decimals = _choose_visible_decimals(largest * factor, decimals) if largest >= 1 else decimals
         mean, low, high = (
             format_signed(value * factor, decimals) for value in (summary.mean, *summary.range)
@@ -298,7 +305,7 @@ class Scorecard(OptionComparer):
 
 
 def _choose_visible_decimals(value: float, decimals: int) -> int:
-    """Return ``decimals``, or as many more as it takes for a value not to be rounded to 0."""
+    """Return ``decimals``, increased if necessary so that the value does not round to 0."""
     if not value or format_signed(value, decimals) != "0":
         return decimals
     return math.ceil(-math.log10(abs(value)))

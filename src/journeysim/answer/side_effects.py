@@ -1,6 +1,6 @@
-"""What an option does besides what it is for: who stays away, leaves unserved, pays more or hears of it.
+"""Side effects of an option: displaced or unserved customers, price changes and word of mouth.
 
-Also what its running cost leaves out: the pay of people whom it sends home.
+This module also finds wages for closed hours that an option's running cost leaves out.
 """
 
 from __future__ import annotations
@@ -31,14 +31,14 @@ from journeysim.scenario import Option
 
 _WORD_OF_MOUTH_CUSTOMERS = "customers_by_word_of_mouth"
 _MAX_BRIEF_CLOSURE_DAYS = 92
-"""Other hours within a quarter of a year are told as a whole, not by the week."""
+"""Changed opening hours that last less than a quarter are reported as a total instead of per week."""
 
 
 class SideEffectDescriber(Scorecard):
-    """Writes a sentence for each that is clear, and none where there is none."""
+    """Writer of sentences on an option's clear side effects."""
 
     def describe_displaced_demand(self, option: OptionResult) -> list[str]:
-        """A sentence on the customers who come at another time with an option, or no longer, if any do."""
+        """Return sentences on the customers whom an option shifts to another time or turns away."""
         expected, booked = (
             self.get_expected_visits(option),
             [*self._describe_added_visits(option), *self._describe_appointments(option)],
@@ -80,7 +80,7 @@ class SideEffectDescriber(Scorecard):
             if missed - lost > 0.99 * share * missed
             else _("assuming that {share} come where it is open within two weeks")
         )
-        # Two parts that add up.
+        # Round so that the two parts add up to the total.
         n, moved = round(missed * weeks), round((missed - lost) * weeks)
         texts = {"n": f"{n:,}", "moved": f"{moved:,}", "lost": f"{n - moved:,}", "share": f"{share:.0%}"}
         texts["assumption"] = assumption.format(**texts)
@@ -88,7 +88,7 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(**texts, **days), *booked]
 
     def _describe_added_visits(self, option: OptionResult) -> list[str]:
-        """A sentence on visits that the map itself has at times when the baseline is closed."""
+        """Return a sentence on new visits that the map adds at times when the baseline is closed."""
         new = float(self.get_expected_visits(option).added.sum())
         if new < MIN_CUSTOMER_CHANGE:
             return []
@@ -96,7 +96,7 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(n=f"{new:,.0f}")]
 
     def _closes_a_branch(self, option: OptionResult) -> bool:
-        """Whether an option closes one of several branches for good."""
+        """Return whether an option permanently closes some, but not all, of our branches."""
         market = self.definitions[option.name].market
         branches = () if market is None else market.banks[OURS].branches
         return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
@@ -140,16 +140,16 @@ class SideEffectDescriber(Scorecard):
         ]
 
     def describe_side_effects(self, option: OptionResult) -> list[str]:
-        """Return the sentences that follow an option's effects: on prices, and on who no longer comes."""
+        """Return sentences on an option's price changes and on the customers that it displaces."""
         return [*self.describe_price_change(option), *self.describe_displaced_demand(option)]
 
     def _describe_appointments(self, option: OptionResult) -> list[str]:
-        """A sentence on who gets no appointment, or on how soon one is free where there are fewer."""
+        """Return a sentence on an option's effect on the availability of appointments."""
         before, after = self.get_definition_pair(option)
         expected = self.get_expected_visits(option)
         unbooked, booked_now = float(expected.unbooked.sum()), float(expected.booked_now.sum())
         if unbooked >= MIN_CUSTOMER_CHANGE:
-            # Two parts that add up.
+            # Round so that the two parts add up to the total.
             n = round(booked_now + unbooked)
             later, share = round(float(expected.booked_later.sum())), after.behaviour.choosing.another_time
             sentence = (
@@ -198,11 +198,14 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(n=f"{fewer:,.0f}")]
 
     def saves_by_serving_fewer(self, option: OptionResult) -> bool:
-        """Whether an option saves money, and more people leave unserved for it: never recommended."""
+        """Return whether an option saves money while leaving more customers unserved.
+
+        Such an option is never recommended.
+        """
         return self.compute_extra_cost(option) < 0 and self.count_extra_unserved(option) > 0
 
     def note_missing_cost(self, option: OptionResult) -> list[str]:
-        """A sentence that neither a cost nor a saving is known of an option, if so."""
+        """Return a note if an option has neither a cost nor a saving and does not change the roster."""
         if (
             self.compute_extra_cost(option)
             or self.compute_one_off_cost(option)
@@ -212,9 +215,9 @@ class SideEffectDescriber(Scorecard):
         return [_("No cost is entered for it.")]
 
     def describe_word_of_mouth(self, option: OptionResult) -> list[str]:
-        """Return a sentence on the part of the change in customers that is due to word of mouth, if clear.
+        """Return a sentence on how much of the change in customers is due to word of mouth, if clear.
 
-        Runs of earlier versions did not measure it.
+        Runs saved by earlier versions did not measure this.
         """
         customers, word_of_mouth = (
             self.get_effect(option, CUSTOMERS),
@@ -224,7 +227,7 @@ class SideEffectDescriber(Scorecard):
         is_part = 1 <= abs(attributed) <= abs(customers.gain) and attributed * customers.gain > 0
         if not (customers.is_significant and word_of_mouth.real and is_part):
             return []
-        # Counted in the direction of the whole change, so that "of them" holds for a loss, too.
+        # Count in the direction of the total change, so that "of them" is also correct for a loss.
         summary, sign = (
             self.get_gain_distribution(option, _WORD_OF_MOUTH_CUSTOMERS),
             math.copysign(1, attributed),
@@ -237,7 +240,7 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(n=spread.mean, range=self.format_range(spread))]
 
     def format_range(self, spread: FormattedRange) -> str:
-        """Return the range over the simulations in parentheses, named for what it is; empty for a point."""
+        """Format a range across simulations in parentheses; empty if all simulations agree."""
         if spread.is_point:
             return ""
         count = self.baseline.replications
@@ -257,13 +260,13 @@ def format_percent(fraction: float) -> str:
 
 
 _PAY_CHECK_YEARS = 2
-"""The second year shows whether closed hours stay closed."""
+"""The second year shows whether a closure is permanent."""
 _UNPAID_TOLERANCE = 0.1
-"""Part of the pay that may be lacking where hours only move: a year has more Mondays than Saturdays, say."""
+"""Share of wages that can go missing when hours only move, as a year may have more Mondays than Saturdays."""
 
 
 def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
-    """Yield a sentence on the pay for closed hours, if an option that may be chosen leaves it out."""
+    """Yield a note if a ranked option's cost omits the wages for the hours that it closes."""
     lines = dict[str, list[str]]()
     for option in card.ranked_options:
         before, after = card.get_definition_pair(option)
@@ -274,7 +277,10 @@ def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
 
 
 def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
-    """That closed hours are not paid, and what to write if they are; ``lines`` name their options."""
+    """Return a note that closed hours are unpaid, with the YAML to add if staff are still paid.
+
+    ``lines`` maps each suggested line of YAML to the names of the options that need it.
+    """
     (line, options), *others = lines.items()
     if not others and len(options) == 1:
         return _(
@@ -291,7 +297,7 @@ def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
 
 
 def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
-    """The line of a scenario that pays people for hours that an option closes; empty if it pays them."""
+    """Return the YAML line that adds wages for the hours an option closes; empty if none are missing."""
     closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
     for branch, reference in zip(_list_own_branches(option), _list_own_branches(baseline), strict=True):
         closes = _apply_baseline_hours(IdentityKey(branch.journey, reference.journey)) is not branch.journey
@@ -314,7 +320,7 @@ def _compute_unpaid_wages(
     begin: date,
     end: date,
 ) -> float:
-    """What people would cost more until ``end`` if branches were open whenever they usually are."""
+    """Return the extra wages from ``begin`` to ``end`` if the closing branches kept their usual hours."""
     days = [begin + timedelta(days=number) for number in range((end - begin).days)]
     by_day = [
         _compute_wages(_apply_baseline_hours(IdentityKey(branch.on(day), reference.on(day))), day)
@@ -327,13 +333,13 @@ def _compute_unpaid_wages(
         for branch, reference in others
         for day in days
     )
-    # Whoever moves along to another day or branch is paid there.
+    # Staff who move to another day or branch are paid there.
     unpaid = sum(by_day) - max(elsewhere, 0)
     return unpaid if unpaid > _UNPAID_TOLERANCE * sum(pay for pay in by_day if pay > 0) else 0.0
 
 
 def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
-    """Our branches; without a market the only one."""
+    """Return our branches in the market, or the single branch of a run without a market."""
     return (
         (MarketBranch("", 0, option.journey),)
         if option.market is None
@@ -343,7 +349,7 @@ def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
 
 @lru_cache(maxsize=64)
 def _apply_baseline_hours(maps: IdentityKey) -> Journey:
-    """The first map, open when the second one is; itself if it is so already."""
+    """Return the first of two maps with the second's opening hours; the same object if they match."""
     journey: Journey
     journey, reference = maps.objects
     has_same_hours = (journey.hours, journey.arrivals) == (reference.hours, reference.arrivals)
@@ -351,7 +357,7 @@ def _apply_baseline_hours(maps: IdentityKey) -> Journey:
 
 
 def _compute_wages(journey: Journey, day: date) -> float:
-    """Cost of people on a date."""
+    """Return the cost of human staff, excluding machines, on one date."""
     return sum(
         cost
         for group, cost in compute_daily_staff_cost(journey, day).items()

@@ -1,4 +1,4 @@
-"""All tables of a run, for the terminal, the report and notebooks."""
+"""The detailed tables of a run, for the terminal, the report and notebooks."""
 
 from __future__ import annotations
 
@@ -51,19 +51,18 @@ _SIGNIFICANCE_MARK = "*"
 
 @dataclass(frozen=True)
 class DataTable:
-    """A table whose first column names its rows."""
+    """A table of formatted text whose first column holds the row names."""
 
     caption: str  # text above the table
-    head: tuple[str, ...]  # heading of each column; may have line breaks
+    head: tuple[str, ...]  # column headings; can contain line breaks
     rows: tuple[tuple[str, ...], ...]  # cells of each row, one for each heading
     notes: tuple[str, ...] = ()  # sentences below the table
     words: bool = False  # whether cells hold words rather than numbers
-    # positions of the columns of numbers, the most important first; the last are left out where not all
-    # fit
+    # positions of the numeric columns, the most important first; the last are dropped if space runs out
     importance: tuple[int, ...] = ()
 
     def with_columns(self, positions: Collection[int]) -> DataTable:
-        """The table with its first column and those at ``positions``."""
+        """Return a copy of the table with only the first column and the columns at ``positions``."""
         selected = [0, *sorted(positions)]
         return replace(
             self,
@@ -83,13 +82,13 @@ def assemble_table(
     order: Sequence[MetricColumn],
     notes: Sequence[str] = (),
 ) -> DataTable:
-    """Put a table together from its columns.
+    """Build a table from row names and formatted columns.
 
     Parameters
     ----------
-    first_heading : heading of the names.
-    cells : texts of each column, the most important first.
-    order : from left to right.
+    first_heading : heading of the column of names.
+    cells : the texts of each column, the most important column first.
+    order : the columns from left to right.
     """
     columns = sorted(cells, key=order.index)
     head = (first_heading, *(column.heading_in() for column in columns))
@@ -106,12 +105,12 @@ def build_estimates_table(
     columns: Sequence[MetricColumn],
     order: Sequence[MetricColumn] | None = None,
 ) -> DataTable:
-    """Estimates by name, without the columns that have nothing to show.
+    """Build a table of estimates with one row per name, omitting uninformative columns.
 
     Parameters
     ----------
     columns : in order of importance.
-    order : from left to right; None takes the usual one.
+    order : the columns from left to right. None uses the standard order.
     """
     cells = {
         column: format_estimate_cells(column, [estimates.get(column.metric) for estimates in rows.values()])
@@ -124,7 +123,7 @@ def build_estimates_table(
 def build_options_table(
     run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[MetricColumn]
 ) -> DataTable:
-    """Estimates of all options, a row for each."""
+    """Build the table of estimates with one row per option."""
     several = len(run.options) > 1
     comparer = OptionComparer(run)
     columns, order = _adapt_to_cost_period(comparer, columns)
@@ -142,7 +141,7 @@ def build_options_table(
 def _adapt_to_cost_period(
     comparer: OptionComparer, columns: Sequence[MetricColumn]
 ) -> tuple[Sequence[MetricColumn], Sequence[MetricColumn]]:
-    """Columns by importance, and from left to right, with the cost for the same time as in the answer."""
+    """Return the columns by importance and by position, with staff cost per the answer's cost period."""
     order = get_display_order(columns)
     if comparer.cost_period != "week":
         return columns, order
@@ -156,7 +155,7 @@ def _adapt_to_cost_period(
 def build_differences_table(
     run: ComparedRun, options: Sequence[OptionResult], columns: Sequence[MetricColumn]
 ) -> DataTable:
-    """Differences of the options from the baseline."""
+    """Build the table of each option's differences from the baseline."""
     comparer = OptionComparer(run)
     columns, order = _adapt_to_cost_period(comparer, columns)
     others = [option for option in comparer.others if option.name in {option.name for option in options}]
@@ -186,7 +185,7 @@ def build_differences_table(
 
 
 def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> DataTable:
-    """``contrasts`` of a scenario: how much more a change does in one situation than in another."""
+    """Build the table of contrasts: how much larger a change's effect is in one situation than another."""
     metrics_by_option = {option.name: option.metrics for option in run.options}
     columns, order = _adapt_to_cost_period(OptionComparer(run), columns)
     cells = {
@@ -206,7 +205,7 @@ def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> 
 
 
 def build_observed_table(run: ComparedRun) -> DataTable:
-    """Metrics of recorded arrivals, where waits or outcomes are known, beside the simulated ones."""
+    """Build the table that compares the waits and abandonment in a log with the simulated values."""
     assert run.observed is not None
     simulated = {"all": run.baseline.metrics, **run.baseline.by("segment")}
     observed = {"all": run.observed.metrics, **run.observed.by_segment}
@@ -244,7 +243,7 @@ def build_observed_table(run: ComparedRun) -> DataTable:
 
 
 def get_touchpoint_scores(option: OptionResult) -> dict[str, float]:
-    """Mean score at each touchpoint where anything was scored: the emotion curve."""
+    """Return the mean experience score at each scored touchpoint, which forms the emotion curve."""
     return {
         name: metrics[SCORE.metric].mean
         for name, metrics in option.by("touchpoint").items()
@@ -253,7 +252,7 @@ def get_touchpoint_scores(option: OptionResult) -> dict[str, float]:
 
 
 def build_detail_tables(run: ComparedRun) -> list[DataTable]:
-    """Tables of the market and of the branch, part by part."""
+    """Build the breakdown tables of a run: market results, then branch, segment, day and staff."""
     baseline, market = run.baseline, run.scenario.baseline_option.market
     segment_columns = SEGMENT_COLUMNS if market is None else MARKET_SEGMENT_COLUMNS
     tables = [] if market is None else _build_market_tables(run, market.months)
@@ -285,13 +284,16 @@ _SCOPE_HEADINGS = {
     "branch": gettext_noop("branch"),
     "bank": gettext_noop("bank"),
 }
-"""Headings of the names of parts."""
+"""The heading of the first column for each scope."""
 
 
 def _build_visits_table(
     run: ComparedRun, caption: str, scope: str, columns: Sequence[MetricColumn]
 ) -> DataTable:
-    """A row for each option in each part of a scope: a change that helps one part often costs another."""
+    """Build a table of visit metrics for each option in each part of a scope, such as each segment.
+
+    The breakdown matters because a change that helps one part often harms another.
+    """
     parts = {
         name: {option.name: option.by(scope).get(name, {}) for option in run.options}
         for name in list_visited_parts(run.baseline, scope)
@@ -306,12 +308,12 @@ def _build_breakdown_table(
     parts: Mapping[str, Mapping[str, Estimates]],
     columns: Sequence[MetricColumn],
 ) -> DataTable:
-    """A row for each part and option; only for the baseline if there would be too many rows."""
+    """Build a table with a row per part and option, or for the baseline only if that is too long."""
     first_heading = _(_SCOPE_HEADINGS[scope])
     if scope == "bank":
         parts = {format_part_name(name): by_option for name, by_option in parts.items()}
     elif scope == "day":
-        # Weekdays in their own order, then days of other kinds.
+        # Weekdays in calendar order, then the other day types.
         week = sorted(parts, key=lambda name: [*WEEKDAYS, name[:3]].index(name[:3]))
         parts = {format_day_key(name): parts[name] for name in week}
     if len(run.options) == 1 or len(run.options) * len(parts) > _MAX_ROWS:
@@ -328,7 +330,7 @@ def _build_breakdown_table(
 
 
 def _build_touchpoint_table(baseline: OptionResult) -> DataTable:
-    """Touchpoints of the baseline, with a note on the lowest point of the emotion curve."""
+    """Build the table of the baseline's touchpoints, with a note on the lowest-scoring one."""
     rows, caption = baseline.by("touchpoint"), _("By touchpoint, {option}").format(option=baseline.name)
     table = build_estimates_table(caption, _("touchpoint"), rows, TOUCHPOINT_COLUMNS)
     scores = get_touchpoint_scores(baseline)
@@ -339,7 +341,7 @@ def _build_touchpoint_table(baseline: OptionResult) -> DataTable:
     return replace(table, notes=(note.format(touchpoint=lowest),))
 
 
-# Tables of a market.
+# Market tables
 
 _CUSTOMERS_COLUMN = MetricColumn("customers", gettext_noop("customers"))
 _WORD_OF_MOUTH_COLUMNS = (
@@ -353,7 +355,8 @@ _COMPLAINT_HEADINGS = {
     "media": gettext_noop("went\npublic"),
 }
 _MONTH_COLUMNS = (
-    _CUSTOMERS_COLUMN, LOST, ACQUIRED, MetricColumn("joined", gettext_noop("added by\nthe option"), only_if_seen=True),
+    _CUSTOMERS_COLUMN, LOST, ACQUIRED,
+    MetricColumn("joined", gettext_noop("added by\nthe option"), only_if_seen=True),
     SATISFIED_CUSTOMERS, build_column("told_good", heading=gettext_noop("told good")),
     build_column("told_bad", heading=gettext_noop("told bad")),
 )  # fmt: skip
@@ -380,14 +383,14 @@ def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
     money, caption = build_money_columns(run.options, run.scenario.baseline_option.journey.currency)
     if money:
         rows = {option.name: option.metrics for option in run.options}
-        # Sums and what the option costs matter most.
+        # The totals and the option's one-off cost matter most.
         important = [*money[-3:], *money[:-3]]
         tables.append(build_estimates_table(caption, _("option"), rows, important, money))
     return [*tables, *_build_monthly_tables(run, months)]
 
 
 def _collect_part_estimates(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str, Estimates]]:
-    """Estimates by part of a scope that has ``metric``, and by option."""
+    """Return the estimates by part and option, for the parts of a scope that have ``metric``."""
     names = dict.fromkeys(
         name for option in run.options for name, metrics in option.by(scope).items() if metric in metrics
     )
@@ -408,7 +411,7 @@ def _build_loyalty_tier_table(options: Sequence[OptionResult]) -> DataTable:
 
 
 def _build_churn_reason_table(options: Sequence[OptionResult], caption: str) -> DataTable:
-    """Customers lost by reason, in numbers and as a share of all lost; without reasons that nobody had."""
+    """Build the table of customers lost by reason, as counts and shares, omitting unused reasons."""
     names = [
         name
         for name in options[0].by("reason")
@@ -456,7 +459,7 @@ def _build_bank_table(run: ComparedRun, caption: str) -> DataTable:
 
 
 def _build_monthly_tables(run: ComparedRun, months: int) -> list[DataTable]:
-    """A table for each option, of at most `MAX_MONTH_ROWS` months."""
+    """Build a table of monthly results for each option, with at most `MAX_MONTH_ROWS` rows."""
     step = -(-months // MAX_MONTH_ROWS)
     shown = [month for month in range(1, months + 1) if (months - month) % step == 0]
     others = [option for option in run.options if option is not run.baseline]
@@ -478,7 +481,7 @@ def _get_month_estimates(option: OptionResult, month: int) -> dict[str, Estimate
 
 
 def _format_part_heading(name: str) -> str:
-    """Name of a part as a heading of at most two lines."""
+    """Format the name of a loyalty tier, reason or complaint as a heading of at most two lines."""
     if get_language() != "en":
         return format_part_name(name)
     first_word, _, rest = name.partition("_")

@@ -1,6 +1,7 @@
-"""What a run of a market says of plausible worlds: in how many an option pays, and what would tell most.
+"""The distribution of an option's gain across a market's replications, and its most influential parameter.
 
-Each replication is a world of its own. So the gains of an option over them hold luck and ignorance.
+Each replication samples its own values of the uncertain parameters. The spread of the gains therefore
+reflects both Monte Carlo noise and parameter uncertainty.
 """
 
 from __future__ import annotations
@@ -26,39 +27,38 @@ PayoffVerdict = Literal[
 ]
 
 _NEARLY_ALL_SHARE = 0.8
-"""Share of the worlds, with one more counted on either side: 4 of 4, 7 of 8, 14 of 16, 27 of 32."""
+"""Threshold for "nearly all" on (count + 1) / (total + 2): 4 of 4, 7 of 8, 14 of 16 or 27 of 32."""
 _RANGE_QUANTILES = (0.1, 0.9)
 """Quantiles of the 80% range."""
 MIN_SAMPLES_FOR_PERCENTILES = 10
-"""Simulations needed for an 80% range; with fewer, no simulation lies in the outer tenths."""
+"""Replications needed for an 80% range. With fewer, none falls in the top or bottom 10%."""
 MIN_SAMPLES_FOR_INFLUENCE = 2 * HYPERCUBE_SIZE
-"""Worlds from which on the number that tells most is named; with fewer it has to stand out."""
+"""Replications needed to name the most influential parameter without a multiple-testing correction."""
 _MAX_SUGGESTED_SAMPLES = 4 * HYPERCUBE_SIZE
 _MIN_SAMPLES_FOR_RANKS = 10
-"""Worlds with which a number can stand out: the ranks of fewer go together too often by chance."""
+"""Replications needed to name any parameter as influential. With fewer, ranks often correlate by chance."""
 _DOMINANT_VARIANCE_SHARE = 0.5
-"""Share of the variance of ranks that a number explains in which most of the doubt lies."""
+"""Share of the rank variance that a parameter must explain to dominate the uncertainty."""
 
 
 @dataclass(frozen=True)
 class ParameterGuide:
-    """A number that nobody knows, and how a bank can find it out."""
+    """The description of an uncertain parameter, and how a bank can measure or enter its value."""
 
-    description: str  # the number in words, to be translated
-    # where it is entered in a scenario, below ``set``; empty where it is measured, or nobody can know
-    # it
+    description: str  # plain-language description, translated when shown
+    # its path under ``set`` in a scenario; empty if a command measures it or it cannot be measured
     key: str = ""
-    example: str = ""  # a value for it
-    command: str = ""  # measures it
+    example: str = ""  # an example value
+    command: str = ""  # the command that measures it
 
     @property
     def setting(self) -> str:
-        """What to add to a command, so that it can be copied, or the command that measures it."""
+        """The ``--set`` argument that enters the parameter, or the command that measures it."""
         return format_shell_command(("--set", f"{self.key}={self.example}")) if self.key else self.command
 
 
 NO_STAFF_PARAMETER = "nobody"
-"""How customers take it that a machine serves them."""
+"""The name of the parameter for how customers react to being served by a machine."""
 
 PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
     "leaving": ParameterGuide(
@@ -91,11 +91,11 @@ PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
     "service": ParameterGuide(gettext_noop("how long a service takes"), command="journeysim fit"),
     "offer": ParameterGuide(gettext_noop("how much prices and distances matter to customers")),
 }
-"""By the names that the presets give them."""
+"""Guides to the uncertain parameters, keyed by the names that the presets use."""
 
 
 def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
-    """How a bank can find out a number that was drawn."""
+    """Return the guide to a sampled parameter, or a generic guide if the user defined the parameter."""
     guide = PARAMETER_GUIDES.get(name)
     if guide is None:
         path = next(iter(scenario.behaviour.behaviour.worlds[name]))
@@ -105,40 +105,40 @@ def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
 
 
 def affects_only_money(paths: Iterable[str]) -> bool:
-    """Whether numbers price customers and move none of them."""
+    """Return whether all parameter paths affect only money and not the behaviour of customers."""
     return all(path.startswith(("money.", "map.margin")) for path in paths)
 
 
 @dataclass(frozen=True)
 class GainDistribution:
-    """How an option does against the baseline, world by world."""
+    """An option's gain over the baseline in each replication of a market."""
 
-    gains: FloatArray  # shape (worlds,), the option less the baseline
-    is_significant: bool = False  # whether the mean gain is above or below 0 beyond chance
-    # name of the unknown that tells most; None where none stands out. One that no bank can look up only
-    # where most of the doubt lies in it.
+    gains: FloatArray  # shape (replications,), option minus baseline
+    is_significant: bool = False  # whether the mean gain differs significantly from 0
+    # name of the most influential uncertain parameter, or None if none stands out. A parameter that a bank
+    # cannot measure is named only if it dominates the uncertainty.
     most_influential: str | None = None
-    # whether customers are as many and as satisfied in each of the worlds: only money changes
+    # whether only money changes, with customer numbers and satisfaction equal in every replication
     is_money_only: bool = False
 
     @property
     def sample_count(self) -> int:
-        """Number of them."""
+        """The number of replications."""
         return self.gains.size
 
     @property
     def win_count(self) -> int:
-        """Worlds in which the option is ahead."""
+        """The number of replications in which the option is better than the baseline."""
         return int((self.gains > 0).sum())
 
     @property
     def loss_count(self) -> int:
-        """Worlds in which the option is behind."""
+        """The number of replications in which the option is worse than the baseline."""
         return int((self.gains < 0).sum())
 
     @property
     def mean(self) -> float:
-        """Mean gain."""
+        """The mean gain across replications."""
         return float(self.gains.mean())
 
     @property
@@ -149,19 +149,20 @@ class GainDistribution:
 
     @property
     def range(self) -> tuple[float, float]:
-        """The range that the answer shows: the 80% range, or minimum and maximum of few simulations."""
+        """The range shown in the answer: the 80% range, or minimum to maximum for small samples."""
         if self.sample_count >= MIN_SAMPLES_FOR_PERCENTILES:
             return self.percentiles
         return float(self.gains.min()), float(self.gains.max())
 
     @property
     def pays_off(self) -> bool | None:
-        """Whether the option can be recommended, or ruled out; None where these worlds leave that open.
+        """True if the option can be recommended, False if it can be ruled out, otherwise None.
 
-        It pays if it gains on average beyond chance, or if it is ahead in nearly all worlds. To rule it out
-        takes both, the other way round, and worlds that are spread evenly: many an option loses a little in
-        most worlds and gains much in a few, which may be missing. So other worlds hardly ever turn one answer
-        into the other. What moves no customer, such as double pay, loses the same in any world.
+        An option pays off if its mean gain is positive and either significant or positive in nearly all
+        replications. Ruling it out requires a loss by both criteria and a full Latin hypercube of parameter
+        samples, because many options lose a little in most samples and gain a lot in a few that a small run
+        may miss. As a result, further replications rarely reverse the answer. The hypercube is not required
+        for an option that affects only money, such as a pay rise, since it loses the same in every sample.
         """
         if self.mean > 0 and (self.is_significant or self._is_nearly_all(self.win_count)):
             return True
@@ -170,12 +171,16 @@ class GainDistribution:
 
     @property
     def verdict(self) -> PayoffVerdict | None:
-        """The same by degrees; None with fewer worlds than can be spread evenly."""
+        """The graded verdict for the JSON document, or None with less than a full Latin hypercube."""
         return self.display_verdict if self.sample_count >= HYPERCUBE_SIZE else None
 
     @property
     def display_verdict(self) -> PayoffVerdict | None:
-        """The same for people; None where there are hardly any worlds, or few that agree in a loss."""
+        """The graded verdict shown to users, or None if the sample is too small for one.
+
+        The sample is too small if it is tiny, or if it is less than a full Latin hypercube and nearly all its
+        replications show a loss.
+        """
         if self.sample_count < MIN_IDENTICAL_REPLICATIONS:
             return None
         if self.pays_off is None:
@@ -189,7 +194,7 @@ class GainDistribution:
 
     @property
     def samples_needed(self) -> int | None:
-        """Worlds that may show whether the mean is chance; None where that is known or takes too many."""
+        """The replications that may settle the sign of the mean, or None if settled or infeasible."""
         if self.sample_count < HYPERCUBE_SIZE:
             return HYPERCUBE_SIZE
         if self.is_significant:
@@ -205,13 +210,13 @@ class GainDistribution:
 def summarise_gains(
     gains: FloatArray, parameter_samples: pl.DataFrame, *, is_significant: bool, is_money_only: bool = False
 ) -> GainDistribution:
-    """Sum up the gains of an option.
+    """Summarise an option's gains and find the uncertain parameter that influences them most.
 
     Parameters
     ----------
     gains : shape (replications,).
-    parameter_samples : what each replication drew, see `Run.worlds`.
-    is_significant, is_money_only : as of `GainDistribution`.
+    parameter_samples : the parameter values of each replication; see `Run.worlds`.
+    is_significant, is_money_only : see `GainDistribution`.
     """
     return GainDistribution(
         gains, is_significant, _find_most_influential(gains, parameter_samples), is_money_only
@@ -219,9 +224,10 @@ def summarise_gains(
 
 
 def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -> str | None:
-    """The unknown with which the gains go most.
+    """Return the parameter with the strongest significant rank correlation with the gains, or None.
 
-    With few worlds the best of many seems to matter by chance: it then has to stand out among all of them.
+    With few replications, one of many parameters would correlate by chance, so Bonferroni's correction is
+    applied.
     """
     names = [name for name in parameter_samples.columns if name != "replication"]
     if gains.size < _MIN_SAMPLES_FOR_RANKS or not np.ptp(gains) > 0:
@@ -242,7 +248,7 @@ def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -
 
 
 def _is_measurable(name: str) -> bool:
-    """Whether a bank can look a number up; one of somebody's own behaviour can be entered."""
+    """Return whether a bank can measure or enter a parameter, as it can any user-defined parameter."""
     return name not in PARAMETER_GUIDES or PARAMETER_GUIDES[name].setting != ""
 
 

@@ -1,4 +1,4 @@
-"""The runs of a scenario's variants side by side: one table, and whether the best option differs."""
+"""Comparison of the runs of a scenario's variants: a joint table, and whether the best option differs."""
 
 from __future__ import annotations
 
@@ -60,16 +60,17 @@ _SCHEMA = {
 
 @dataclass(frozen=True, repr=False)
 class VariantComparison:
-    """The same options under several variants of a scenario, each simulated with its own warm-up.
+    """The results of the same options under several variants of a scenario.
 
-    `compare` returns it, and so do `run` and `open_run` for a scenario with variants.
+    Each variant is simulated with its own warm-up. `compare` returns this class, and so do `run` and
+    `open_run` for a scenario with variants.
 
     Attributes
     ----------
-    name, description : of the scenario.
-    runs : the `Run` of each variant, by name; ``comparison["threshold"]`` is short for it.
-    changes : each variant's ``description``, ``set`` and ``remove``, where it has them, by name.
-    folder : where the comparison is saved; None if it is not.
+    name, description : the scenario's name and description.
+    runs : the `Run` of each variant, by name. ``comparison["threshold"]`` is a shortcut.
+    changes : each variant's ``description``, ``set`` and ``remove`` entries, if present, by name.
+    folder : where the comparison is saved, or None if it is not saved.
     """
 
     name: str
@@ -103,13 +104,13 @@ class VariantComparison:
 
     @property
     def best(self) -> dict[str, str | None]:
-        """The option that each variant recommends, which may be the baseline; None where it cannot tell."""
+        """The recommended option of each variant, which can be the baseline, or None if undecided."""
         decided = {name: choice.option for name, choice in self._choices.items() if choice.is_decided}
         return {name: decided.get(name) for name in self.runs}
 
     @property
     def verdict(self) -> VariantVerdict:
-        """Whether the best option is the ``same`` or ``differs``; else ``unclear`` or ``no_choice``."""
+        """Whether variants agree on the best option: ``same``, ``differs``, ``unclear`` or ``no_choice``."""
         return judge_choices(self._choices, has_market=self._has_market)[0]
 
     @property
@@ -120,7 +121,7 @@ class VariantComparison:
 
     @property
     def notes(self) -> tuple[str, ...]:
-        """What the caller should know about the saved runs, such as that an earlier version made them."""
+        """Remarks on the saved runs, such as a note that an earlier version produced them."""
         return tuple(dict.fromkeys(note for run in self.runs.values() for note in run.notes))
 
     @cached_property
@@ -184,15 +185,15 @@ class VariantComparison:
         return format_json(self.document)
 
     def write_answer(self) -> str:
-        """Return `answer` in the current language."""
+        """Return the sentence on whether the best option differs, in the current language."""
         return judge_choices(self._choices, has_market=self._has_market)[1]
 
     def write_notes(self) -> list[str]:
-        """Return the notes on the answers of all variants in the current language, each once."""
+        """Return the notes on all variants' answers in the current language, without duplicates."""
         return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
-        """Return sentences in the current language on what was simulated, and on which maps."""
+        """Return sentences on the sample size and on the maps' limitations, in the current language."""
         sizes = {name: f"{describe_sampling(run)}{_('.')}" for name, run in self.runs.items()}
         lines = [*{*sizes.values()}]
         if len(lines) > 1:
@@ -206,7 +207,7 @@ class VariantComparison:
         return [method, *lines, *dict.fromkeys(trust)]
 
     def format_table(self) -> DataTable:
-        """Return `table` as text in the current language: a row for each variant, then its options."""
+        """Return the main results as a text table, with each variant followed by its options."""
         columns = self._find_columns()
         rows: list[tuple[str, ...]] = []
         for variant, run in self.runs.items():
@@ -279,7 +280,8 @@ def _format_cell(option: OptionResult, metric_column: MetricColumn, *, is_baseli
     # These two are only meaningful as differences from the baseline.
     if metric_column.metric in (_NPV, _MARKET_METRICS[-1]):
         return ""
-    return f"{format_number(option.metrics[metric_column.metric].mean * metric_column.factor, min(metric_column.decimals, 1))} "
+    mean = option.metrics[metric_column.metric].mean * metric_column.factor
+    return f"{format_number(mean, min(metric_column.decimals, 1))} "
 
 
 def simulate_variants(
@@ -289,12 +291,12 @@ def simulate_variants(
     limit: TimeLimit | None = None,
     extra_files: Mapping[str, bytes] | None = None,
 ) -> VariantComparison:
-    """Simulate the variants of a scenario one after another, and save them together if ``execution`` says so.
+    """Simulate the variants of a scenario in turn, and save them together if ``execution.out`` is set.
 
     Parameters
     ----------
     simulate : `run_scenario` with the engine, steps and rules for all variants.
-    limit : when to begin no more replications; each variant gets an equal share of the time that is left.
+    limit : the deadline for starting replications. Each variant gets an equal share of the remaining time.
     extra_files : further files that ``simulate`` saves with each run, by name.
     """
 
@@ -328,7 +330,7 @@ def _report_progress(progress: Progress, number: int, count: int, done: int, tot
 
 
 def open_variants(folder: Path, index: VariantIndex, open_run: Callable[[Path], Run]) -> VariantComparison:
-    """Read the saved runs of all variants; nothing is simulated."""
+    """Load the saved runs of all variants without simulating anything."""
     runs = {name: open_run(path) for name, path in list_variant_folders(folder, index).items()}
     changes = {name: variant.written for name, variant in index.variants.items()}
     return VariantComparison(index.scenario, index.description, runs, changes, folder)

@@ -1,4 +1,4 @@
-"""`compare`, which shows whether a decision depends on the model."""
+"""The public function `compare`, which tests whether a decision depends on the choice of model."""
 
 from __future__ import annotations
 
@@ -19,26 +19,27 @@ def compare(
     variants: Mapping[str, Sequence[str] | Mapping[str, Any]] | None = None,
     **settings: Any,
 ) -> VariantComparison:
-    """Run the options of a scenario under several models or networks, and say whether the best one differs.
+    """Run a scenario's options under several models or networks, and report whether the best differs.
 
-    Every variant has its own warm-up and baseline; all use the same seed.
+    Every variant has its own warm-up and baseline, and all variants use the same random seed.
 
     Parameters
     ----------
-    scenario : loaded, a file or a dict.
+    scenario : a loaded scenario, a file or a dict.
     variants : at least two, by name. Each holds changes for all options: a list of ``PATH=VALUE`` as for
-        ``--set``, or a mapping of paths to values as for `what_if`. None takes the scenario's ``variants``.
-    settings : arguments of `run`, such as ``replications``, ``jobs``, ``rules`` and ``out``. Steps are only
-        kept with ``steps=True``.
+        ``--set``, or a mapping of paths to values as for `what_if`. None uses the scenario's ``variants``.
+    settings : arguments of `run`, such as ``replications``, ``jobs``, ``rules`` and ``out``. Steps are
+        recorded only with ``steps=True``.
 
     Returns
     -------
-    The sentence as ``answer``, the main results as ``table``, and the `Run` of each variant as ``runs``.
+    A comparison with the conclusion in ``answer``, the main results in ``table``, and the `Run` of each
+    variant in ``runs``.
 
     Raises
     ------
     InputError
-        The scenario or a variant is wrong, or there are fewer than two variants.
+        The scenario or a variant is invalid, or there are fewer than two variants.
 
     Examples
     --------

@@ -30,13 +30,13 @@ class VariantChoice:
     """The option that one variant recommends, and how clearly."""
 
     option: str | None  # the baseline if no other is recommended; None after too few replications
-    is_decided: bool  # False if the option is only ahead so far, and the run cannot tell
+    is_decided: bool  # False if the option leads so far but the run is inconclusive
     beaten: frozenset[str] = frozenset()  # options with a significantly lower NPV; none without a market
     tied: tuple[str, ...] = ()  # options whose NPV differs, but not significantly; none without a market
 
 
 def find_choice(run: ComparedRun) -> VariantChoice | None:
-    """Return the option that a run recommends; None if it has no two options to choose from."""
+    """Return the option that a run recommends, or None if there are fewer than two candidates."""
     scenario = run.scenario
     candidates = [
         each.name for each in scenario.options if not each.compare_only or each.name == scenario.baseline
@@ -55,7 +55,7 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
     values = group_values_by_option(run.samples.filter(scope="all", metric=_NPV, month=0))
     npv = {name: values[name][MetricKey("all", "", _NPV)] for name in candidates}
     if not is_decided and npv[best].mean() < npv[scenario.baseline].mean():
-        best = scenario.baseline  # a short run also leaves an option open that has lost so far
+        best = scenario.baseline  # a short run also leaves a losing option undecided
     others = [name for name in candidates if not np.array_equal(npv[name], npv[best])]
     leads = [paired_difference(npv[best], npv[name]) for name in others]
     significant = is_significant(adjust_holm(np.array([lead.p for lead in leads])))

@@ -1,4 +1,4 @@
-"""What ``journeysim run`` says of a question about all branches."""
+"""The terminal output of ``journeysim run`` for a scenario that covers all branches of a bank."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from journeysim.units import format_duration
 
 
 def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
-    """Where an option does most, and what it does in every branch.
+    """Format the ranking of branches by how much an option improves their service.
 
-    ``changed`` says what is other in the branches than a few weeks ago.
+    ``changed`` holds lines on what has changed in the branches in recent weeks.
     """
     target = format_duration(ranking.target_wait_min)
     answer = [
@@ -34,7 +34,7 @@ def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
 
 
 def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
-    """In which branch an option does most, and where it may do as much."""
+    """Yield sentences on the branch where an option helps most, and on branches that are nearly tied."""
     best = ranking.branches[0]
     best_gain = best.gains[ranking.option]
     if best_gain.low <= 0:
@@ -49,7 +49,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
 
 
 def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
-    """What an option brings that names branches: in all, then what each of them gains or loses."""
+    """Yield sentences on an option that names specific branches: the total gain, then each branch's."""
     total = ranking.together(option)
     sentence = _("{option}: in all, {n} more customers a day ({low} to {high}) are served within {target}.")
     ends = [total.low, total.high]
@@ -77,7 +77,7 @@ def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iter
 
 
 def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Sequence[str]) -> str:
-    """In which branches to spend a sum, and what each part of it brings."""
+    """Format the recommended allocation of a budget to branches, with the gain from each purchase."""
     target, money = format_duration(ranking.target_wait_min), format_currency(ranking.currency)
     if not allocation.bought:
         return _format_page(ranking, changed, [_describe_unspent_budget(allocation, money)], None)
@@ -121,14 +121,14 @@ def _describe_unspent_budget(allocation: Spread, money: str) -> str:
 
 
 def _format_offer(offer: Offer) -> str:
-    """What is done, and where."""
+    """Format an offer as the option's name followed by the branch's name."""
     return _("{options}, {branch}").format(options=offer.option, branch=offer.branch)
 
 
 def _format_page(
     ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: TextTable | None
 ) -> str:
-    """An answer with its table, and what it rests on."""
+    """Lay out an answer about several branches with its table and caveats."""
     trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]
     trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
     omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]
@@ -147,7 +147,7 @@ def _format_page(
 
 
 def _format_gain(gain: Estimate) -> str:
-    """A gain with its interval; a dash where an option changes nothing."""
+    """Format a gain with its confidence interval, or as a dash if the option has no effect."""
     if gain.low == gain.high == 0:
         return "\N{EN DASH}"
     low, high = (f"{end:.0f}".replace("-", "\N{MINUS SIGN}") for end in (gain.low, gain.high))

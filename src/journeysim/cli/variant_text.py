@@ -1,4 +1,4 @@
-"""What the command line prints of a run with variants."""
+"""The terminal output of a run with variants."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.language import _
 
 
 def format_comparison(comparison: VariantComparison, width: int, *, details: bool) -> str:
-    """Return the sentence and the table of all variants; with ``details``, each variant's tables first."""
+    """Format the conclusion and table of a variant comparison, after each variant's tables if ``details``."""
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
     more = [] if details else [_("the answer and all tables of each variant: add --details")]
     if comparison.folder is not None:
@@ -34,7 +34,7 @@ def format_comparison(comparison: VariantComparison, width: int, *, details: boo
         [
             *format_labelled(notes, comparison.write_notes(), indent, width),
             *format_labelled(basis, comparison.write_basis(), indent, width),
-            # Commands are not wrapped: people copy them.
+            # Commands are not wrapped, so that users can copy them.
             *format_labelled(commands, more, indent, sys.maxsize),
         ],
     ]
