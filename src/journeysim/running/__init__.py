@@ -1,12 +1,15 @@
-"""The run: replications of a scenario, by one process, several or a cluster, and the folder that keeps them.
+"""Execution of a scenario's replications, in one process, several or a cluster, and storage of the results.
 
-- ``execution`` hands the work out and collects it; ``outcome`` is what comes of it.
-- ``tasks`` is what is computed, ``processes`` hands it to ``workers`` or a ``cluster``, ``stopping`` says for
-  how long, and ``progress`` whom that is told; ``recorded_parts`` says how sure numbers of recorded days are.
-- ``changed_days`` finds the days that get results of their own because an option changes only them.
-- ``store`` is the folder, and ``older_runs`` reads what earlier versions left in one.
+- ``execution`` distributes the work and collects the results, which ``outcome`` holds.
+- ``tasks`` defines the work. ``processes`` splits it into chunks for local ``workers`` or a Dask ``cluster``,
+  and ``processors`` counts the available cores.
+- ``stopping`` applies the stop rule, and ``progress`` shows progress bars.
+- ``recorded_parts`` computes jackknife confidence intervals for recorded days.
+- ``changed_days`` finds the days that get separate results because an option changes only those days.
+- ``store`` manages a run's folder, and ``variant_folder`` that of a run with variants. ``older_runs``
+  migrates runs saved by earlier versions.
 
-Must not know what is said of its numbers.
+This package must not import the code that interprets the results.
 """
 
 from __future__ import annotations

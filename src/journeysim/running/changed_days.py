@@ -15,16 +15,16 @@ from journeysim.journey import Journey, parse_day_terms
 from journeysim.scenario import Option, Scenario
 
 _MAX_CHANGED_SHARE = 2 / 3
-"""Share of the open days above which the mean over all days describes a change well enough."""
+"""If an option changes more than this share of the open days, the mean over all days is adequate."""
 _MAX_DAY_SETS = 12
-"""Different sets of days that are measured; each adds a row to the results for every metric and option."""
+"""The maximum number of distinct sets of days. Each set adds a result row for every metric and option."""
 
 
 @dataclass(frozen=True)
 class ChangedDays:
-    """The simulated days on which an option has other hours, arrivals or rosters, or is in its period."""
+    """The simulated days on which an option changes hours, arrivals or rosters, or is in effect."""
 
-    name: str  # as a map would write it, such as ``1st``, ``fri`` or ``2027-03-04..2027-04-02``
+    name: str  # in the map's notation, such as ``1st``, ``fri`` or ``2027-03-04..2027-04-02``
     dates: frozenset[date]
 
 
@@ -76,7 +76,7 @@ def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date
 
 
 def _name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
-    """Name dates by the map's own day keys if these select exactly them, else by the first and the last."""
+    """Name a set of dates by the map's day keys if these match exactly, otherwise by a date range."""
     terms, covered = [], set[date]()
     for term in (term for key in journey.day_keys for term in parse_day_terms(key, journey.days)):
         selected = {day for day in among if journey.calendar.holds(term, day)}

@@ -1,8 +1,8 @@
-"""A Dask cluster, known by the address of its scheduler, to compute chunks on.
+"""Connection to a Dask cluster, given the address of its scheduler, for simulating chunks.
 
-Dask would run what a lost worker had in hand again on another one, without a word. Here a worker that goes
-ends the run with what had finished kept, as with processes of this machine: whatever ended one (memory, most
-often) would go on to end the next.
+By default Dask silently reruns a lost worker's tasks on another worker. Here a lost worker stops the run and
+the finished work is saved, as with local processes, because the cause (usually lack of memory) would kill the
+next worker too.
 """
 
 from __future__ import annotations
@@ -22,19 +22,19 @@ from journeysim.language import join_messages, lazy_format
 from journeysim.scenario import RESULTS
 
 Client = Any
-"""``distributed.Client``, whose own types are not complete."""
+"""Stand-in for ``distributed.Client``, whose type annotations are incomplete."""
 
 CONNECT_TIMEOUT_SECONDS = 5.0
-"""In which the scheduler must answer, and have a worker."""
+"""The time allowed for the scheduler to respond and to have a worker."""
 
 POLL_INTERVAL_SECONDS = 1.0
-"""How often to look whether all workers are still there."""
+"""The interval between checks that all workers are still connected."""
 
 STALL_SECONDS = 10.0
-"""How long a cluster with paused workers may execute nothing before the run stops."""
+"""The run stops if a cluster with paused workers executes nothing for this long."""
 
 _PACKAGES = ("journeysim", "numpy", "polars", "scipy", "simpy", "cloudpickle", "distributed")
-"""Packages that numbers, or how work and results travel, depend on."""
+"""The packages that affect the results or the serialisation of tasks and results."""
 
 _ADDRESS = re.compile(r"((tcp|tls)://)?(\[[0-9a-fA-F:.]+\]|[^\s:/\[\]]+):[0-9]{1,5}/?")
 _LOGGERS = ("distributed", "distributed.client", "tornado.application", "asyncio")
@@ -43,17 +43,17 @@ _MAX_LISTED_WORKERS = 5
 
 
 class WorkersLostError(Exception):
-    """A worker of the cluster, or its scheduler, has gone; the message says which."""
+    """Raised when a cluster loses a worker or its scheduler. The message says which."""
 
 
 class Cluster:
-    """The workers of a cluster, all of this program's versions, as long as all of them are there.
+    """A connected Dask cluster with matching package versions, monitored for lost workers.
 
     Parameters
     ----------
-    address : of the scheduler.
-    client : connected to it.
-    workers : number of threads of each worker by its address; others that come later get nothing to do.
+    address : the scheduler's address.
+    client : a client connected to the scheduler.
+    workers : the number of threads of each worker, by address. Workers that join later are not used.
     """
 
     def __init__(self, address: str, client: Client, workers: Mapping[str, int]) -> None:
@@ -61,23 +61,23 @@ class Cluster:
         self._last_checked = time.monotonic()
         self._stalled_since: float | None = None
         self.threads = sum(self._workers.values())
-        # Without pure=False, Dask would hand out the result of an equal call instead of calling.
+        # Without pure=False, Dask would return the cached result of an identical call.
         self.executor: Executor = client.get_executor(pure=False, workers=list(self._workers))
 
     def poll_workers(self) -> None:
-        """Look, about once a second however often this is called, whether all workers are still there.
+        """Check that all workers are still connected, at most about once a second.
 
         Raises
         ------
-        WorkersLost
-            A worker or the scheduler is gone, or the work waits for paused workers.
+        WorkersLostError
+            A worker or the scheduler was lost, or the work is stalled on paused workers.
         """
         if time.monotonic() < self._last_checked + POLL_INTERVAL_SECONDS:
             return
         self.check_workers()
 
     def check_workers(self) -> None:
-        """Do the same at once."""
+        """Check immediately that all workers are connected, and raise `WorkersLostError` if not."""
         try:
             present = self._client.nthreads() if self._client.status == "running" else None
             stalled = self._find_stalled_workers() if present else []
@@ -114,18 +114,18 @@ class Cluster:
 
 @contextlib.contextmanager
 def connect_to_cluster(address: str) -> Iterator[Cluster]:
-    """Reach the workers of a cluster and make sure that they compute what this process would.
+    """Connect to a Dask cluster and verify that it runs the same package versions as this process.
 
     Parameters
     ----------
-    address : of the scheduler, such as ``tcp://HOST:8786``; ``tls://`` with the certificates that Dask's
-        own configuration names.
+    address : the scheduler's address, such as ``tcp://HOST:8786``. A ``tls://`` address uses the certificates
+        in Dask's configuration.
 
     Raises
     ------
     InputError
-        Dask is not installed, nobody answers at the address, it has no workers, or one of them or the
-        scheduler has other versions.
+        Dask is not installed, no scheduler responds, the cluster has no workers, or a worker or the
+        scheduler has different versions.
     """
     try:
         import dask
@@ -149,12 +149,12 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
 
 
 def get_results_version() -> int:
-    """Return `RESULTS` of the program that is asked."""
+    """Return the `RESULTS` version of the process that runs this function, such as a worker."""
     return RESULTS
 
 
 def _connect_client(address: str) -> Client:
-    """Connect in a thread, as Dask's client waits for ever where something else listens."""
+    """Connect a Dask client in a separate thread, since it hangs if another service has the port."""
     if not _ADDRESS.fullmatch(address):
         raise _make_cluster_error(
             "the address of a Dask scheduler is required", address, "such as tcp://HOST:8786"
@@ -166,7 +166,7 @@ def _connect_client(address: str) -> Client:
     late = threading.Event()
 
     def connect() -> None:
-        # Whatever goes wrong, nobody usable answers there.
+        # Any failure means that there is no usable scheduler at this address.
         with contextlib.suppress(Exception):
             clients.append(
                 _make_client_class()(address, timeout=CONNECT_TIMEOUT_SECONDS, set_as_default=False)
@@ -176,7 +176,7 @@ def _connect_client(address: str) -> Client:
 
     thread = threading.Thread(target=connect, daemon=True)
     with warnings.catch_warnings():
-        # Versions are compared below, with those that matter here among them.
+        # Suppress Dask's version warnings, since `_check_versions` compares the relevant versions.
         warnings.simplefilter("ignore")
         thread.start()
         try:
@@ -193,7 +193,7 @@ def _make_client_class() -> Any:
     import distributed
 
     class Client(distributed.Client):
-        """Closed by its user only: one that never connected would take seconds to clean itself up."""
+        """A Dask client without a finaliser, which would take seconds after a failed connection."""
 
         def __del__(self) -> None:
             pass
@@ -202,7 +202,7 @@ def _make_client_class() -> Any:
 
 
 def _find_tls_context() -> object:
-    """Certificates in Dask's configuration; None without any."""
+    """Return the TLS context from Dask's configuration, or None if no certificates are configured."""
     import distributed
 
     security: Any = distributed.Security
@@ -210,11 +210,11 @@ def _find_tls_context() -> object:
 
 
 def _wait_for_workers(client: Client, address: str) -> Mapping[str, int]:
-    """Number of threads of every worker; waits for the first one."""
+    """Wait for the first worker, then return the number of threads of each worker by address."""
     try:
         client.wait_for_workers(1, timeout=CONNECT_TIMEOUT_SECONDS)
     except TimeoutError:
-        if paused := list(client.nthreads()):  # only running workers were waited for
+        if paused := list(client.nthreads()):  # the wait ignores paused workers
             raise _make_cluster_error(_describe_paused(paused), "") from None
         hint = lazy_format("start one or more with: dask worker {} --nthreads 1", address)
         raise _make_cluster_error("the scheduler has no workers", address, hint) from None
@@ -230,7 +230,7 @@ def _describe_paused(workers: list[str]) -> str:
 
 
 def _check_versions(client: Client) -> None:
-    """Refuse a cluster that runs other versions anywhere: it could compute something else."""
+    """Raise `InputError` if the scheduler or a worker has versions that could give different results."""
     machines: Any = client.get_versions(packages=list(_PACKAGES))
     ours = _select_relevant_versions(machines["client"])
     results = client.run(get_results_version, on_error="return")
@@ -259,7 +259,10 @@ def _check_versions(client: Client) -> None:
 
 
 def _select_relevant_versions(versions: Any) -> dict[str, str | None]:
-    """Versions that matter, of Python the first two numbers: patches change no numbers and no pickles."""
+    """Return the versions of Python and of the packages that can affect results.
+
+    Python's patch number is dropped, since patch releases change neither results nor pickles.
+    """
     packages: Mapping[str, str | None] = versions["packages"]
     python = ".".join(str(packages["python"]).split(".")[:2])
     return {"Python": python} | {name: packages.get(name) for name in _PACKAGES}
@@ -284,7 +287,7 @@ def _make_cluster_problem(problem: str, found: str, hint: str) -> Problem:
 
 @contextlib.contextmanager
 def _silence_dask_logs() -> Iterator[None]:
-    """Silence Dask's loggers: what matters is reported here."""
+    """Silence Dask's loggers within the block, since this module reports the relevant errors itself."""
     loggers = [logging.getLogger(name) for name in _LOGGERS]
     levels = [logger.level for logger in loggers]
     try:

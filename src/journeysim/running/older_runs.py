@@ -1,7 +1,8 @@
-"""Runs of earlier versions: metrics get their present names, and words that are gone are set aside.
+"""Migration of runs saved by earlier versions: renamed metrics, added columns and removed parameters.
 
-Nothing is computed here. Whoever changes what a metric means gives the old meaning its present name in
-`RENAMED_METRICS`; whoever removes a constant of behaviour tells `journeysim.market.parameters.former_presets`.
+Nothing is recomputed here. If you change the meaning of a metric, map its old name to the current name of the
+old meaning in `RENAMED_METRICS`. If you remove a behaviour parameter, record it in
+`journeysim.market.parameters.former_presets`.
 """
 
 from __future__ import annotations
@@ -26,18 +27,18 @@ Frame = TypeVar("Frame", pl.DataFrame, pl.LazyFrame)
 
 METRICS_RENAMED_SINCE = 4
 RENAMED_METRICS = {"satisfied_fraction": "good_visits_fraction", "net_promoter_score": "visit_promoter_score"}
-"""Metrics of visits whose names are of customers alone from `RESULTS` 4 on."""
+"""New names of the per-visit metrics whose old names refer only to customers since `RESULTS` 4."""
 _CUSTOMER_SCOPES = ("all", "segment")
-"""Scopes in which runs with a market had the opinions of customers under these names."""
+"""The scopes in which older market runs already used these names for per-customer metrics."""
 
 
 def migrate_metric_names(metrics: pl.DataFrame, results: int, *, in_market: bool) -> pl.DataFrame:
-    """Metrics under the names that their meaning has today.
+    """Rename the metrics of a run saved by an earlier version to their current names.
 
     Parameters
     ----------
-    metrics : as they were kept; see `journeysim.answer.finished_run.Run`.
-    results : the RESULTS number of the program that made them.
+    metrics : the saved metrics; see `journeysim.answer.finished_run.Run`.
+    results : the `RESULTS` version of the program that saved the run.
     in_market : whether the run has a market.
     """
     if results >= METRICS_RENAMED_SINCE:
@@ -48,7 +49,7 @@ def migrate_metric_names(metrics: pl.DataFrame, results: int, *, in_market: bool
 
 
 def add_server_column(steps: Frame) -> Frame:
-    """Steps with the column that says who served, unknown in runs from before there was one."""
+    """Add a null ``server`` column to the steps of a run that was saved without that column."""
     names = steps.collect_schema().names()
     if "server" in names:
         return steps
@@ -57,7 +58,7 @@ def add_server_column(steps: Frame) -> Frame:
 
 
 def drop_removed_parameters(scenario: Document) -> tuple[Document, tuple[str, ...]]:
-    """A kept scenario as far as it can still be read, and the paths of what cannot."""
+    """Return a saved scenario without its obsolete behaviour parameters, and the paths of these."""
     behaviour = scenario.part((BEHAVIOUR_KEY,))
     removed = tuple(find_unknown_keys(behaviour.data, Behaviour))
     data = scenario.data | {BEHAVIOUR_KEY: remove_parameters(behaviour, frozenset(removed)).data}
@@ -77,11 +78,12 @@ def drop_removed_parameters(scenario: Document) -> tuple[Document, tuple[str, ..
 
 
 DEMAND_SHIFT_SINCE = 10
-"""From these `RESULTS` on most who find an option closed come at another time, without a market too."""
+"""The first `RESULTS` version in which customers who find a branch closed can return later without a market.
+"""
 
 
 def disable_legacy_demand_shift(scenario: Document, results: int) -> Document:
-    """A kept scenario that says so where all who found an option closed stayed away."""
+    """Set ``another_time`` to 0 in a scenario saved before customers could shift to other opening hours."""
     if results >= DEMAND_SHIFT_SINCE or "market" in scenario.data:
         return scenario
     behaviour = scenario.data[BEHAVIOUR_KEY]
@@ -90,7 +92,7 @@ def disable_legacy_demand_shift(scenario: Document, results: int) -> Document:
 
 
 def _is_removed_parameter(path: str) -> bool:
-    """Whether a change names a constant of behaviour that there is no more."""
+    """Return whether a path refers to a behaviour parameter that no longer exists."""
     section, _, name = path.partition(".")
     known = list_parameters(default_behaviour())
     return section == BEHAVIOUR_KEY and not any(

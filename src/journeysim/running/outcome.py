@@ -1,4 +1,4 @@
-"""The numbers of a finished run, fresh or read from its folder: all that is said of it rests on them."""
+"""The raw results of a finished run, either just simulated or loaded from its folder."""
 
 from __future__ import annotations
 
@@ -25,10 +25,13 @@ from journeysim.scenario import RESULTS, Option, Scenario, compute_run_id
 from journeysim.units import TICKS_PER_MINUTE
 
 FEW_VISITS_THRESHOLD, RECOMMENDED_VISITS = 25, 100
-"""Visits in a replication below which intervals of waits are too narrow, and with which they hardly are:
-measured on days of one server, of which 30 replications of 12 visits each held the truth 91% of the time."""
+"""Visits per replication below which confidence intervals of waits are too narrow, and the number advised.
+
+Measured with a single server: for 30 replications of 12 visits each, the 95% interval contained the true
+value 91% of the time.
+"""
 _NODE_IDS_SINCE = 17
-"""First `RESULTS` whose tables show the ids of a user's network. Older runs have no ``node_id``."""
+"""The first `RESULTS` version whose tables have ``node_id``, the ids of a user-supplied network."""
 
 
 _ROSTER_SCHEMA = {
@@ -44,13 +47,13 @@ _ROSTER_SCHEMA = {
 
 
 def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
-    """Rosters of the open days of a replication, from opening to closing, without what breaks down.
+    """Return the number of staff on duty through each open day of a replication, ignoring breakdowns.
 
     Returns
     -------
-    One row for each option, branch, date, staff group and span of the day with one count: columns ``option``,
-    ``branch`` (its name; null of an only one), ``date``, ``staff_group`` (in map order), ``kind`` (person
-    or machine), ``from_min``, ``until_min`` (minutes after midnight) and ``count`` (>= 0).
+    One row for each option, branch, date, staff group and period with a constant count. The columns are
+    ``option``, ``branch`` (null if there is only one), ``date``, ``staff_group`` (in map order), ``kind``
+    (person or machine), ``from_min`` and ``until_min`` (minutes after midnight), and ``count`` (>= 0).
     """
     rows = [
         (option.name, branch, day, *span)
@@ -62,7 +65,7 @@ def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
 
 
 def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
-    """The map that holds in each of our branches on each of its open days."""
+    """Yield (branch name, date, map in effect) for each open day of each of our branches."""
     if option.market is None:
         yield from ((None, day.date, option.journey) for day in option.days)
         return
@@ -73,7 +76,7 @@ def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey
 
 
 def _iter_roster_spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float, int]]:
-    """Group, kind, start, end and count."""
+    """Yield (staff group, kind, start minute, end minute, count) for each period of a day's roster."""
     plan = plan_day(journey, day)
     if plan is None:
         return
@@ -85,7 +88,7 @@ def _iter_roster_spans(journey: Journey, day: date) -> Iterator[tuple[str, str, 
 
 @dataclass(frozen=True)
 class RunData:
-    """The numbers of a finished run; `journeysim.Run` has the same fields and describes them."""
+    """The raw results of a finished run. See `journeysim.Run` for a description of the fields."""
 
     scenario: Scenario
     engine: str
@@ -100,7 +103,10 @@ class RunData:
     _jackknife_samples: pl.DataFrame | None = field(default=None, repr=False)
 
     def __getstate__(self) -> dict[str, Any]:
-        """Leave out cached tables, and include the steps themselves: a pickle outlives the run's folder."""
+        """Return the state for pickling, without cached tables but with the steps loaded.
+
+        The steps are included because a pickle can outlive the run's folder.
+        """
         state = {each.name: getattr(self, each.name) for each in fields(self)}
         if self._steps is not None:
             state["_steps"] = partial(pl.DataFrame.clone, self._steps())
@@ -108,24 +114,25 @@ class RunData:
 
     @property
     def samples(self) -> pl.DataFrame:
-        """The values from whose spread intervals come, in the columns of ``metrics``.
+        """The sample values from which confidence intervals are computed, laid out like ``metrics``.
 
-        They are those of the replications; of recorded days, those of the parts into which these are cut,
-        each as if it were a replication. Means are the same.
+        Normally these are the values of the replications. For recorded days they are jackknife pseudo-values,
+        with each group of days in place of a replication. The means are the same either way.
         """
         return self.metrics if self._jackknife_samples is None else self._jackknife_samples
 
     @property
     def recorded_days(self) -> int:
-        """Days from whose differences intervals come; 0 where they come from those of replications."""
+        """The number of recorded days behind the confidence intervals, or 0 if these use replications."""
         return 0 if self._jackknife_samples is None else len(self.scenario.baseline_option.days)
 
     @cached_property
     def worlds(self) -> pl.DataFrame:
-        """What each replication of a market drew for what nobody knows; empty where nothing was drawn.
+        """The values of the uncertain parameters sampled in each replication of a market.
 
-        A row for each replication, from 0, and a column for each unknown, named as in the behaviour's
-        ``worlds``: its first constant, or a factor on numbers of the map.
+        There is a row for each replication, from 0, and a column for each uncertain parameter, named as under
+        ``worlds`` in the behaviour. The value is that of the entry's first parameter, or a factor on values
+        in the map. The table is empty if nothing was sampled.
         """
         if self._parameter_samples is None or not self._parameter_samples.height:
             return pl.DataFrame({"replication": []}, schema={"replication": pl.Int64})
@@ -133,51 +140,52 @@ class RunData:
 
     @property
     def has_steps(self) -> bool:
-        """Whether every step of every visit was kept."""
+        """Whether every step of every visit was recorded."""
         return self._steps is not None
 
     @property
     def has_own_rules(self) -> bool:
-        """Whether an analyst's own rules decided."""
+        """Whether the run used custom rules."""
         return self._has_custom_rules
 
     @cached_property
     def months(self) -> pl.DataFrame:
-        """Months of a market's horizon, from 1; empty without a market.
+        """The monthly metrics of a market, with months counted from 1; empty without a market.
 
-        Columns ``option``, ``replication``, ``month``, ``scope``, ``name``, ``metric`` and ``value`` as in
-        `metrics`: of all customers, or of a segment, rung, reason, bank or kind of complaint.
+        The columns ``option``, ``replication``, ``month``, ``scope``, ``name``, ``metric`` and ``value`` are
+        as in `metrics`. Rows cover all customers, or one segment, loyalty tier, churn reason, bank or kind of
+        complaint.
         """
         order = ["option", "replication", "month", "scope", "name", "metric", "value"]
         return self.metrics.filter(pl.col("month") > 0).select(order)
 
     @cached_property
     def steps(self) -> pl.DataFrame:
-        """Every step of every visit, by option, replication, day, arrival and step.
+        """The event log, with one row for each step of each visit.
 
-        Columns ``option``; ``replication``, from 0; ``day``, from the first day, 0; ``date``; ``visit_id``,
-        the same in every option; ``case_id``, that of the case's first visit; ``customer_id``, null without a
-        market; ``segment``; ``need``; ``step`` of the visit, from 1; ``touchpoint``; ``queue``,
-        ``staff_group`` and ``server``, which of its people or machines, from 1, null where there was none;
-        ``joined_min``, when the customer stood before the queue, ``started_min``, when service began (null:
-        never), and ``ended_min``, all minutes after midnight; ``queue_length_seen``, people waiting then,
-        null without a queue; ``outcome`` (``served``, ``failed``,
-        ``balked``, ``reneged``, ``rejected``, ``closed``, ``in_progress``); ``score``, the mean of the step's
-        moments, and ``visit_score``, that of the whole visit, both -1..1; ``case_outcome``, as in `visits`.
-        With several branches also ``branch``; with a network of your own also ``node_id``, the customer's id
-        in it.
+        Rows are sorted by option, replication, day, arrival and step. The columns are ``option``;
+        ``replication``, from 0; ``day``, from 0; ``date``; ``visit_id``, the same in every option;
+        ``case_id``, the id of the case's first visit; ``customer_id``, null without a market; ``segment``;
+        ``need``; ``step`` within the visit, from 1; ``touchpoint``; ``queue``, ``staff_group`` and ``server``
+        (the person or machine, from 1), each null if there was none; ``joined_min`` (arrival at the queue),
+        ``started_min`` (start of service, null if never served) and ``ended_min``, all in minutes after
+        midnight; ``queue_length_seen`` on arrival, null without a queue; ``outcome`` (``served``, ``failed``,
+        ``balked``, ``reneged``, ``rejected``, ``closed`` or ``in_progress``); ``score``, the mean over the
+        step's moments, and ``visit_score`` for the whole visit, both from -1 to 1; and ``case_outcome``, as
+        in `visits`. With several branches there is also ``branch``. If you supplied the network there is also
+        ``node_id``, the customer's id in that network.
 
         Raises
         ------
         JourneySimError
-            The steps were not kept.
+            The run did not record its steps.
         """
         if self._steps is None:
             raise JourneySimError("steps: the run did not keep them, hint: run(..., steps=True)")
         return self._add_node_ids(cast_names_to_text(self._steps()).lazy()).collect()
 
     def _add_node_ids(self, steps: pl.LazyFrame) -> pl.LazyFrame:
-        """Add the column ``node_id`` to steps or visits if the market has a network of the user's."""
+        """Add the column ``node_id`` to steps or visits if the market has a user-supplied network."""
         market = self.scenario.baseline_option.market
         if market is None or not isinstance(market.network, Network):
             return steps
@@ -190,30 +198,31 @@ class RunData:
 
     @cached_property
     def visits(self) -> pl.DataFrame:
-        """Every visit, a row each; see `steps` for whose it was.
+        """The visit log, with one row for each visit.
 
-        Columns ``option``, ``replication``, ``day``, ``date``, ``visit_id``, ``case_id``, ``customer_id``,
-        ``segment`` and ``need`` as there; ``arrival_min`` and ``departure_min``, minutes after midnight;
-        ``steps``, their number; ``wait_min``, over all queues, 0 where none was joined; ``service_min``, over
-        all services; ``outcome`` of the last step; ``score``, -1..1; ``case_outcome``, how the case ended
-        with this visit (an outcome of the map, ``withdrawn``, ``unserved`` or ``other``), null while the case
-        continues and in a map without outcomes. With a network of your own also ``node_id``.
+        The columns are ``option``, ``replication``, ``day``, ``date``, ``visit_id``, ``case_id``,
+        ``customer_id``, ``segment`` and ``need``, as in `steps`; ``arrival_min`` and ``departure_min``, in
+        minutes after midnight; ``steps``, the number of steps; ``wait_min``, summed over all queues and 0 if
+        none was joined; ``service_min``, summed over all services; ``outcome`` of the last step; ``score``,
+        from -1 to 1; and ``case_outcome``, how the case ended with this visit (an outcome of the map,
+        ``withdrawn``, ``unserved`` or ``other``), null if the case continues or the map has no outcomes. If
+        you supplied the network there is also ``node_id``.
         """
         return self._add_node_ids(visits_from_steps(self.steps).lazy()).collect()
 
     @cached_property
     def rosters(self) -> pl.DataFrame:
-        """Staff on duty through the open days of a replication; see `build_rosters_table`."""
+        """The number of staff on duty through each open day (see `build_rosters_table`)."""
         return build_rosters_table(self.scenario.options)
 
     @property
     def tables(self) -> Mapping[str, pl.DataFrame]:
-        """Tables that the run's folder keeps beside the numbers of each replication, by name."""
+        """The derived tables that are saved in the run's folder, by name."""
         return {"metrics": self.metrics}
 
     @property
     def document(self) -> dict[str, Any]:
-        """The run as plain data, which its folder keeps as the mark that it is finished."""
+        """The run's summary as plain data, which is saved last to mark the run as finished."""
         document = {
             "scenario": self.scenario.name,
             "seed": self.scenario.seed,
@@ -240,17 +249,17 @@ def build_run_data(
     steps: Callable[[], pl.DataFrame] | None = None,
     has_custom_rules: bool = False,
 ) -> RunDataT:
-    """Put together what was simulated.
+    """Build the result of a run from its simulated metrics.
 
     Parameters
     ----------
-    result_type : of outcome, which may also say what the numbers mean.
-    scenario : with the number of replications that there are of every option.
-    metrics : of those replications, in any order of options.
+    result_type : `RunData` or a subclass that also interprets the data.
+    scenario : with the number of replications that are finished for every option.
+    metrics : the metrics of those replications, with the options in any order.
     engine, folder, notes, stop : see `journeysim.Run`.
-    asked : the same; None for the scenario's replications.
-    steps : reads the steps; None where they were not kept.
-    has_custom_rules : whether an analyst's own rules decided.
+    asked : see `journeysim.Run`. None uses the scenario's number of replications.
+    steps : a function that loads the steps, or None if they were not recorded.
+    has_custom_rules : whether the run used custom rules.
     """
     is_parameter_sample = pl.col("scope") == PARAMETER_SAMPLE_SCOPE
     parameter_samples = metrics.filter(is_parameter_sample, pl.col("option") == scenario.baseline)
@@ -272,12 +281,12 @@ def build_run_data(
 
 
 def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[str]:
-    """Note that intervals are too narrow where so few customers come that waits are skewed."""
+    """Yield a warning if replications have so few visits that confidence intervals are too narrow."""
     if scenario.baseline_option.market is not None or scenario.replications == 1:
         return
     overall = metrics.filter(pl.col("scope") == "all", pl.col("metric") == "visits_per_day")
     visits_per_day = overall.group_by("option").agg(pl.col("value").mean())["value"]
-    # More days do not help where nobody ever comes.
+    # Ignore options without any visits, since more days would not help there.
     visits = len(scenario.baseline_option.days) * min(filter(None, visits_per_day), default=math.inf)
     if visits < FEW_VISITS_THRESHOLD:
         yield lazy_format(
@@ -289,7 +298,7 @@ def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[
 
 
 def _sort_by_option(frame: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
-    """Rows in the scenario's order of options."""
+    """Sort the rows of a table into the scenario's order of options."""
     if scenario.options[0].market is None:
         return frame
     return pl.concat([frame.filter(pl.col("option") == option.name) for option in scenario.options])

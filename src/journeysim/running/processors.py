@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 
 
 def count_cores() -> int:
-    """Count the cores that this process may use, given its affinity mask and any container's CPU quota."""
+    """Count the cores available to this process, given its affinity mask and any container CPU quota."""
     visible = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     return max(1, min([visible, *map(math.ceil, read_cpu_quotas(Path("/")))]))
 

@@ -1,6 +1,6 @@
-"""How far a run is, in a notebook and in a terminal, for those who call it from Python.
+"""Progress bars for runs started from Python, in a notebook or a terminal.
 
-The bar of the command line is another one: it may use rich, which is the command line's alone.
+The command line has its own progress bar, because only the command line is allowed to import rich.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ from typing import Any, Protocol
 from journeysim.language import lazy_format, use_language
 
 Progress = Callable[[int, int], None]
-"""Called with what is done and all there is."""
+"""A callback that receives the finished and total numbers of replications."""
 
 MessageCallback = Callable[[str], None]
-"""Called with what a search is about to do."""
+"""A callback that receives a status message from a search."""
 
 BAR_DELAY_SECONDS = 0.5
-"""A run that is over sooner shows no bar."""
+"""No progress bar is shown for a run that finishes within this time."""
 
 _MIN_MEASUREMENT_SECONDS = 1.0
 _MINUTE = 60
@@ -33,44 +33,42 @@ _BAR_WIDTH = 20
 
 @dataclass(frozen=True)
 class Watchers:
-    """Functions to call as the work goes on; None where nobody looks."""
+    """Optional callbacks that report the progress of a run or search."""
 
-    replications: Progress | None = None  # with replications of all options
-    stage: MessageCallback | None = None  # with what a search is about to do, before each of its stages
-    # of whom they tell; None: the one that is spoken. A search speaks that of its document.
+    replications: Progress | None = None  # receives replication counts, summed over all options
+    stage: MessageCallback | None = None  # receives a description of each stage of a search before it starts
+    # language of the messages; None uses the current language, which in a search is that of its document
     language: str | None = None
-    answer: MessageCallback | None = (
-        None  # with the best answer so far, which takes the place of the one before
-    )
-    # with what a run of the first replications gives, while others are simulated
+    answer: MessageCallback | None = None  # receives the best answer so far, which replaces the previous one
+    # receives a preliminary run built from the first replications
     first_runs: Callable[[Any], None] | None = None
 
     def begin(self, words: Callable[[], str]) -> None:
-        """Say what a search is about to do; ``words`` are put together in the language of who is told."""
+        """Announce the next stage of a search, calling ``words`` in the watchers' language."""
         if self.stage:
             with use_language(self.language):
                 self.stage(words())
 
     def best(self, words: Callable[[], str]) -> None:
-        """Say the best answer so far; see `begin`."""
+        """Report a search's best answer so far, calling ``words`` in the watchers' language."""
         if self.answer:
             with use_language(self.language):
                 self.answer(words())
 
 
 class ProgressDisplay(Protocol):
-    """Where a bar is shown."""
+    """The interface of an output that can show a progress bar."""
 
     def show(self, done: int, total: int, text: str) -> None:
-        """Show the bar in place of what was shown before."""
+        """Draw the progress bar, replacing the previous one."""
 
     def clear(self) -> None:
-        """Take it away."""
+        """Remove the progress bar."""
 
 
 @contextmanager
 def show_progress_if_interactive() -> Iterator[Watchers]:
-    """Show a bar while the block runs: in a notebook's cell, or on stderr where it is a terminal."""
+    """Show a progress bar during the block, in a notebook cell or on stderr if that is a terminal."""
     screen = _detect_display()
     if screen is None:
         yield Watchers()
@@ -83,12 +81,12 @@ def show_progress_if_interactive() -> Iterator[Watchers]:
 
 
 class ReplicationProgressBar:
-    """The bar of one run.
+    """A progress bar for the replications of one run.
 
     Parameters
     ----------
-    screen : where it is shown.
-    now : the clock, seconds.
+    screen : the output that shows the bar.
+    now : a clock that returns seconds.
     """
 
     def __init__(self, screen: ProgressDisplay, now: Callable[[], float] = time.monotonic) -> None:
@@ -99,22 +97,22 @@ class ReplicationProgressBar:
         self._shown = False
 
     def update(self, done: int, total: int) -> None:
-        """Show how far the replications are, and how long the rest takes if it goes on as it went."""
+        """Show the number of finished replications and the estimated time remaining."""
         left = format_time_left(self._estimator.estimate_seconds(done, total, self._now()))
         if self._shown or self._now() - self._start_time >= BAR_DELAY_SECONDS:
             self._shown = True
             self._screen.show(done, total, f"{done}/{total} replications{left}")
 
     def close(self) -> None:
-        """Take the bar away."""
+        """Remove the progress bar if it was shown."""
         if self._shown:
             self._screen.clear()
 
 
 class RemainingTimeEstimator:
-    """Estimates how long the rest takes, if possible from the pace after the first replications.
+    """Estimator of a run's remaining time, based if possible on the pace after the first replications.
 
-    Those also pay for starting processes and for what every process compiles once.
+    The first replications are slower, because they include process start-up and one-off compilation.
     """
 
     def __init__(self) -> None:
@@ -122,12 +120,12 @@ class RemainingTimeEstimator:
         self._after_warm_up: tuple[float, int] | None = None
 
     def estimate_seconds(self, done: int, total: int, now: float) -> float | None:
-        """Seconds that the rest takes if it goes on as it went; None before anything is done.
+        """Estimate the remaining seconds at the current pace, or return None before any progress.
 
         Parameters
         ----------
-        done, total : replications done, and all there are.
-        now : seconds, on any clock.
+        done, total : the finished and total numbers of replications.
+        now : the current time in seconds, on any clock.
         """
         if self._start is None:
             self._start = (now, done)
@@ -144,16 +142,16 @@ class RemainingTimeEstimator:
 
 
 class TerminalDisplay:
-    """One line of stderr, written over and over."""
+    """A progress display that rewrites one line of stderr."""
 
     def show(self, done: int, total: int, text: str) -> None:
-        """Show the bar; see `ProgressDisplay`."""
+        """Draw the progress bar on the current line of stderr."""
         full = _BAR_WIDTH * done // total if total else 0
         line = f"{'━' * full}{'─' * (_BAR_WIDTH - full)} {text}"
         self._write(line[: shutil.get_terminal_size().columns - 1])
 
     def clear(self) -> None:
-        """Empty the line."""
+        """Erase the line that shows the progress bar."""
         self._write("")
 
     def _write(self, text: str) -> None:
@@ -161,12 +159,12 @@ class TerminalDisplay:
             sys.stderr.write(f"\r{text}\x1b[K")
             sys.stderr.flush()
         except (OSError, UnicodeEncodeError):
-            # Somebody who cannot be told how far the run is still gets its result.
+            # A failure to show progress must not stop the run.
             pass
 
 
 class NotebookDisplay:
-    """One output of a notebook's cell, updated in place.
+    """A progress display that updates one output of a notebook cell in place.
 
     Parameters
     ----------
@@ -178,12 +176,12 @@ class NotebookDisplay:
         self._handle: Any = None
 
     def show(self, done: int, total: int, text: str) -> None:
-        """Show the bar; see `ProgressDisplay`."""
+        """Draw the progress bar as an HTML element in the cell's output."""
         html = f'<progress value="{done}" max="{max(total, 1)}"></progress> {escape(text)}'
         self._update({"text/html": html, "text/plain": text})
 
     def clear(self) -> None:
-        """Leave an output with nothing in it."""
+        """Replace the progress bar with an empty output."""
         self._update({"text/plain": ""})
 
     def _update(self, shown: dict[str, str]) -> None:
@@ -194,12 +192,12 @@ class NotebookDisplay:
 
 
 def estimate_seconds_left(done: int, left: int, seconds: float) -> float | None:
-    """Seconds that the rest takes if it goes on as it went; None before anything is done."""
+    """Extrapolate the remaining seconds from the pace so far, or return None if nothing is done yet."""
     return seconds / done * left if done > 0 else None
 
 
 def format_time_left(seconds: float | None) -> str:
-    """How long is left in words, no more exact than is known; empty where nothing is known or left."""
+    """Format a rounded remaining time such as ", about 3 min left"; empty if unknown or almost zero."""
     if seconds is None or seconds < 0.5:
         return ""
     if seconds < 1.5 * _MINUTE:
@@ -210,8 +208,8 @@ def format_time_left(seconds: float | None) -> str:
 
 
 def _detect_display() -> ProgressDisplay | None:
-    """The screen that somebody looks at; None where nobody does."""
-    # Only a program that runs in a kernel has IPython loaded, and it is no dependency of ours.
+    """Return the display for a notebook or terminal, or None if the session is not interactive."""
+    # IPython is not a dependency, but it is always loaded already in a notebook kernel.
     ipython = sys.modules.get("IPython")
     shell = ipython.get_ipython() if ipython is not None else None
     if getattr(shell, "kernel", None) is not None:

@@ -1,8 +1,9 @@
-"""How sure the numbers of recorded days are: by how these days differ, not by simulating them again.
+"""Jackknife confidence intervals for runs that replay recorded days.
 
-Replications of recorded days have the same customers and the same people on duty, so they are nearly equal,
-and say nothing of other days. So the days are cut into parts, the first replications also compute every
-metric without each part in turn, and intervals come from how much that changes it.
+Replications of recorded days have the same customers and the same staff on duty, so they are nearly identical
+and say nothing about other days. The days are therefore divided into groups, called parts. The first
+replications also compute every metric with each part left out in turn, and the confidence intervals come from
+the variation between these values.
 
 References
 ----------
@@ -23,16 +24,16 @@ from journeysim.units import FloatArray
 
 MIN_JACKKNIFE_DAYS = 4
 MAX_JACKKNIFE_PARTS = 20
-"""Parts into which recorded days are cut; each is a single day where there are no more."""
+"""The maximum number of parts. With no more days than this, each part is a single day."""
 JACKKNIFE_REPLICATIONS = 2
-"""Replications, the first ones, that compute metrics without each part; more would take out little chance."""
+"""The number of initial replications that compute leave-one-out metrics. More would remove little noise."""
 _METRIC_KEYS = ("option", "scope", "name", "metric")
 
 
 def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
-    """Part of each recorded date, from 1; days that follow each other go together.
+    """Assign each recorded date to a jackknife group, numbered from 1, keeping consecutive days together.
 
-    Fewer than `MIN_JACKKNIFE_DAYS` have none: they say next to nothing of others.
+    The result is empty for fewer than `MIN_JACKKNIFE_DAYS` days, which are too few to generalise from.
     """
     if scenario.baseline_option.journey.arrivals.recorded is None:
         return {}
@@ -44,31 +45,34 @@ def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
 
 
 def tag_leave_one_out_metrics(metrics: Iterable[Iterable[Metric]]) -> Iterator[Metric]:
-    """Metrics without each part, to be kept beside those of all days: ``month`` is minus the part."""
+    """Yield leave-one-out metrics with ``month`` set to minus the number of the omitted group.
+
+    The tag lets these rows be stored in the same table as the ordinary metrics.
+    """
     for part, rows in enumerate(metrics, 1):
         yield from (row._replace(month=-part) for row in rows)
 
 
 def is_leave_one_out_row() -> pl.Expr:
-    """Which rows of a table of metrics `tag_leave_one_out_metrics` gave."""
+    """Return a polars expression that selects the rows tagged by `tag_leave_one_out_metrics`."""
     return pl.col("month") < 0
 
 
 def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl.DataFrame:
-    """A value of each metric for each part of the days, whose spread is that between days.
+    """Return the jackknife pseudo-value of each metric for each group of recorded days.
 
     Parameters
     ----------
-    whole : metrics of whole replications; see `Run.metrics`.
-    leave_one_out : rows of `tag_leave_one_out_metrics`.
+    whole : the metrics of whole replications; see `Run.metrics`.
+    leave_one_out : rows from `tag_leave_one_out_metrics`.
 
     Returns
     -------
-    The columns of ``whole``, with a part in place of each replication. The mean over parts is that over
-    replications, and its standard error that of the jackknife.
+    A table with the columns of ``whole`` and a part in place of each replication. The mean over parts equals
+    the mean over replications, and its standard error is the jackknife estimate.
     """
     means = _group_into_lists(whole, _METRIC_KEYS).select(*_METRIC_KEYS, mean=pl.col("value").list.mean())
-    # What nobody can observe, such as waits without a queue, has no value in any part.
+    # An unobservable metric, such as the wait where there is no queue, has no value in any part.
     unobserved = means.filter(pl.col("mean").is_null()).select(
         *_METRIC_KEYS, month=pl.lit(-1, pl.Int64), value="mean"
     )
@@ -93,19 +97,19 @@ def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl
 
 
 def to_leave_one_out(values: FloatArray) -> FloatArray:
-    """A metric without each part, from its values by part."""
+    """Convert jackknife pseudo-values to leave-one-out estimates."""
     mean = values.mean()
     return np.asarray(mean - (values - mean) / (values.size - 1))
 
 
 def to_pseudovalues(leave_one_out: FloatArray) -> FloatArray:
-    """Values of a metric by part, from what it is without each part."""
+    """Convert leave-one-out estimates to jackknife pseudo-values."""
     mean = leave_one_out.mean()
     return np.asarray(mean + (leave_one_out.size - 1) * (mean - leave_one_out))
 
 
 def compute_pseudovalue_deviations(leave_one_out: pl.DataFrame) -> pl.DataFrame:
-    """How far the value of each part, see `compute_pseudovalues`, lies from the mean."""
+    """Return the deviation of each jackknife pseudo-value from its metric's mean."""
     left = (
         _group_into_lists(leave_one_out, (*_METRIC_KEYS, "month"))
         .with_columns(pl.col("value").list.mean())
@@ -120,6 +124,9 @@ def compute_pseudovalue_deviations(leave_one_out: pl.DataFrame) -> pl.DataFrame:
 
 
 def _group_into_lists(metrics: pl.DataFrame, keys: Sequence[str]) -> pl.DataFrame:
-    """Values in lists in their order, in which they are then added: `group_by` itself adds them in any."""
+    """Group values into sorted lists, so that sums over them are reproducible.
+
+    A plain ``group_by`` aggregation would add the values in an arbitrary order.
+    """
     order = [name for name in ("month", "replication") if name in metrics.columns and name not in keys]
     return metrics.sort(*keys, *order).group_by(keys, maintain_order=True).agg("value", *order)

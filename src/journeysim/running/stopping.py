@@ -1,8 +1,8 @@
-"""The stop rule: replicate until the numbers are precise enough, whatever the number of processes.
+"""The sequential stop rule: add replications until the confidence intervals are narrow enough.
 
-A look counts the first replications of every option, in their order, and nothing that has run beyond them. So
-where a run stops follows from the scenario alone: not from how many processes there are, in what order they
-end, or whether the run was interrupted.
+Each check uses only the first n replications of every option and ignores any later ones that have already
+finished. The stopping point therefore depends only on the scenario, and not on the number of processes, their
+order of completion or any interruption.
 """
 
 from __future__ import annotations
@@ -25,22 +25,22 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class MetricPrecision:
-    """How well a metric is known in the option that is known least."""
+    """The confidence interval half-width of a metric, in the option where it is widest."""
 
-    metric: str  # its name
-    asked: float  # half-width to reach
-    half_width: float  # the widest over the options; infinite where an option has fewer than two values
+    metric: str  # the metric's name
+    asked: float  # the target half-width
+    half_width: float  # the widest over the options; infinite if an option has fewer than 2 values
     option: str  # the option with that half-width
-    missing: int  # replications without a value in the option that has most of them
-    missing_in: str  # that option
+    missing: int  # the largest number of replications without a value in any option
+    missing_in: str  # the option with that number
 
     @property
     def reached(self) -> bool:
-        """Whether every option's half-width is at most what was asked."""
+        """Whether the half-width of every option meets the target."""
         return self.half_width <= self.asked
 
     def text(self) -> str:
-        """Say how wide the interval is and what was asked."""
+        """Return the metric's half-width and its target as text."""
         if math.isinf(self.half_width):
             return _("{metric} has no value in {option}").format(metric=self.metric, option=self.option)
         return _("{metric} ±{half_width} (asked {asked})").format(
@@ -52,17 +52,17 @@ class MetricPrecision:
 
 @dataclass(frozen=True)
 class StopResult:
-    """Where a stop rule ended a run, and why."""
+    """The number of replications at which a stop rule ended a run, and the reason."""
 
-    replications: int  # of each option
-    # ``reached``, ``ceiling``, ``unobserved`` (a metric without values, which more would not help),
-    # ``days`` (recorded days differ too much, which more would not help either) or ``time`` (there was
-    # no more of it)
+    replications: int  # number per option
+    # ``reached``, ``ceiling``, ``unobserved`` (a metric has no values), ``days`` (the recorded days vary too
+    # much) or ``time`` (the time limit expired). More replications would not help for ``unobserved`` or
+    # ``days``.
     reason: str
-    precisions: tuple[MetricPrecision, ...]  # of every metric of the rule, at that number of replications
+    precisions: tuple[MetricPrecision, ...]  # for every metric of the rule, at that number of replications
 
     def lines(self) -> list[str]:
-        """Say where it stopped and why, then what may surprise."""
+        """Return lines on where and why the run stopped, followed by notes on missing values."""
         wide = [precision for precision in self.precisions if not precision.reached]
         count = translate_plural("{n} replication", "{n} replications", self.replications)
         count = count.format(n=self.replications)
@@ -93,7 +93,7 @@ class StopResult:
         ]
 
     def document(self) -> dict[str, Any]:
-        """Entry ``stop`` of the JSON document."""
+        """Return the ``stop`` entry of the JSON document."""
         return {
             "replications": self.replications,
             "reason": self.reason,
@@ -111,7 +111,7 @@ class StopResult:
 
     @staticmethod
     def from_document(document: Mapping[str, Any]) -> StopResult:
-        """Read what `document` wrote."""
+        """Rebuild a stop result from the ``stop`` entry of a JSON document."""
         precisions = tuple(
             MetricPrecision(
                 metric,
@@ -128,14 +128,14 @@ class StopResult:
 
 @dataclass
 class StopRuleMonitor:
-    """Follows the finished replications and knows how many are wanted."""
+    """Tracker of finished replications that applies the stop rule to decide how many are needed."""
 
-    rule: StopRule | None  # None for a number of replications that is known from the beginning
-    requested: int  # that number; with a rule its ceiling
+    rule: StopRule | None  # None for a fixed number of replications
+    requested: int  # the fixed number, or the rule's maximum
     tasks: int  # number of options, or 1 for all options of a market
     options: Sequence[str]  # names of the options
     stop: StopResult | None = None
-    goal: int = field(init=False)  # replications of each option that are wanted as far as is known
+    goal: int = field(init=False)  # the number of replications per option that are currently needed
     _done: list[Chunk] = field(default_factory=list)
     _values: dict[tuple[str, str], dict[int, float]] = field(default_factory=dict)
     _leave_one_out: list[pl.DataFrame] = field(default_factory=list)
@@ -144,12 +144,12 @@ class StopRuleMonitor:
         self.goal = self.requested if self.rule is None else self.rule.next_look(0)
 
     def record_chunks(self, chunks: Iterable[Chunk], metrics: pl.DataFrame) -> None:
-        """Take note of finished chunks, in whatever order they ended, and look where there is enough to.
+        """Record finished chunks, in any order, and evaluate the stop rule whenever a check is due.
 
         Parameters
         ----------
-        chunks : finished.
-        metrics : all of theirs, with the columns option, replication, scope, metric, month, value.
+        chunks : the newly finished chunks.
+        metrics : their metrics, with the columns option, replication, scope, metric, month and value.
         """
         if self.rule is None:
             return
@@ -167,7 +167,7 @@ class StopRuleMonitor:
             self._evaluate_rule()
 
     def get_stop_result(self, complete: int) -> StopResult | None:
-        """Return where the run ended, given its complete replications; None without a rule."""
+        """Return the stop result after ``complete`` replications, or None without a stop rule."""
         if self.rule is None or self.stop is not None:
             return self.stop
         return StopResult(complete, "time", self._compute_precisions(complete))
@@ -191,7 +191,7 @@ class StopRuleMonitor:
         self.stop = StopResult(self.goal, reason, precisions)
 
     def _compute_jackknife_values(self) -> dict[tuple[str, str], FloatArray]:
-        """Values by part of recorded days, by option and metric; empty where days are not recorded."""
+        """Return centred jackknife pseudo-values by option and metric; empty without recorded days."""
         if not self._leave_one_out:
             return {}
         without = pl.concat(self._leave_one_out)
@@ -225,7 +225,7 @@ class StopRuleMonitor:
 
 
 def _format_half_width(half_width: float, asked: float) -> str:
-    """A half-width with enough digits to see whether it is above or below ``asked``."""
+    """Format a half-width with enough digits to show whether it is above or below the target."""
     for digits in range(2, 17):
         text = f"{half_width:.{digits}g}"
         if (float(text) <= asked) == (half_width <= asked) and (half_width == asked or float(text) != asked):

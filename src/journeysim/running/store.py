@@ -1,18 +1,18 @@
-"""The folder that keeps a run, so that a killed run continues and a finished one is extended.
+"""The folder in which a run is saved, so that a killed run can resume and a finished run can be extended.
 
 ::
 
     <slug>-<id8>/
-      run.json        first, never rewritten: versions, seed, engine, id
-      scenario.yaml   resolved, with files/ beside it where the map names data files
+      run.json        written first and never changed: versions, seed, engine, id
+      scenario.yaml   the resolved scenario; files/ holds any data files that the map names
       lock            held while running
-      chunks/         steps-*.parquet, then metrics-*.parquet: the commit mark of a chunk
+      chunks/         steps-*.parquet, then metrics-*.parquet, which marks the chunk as committed
       tables/         rebuilt from the chunks
-      result.json     last; absent while unfinished
+      result.json     written last; absent while the run is unfinished
 
-A chunk is one or more whole replications of one option, or of all options of a market, which share their
-people. Its name says which, so what is done can be read from the names alone, and how the work was cut cannot
-change a number.
+A chunk is one or more whole replications of one option, or of all options of a market, since these share
+their population. The file name identifies the replications, so progress can be read from the names alone. The
+division into chunks does not affect the results.
 """
 
 from __future__ import annotations
@@ -65,12 +65,14 @@ from journeysim.scenario import (
 _DAMAGED_MESSAGE = gettext_noop("a damaged file of a run")
 RESUME_ADVICE = gettext_noop("repeat the command that began the run, with --resume")
 SELECTION_FILE = "files/selection.txt"
-"""A file beside the replications by which `select` chose, which `run` cannot go on with."""
+"""The file that marks a run as started by `select`, which means that `run` cannot resume it."""
 FORMAT = 3
-"""Raised when a folder is laid out in another way than before, or means something else. Older ones are still
-read; those without a number, from before there was one, are read alike."""
+"""The version of the folder format, incremented when the layout or its meaning changes.
+
+Older formats can still be read, including folders that predate the format number.
+"""
 _OLD_VERSION_GUARD_KEY = "a newer version of journeysim made this run: update journeysim"
-"""A key of ``run.json`` for versions without formats: they refuse a run by the first key unknown to them."""
+"""A key in ``run.json`` that versions without a format number reject as unknown, and so show to the user."""
 _CHUNK_NAME = re.compile(r"(metrics|steps)-(\d+)-(\d+)-(\d+)\.parquet")
 
 
@@ -78,45 +80,45 @@ _CHUNK_NAME = re.compile(r"(metrics|steps)-(\d+)-(\d+)-(\d+)\.parquet")
 class Chunk:
     """Consecutive replications of one task, committed together."""
 
-    task: int  # position of the option in the scenario, from 0; 0 stands for all options of a market together
+    task: int  # index of the option in the scenario; always 0 in a market, which has one task
     first: int  # first replication, from 0
     count: int  # number of replications, >= 1
 
     @property
     def replications(self) -> range:
-        """Replications in the chunk."""
+        """The numbers of the replications in the chunk."""
         return range(self.first, self.first + self.count)
 
     @property
     def label(self) -> str:
-        """Part of the file names; sorts by task, then replication."""
+        """The chunk's part of a file name, which sorts by task and then by replication."""
         return f"{self.task:04d}-{self.first:07d}-{self.first + self.count - 1:07d}"
 
 
 @dataclass(frozen=True)
 class RunHeader:
-    """Header of a run, fixed when it begins; the content of ``run.json``."""
+    """The content of ``run.json``, which identifies a run and is fixed when the run starts."""
 
-    id: str  # hash of the resolved scenario without replications, of its data files and of ``results``
-    results: int  # the RESULTS number of the program that began the run
+    id: str  # hash of the resolved scenario (excluding replications), its data files and ``results``
+    results: int  # the RESULTS version of the program that started the run
     scenario: str  # the scenario's name
-    seed: int  # seed of all luck
-    engine: str  # the engine that simulates
-    steps: bool  # whether every step is kept
-    versions: Mapping[str, str]  # of journeysim, Python and the packages that numbers depend on
-    format: int = FORMAT  # of the folder; see `FORMAT`
+    seed: int  # random seed
+    engine: str  # name of the simulation engine
+    steps: bool  # whether every step is recorded
+    versions: Mapping[str, str]  # versions of journeysim, Python and the packages that affect results
+    format: int = FORMAT  # version of the folder format; see `FORMAT`
 
 
 class DamagedRunError(InputError):
-    """A file of a run that cannot be read, and is written or simulated again with ``--resume``."""
+    """Raised for an unreadable file in a run folder, which ``--resume`` rewrites or simulates again."""
 
 
 class RunFolder:
-    """A run's folder; opened with `held`, which keeps every other process out.
+    """The folder of a saved run. Use `held` to lock it against other processes.
 
     Parameters
     ----------
-    path : the run's own folder.
+    path : the path of the run's folder.
     """
 
     def __init__(self, path: Path) -> None:
@@ -126,21 +128,24 @@ class RunFolder:
 
     @property
     def scenario_path(self) -> Path:
-        """The resolved scenario."""
+        """The path of the saved, fully resolved scenario."""
         return self.path / "scenario.yaml"
 
     @property
     def result_path(self) -> Path:
-        """The document that says the run is finished."""
+        """The path of ``result.json``, whose presence marks the run as finished."""
         return self.path / "result.json"
 
     def refusal(self, problem: str, hint: str) -> InputError:
-        """Message for a folder that cannot be used in the way that was asked."""
+        """Return an `InputError` that reports a problem with this folder."""
         return InputError.at(str(self.path), problem, "", hint)
 
     @contextlib.contextmanager
     def mended_by_resume(self) -> Iterator[None]:
-        """Say so of files of the folder that the block reads and finds wrong."""
+        """Re-raise an `InputError` about this run's files with the hint that resuming repairs them.
+
+        If the run has no header or another `RESULTS` version, the error passes unchanged.
+        """
         try:
             yield
         except InputError as error:
@@ -155,14 +160,14 @@ class RunFolder:
 
     @contextlib.contextmanager
     def held(self) -> Iterator[None]:
-        """Create the folder if need be and hold its lock.
+        """Create the folder if necessary and hold its lock for the duration of the block.
 
         Raises
         ------
         InputError
-            Another process is running in it, or it holds a link.
+            Another process holds the lock, or the folder contains a symbolic link.
         StoppedEarly
-            It cannot be created or written.
+            The folder cannot be created or written.
         """
         make_folder(self.path)
         self.refuse_links()
@@ -175,7 +180,7 @@ class RunFolder:
                 "wait for it, or choose another --out",
             )
             if isinstance(lock, SoftFileLock):
-                # There the file alone is the lock, also one that a run on another drive left behind.
+                # With a soft lock the file itself is the lock, even a stale one copied from another drive.
                 hint = lazy_format(
                     "this drive knows no locks: if nothing is running, delete {}", self.path / "lock"
                 )
@@ -191,12 +196,14 @@ class RunFolder:
             lock.release()
 
     def refuse_links(self) -> None:
-        """Refuse links within the folder: what is written or tidied up here would change files elsewhere.
+        """Raise an error if the folder contains a symbolic link.
+
+        Writing or deleting through a link would change files outside the folder.
 
         Raises
         ------
         InputError
-            There is one.
+            The folder contains a symbolic link.
         """
         link = next((path for path in self.path.rglob("*") if path.is_symlink()), None)
         if link is not None:
@@ -204,19 +211,19 @@ class RunFolder:
             raise InputError.at(str(link), problem, "", hint)
 
     def read_header(self) -> RunHeader | None:
-        """Read ``run.json``; None where there is none yet.
+        """Read the run's header from ``run.json``, or return None if the file does not exist yet.
 
         Raises
         ------
-        Damaged
-            The file cannot be read.
+        DamagedRunError
+            The file cannot be parsed.
         InputError
-            It is no run's header, or that of a newer version.
+            The file is not a run header, or a newer version wrote it.
         """
         path = self.path / "run.json"
         try:
             content = json.loads(path.read_text(encoding="utf-8"))
-            # A newer version may say more.
+            # A newer version may have added fields.
             known = {field.name: content[field.name] for field in fields(RunHeader) if field.name in content}
             header = RunHeader(**known)
         except FileNotFoundError:
@@ -233,11 +240,11 @@ class RunFolder:
         return header
 
     def is_of_earlier_version(self, scenario: str | None = None) -> bool:
-        """Whether it holds a run of an earlier version, to which nothing can be added.
+        """Return whether the folder holds a run of an earlier version, which cannot be extended.
 
         Parameters
         ----------
-        scenario : what the run's is called; None: anything.
+        scenario : the scenario name that the run must have. None accepts any name.
         """
         with contextlib.suppress(InputError):
             header = self.read_header()
@@ -245,12 +252,12 @@ class RunFolder:
         return False
 
     def begin(self, header: RunHeader, files: Mapping[str, bytes]) -> None:
-        """Write what is fixed when a run begins, where it is missing or damaged.
+        """Write the run's header and data files, where these are missing or damaged.
 
         Parameters
         ----------
-        header : written first; an existing one is never rewritten.
-        files : content of the data files that the scenario names, by their path below the folder.
+        header : written first. An existing header is never rewritten.
+        files : the content of the scenario's data files, by path relative to the folder.
         """
         if self.read_header() is None:
             write_json(self.path / "run.json", {_OLD_VERSION_GUARD_KEY: FORMAT, **asdict(header)})
@@ -260,36 +267,36 @@ class RunFolder:
                 write_atomically(self.path / name, content)
 
     def holds(self, name: str, content: bytes) -> bool:
-        """Whether a file has this content."""
+        """Return whether a file in the folder exists and has exactly this content."""
         path = self.path / name
         return path.is_file() and path.read_bytes() == content
 
     def data_files(self) -> dict[str, bytes]:
-        """Content of the files beside the scenario, by their path below the folder."""
+        """Return the content of the saved data files, by path relative to the folder."""
         paths = (path for path in self.path.glob("files/**/*") if path.is_file())
         return {path.relative_to(self.path).as_posix(): path.read_bytes() for path in paths}
 
     def write_scenario(self, resolved: Mapping[str, Any]) -> None:
-        """Write the resolved scenario."""
+        """Write the resolved scenario to ``scenario.yaml``."""
         write_atomically(self.scenario_path, format_saved_scenario(resolved).encode())
 
     def reopen(self) -> None:
-        """Say that the run is unfinished, before more replications are added."""
+        """Mark the run as unfinished by deleting ``result.json``, before replications are added."""
         with contextlib.suppress(FileNotFoundError):
             delete_file(self.result_path)
 
     def commit(self, chunk: Chunk, metrics: pl.DataFrame, steps: pl.DataFrame | None) -> None:
-        """Keep a finished chunk: its steps, then its metrics as the mark that it is done."""
+        """Save a finished chunk: first its steps, then its metrics, which mark it as committed."""
         if steps is not None:
             write_parquet(self.chunks / f"steps-{chunk.label}.parquet", steps)
         write_parquet(self.chunks / f"metrics-{chunk.label}.parquet", metrics)
 
     def drop_damaged(self, *, steps: bool) -> list[str]:
-        """Delete tables that cannot be read, so that they are made again; return a note for each chunk.
+        """Delete unreadable tables and chunks so that they are rebuilt, and return a note per chunk.
 
         Parameters
         ----------
-        steps : whether the run keeps its steps.
+        steps : whether the run records its steps.
         """
         for path in self.tables.glob("*.parquet"):
             try:
@@ -305,21 +312,21 @@ class RunFolder:
                     read_chunk(path)
                 except DamagedRunError:
                     notes.append(lazy_format("{} cannot be read: its replications are simulated again", path))
-                    # The mark that the chunk is done; steps without it go by themselves.
+                    # The metrics file is the commit mark. `drop_uncommitted` removes the steps later.
                     delete_file(self.chunks / f"metrics-{chunk.label}.parquet")
                     break
         return notes
 
     def committed(self) -> list[Chunk]:
-        """Chunks that are done, by option and replication."""
+        """Return the committed chunks, sorted by task and replication."""
         return sorted(self._list_chunks("metrics"))
 
     def has_steps(self) -> bool:
-        """Whether steps are kept."""
+        """Return whether the folder contains any files of recorded steps."""
         return bool(self._list_chunks("steps"))
 
     def next_task(self) -> int:
-        """Number above the tasks of all chunks done, for tasks whose files need names of their own."""
+        """Return the next unused task number, for extra tasks that need their own file names."""
         return max((chunk.task for chunk in self.committed()), default=-1) + 1
 
     def drop_uncommitted(self) -> None:
@@ -331,36 +338,36 @@ class RunFolder:
                     delete_file(self.chunks / f"steps-{chunk.label}.parquet")
 
     def read_metrics(self, replications: int) -> pl.DataFrame:
-        """Metrics of the first replications of every option, in order of option and replication."""
+        """Read the metrics of the first ``replications`` replications, by option and replication."""
         return self._read_chunks("metrics", replications)
 
     def read_steps(self, replications: int) -> pl.DataFrame:
-        """Steps of the first replications of every option, in order of option and replication."""
+        """Read the steps of the first ``replications`` replications, by option and replication."""
         return self._read_chunks("steps", replications)
 
     def steps_files(self) -> list[Path]:
-        """Files that hold the steps, each step in exactly one of them."""
+        """Return the paths of the step files of all committed chunks, which do not overlap."""
         return [self.chunks / f"steps-{chunk.label}.parquet" for chunk in self.committed()]
 
     def metrics_files(self) -> list[Path]:
-        """Files that hold the metrics, by option and replication."""
+        """Return the paths of the metrics files, sorted by option and replication."""
         return [self.chunks / f"metrics-{chunk.label}.parquet" for chunk in self.committed()]
 
     def write_table(self, name: str, frame: pl.DataFrame) -> None:
-        """Write a table that is derived from the chunks."""
+        """Write a table derived from the chunks to the ``tables`` folder as Parquet."""
         write_parquet(self.tables / f"{name}.parquet", frame)
 
     def write_result(self, document: dict[str, Any]) -> None:
-        """Write the document that says the run is finished."""
+        """Write ``result.json``, which marks the run as finished."""
         write_json(self.result_path, document)
 
     def read_result(self) -> dict[str, Any]:
-        """Read the document that says the run is finished.
+        """Read the result document, ``result.json``, of a finished run.
 
         Raises
         ------
-        Damaged
-            It is not whole.
+        DamagedRunError
+            The file is incomplete or unreadable.
         """
         try:
             content = json.loads(self.result_path.read_text(encoding="utf-8"))
@@ -393,12 +400,12 @@ class RunFolder:
 
 
 def read_chunk(path: Path) -> pl.DataFrame:
-    """Read the metrics or the steps of a chunk.
+    """Read the metrics or the steps of a chunk from a Parquet file.
 
     Raises
     ------
-    Damaged
-        The file cannot be read or is missing.
+    DamagedRunError
+        The file is missing or unreadable.
     """
     try:
         return pl.read_parquet(path, glob=False)
@@ -408,7 +415,7 @@ def read_chunk(path: Path) -> pl.DataFrame:
 
 
 def count_complete_replications(done: Sequence[Chunk], tasks: int) -> int:
-    """Count the replications, from the first on without a gap, that every task has.
+    """Count the consecutive replications, starting from 0, that are finished for every task.
 
     Parameters
     ----------
@@ -421,13 +428,13 @@ def count_complete_replications(done: Sequence[Chunk], tasks: int) -> int:
 
 
 def find_missing_replications(done: Sequence[Chunk], tasks: int, replications: int) -> list[list[range]]:
-    """Replications of each task that are still to be simulated, as ranges in ascending order.
+    """Return the replications still to be simulated for each task, as ascending ranges.
 
     Parameters
     ----------
     done : committed chunks.
     tasks : number of options, or 1 for all options of a market.
-    replications : number wanted of each.
+    replications : the number needed per task.
     """
     missing: list[list[range]] = [[] for _ in range(tasks)]
     begin = [0] * tasks
@@ -444,34 +451,34 @@ _MAX_LISTED_DIFFERENCES = 5
 
 @dataclass(frozen=True)
 class LockedRunFolder:
-    """A folder whose lock is held and whose run is the scenario's."""
+    """A run folder that is locked by this process and verified to match the scenario."""
 
-    folder: RunFolder  # where the run is kept
-    steps: bool  # whether this run keeps its steps, decided when it began
-    notes: tuple[str, ...]  # what the caller should know
+    folder: RunFolder  # where the run is saved
+    steps: bool  # whether the run records its steps, which was fixed when it started
+    notes: tuple[str, ...]  # remarks for the user, such as changed package versions
 
 
 @contextlib.contextmanager
 def open_run_folder(
     out: Path, scenario: Scenario, engine: str, *, steps: bool, resume: bool
 ) -> Iterator[LockedRunFolder]:
-    """Open and lock the folder of a scenario's run, a new one if need be.
+    """Open and lock the folder of a scenario's run, creating the folder if necessary.
 
     Parameters
     ----------
-    out : folder in which the run gets its own folder, or a run's folder itself.
-    scenario : what is run.
-    engine : the engine that simulates.
-    steps : whether steps are asked for.
-    resume : whether an unfinished run may be continued.
+    out : the folder in which to create the run's folder, or the run's folder itself.
+    scenario : the scenario to run.
+    engine : name of the simulation engine.
+    steps : whether to record steps.
+    resume : whether to continue an unfinished run.
 
     Raises
     ------
     InputError
-        The folder is in use, cannot be written, or holds another run, or an unfinished one that was not to be
-        continued.
+        The folder is in use, cannot be written or holds another run, or the run is unfinished and ``resume``
+        is false.
     StoppedEarly
-        The folder can no longer be written, or what is done in it stopped; it keeps what had finished.
+        The folder can no longer be written, or the run was interrupted. Finished replications remain saved.
     """
     identity = compute_run_id(scenario.resolved, scenario.files)
     is_run = (out / "run.json").is_file()
@@ -502,7 +509,7 @@ def open_run_folder(
 
 
 def _locate_run_folder(out: Path, name: str, identity: str) -> Path:
-    """Where a run lies, or will."""
+    """Return the path of a run's folder, preferring an existing folder with the former naming scheme."""
     former = out / format_folder_name(name, identity, former=True)
     return former if former.exists() else out / format_folder_name(name, identity)
 
@@ -516,12 +523,12 @@ EARLIER_VERSION_NOTE = gettext_noop(
 def describe_earlier_version_runs(
     out: Path, scenario: Scenario, continued: Path | None = None
 ) -> Iterator[str]:
-    """Say of a run that is to be continued that it is one of an earlier version.
+    """Yield a note for each matching run that cannot be resumed because an earlier version started it.
 
     Parameters
     ----------
-    out : where the run gets its own folder.
-    continued : folder of the run that is to be continued, where it was named.
+    out : the folder in which the run's folder is created.
+    continued : the folder of the run to resume, if the user named one.
     """
     own = _locate_run_folder(out, scenario.name, compute_run_id(scenario.resolved, scenario.files))
     if (out / "run.json").exists() or own.exists():
@@ -540,7 +547,7 @@ def describe_earlier_version_runs(
 
 
 def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
-    """Whether a run of an earlier version has a scenario; it may lack keys and have other constants."""
+    """Return whether an earlier version's run has this scenario, ignoring new keys and behaviour."""
     document = _read_saved_scenario(folder)
     return document is not None and all(
         path.startswith("behaviour.") or (before is None and not path.startswith(("set", "options")))
@@ -549,9 +556,9 @@ def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
 
 
 def _recover_header(folder: RunFolder, requested: RunHeader, *, resume: bool) -> RunHeader | None:
-    """The header of the run that lies in a folder; None where there is none.
+    """Return the header of the run in a folder, or None if the folder holds no run.
 
-    One that was lost is that of the run wanted, if the folder's name says so.
+    A lost or damaged header is replaced by the requested one if the folder's name matches the requested run.
     """
     try:
         existing = folder.read_header()
@@ -586,37 +593,37 @@ def _initialise_folder(folder: RunFolder, header: RunHeader, scenario: Scenario)
     folder.begin(header, scenario.files)
     document = _read_saved_scenario(folder)
     if document is None or _find_scenario_differences(document, scenario):
-        # Lost or damaged: the run is the one that is wanted.
+        # The saved scenario is missing or damaged, since the run's id matches the requested one.
         folder.reopen()
     if not folder.result_path.exists():
         folder.write_scenario(scenario.resolved)
     elif scenario.stop_rule is None:
-        # How far a stop rule goes is known only at the end.
+        # With a stop rule, the number of replications is known only at the end.
         extend_finished_run(folder, scenario)
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
-    """Give a finished run a scenario that asks for more than it has answered, and reopen it."""
+    """Reopen a finished run if the scenario asks for more replications or different contrasts."""
     document = _read_saved_scenario(folder)
     have = 0 if document is None else document.data.get("replications", 0)
     contrasts = scenario.resolved.get("contrasts")
     other_contrasts = document is not None and document.data.get("contrasts") != contrasts
-    # A finished run of more replications also holds the answer for fewer: its own scenario stays.
+    # A run with more replications also covers a request for fewer, so its saved scenario is kept.
     if have < scenario.replications or (have == scenario.replications and other_contrasts):
-        # Even if it has all the numbers: what is derived from them is written again.
+        # Even if all chunks exist, the tables derived from them must be rewritten.
         folder.write_scenario(scenario.resolved)
         folder.reopen()
 
 
 def _read_saved_scenario(folder: RunFolder) -> Document | None:
-    """The scenario as it was kept; None where it cannot be read."""
+    """Read the scenario saved in a run folder, or return None if it is unreadable."""
     with contextlib.suppress(InputError):
         return read_document(folder.scenario_path)
     return None
 
 
 def _find_scenario_differences(saved: Document, scenario: Scenario) -> list[tuple[str, Any, Any]]:
-    """Path and both values of everything in which the numbers of a scenario may differ from those kept."""
+    """Return (path, saved value, new value) for each scenario difference that can affect results."""
     return [
         (path, before, now)
         for path, before, now in find_differences(dict(saved.data), dict(scenario.resolved))
@@ -644,7 +651,7 @@ def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader
         rest = len(texts) - _MAX_LISTED_DIFFERENCES
         more = [lazy_format("and {} more", rest)] if rest > 0 else []
         if not texts and folder.data_files() == scenario.files:
-            # What is wanted was read from this folder.
+            # The requested scenario was read from this folder, so the folder's files must have changed.
             raise folder.refusal("files of this run were changed or damaged since it began", RESUME_ADVICE)
         difference = join_messages(
             [*texts[:_MAX_LISTED_DIFFERENCES], *more] or [lazy_format("the content of a data file")]
@@ -676,7 +683,7 @@ def _describe_version_changes(existing: RunHeader, requested: RunHeader) -> tupl
 
 @functools.cache
 def get_package_versions(engine: str) -> Mapping[str, str]:
-    """Versions of this program, Python and the packages that the numbers of an engine depend on."""
+    """Return the versions of journeysim, Python and the packages that affect an engine's results."""
     numbers = {
         "python": platform.python_version(),
         "journeysim": importlib.metadata.version("journeysim"),

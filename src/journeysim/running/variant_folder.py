@@ -1,4 +1,4 @@
-"""The folder that saves a run with variants: an ordinary run folder for each variant, and what joins them.
+"""The folder of a run with variants: one run folder per variant, plus an index and joint results.
 
 ::
 
@@ -30,12 +30,12 @@ from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder
 
 _INDEX_FILE = "variants.json"
 _FORMAT = 1
-"""Raised when the folder is laid out in another way."""
+"""The version of the folder format, incremented when the layout changes."""
 
 
 @dataclass(frozen=True)
 class SavedVariant:
-    """A variant as ``variants.json`` lists it."""
+    """One variant's entry in ``variants.json``."""
 
     folder: str  # name of its run folder, inside that of the whole run
     written: dict[str, Any]  # its entry in the resolved scenario
@@ -46,10 +46,10 @@ class VariantIndex:
     """The content of ``variants.json``."""
 
     id: str  # hash of the resolved scenario with its variants, see `compute_run_id`
-    results: int  # the RESULTS number of the program that began the run
+    results: int  # the RESULTS version of the program that started the run
     scenario: str  # the scenario's name
     description: str
-    replications: int  # that every variant has, or is to have while the run is unfinished
+    replications: int  # the number finished in every variant, or the target while the run is unfinished
     variants: dict[str, SavedVariant]  # by name, in the order of the scenario
     format: int = _FORMAT
 
@@ -112,7 +112,7 @@ class VariantFolder:
     def write_result(
         self, document: dict[str, Any], tables: Mapping[str, pl.DataFrame], replications: int
     ) -> None:
-        """Write the tables and the document of the finished run, unless it holds a larger one."""
+        """Write the joint tables and result document, unless the folder already holds a larger run."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
             write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))
@@ -163,7 +163,7 @@ def open_variant_folder(
         try:
             yield VariantFolder(saved.path, index, is_outdated=scenario.replications >= saved_replications)
         except StoppedEarly as error:
-            # The whole run is to be continued, not the variant that was stopped.
+            # The user must resume the whole run, not only the interrupted variant.
             raise StoppedEarly(error.args[0], saved.path) from None
 
 

@@ -1,7 +1,7 @@
-"""Processes of this machine that work for this one, as an executor that can be ended at any moment.
+"""An executor with local worker processes that can be terminated at any moment.
 
-They are forked where that is safe, and then know all that this process has imported and worked out. Others
-begin with a Python of their own, which also suits notebooks and scripts without a main guard.
+Workers are forked where that is safe, and then inherit all imports and caches of the parent. Otherwise they
+start a fresh interpreter, which also works in notebooks and in scripts without a main guard.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 CAN_FORK = sys.platform == "linux"
-"""Elsewhere the system's own libraries do not survive it."""
+"""Forking is limited to Linux, because system libraries on other platforms are not fork-safe."""
 _PARENT_POLL_SECONDS = 0.5
 _BOOTSTRAP_CODE = """
 import pickle, sys
@@ -40,15 +40,15 @@ except EOFError:  # whoever started it has ended meanwhile
 from journeysim.running.workers import begin_worker
 begin_worker({parent})
 """
-# What a lost worker was at is no news to people.
+# The fault handler is disabled because a crashed worker's traceback is of no use to users.
 _ENVIRONMENT = {"POLARS_MAX_THREADS": "1", "OMP_NUM_THREADS": "1", "PYTHONFAULTHANDLER": ""}
 
 
 class SerialExecutor(Executor):
-    """Does the work in this process, at once."""
+    """An executor that runs each call immediately in the calling process."""
 
     def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
-        """Call ``fn`` now and return a future that is done; Ctrl-C goes through."""
+        """Call ``fn`` now and return a completed future. `KeyboardInterrupt` is not caught."""
         future: Future[T] = Future()
         future.set_running_or_notify_cancel()
         try:
@@ -60,7 +60,7 @@ class SerialExecutor(Executor):
 
 @dataclass(frozen=True)
 class _WorkerProcess:
-    """A process, the way to it and the way back."""
+    """A handle on a worker process, with its request and response pipes."""
 
     terminate: Callable[[], None]
     requests: IO[bytes]
@@ -68,17 +68,17 @@ class _WorkerProcess:
 
 
 class WorkerExecutor(Executor):
-    """Processes that each do one thing at a time; one that is lost breaks the executor.
+    """A pool of worker processes that each run one call at a time. Losing a worker breaks the pool.
 
     Parameters
     ----------
-    number : how many.
-    forked : whether they are copies of this process. These must never call polars, whose threads they lack.
+    number : the number of processes.
+    forked : whether to fork the workers. Forked workers must never call polars, whose threads they lack.
 
     Raises
     ------
     OSError
-        The system gives no more processes or files.
+        The system cannot create more processes or open more files.
     """
 
     def __init__(self, number: int, *, forked: bool = False) -> None:
@@ -96,13 +96,13 @@ class WorkerExecutor(Executor):
             raise
 
     def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
-        """Let the next worker that is free call ``fn``; what it needs and returns is pickled."""
+        """Queue a call of ``fn`` for the next free worker. The arguments and result are pickled."""
         future: Future[T] = Future()
         self._calls.put((future, cloudpickle.dumps((fn, args, kwargs))))
         return future
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:  # noqa: ARG002
-        """End all workers at once, whatever they are at."""
+        """Kill all workers immediately, even if they are busy."""
         self._is_broken = True
         for worker in self._workers:
             worker.terminate()
@@ -110,7 +110,7 @@ class WorkerExecutor(Executor):
         self._workers = []
 
     def _dispatch_calls(self, worker: _WorkerProcess) -> None:
-        """Hand calls to a worker, in a thread of this process."""
+        """Send queued calls to one worker and collect the results, in a thread of the parent process."""
         with contextlib.suppress(OSError), worker.requests, worker.responses:
             while (call := self._calls.get()) is not None:
                 future, packed = call
@@ -134,9 +134,9 @@ class WorkerExecutor(Executor):
 
 @contextlib.contextmanager
 def _defer_sigint() -> Iterator[None]:
-    """Let a Ctrl-C wait for the end of the block; who is born in it never hears of one."""
+    """Block SIGINT until the end of the block. Processes started inside it never receive the signal."""
     if sys.platform == "win32":
-        yield  # `_spawn_worker` sees to it
+        yield  # `_spawn_worker` shields workers from Ctrl-C on Windows
         return
     before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
     try:
@@ -148,7 +148,7 @@ def _defer_sigint() -> Iterator[None]:
 def _fork_worker() -> _WorkerProcess:
     parent, (request_read, request_write), (response_read, response_write) = os.getpid(), os.pipe(), os.pipe()
     with warnings.catch_warnings():
-        # Python warns of threads that a copy lacks: it needs none of them.
+        # Python warns that a forked child lacks the parent's threads, but workers need none of them.
         warnings.simplefilter("ignore", DeprecationWarning)
         child = os.fork()
     if child == 0:
@@ -161,7 +161,7 @@ def _fork_worker() -> _WorkerProcess:
     os.close(response_write)
 
     def terminate() -> None:
-        with contextlib.suppress(ProcessLookupError, ChildProcessError):  # somebody else has looked after it
+        with contextlib.suppress(ProcessLookupError, ChildProcessError):  # the child was already reaped
             os.kill(child, signal.SIGKILL)
             os.waitpid(child, 0)
 
@@ -175,7 +175,7 @@ def _spawn_worker() -> _WorkerProcess:
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         env=os.environ | _ENVIRONMENT,
-        # Windows tells nobody in a new group of a Ctrl-C.
+        # Windows does not send Ctrl-C to a new process group.
         creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
     )
     assert process.stdin is not None
@@ -190,16 +190,16 @@ def _spawn_worker() -> _WorkerProcess:
 
 
 def begin_worker(parent: int) -> None:
-    """Work for the process that started this one, through standard input and output."""
+    """Run a spawned worker, which talks to its parent through standard input and output."""
     responses = os.fdopen(os.dup(1), "wb")
-    os.dup2(2, 1)  # what an analyst's rules print must not get between the answers
+    os.dup2(2, 1)  # keep anything that custom rules print out of the response stream
     _run_worker_loop(sys.stdin.buffer, responses, parent)
 
 
 def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> None:
-    """Answer calls until nobody asks any more."""
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # whoever is forked has the parent's way to answer it
-    # What is imported stays: Python need not search it for garbage.
+    """Execute calls from the request pipe and send back their results until the pipe closes."""
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a forked worker inherits the parent's handler
+    # Run the garbage collector rarely, since most objects come from imports and are never freed.
     gc.set_threshold(500_000)
     threading.Thread(target=_exit_with_parent, args=(parent,), daemon=True).start()
     while True:
@@ -217,17 +217,17 @@ def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> 
 
 
 def _send(stream: IO[bytes], packed: bytes) -> None:
-    """Send something pickled as a whole, so that one that cannot be read leaves the next one readable."""
+    """Send pickled bytes as one frame, so that a payload that fails to load does not corrupt the stream."""
     pickle.dump(packed, stream)
     stream.flush()
 
 
 def _exit_with_parent(parent: int) -> None:
     if sys.platform == "win32":
-        # There a process goes on naming its parent when that has ended.
+        # On Windows, getppid still returns the parent's id after the parent has exited.
         import _winapi
 
-        with contextlib.suppress(OSError):  # it has ended already
+        with contextlib.suppress(OSError):  # the parent has already exited
             _winapi.WaitForSingleObject(
                 _winapi.OpenProcess(_winapi.SYNCHRONIZE, False, parent), _winapi.INFINITE
             )
