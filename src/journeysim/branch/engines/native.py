@@ -214,7 +214,7 @@ def _pack_rules(key: IdentityKey) -> dict[str, Any]:
     ranks_by_queue = [sorted(set(chain.from_iterable(queue.ranks))) for queue in queues]
     ranks = _RaggedArray(ranks_by_queue)
     queue_groups = _RaggedArray(queue.groups for queue in queues)
-    group_queues = _RaggedArray(chain.from_iterable((group.serves, group.beside) for group in groups))
+    group_queues = _RaggedArray(chain.from_iterable((group.serves, group.adjacent) for group in groups))
     rank_index = _RaggedArray(
         tuple(map(queue_ranks.index, chain.from_iterable(queue.ranks)))
         for queue_ranks, queue in zip(ranks_by_queue, queues, strict=True)
@@ -231,7 +231,7 @@ def _pack_rules(key: IdentityKey) -> dict[str, Any]:
                 | limits.get_bounds("limits", i)
                 | {name: by_class[3 * i + k][0] for k, name in enumerate(("service", "wrap_up", "patience"))}
                 | ({"wrap_up": NO_DURATION} if {*durations[i].wrap_up} == {NO_DURATION} else {})
-                | {"streams": durations[i].streams}
+                | {"streams": durations[i].first_stream}
                 | dict(zip(("situations", "branches"), point.route.bounds.shape[1:], strict=True))
                 | {"routes": targets[i][0]}
                 for i, point in enumerate(points)
