@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# What a bad story does. Outside stand not those who left, but all whom they tell of it tonight. The year
-# compares the branch with two windows with itself, had nobody told a bad story.
+# The effect of negative word of mouth. The crowd outside shows the people who hear a bad story that evening,
+# not the customers who left. The year compares the two-window branch with and without bad stories.
 #   journeysim demo lessons/bad-story.yaml
 
 lesson: A bad story
@@ -20,7 +20,7 @@ today:
 changed:
   name: Two windows at lunch
   set:
-    staff.tellers.shifts:           # an hour's break for each, and nobody who helps
+    staff.tellers.shifts:           # a one-hour break each, with no relief staff
       full day:
         people: 4
         on: mon-fri

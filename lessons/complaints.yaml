@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# Who complains to whom. Every complaint is solved the same day, and nearly as many are unhappy: few tell us.
+# Solving every complaint on the same day hardly reduces the number of unhappy customers, because few of them
+# complain to the bank.
 #   journeysim demo lessons/complaints.yaml
 
 lesson: Who complains to whom

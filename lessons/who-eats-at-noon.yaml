@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# The game that comes first: each table plans the lunch of four tellers, and the room is the customers.
+# The opening game: each table plans the lunch breaks of four tellers, and the audience plays the customers.
 #   journeysim demo
 
 lesson: Who eats at noon?

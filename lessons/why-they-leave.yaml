@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# Why customers leave. Nobody is indifferent on the right, and most of the unhappy are still there. So fewer
-# leave for indifferent service than the taught 68 of 100.
+# On the right no staff are indifferent, yet most unhappy customers are still unhappy. Indifferent service
+# therefore causes less churn than the 68% that service training teaches.
 #   journeysim demo lessons/why-they-leave.yaml
 
 lesson: Why customers leave
 journey: ../journeys/city-branch.yaml
-behaviour: evidence               # rules of thumb were fitted to the 68 with which the year is compared
+behaviour: evidence               # the default preset was fitted to the 68% that this lesson tests
 seed: 3
 ask: All staff greet everybody and look up. How many of the unhappy are left?
 guesses:

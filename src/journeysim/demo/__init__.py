@@ -1,9 +1,16 @@
-"""The trainer's page: two branches side by side on the same customers, and the lessons shown on it.
+"""The trainer's page: lessons that compare two branches side by side with the same customers.
 
-Owns lesson files, the traces of days that the page draws, the page itself, and the server behind it. Nothing
-moves on the page that was not simulated. It is made for the last row, who see it at 320 × 180 pixels: whoever
-is fine leaves no mark, and only those who are missing or lost have strong colours. Must not know the command
-line.
+- ``lesson`` and ``lesson_loader``: the format of lesson files, and their loading and validation.
+- ``lesson_numbers``: the simulated numbers in a lesson's texts, and checks of the lesson's claims.
+- ``playback``: simulated days and cases, packed for animation.
+- ``year_projection``: the effect of a lesson's change on the number of customers after a year.
+- ``lunch``: the game "Who eats at noon?".
+- ``lesson_page`` and ``page/``: the page's data, and its HTML, CSS and JavaScript.
+- ``server``: the local web server.
+
+Everything that moves on the page comes from a simulation. The page is designed for the back row of a room,
+which sees it at about 320 × 180 pixels: satisfied customers leave no mark, and only absent staff and lost
+customers have strong colours. This package must not import the command line.
 """
 
 from typing import TYPE_CHECKING

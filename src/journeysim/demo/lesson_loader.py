@@ -1,7 +1,7 @@
-"""Loads a lesson with its map and both its branches, and reports everything that is wrong in one go.
+"""Loading and validation of a lesson, its map and its two branches, with all problems reported at once.
 
-A lesson is read as two scenarios: its day without a market, and the year after it with one. So maps, changes,
-behaviours and markets are checked by the code that checks them everywhere.
+A lesson is converted to two scenarios: a single day without a market, and the following year with a market.
+Maps, changes, behaviours and markets are therefore validated by the same code as in any scenario.
 """
 
 from __future__ import annotations
@@ -37,46 +37,49 @@ from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from
 from journeysim.units import MINUTES_PER_DAY, format_time
 
 LESSON_KEY = "lesson"
-"""The key by which a file is known to be a lesson."""
+"""The top-level key that identifies a file as a lesson."""
 TODAY, CHANGED, NO_BAD_STORIES = "Today", "Changed", "Untold"
-"""Options of the scenarios that a lesson is read as, whatever it calls its branches. `NO_BAD_STORIES` is the changed
-branch in a year in which nobody tells a bad story; only lessons about such stories have it."""
+"""Option names in a lesson's scenarios, independent of the names that the lesson gives its branches.
+
+`NO_BAD_STORIES` is the changed branch with negative word of mouth switched off. Only lessons about bad
+stories have this option.
+"""
 YEAR_METRICS = ("customers_end", "told_bad", "lost")
-"""Counts of a year: customers at its end, people told a bad story, customers who left."""
+"""Metrics of a simulated year: final number of customers, people told a bad story, customers lost."""
 YEAR_REPLICATIONS = 10
 
 _SIDES = {"today": TODAY, "changed": CHANGED}
 _NO_BAD_STORIES_PATCHES = {"behaviour.telling.told_bad": 0, "behaviour.complaints.media_reach": 0}
 _SCENARIO_KEYS = ("journey", "behaviour", "seed")
 TEXT_KEYS = ("reveal", "typical", "year", "say")
-"""Keys whose texts may hold numbers."""
+"""Keys whose texts can contain placeholders for simulated numbers."""
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
 
 
 @dataclass(frozen=True)
 class Lesson:
-    """A lesson, loaded and checked."""
+    """A loaded and validated lesson."""
 
-    file: LessonFile  # what the trainer wrote, with what it extends
-    name: str  # the file's name without its endings, by which ``then`` names it
-    folder: Path | None  # where the lesson after it is looked for; None for a text without a file
+    file: LessonFile  # the lesson file, merged with the file that it extends
+    name: str  # file name without language suffix and extension, as used by ``then``
+    folder: Path | None  # folder in which to find the next lesson; None if there is no file
     day: Scenario  # both branches on the lesson's day
-    year: Scenario | None  # both branches in the lesson's market; None without one
-    document: Document = field(repr=False)  # the file as plain data with the places of its values
+    year: Scenario | None  # both branches in the lesson's market; None if it has no market
+    document: Document = field(repr=False)  # raw data with the file position of each value
 
     @property
     def today(self) -> Option:
-        """The branch on the left."""
+        """The option for today's branch, shown on the left."""
         return self.day.options[0]
 
     @property
     def changed(self) -> Option:
-        """The branch on the right."""
+        """The option for the changed branch, shown on the right."""
         return self.day.options[1]
 
     @property
     def playback_span(self) -> Span | None:
-        """Minutes of the lesson's day between which the room watches; None where it watches nothing."""
+        """The start and end of the playback in minutes after midnight, or None if there is no playback."""
         return None if self.file.show is None else _compute_playback_span(self.file.show, self.today)
 
 
@@ -87,24 +90,24 @@ def _compute_playback_span(show: ShowFile, option: Option) -> Span:
 
 
 def is_lesson(document: Document) -> bool:
-    """Whether a document is meant as a lesson."""
+    """Return whether a YAML document is a lesson file."""
     return isinstance(document.data, dict) and LESSON_KEY in document.data
 
 
 def load_lesson(path: str | Path, original: Lesson | None = None) -> Lesson:
-    """Read and check a lesson; see `parse_lesson`.
+    """Read and validate a lesson file; see `parse_lesson`.
 
     Raises
     ------
     InputError
-        Something is wrong with the lesson, its map or its changes; all problems at once.
+        If the lesson, its map or its changes are invalid. All problems are reported at once.
     """
     document, problems = read_leniently(resolve_file(path, "lessons"))
     return parse_lesson(document, problems, original)
 
 
 def find_translated_file(path: Path, language: Language) -> Path:
-    """The file of a lesson in a language, where there is one: ``NAME.zh.yaml`` beside ``NAME.yaml``."""
+    """Return the path of a lesson's translation (``NAME.zh.yaml``), or ``path`` if there is none."""
     stem = _strip_language_suffix(path)
     translated = path.with_name(f"{stem}.{language}{path.suffix}")
     if translated.exists():
@@ -114,7 +117,7 @@ def find_translated_file(path: Path, language: Language) -> Path:
 
 
 def find_next_lesson(lesson: Lesson) -> Path | None:
-    """File of the lesson that comes next, in this one's language where there is one."""
+    """Return the path of the next lesson, in the current lesson's language if a translation exists."""
     if lesson.file.then is None or lesson.folder is None:
         return None
     return find_translated_file(lesson.folder / f"{lesson.file.then}.yaml", lesson.file.language)
@@ -123,17 +126,17 @@ def find_next_lesson(lesson: Lesson) -> Path | None:
 def parse_lesson(
     document: Document, problems: Iterable[Problem] = (), original: Lesson | None = None
 ) -> Lesson:
-    """Check a document that was read, and return the lesson that it describes.
+    """Validate a YAML document and return the lesson that it describes.
 
     Parameters
     ----------
-    problems : what reading it found wrong already; reported together with the rest.
-    original : the lesson that this one translates: its branches are not checked again.
+    problems : problems already found while reading the file; they are reported with any new ones.
+    original : the lesson that this one translates. Unchanged branches are not validated again.
 
     Raises
     ------
     InputError
-        The lesson is wrong; all its problems, in file order.
+        If the lesson is invalid. All problems are reported, in file order.
     """
     problems_found = list(problems)
     merged = resolve_extends(document, problems_found, LESSON_KEY)
@@ -170,7 +173,7 @@ def _build_scenario(
     try:
         return scenario_from_document(document)
     except InputError as error:
-        # Places are the lesson's own; paths are to be as well.
+        # File positions already refer to the lesson file; convert the key paths to match.
         for problem in error.problems:
             path = problem.path
             for side, option in (*_SIDES.items(), ("changed", NO_BAD_STORIES)):
@@ -180,7 +183,7 @@ def _build_scenario(
 
 
 def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
-    """The lesson as a scenario of two options, in which every value keeps its place in the lesson's file."""
+    """Convert a lesson to a scenario document, preserving each value's position in the lesson file."""
     data: dict[str, Any] = {"scenario": "A year later" if in_market else "A day"}
     data |= {key: lesson.data[key] for key in _SCENARIO_KEYS if key in lesson.data}
     wanted = ("set", "remove", "period") if in_market else ("set", "remove")
@@ -198,7 +201,7 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
         data |= {"days": 1, "replications": 1}
 
     def remap_marks(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
-        """Places by where their values stand in the scenario: those of the changed branch in two options."""
+        """Re-key file positions by scenario path; the changed branch maps to two options."""
         moved_marks = {}
         for loc, place in marks.items():
             side = str(loc[0]) if loc else ""
@@ -212,7 +215,10 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
 
 
 def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[str, Any]]) -> Scenario:
-    """The lesson's market, or its day without one, with other options: changes to today's map by name."""
+    """Return the lesson's scenario with new options, each a named set of changes to today's branch.
+
+    The scenario simulates the lesson's market if it has one, and a single day otherwise.
+    """
     scenario = _to_scenario_document(lesson.document, in_market=lesson.year is not None)
     today = scenario.data["options"][TODAY]
     written = {name: {**today, "set": {**today.get("set", {}), **set_}} for name, set_ in options.items()}
@@ -220,27 +226,27 @@ def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[st
 
 
 def build_year_scenario(lesson: Lesson, behaviour: str) -> Scenario:
-    """The year of a lesson in which people judge, tell and leave by another behaviour."""
+    """Return the lesson's one-year scenario with a different behaviour preset or file."""
     year = _to_scenario_document(lesson.document, in_market=True)
     return scenario_from_document(replace(year, data={**year.data, "behaviour": behaviour}))
 
 
 def _disable_bad_stories(option: dict[str, Any]) -> dict[str, Any]:
     patches = option.get("set", {})
-    # What is wrong is said of the option itself.
+    # Invalid changes are reported for the original option, so they need no error here.
     return {**option, "set": {**patches, **_NO_BAD_STORIES_PATCHES}} if isinstance(patches, dict) else option
 
 
 def get_page_metrics(page: str | None) -> tuple[str, ...]:
-    """Counts of a kind of page, before the year later."""
+    """Return the names of the day or case metrics that a page type provides."""
     return CASE_METRICS if page == "case" else DAY_METRICS
 
 
-# What follows takes the lesson as it was read, so that its problems are found beside those of its format.
+# The following checks use the raw document, so that their problems are reported together with schema errors.
 
 
 def _check_texts(document: Document) -> Iterator[Problem]:
-    """Yield a problem for every placeholder that no number can take."""
+    """Yield a problem for each invalid placeholder in a lesson's texts."""
     for key in TEXT_KEYS:
         written = document.data.get(key)
         places = [(key, number) for number in range(len(written))] if isinstance(written, list) else [(key,)]
@@ -253,7 +259,7 @@ def _check_texts(document: Document) -> Iterator[Problem]:
 
 
 def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> tuple[str, str] | None:
-    """Problem of a placeholder and how to mend it; None where a number can take its place."""
+    """Return the problem and hint for an invalid placeholder, or None if it is valid."""
     known = YEAR_METRICS if key == "year" else counted
     kind, _, rest = placeholder.partition(":")
     name, _, side = rest.partition(":")
@@ -292,7 +298,7 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
 
 
 def _check_metric_names(document: Document) -> Iterator[Problem]:
-    """Yield a problem for everything that is expected of something else than what is counted."""
+    """Yield a problem for each unknown metric under ``expect``, and for ``year`` without ``market``."""
     expected, known = document.data.get("expect"), get_page_metrics(document.data.get("page"))
     for name in expected if isinstance(expected, dict) else ():
         if name not in known:
@@ -306,7 +312,7 @@ def _check_metric_names(document: Document) -> Iterator[Problem]:
 
 
 def _check_next_lesson(document: Document) -> Iterator[Problem]:
-    """Yield a problem if the lesson after this one does not stand beside it."""
+    """Yield a problem if the lesson named by ``then`` is not in the same folder."""
     then = document.data.get("then")
     if isinstance(then, str) and document.folder is not None:
         siblings = sorted({_strip_language_suffix(path) for path in document.folder.glob("*.yaml")})
@@ -317,13 +323,13 @@ def _check_next_lesson(document: Document) -> Iterator[Problem]:
 
 
 def has_same_structure(today: Journey, changed: Journey) -> bool:
-    """Whether two maps can be drawn side by side: they differ in numbers, not in what there is."""
+    """Return whether two maps have the same segments, staff groups, queues and touchpoints."""
     sections = ("segments", "staff", "queues", "touchpoints")
     return all(list(getattr(today, section)) == list(getattr(changed, section)) for section in sections)
 
 
 def _check_against_map(document: Document, file: LessonFile, day: Scenario) -> Iterator[Problem]:
-    """Yield a problem for what does not fit the lesson's map."""
+    """Yield a problem for each unknown touchpoint, and for a playback that starts outside opening hours."""
     option = day.options[0]
     for name in file.fault:
         if name not in option.journey.touchpoints:

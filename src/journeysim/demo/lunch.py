@@ -1,4 +1,4 @@
-"""The game "Who eats at noon?": what every plan of lunches does to a branch, on some days and in a year."""
+"""The game "Who eats at noon?": the effect of each lunch plan on abandonment and on yearly churn."""
 
 from __future__ import annotations
 
@@ -36,58 +36,64 @@ from journeysim.units import (
 )
 
 LUNCH_HOURS = (11, 12, 13, 14)
-"""When a lunch can begin; it lasts an hour."""
+"""The hours at which a one-hour lunch break can start."""
 LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN = (
     60 * LUNCH_HOURS[0],
     60 * LUNCH_HOURS[2],
     60 * (LUNCH_HOURS[-1] + 1),
 )
-"""Lunchtime in minutes after midnight, and its middle."""
+"""The start, middle and end of the lunch period, in minutes after midnight."""
 DEMAND_SHIFTS = (0.4, 0.55, 0.25)
-"""By how much more than usual come before the middle of lunchtime, and less after it, or the other way round.
-Assumption: pension day moves that many; the first that changes the answer is taken."""
+"""Relative shifts in arrivals between the first and second half of the lunch period.
+
+Assumption: pension day shifts demand by this much. The first shift that changes the best plan is used.
+"""
 SEED = 1
 _SELECTION_DAYS, _TEST_DAYS = 20, 20
-"""Days on which the best plan is chosen, and others on which it has to prove so."""
+"""Number of days used to select the best plan, and number of held-out days used to test it."""
 _MIN_RELATIVE_DIFFERENCE = 0.2
 _MIN_PLAYERS = 8
 
 
 @dataclass(frozen=True)
 class LunchCrowd:
-    """Who comes to the line at lunchtime on a day; a room of 21 people are the 21 with the least patience."""
+    """The customers who queue at lunchtime on one day, least patient first.
 
-    visits: IntArray  # their numbers on that day, by patience
-    patience_min: FloatArray  # minutes that each would wait; infinite for those who never give up
-    abandoned: BoolArray  # whether each does, shape (plans, people)
+    An audience of 21 people plays the 21 least patient customers.
+    """
+
+    visits: IntArray  # visit indices within the day, sorted by patience
+    patience_min: FloatArray  # patience in minutes; infinite for customers who never abandon
+    abandoned: BoolArray  # whether each customer abandons the queue, shape (plans, people)
 
 
 @dataclass(frozen=True)
 class LunchPlanResults:
-    """Days on which customers come at the same hours, simulated with every plan."""
+    """The results of simulating every lunch plan on days with the same arrival profile."""
 
-    journeys: Sequence[Journey]  # the branch with each plan
-    days: Sequence[OpenDay]  # all of one date, each with luck of its own
-    abandonments: IntArray  # how many do, shape (plans, days)
-    crowds: Sequence[LunchCrowd]  # of each day
+    journeys: Sequence[Journey]  # the map for each plan
+    days: Sequence[OpenDay]  # the same date, each with independent random numbers
+    abandonments: IntArray  # number of customers who abandon, shape (plans, days)
+    crowds: Sequence[LunchCrowd]  # one per day
 
     @cached_property
     def best_plan(self) -> int:
-        """Number of the plan with which fewest give up, on the days on which it is chosen."""
+        """The index of the plan with the lowest abandonment on the selection days."""
         return int(self.abandonments[:, :_SELECTION_DAYS].mean(axis=1).argmin())
 
     def is_clearly_worse(self, plan: int, other: int) -> bool:
-        """Whether clearly more give up with a plan than with another, on days that chose neither."""
+        """Return whether ``plan`` has clearly higher abandonment than ``other`` on the held-out days."""
         tested = self.abandonments[:, _SELECTION_DAYS:].astype(np.float64)
         least = _MIN_RELATIVE_DIFFERENCE * float(tested[other].mean())
         return paired_difference(tested[plan], tested[other]).low > least
 
     def select_typical_days(self, count: int, worse: int | None = None) -> list[int]:
-        """Places of the days to show: those most like the mean.
+        """Return the indices of the ``count`` days whose abandonment is closest to the mean.
 
         Parameters
         ----------
-        worse : a plan with which more are to give up than with the best one, in a room of any size.
+        worse : a plan that should lose more customers than the best plan for any audience size. Days on which
+            it does are preferred.
         """
         means = self.abandonments.mean(axis=1, keepdims=True)
         distances = np.abs(self.abandonments - means).sum(axis=0)
@@ -104,12 +110,12 @@ class LunchPlanResults:
 
 
 def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) -> LunchPlanResults:
-    """Simulate some days with every plan; all have the same customers.
+    """Simulate every lunch plan on the same days, with common random numbers.
 
     Parameters
     ----------
-    journeys : the branch with each plan.
-    group : staff group that eats.
+    journeys : the map for each plan.
+    group : the staff group whose lunch breaks are planned.
     """
     days = [OpenDay(number, day.date) for number in range(_SELECTION_DAYS + _TEST_DAYS)]
     streams = RandomStreams(SEED, REPLICATION)
@@ -128,12 +134,11 @@ def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) 
 def find_contrasting_days(
     journeys: Sequence[Journey], day: OpenDay, group: str
 ) -> tuple[LunchPlanResults, LunchPlanResults] | None:
-    """Days on which most come early, and others on which most come late, each with another best plan.
+    """Return results for an early and a late demand peak that call for different lunch plans.
 
     Returns
     -------
-    None where no shift of customers makes the best plan of either day lose more than that of the other,
-    beyond luck.
+    None if no shift in demand makes each peak's best plan significantly worse on the other peak.
     """
     for shift in DEMAND_SHIFTS:
         try:
@@ -141,7 +146,7 @@ def find_contrasting_days(
                 simulate_lunch_plans(_shift_arrivals(journeys, day, part), day, group)
                 for part in (shift, -shift)
             )
-        except InputError:  # arrivals on record may say who comes, which the map then does not
+        except InputError:  # arrivals from a log can supply a customer mix that the map itself lacks
             return None
         if late.is_clearly_worse(early.best_plan, late.best_plan) and early.is_clearly_worse(
             late.best_plan, early.best_plan
@@ -151,7 +156,7 @@ def find_contrasting_days(
 
 
 def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> list[Journey]:
-    """The branch with as many more customers before the middle of lunchtime, and as many fewer after it."""
+    """Return the maps with arrivals raised by ``shift`` early in the lunch period and lowered late."""
     journey = journeys[0]
     steps = journey.per_hour_on(day.date)
     minutes = sorted({minute for minute, _rate in steps} | {LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN})
@@ -165,12 +170,12 @@ def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> 
     others = ("counts", "from_log", "day_factor", "day_of_week")
     gone = [f"arrivals.{name}" for name in others if getattr(journey.arrivals, name) is not None]
     arrivals = journey.patched({"arrivals.per_hour": per_hour, "arrivals.scale": 1}, gone).arrivals
-    # Written anew, so that nothing is kept that was worked out for other customers.
+    # Rebuild each map, to discard values that were cached for the old arrivals.
     return [each.model_copy(update={"arrivals": arrivals}).with_staff({}) for each in journeys]
 
 
 def _find_abandoned_visits(batch: SimulatedDays, lines: Sequence[int]) -> BoolArray:
-    """Whether each visitor left one of some lines in vain, shape (visits,)."""
+    """Return whether each visitor left one of the given queues unserved, shape (visits,)."""
     steps = batch.steps
     abandoned = np.zeros(batch.arrivals.tick.size, dtype=np.bool_)
     abandoned[steps.visit[np.isin(steps.queue, lines) & np.isin(steps.outcome, UNSERVED_OUTCOMES)]] = True
@@ -178,7 +183,7 @@ def _find_abandoned_visits(batch: SimulatedDays, lines: Sequence[int]) -> BoolAr
 
 
 def _build_crowds(batch: SimulatedDays, abandoned: BoolArray, lines: Sequence[int]) -> Iterator[LunchCrowd]:
-    """Yield the crowd of each day."""
+    """Yield the lunchtime customers of each day in a batch."""
     steps, came = batch.steps, batch.arrivals.tick
     patience = np.full(came.size, -1, dtype=np.int64)
     in_line = np.isin(steps.queue, lines)
@@ -196,34 +201,34 @@ def _build_crowds(batch: SimulatedDays, abandoned: BoolArray, lines: Sequence[in
 
 _STAFF_COUNT_RANGE = range(3, 7)
 _ROUNDS = 3
-"""Days of each kind that can be played."""
+"""Number of playable days for each demand profile."""
 _MAX_PLAYERS = 60
-"""In the room."""
+"""Maximum size of the audience."""
 
 LunchPlan = str
-"""How many eat from each of `LUNCH_HOURS` on: ``0310``."""
+"""The number of staff who start lunch at each of `LUNCH_HOURS`, as digits: ``0310``."""
 
 
 class UnplayableGameError(InputError):
-    """A branch in which nobody can plan who eats when, and why."""
+    """An error that explains why the lunch game cannot be played with a map."""
 
 
 class LunchGame:
-    """All plans of a branch's lunches, with their days and their years.
+    """All possible lunch plans of a branch, with their simulated days and years.
 
     Parameters
     ----------
-    lesson : whose page is the game.
+    lesson : a lesson whose page is the lunch game.
 
     Attributes
     ----------
-    lost : by plan, customers lost in a year beside the best one; 0 where that may be luck.
-    year_progress : share of the years that is simulated, of those that are being simulated.
+    lost : customers lost in a year by each plan, compared with the best plan; 0 if not significant.
+    year_progress : completed share of the one-year simulation that is in progress.
 
     Raises
     ------
-    Unplayable
-        The plan cannot be chosen there.
+    UnplayableGameError
+        If the branch's opening hours or staffing do not suit the game.
     """
 
     def __init__(self, lesson: Lesson) -> None:
@@ -247,22 +252,22 @@ class LunchGame:
 
     @property
     def journeys(self) -> list[Journey]:
-        """The branch with each plan."""
+        """The map for each lunch plan."""
         return [option.journey for option in self._options.options]
 
     def build_game_data(
         self, pack: Callable[[Sequence[PlaybackDay]], int] = lambda _days: 0, progress: Progress | None = None
     ) -> dict[str, Any]:
-        """Simulate some days of all plans, and return all that the page needs to know.
+        """Simulate every lunch plan on several days and return the game's page data.
 
         Parameters
         ----------
-        pack : keeps days, and returns the number of their pack.
+        pack : a function that stores days and returns the index of their pack.
 
         Raises
         ------
-        Unplayable
-            Nobody ever gives up, so that no plan is better than another.
+        UnplayableGameError
+            If no customer ever abandons the queue, so that all plans are equally good.
         """
         group, day = self._staff.group, self._lesson.today.days[0]
         journeys = self.journeys
@@ -270,7 +275,7 @@ class LunchGame:
         abandoned = dict(zip(self.plans, typical.abandonments.mean(axis=1).tolist(), strict=True))
         if not any(abandoned.values()):
             raise _make_unplayable_error(lazy_format("nobody gives up there, no matter who eats when"))
-        # So few days do not tell apart what differs by a customer a day: then the one that shares it is best.
+        # Too few days to resolve a difference of one customer a day, so prefer plans that stagger lunches.
         self._best = min(self.plans, key=lambda plan: abandoned[plan] + max(map(int, plan)))
         two = find_contrasting_days(journeys, day, group)
         kinds = (
@@ -287,31 +292,32 @@ class LunchGame:
             if progress is not None:
                 progress(_ROUNDS * len(days), _ROUNDS * len(kinds))
         return {
-            "group": list(journeys[0].staff).index(group),  # staff group that eats, by number
+            "group": list(journeys[0].staff).index(group),  # index of the staff group
             "eaters": self._staff.people,
             "plans": self.plans,
             "best": self._best,
-            # how many give up on a usual day with the best plan, and with the worst
+            # abandonments on a typical day with the best plan and with the worst
             "usual": (round(abandoned[self._best]), round(max(abandoned.values()))),
-            # two, of which the second has another best plan; or the usual one alone
+            # two demand profiles with different best plans, or only the typical profile
             "days": days,
-            "customers": count_initial_customers(self._lesson),  # of the bank before a year; 0 without one
-            # by plan, customers lost in a year; a served page asks for those that are missing. None: no year.
+            # at the start of the year; 0 if there is no year
+            "customers": count_initial_customers(self._lesson),
+            # customers lost in a year by plan, or None without a year; a served page fetches missing plans
             "lost": self.lost if self._lesson.year else None,
         }
 
     def _build_day_data(
         self, kind: LunchPlanResults, places: Sequence[int], pack: Callable[[Sequence[PlaybackDay]], int]
     ) -> dict[str, Any]:
-        """A kind of day as the page needs it, with the days of some rounds."""
+        """Return the page data for one demand profile, with one simulated day per round."""
         behaviour, date = self._lesson.today.behaviour, kind.days[0].date
         per_hour = kind.journeys[0].per_hour_on(date)
         return {
             "best": self.plans[kind.best_plan],
             "coming": [
                 round(get_step_value(per_hour, 60 * hour)) for hour in LUNCH_HOURS
-            ],  # customers an hour
-            # by round, the pack with a day of all plans, in order
+            ],  # arrivals per hour
+            # for each round, the pack that holds the day under every plan, in plan order
             "packs": [
                 pack(
                     [
@@ -321,8 +327,8 @@ class LunchGame:
                 )
                 for place in places
             ],
-            # by round, who comes at lunchtime, those with the least patience first: the number of the visit,
-            # and minutes of patience; 0: for ever. The people of a room are the first of them.
+            # for each round, the lunchtime customers as (visit index, patience in minutes or 0 if unlimited),
+            # least patient first. The audience plays the first customers in the list.
             "crowds": [
                 [
                     (int(visit), 0 if patience == inf else round(patience, 1))
@@ -333,19 +339,19 @@ class LunchGame:
         }
 
     def request_year(self, plan: LunchPlan) -> dict[str, float]:
-        """Customers lost in a year of a plan, or how much of it is simulated; the first to ask begins it."""
+        """Return a plan's yearly customer loss if known; otherwise start simulating and return progress."""
         if plan in self.lost:
             return {"lost": self.lost[plan]}
         if plan not in self._requested_plans:
             self._requested_plans.add(plan)
-            # In this process alone, which can then be stopped at any time.
+            # Use no worker processes, so that the program can be stopped at any time.
             threading.Thread(target=self.simulate_years, args=([plan], None, 1), daemon=True).start()
         return {"done": self.year_progress}
 
     def simulate_years(
         self, plans: Iterable[LunchPlan], progress: Progress | None = None, jobs: int | None = None
     ) -> None:
-        """Simulate years of plans beside that of the best one, unless they are known, and keep them."""
+        """Simulate and save the yearly customer loss, relative to the best plan, of plans not yet known."""
         with self._simulation_lock:
             asked = [plan for plan in plans if plan not in self.lost]
             if not asked or self._lesson.year is None:
@@ -368,7 +374,7 @@ class LunchGame:
 
 
 class _LunchStaff(NamedTuple):
-    """A staff group, how many of it eat, and how many are on duty if nobody does, by day and time."""
+    """A staff group, the number who take a lunch break, and the group's roster without breaks."""
 
     group: str
     people: int
@@ -376,7 +382,7 @@ class _LunchStaff(NamedTuple):
 
 
 def _apply_lunch_plan(roster: Mapping[str, Mapping[str, int]], plan: LunchPlan) -> dict[str, dict[str, int]]:
-    """A roster with the lunches of a plan."""
+    """Return a roster with the lunch breaks of a plan subtracted."""
     away = {60 * hour: int(eat) for hour, eat in zip(LUNCH_HOURS, plan, strict=True)}
 
     def on_duty(steps: StepFunction) -> dict[str, int]:
@@ -390,12 +396,12 @@ def _apply_lunch_plan(roster: Mapping[str, Mapping[str, int]], plan: LunchPlan) 
 
 
 def _to_roster_steps(counts: Mapping[str, int]) -> StepFunction:
-    """Counts by time of day as steps."""
+    """Convert staff counts keyed by ``HH:MM`` to a step function."""
     return tuple((60 * int(time[:2]) + int(time[3:]), count) for time, count in counts.items())
 
 
 def _choose_lunch_staff(option: Option) -> _LunchStaff:
-    """The largest staff group that fits the game; whoever only helps out at lunchtime does not eat."""
+    """Return the largest staff group that suits the game, not counting lunchtime relief staff."""
     journey, day = option.journey, option.days[0]
     hours = journey.hours_on(day.date)
     if hours is None or not any(
@@ -415,7 +421,7 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
         if shift.break_min
     ]
     journey = journey.patched({}, breaks)
-    # The back office is seen by no customer.
+    # Only consider staff who face customers.
     points = [point for point in journey.touchpoints.values() if point.lane == "front"]
     groups = journey.groups_serving(line for point in points for line in journey.lines_of(point))
     candidates = [
@@ -436,7 +442,7 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
 
 def _build_lunch_staff(journey: Journey, group: str, day: date) -> _LunchStaff:
     counts = journey.count_of(group)
-    if counts is None:  # dates of one weekday differ
+    if counts is None:  # the roster differs between dates of the same weekday
         counts = {format_time(minute): int(count) for minute, count in journey.roster_on(group, day)}
     is_by_day = any(isinstance(value, dict) for value in counts.values())
     steps = _to_roster_steps(counts.get(WEEKDAYS[day.weekday()], {}) if is_by_day else counts)

@@ -1,11 +1,11 @@
-"""Simulated days and cases as a room sees them, and how the page gets them.
+"""Simulated days and cases prepared for playback on the trainer's page.
 
-Of a day: who has left by when, how, and their evening, by the market's own rules for visitors of whom nothing
-else is known. Of a case: every contact, and whose fault it was.
+A day records when and how each visit ended and what the visitor did afterwards, using the market's rules for
+customers with no history. A case records every contact and whose fault it was.
 
-Several days go into one pack, column by column, so that what is equal on related days (the same customers,
-the same service times) stands close together and is stored once: a day of the city branch takes 4 KB, one
-like it half as much. ``page/trace.js`` reads it.
+Several days are packed together, column by column, so that values shared by related days (the same customers
+and service times) are adjacent and compress well. A day of the city branch takes 4 KB, and each similar day
+half as much. ``page/trace.js`` reads the packs.
 """
 
 from __future__ import annotations
@@ -47,20 +47,20 @@ from journeysim.market.word_of_mouth import sample_stories
 from journeysim.units import TICKS_PER_MINUTE, BoolArray, FloatArray, IntArray, to_minutes, to_ticks
 
 COMPLAINTS = ("grumble", "complain", "media")
-"""Who hears a complaint: the visitor's own circle, the bank, or everybody."""
+"""The kinds of complaint: to friends and family, to the bank, or in public."""
 _TEMPERS = (VisitReaction.GRUMBLES, VisitReaction.COMPLAINS, VisitReaction.GOES_PUBLIC)
 
 
 @dataclass(frozen=True)
 class VisitAftermath:
-    """What visitors do after their visit; all of shape (visits,)."""
+    """The complaints and word of mouth that follow each visit; all arrays have shape (visits,)."""
 
-    temper: IntArray  # a `VisitReaction`, by which each complains or does not
-    is_answered: BoolArray  # whether the visitor complained to the bank and had an answer the same day
-    bad_story_recipients: IntArray  # how many people each tells of a bad visit
+    temper: IntArray  # the `VisitReaction`, which says whether and how the visitor complains
+    is_answered: BoolArray  # whether the visitor complained to the bank and got a same-day answer
+    bad_story_recipients: IntArray  # number of people told about a bad visit
 
     def count_reactions(self, chosen: BoolArray) -> tuple[int, ...]:
-        """People told of a bad visit, and visitors by `COMPLAINTS`, of the chosen visits."""
+        """Return the number of people told a bad story and the counts of `COMPLAINTS` for some visits."""
         complaints = np.bincount(self.temper[chosen], minlength=len(VisitReaction))
         return int(self.bad_story_recipients[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
 
@@ -68,7 +68,7 @@ class VisitAftermath:
 def simulate_aftermath(
     arrivals: ArrivalArrays, scores: VisitScores, behaviour: Behaviour, streams: RandomStreams
 ) -> VisitAftermath:
-    """Let everybody who came on a day go home and talk."""
+    """Simulate the complaints and word of mouth that follow one day's visits."""
     size = arrivals.tick.size
     visits = Visits(
         person=np.arange(size),
@@ -89,7 +89,7 @@ def simulate_aftermath(
 
 
 def _make_newcomer_state(people: int) -> State:
-    """People who come for the first time."""
+    """Return the market state of first-time customers with no history."""
     numbers, scores = np.zeros((6, people), dtype=np.int64), np.zeros((2, people))
     return State(
         segment=numbers[0],
@@ -108,12 +108,12 @@ def _make_newcomer_state(people: int) -> State:
 
 
 REPLICATION = 0
-"""Whose luck is shown: that of the first replication, so that a run of the same seed has the same day."""
+"""The replication that is shown: the first, so that a run with the same seed has the same day."""
 UNSERVED_OUTCOMES = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
 
 
 class Pile(IntEnum):
-    """Where those who have left are counted: each visitor in one pile."""
+    """The outcome under which a finished visit is counted on the page; each visit has exactly one."""
 
     GAVE_UP = 0
     UNHAPPY = 1
@@ -123,30 +123,33 @@ class Pile(IntEnum):
 PILES = tuple(pile.name.lower() for pile in Pile)
 WAIT, BUSY, TOLD_BAD = "wait_mean_min", "busy", "told_bad"
 DAY_METRICS = (*PILES, WAIT, BUSY, TOLD_BAD, *COMPLAINTS)
-"""Counts of a day: people in each pile, the mean wait, how busy the busiest staff are, 0..1, people who are
-told of a bad visit, and visitors who complain, by who hears it."""
+"""The metrics of a day.
+
+They are the visitors in each `Pile`, the mean wait, the utilisation (0 to 1) of the busiest staff group, the
+people told about a bad visit, and the complaints of each kind.
+"""
 
 
 @dataclass(frozen=True)
 class PlaybackDay:
     """A simulated day with the scores of its visits."""
 
-    simulated: SimulatedDays  # the day alone, as an engine gave it
-    # what its visits felt like; a complaint that is answered at once leaves nobody unhappy
+    simulated: SimulatedDays  # the engine's output for this one day
+    # visit scores; a customer whose complaint is answered at once counts as satisfied
     scores: VisitScores
-    aftermath: VisitAftermath  # what its visitors do afterwards
-    attentive: FloatArray  # chance of an attentive encounter, 0..1, by staff group
-    breaks: tuple[tuple[Span, ...], ...]  # of the people of each staff group, minutes after midnight
+    aftermath: VisitAftermath  # complaints and word of mouth
+    attentive: FloatArray  # probability of an attentive encounter, by staff group
+    breaks: tuple[tuple[Span, ...], ...]  # breaks by staff group, in minutes after midnight
 
     @cached_property
     def departure_ticks(self) -> IntArray:
-        """Ticks after midnight at which each visitor left, shape (visits,)."""
+        """The time at which each visitor left, in ticks after midnight, shape (visits,)."""
         steps = self.simulated.steps
         return np.asarray(steps.ended[np.append(steps.step, 1)[1:] == 1])
 
     @cached_property
     def pile(self) -> IntArray:
-        """`Pile` of each visit, shape (visits,): by how it ended, then by its score."""
+        """The `Pile` of each visit, determined by its outcome and then its score, shape (visits,)."""
         steps = self.simulated.steps
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
         abandoned = np.isin(steps.outcome[deciding], UNSERVED_OUTCOMES)
@@ -154,16 +157,16 @@ class PlaybackDay:
         return np.where(abandoned, Pile.GAVE_UP, served)
 
     def select_visits(self, name: str) -> BoolArray:
-        """Shape (visits,), who is in a pile of `PILES`, or tells others of a bad visit (`TOLD_BAD`)."""
+        """Return a mask of the visits in one of `PILES`, or of those that cause a bad story (`TOLD_BAD`)."""
         return self.aftermath.bad_story_recipients > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
 
     def compute_metrics(self, until_min: float | None = None) -> Mapping[str, float]:
-        """Return `DAY_METRICS` by name.
+        """Return the day's `DAY_METRICS` by name.
 
         Parameters
         ----------
-        until_min : count who has left by then, minutes after midnight; None: everybody. How busy staff are is
-            always that of the whole day.
+        until_min : count only visitors who have left by this time, in minutes after midnight; None counts
+            all. Utilisation always refers to the whole day.
         """
         departed = self.departure_ticks <= (
             self.departure_ticks.max(initial=0) if until_min is None else to_ticks(until_min)
@@ -179,7 +182,7 @@ class PlaybackDay:
         )
 
     def _compute_mean_wait_min(self, departed: BoolArray) -> float:
-        """Mean wait over all queues of those visits that joined one."""
+        """Return the mean total wait, in minutes, of the departed visitors who joined a queue."""
         steps = self.simulated.steps
         joined = steps.joined_queue & departed[steps.visit]
         visits = np.unique(steps.visit[joined]).size
@@ -193,13 +196,13 @@ class PlaybackDay:
 
 
 def simulate_playback_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -> PlaybackDay:
-    """Simulate one day of a map.
+    """Simulate one day of a map and score its visits for playback.
 
     Parameters
     ----------
-    behaviour : how visitors judge a visit.
+    behaviour : the parameters by which visitors judge a visit.
     day : an open day of the map.
-    seed : seed of all luck; equal seeds bring the same customers, whatever else differs.
+    seed : random seed. The same seed gives the same customers, whatever else differs.
     """
     streams = RandomStreams(seed, REPLICATION)
     *_, batch = simulate_batches(journey, (*list_warm_up_days(journey, day), day), streams)
@@ -218,33 +221,33 @@ def simulate_playback_day(journey: Journey, behaviour: Behaviour, day: OpenDay, 
 
 FAULT_PARTIES = ("bank", "customer", "nobody")
 CASE_METRICS = ("contacts", "weeks", *FAULT_PARTIES)
-"""Counts of a case: contacts, weeks from the first to the last, and contacts by whose fault."""
+"""The metrics of a case: contacts, weeks from first to last contact, and contacts by party at fault."""
 DAYS_PER_WEEK = 7
 
 
 @dataclass(frozen=True)
 class PlaybackContact:
-    """One contact of a case."""
+    """One contact between the customer and the bank within a case."""
 
-    day: date  # its date
-    touchpoints: tuple[str, ...]  # in order; those behind the scenes only where there are no others
-    fault: str  # whose it was that it was needed, one of `FAULT_PARTIES`
+    day: date  # date of the contact
+    touchpoints: tuple[str, ...]  # in order; back-office touchpoints only if there are no others
+    fault: str  # the party that made the contact necessary, one of `FAULT_PARTIES`
 
 
 @dataclass(frozen=True)
 class PlaybackCase:
-    """A case that is settled."""
+    """A resolved case, as a sequence of contacts."""
 
     contacts: tuple[PlaybackContact, ...]  # in order
 
     def compute_metrics(self) -> Mapping[str, float]:
-        """Return `CASE_METRICS` by name."""
+        """Return the case's `CASE_METRICS` by name."""
         weeks = (self.contacts[-1].day - self.contacts[0].day).days / DAYS_PER_WEEK
         faults = [sum(contact.fault == party for contact in self.contacts) for party in FAULT_PARTIES]
         return dict(zip(CASE_METRICS, (len(self.contacts), weeks, *faults), strict=True))
 
     def with_names(self, names: Mapping[str, str]) -> PlaybackCase:
-        """The case with other names for some touchpoints."""
+        """Return the case with some touchpoints renamed for display."""
         return PlaybackCase(
             tuple(
                 replace(contact, touchpoints=tuple(names.get(name, name) for name in contact.touchpoints))
@@ -256,13 +259,14 @@ class PlaybackCase:
 def simulate_resolved_cases(
     journey: Journey, days: Sequence[OpenDay], seed: int, fault: Mapping[str, str]
 ) -> Iterator[tuple[int, PlaybackCase]]:
-    """Yield cases with their numbers as they are settled, none of which began before the first day.
+    """Simulate some days and yield each case with its number as soon as the case is resolved.
 
-    Equal seeds give a case the same number and the same customer, whatever else differs.
+    No case starts before the first day. With the same seed, a case has the same number and the same customer,
+    whatever else differs.
 
     Parameters
     ----------
-    fault : one of `FAULT_PARTIES` by touchpoint.
+    fault : the party at fault (one of `FAULT_PARTIES`) by touchpoint.
     """
     in_front = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
     open_cases: dict[int, tuple[PlaybackContact, ...]] = {}
@@ -281,7 +285,7 @@ def simulate_resolved_cases(
 def _build_contacts(
     batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]
 ) -> Iterator[PlaybackContact]:
-    """Each visit of a batch as a contact."""
+    """Yield one contact for each visit in a batch."""
     steps, names = batch.steps, batch.plan.touchpoints
     first = np.flatnonzero(steps.step == 1)
     for start, end, day in zip(first, np.append(first[1:], steps.step.size), batch.arrivals.day, strict=True):
@@ -294,11 +298,14 @@ def _build_contacts(
 
 
 def pack_days(days: Sequence[PlaybackDay]) -> bytes:
-    """Days as JSON, compressed as browsers know it ("deflate"); related ones belong side by side.
+    """Serialise days as JSON compressed with "deflate", which browsers can decompress.
+
+    Similar days compress best when they are adjacent.
 
     Returns
     -------
-    Of ``visits``, their ``steps`` and ``changes`` of capacity the columns by name, each a list for every day.
+    The tables ``visits``, ``steps`` and ``changes`` (of capacity). Each maps a column name to one list per
+    day.
     """
     columns = [_build_columns(day) for day in days]
     together = {
@@ -309,13 +316,15 @@ def pack_days(days: Sequence[PlaybackDay]) -> bytes:
 
 
 def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
-    """The columns of a day, by what their rows are.
+    """Return the columns of a day's ``visits``, ``steps`` and ``changes`` tables.
 
-    Of a visit ``came`` is seconds since the one before (of the first, since midnight), and ``kind`` the
-    number of its segment and need. Of a step ``early`` is seconds in line before an appointment, which count
-    for nothing, and ``held`` those for which the server was not yet free afterwards, but kept or wrapping up.
-    Of a change ``machine`` is the number of one that breaks down or is up again, or 0, ``at_lunch`` how many
-    of the group have their break, and ``attentive`` the percentage of its encounters that are.
+    - Visits: ``came`` is the seconds since the previous arrival (since midnight for the first), and ``kind``
+      is the index of the segment and need.
+    - Steps: ``early`` is the seconds spent in the queue before an appointment, which do not count as waiting.
+      ``held`` is the seconds for which the server stays blocked or wraps up after the service.
+    - Changes: ``machine`` is the number of a machine that breaks down or is repaired (otherwise 0),
+      ``at_lunch`` is the number of staff on a break, and ``attentive`` is the percentage of attentive
+      encounters.
     """
     steps, arrivals = day.simulated.steps, day.simulated.arrivals
     came, joined = _to_seconds(arrivals.tick), _to_seconds(steps.joined)
@@ -365,37 +374,37 @@ def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
 
 
 def _to_seconds(ticks: IntArray) -> IntArray:
-    """Whole seconds; rounded before they are subtracted, so that services stay apart."""
+    """Round ticks to whole seconds; rounding before subtracting keeps services from overlapping."""
     seconds: IntArray = np.rint(ticks * (60 / TICKS_PER_MINUTE)).astype(np.int64)
     return seconds
 
 
 _SHORT_WAIT_RANGE_MIN = (1, 5)
-"""A wait that is worth telling, and nobody's reason for anything."""
+"""The range of waits, in minutes, that are worth mentioning but too short to annoy a customer."""
 
 
 @dataclass(frozen=True)
 class FollowedCustomer:
-    """One customer who is followed through both branches."""
+    """A customer whom the page follows through both branches."""
 
-    name: str  # invented; the customer is a simulated one
-    visits: tuple[int, int]  # number of the visit on both days, from 0
+    name: str  # an invented name for the simulated customer
+    visits: tuple[int, int]  # index of the visit in each branch
 
 
 def choose_followed_customer(
     name: str, today: PlaybackDay, changed: PlaybackDay, metric: str, playback_span: Span
 ) -> FollowedCustomer | None:
-    """Choose a customer who fared well in one branch and badly in the other; None where nobody did.
+    """Choose a customer with a good visit in one branch and a bad visit in the other, or return None.
 
-    All staff looked at them, unless attention is what differs, and they met people, not machines. Of those
-    with the shortest way through the branch, some waited shortly where they fared well; of them it is the one
-    whose two visits felt most different.
+    Candidates are ranked by these criteria, in order: staff were attentive (unless attentiveness is what
+    differs), no machine served the customer, the route was short, the good visit had a short wait, and the
+    two visits' scores differ most.
 
     Parameters
     ----------
-    metric : what the question is about, see `PlaybackDay.select_visits`: the visit that went badly is counted there,
-        or anywhere else if that is ``fine``.
-    playback_span : minutes after midnight of the film, within which both visits begin and end.
+    metric : the outcome that the question is about (see `PlaybackDay.select_visits`). The bad visit must have
+        this outcome, or any other outcome if the metric is ``fine``.
+    playback_span : the playback period in minutes after midnight. Both visits must fall within it.
     """
 
     def went_badly(day: PlaybackDay) -> BoolArray:
@@ -430,19 +439,19 @@ def choose_followed_customer(
 
 
 def _count_steps(day: PlaybackDay) -> IntArray:
-    """Touchpoints of each visit, shape (visits,)."""
+    """Return the number of touchpoints in each visit, shape (visits,)."""
     return np.bincount(day.simulated.steps.visit, minlength=day.pile.size)
 
 
 def _find_ignored_visits(day: PlaybackDay, groups: BoolArray) -> BoolArray:
-    """Whether somebody of some staff groups did not look at each visitor, shape (visits,)."""
+    """Return whether each visitor met indifferent staff from the given groups, shape (visits,)."""
     steps = day.simulated.steps
     by_them = (steps.group >= 0) & groups[steps.group]
     return np.bincount(steps.visit, by_them & day.scores.indifferent, minlength=day.pile.size) > 0
 
 
 def _find_machine_visits(day: PlaybackDay) -> BoolArray:
-    """Whether each visitor was served by a machine, shape (visits,)."""
+    """Return whether each visitor was served by a machine, shape (visits,)."""
     steps = day.simulated.steps
     is_machine = np.array([group.is_machine for group in day.simulated.plan.group_plans])
     by_machine = (steps.group >= 0) & is_machine[steps.group]
@@ -450,7 +459,7 @@ def _find_machine_visits(day: PlaybackDay) -> BoolArray:
 
 
 def _find_short_waits(day: PlaybackDay) -> BoolArray:
-    """Whether each visitor waited, and for no longer than anybody calls short, shape (visits,)."""
+    """Return whether each visitor's total wait is within `_SHORT_WAIT_RANGE_MIN`, shape (visits,)."""
     steps = day.simulated.steps
     wait = np.bincount(steps.visit, steps.compute_waits(), minlength=day.pile.size)
     return (wait >= to_ticks(_SHORT_WAIT_RANGE_MIN[0])) & (wait <= to_ticks(_SHORT_WAIT_RANGE_MIN[1]))

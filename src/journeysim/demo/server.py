@@ -1,7 +1,7 @@
-"""Serves the page on this machine alone.
+"""A web server for the trainer's page that is reachable only from the local machine.
 
-It answers GET of the page, to nobody but whoever opens it here: a name that leads here from elsewhere, and a
-page of another origin, are refused.
+It answers only GET requests made locally. Requests with a foreign host name (DNS rebinding) or from another
+origin are refused.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from journeysim.language import LANGUAGES, lazy_format, render_message
 
 LOOPBACK = "127.0.0.1"
 DEFAULT_PORT = 8765
-"""Where the page is, unless something else is there already: a reload finds it again."""
+"""The port used unless it is taken; a fixed port lets a browser reload the page after a restart."""
 
 _TIMEOUT_S = 10
 _HEADERS = {
@@ -36,17 +36,17 @@ _HEADERS = {
 
 
 class PageServer(ThreadingHTTPServer):
-    """A page on the loopback interface.
+    """An HTTP server for the trainer's page on the loopback interface.
 
     Parameters
     ----------
-    page : the whole HTML file.
-    port : where to listen; 0 takes any free one.
-    lunch_games : games whose years the page may ask for, by the key of their lesson.
+    page : the complete HTML file.
+    port : the port to listen on; 0 selects any free port.
+    lunch_games : the games whose yearly results the page can request, by lesson key.
     """
 
     daemon_threads = True
-    allow_reuse_address = os.name != "nt"  # there two servers would listen at one port
+    allow_reuse_address = os.name != "nt"  # on Windows, two servers could then share a port
     request_queue_size = 32
 
     def __init__(
@@ -58,30 +58,30 @@ class PageServer(ThreadingHTTPServer):
         super().__init__((LOOPBACK, port), _PageRequestHandler)
 
     def set_complete_page(self, page: str) -> None:
-        """Give the whole page to one that was opened with its first lesson, and to whoever opens it now."""
+        """Replace the first-lesson-only page with the complete page, and answer waiting requests."""
         self.page = page.encode()
         self.is_complete.set()
 
     @property
     def address(self) -> str:
-        """Address of the page."""
+        """The URL of the page."""
         return f"http://{LOOPBACK}:{self.server_port}/"
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Leave it unsaid that a browser hung up; anything else is a fault of ours."""
+        """Ignore dropped browser connections, and report any other error."""
         if not isinstance(sys.exception(), OSError):
             super().handle_error(request, client_address)
 
 
 class _PageRequestHandler(BaseHTTPRequestHandler):
-    """Answers one connection."""
+    """The handler for one HTTP connection to the page server."""
 
     server: PageServer
     timeout = _TIMEOUT_S
     server_version, sys_version = "journeysim", ""
 
     def do_GET(self) -> None:
-        """Answer with the page, or with the year of a plan."""
+        """Respond with the page or with the yearly result of a lunch plan."""
         if not self._is_same_origin():
             self._respond(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), "text/plain; charset=utf-8")
         elif self.path == "/":
@@ -95,7 +95,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
             self._respond(HTTPStatus.NOT_FOUND)
 
     def _explain_refusal(self) -> str:
-        """Say how to open the page, in every language, since the reader's is unknown."""
+        """Return instructions for opening the page, in every language because the reader's is unknown."""
         sentence = lazy_format(
             "This page opens only on the computer that runs it: type {} into the browser's address bar.",
             self.server.address,
@@ -103,7 +103,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         return "\n".join(render_message(language, sentence) for language in LANGUAGES)
 
     def _is_same_origin(self) -> bool:
-        """Whether a person opened the page here, or the page itself asks."""
+        """Return whether the request comes from the local user or from the page itself."""
         port = self.server.server_port
         hosts = {f"{name}:{port}" for name in (LOOPBACK, "localhost")}
         origins = {None, *(f"http://{host}" for host in hosts)}
@@ -114,7 +114,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         )
 
     def _handle_year_request(self) -> dict[str, float] | None:
-        """What is asked for by ``/year?game=KEY&plan=0310``; None if it is anything else."""
+        """Return the response to ``/year?game=KEY&plan=0310``, or None for any other request."""
         target = urlsplit(self.path)
         query = dict(parse_qsl(target.query))
         lunch, plan = self.server.lunch_games.get(query.get("game", "")), query.get("plan")
@@ -128,4 +128,4 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         self.wfile.write(content)
 
     def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 -- the base class's own name
-        """Say nothing: the terminal belongs to the trainer."""
+        """Suppress the request log, which would clutter the trainer's terminal."""

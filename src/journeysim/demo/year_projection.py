@@ -1,6 +1,7 @@
-"""A year of a lesson's days and its effect on customers, simulated once and kept beside the lesson.
+"""The one-year effect of a lesson's change on customers, simulated once and saved with the lesson.
 
-It says which guess is right: a number written by hand would go on being called right after the rules changed.
+The simulation determines which guess is right, because a hand-written answer would become wrong unnoticed
+when the model changes.
 """
 
 from __future__ import annotations
@@ -33,41 +34,40 @@ from journeysim.running import Progress
 from journeysim.scenario import Scenario, compute_run_id
 
 SAVED_YEARS_FILE = Path("data") / "years.json"
-"""File beside the lessons that keeps their years; whatever has become another year is simulated anew."""
+"""The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
 
 PRESETS = (gettext_noop("Rules of thumb"), gettext_noop("Evidence"))
-"""Names of the behaviours that ship."""
+"""Display names of the shipped behaviour presets."""
 RESEARCH_PRESET = "evidence"
-"""The behaviour by published research."""
+"""The behaviour preset that is based on published research."""
 _SIMILAR_RATIO_THRESHOLD = 1.25
-"""Numbers of customers that differ by less are called alike."""
+"""Two customer counts are reported as one if their ratio is at most this value."""
 
 Interval = tuple[float, float, float]
-"""Mean, and the ends of the 95% interval."""
+"""A mean and the limits of its 95% confidence interval."""
 
 
 @dataclass(frozen=True)
 class YearProjection:
-    """Both branches after a year, over the replications of a lesson's market.
+    """The results of both branches after a year, averaged over the replications of a lesson's market.
 
-    In a lesson about bad stories both are the changed branch, and nobody tells any in the one on the left: so
-    the difference is what the stories do.
+    In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
+    on the left. The difference is then the effect of the stories alone.
     """
 
-    run: str  # identity of what was simulated
-    replications: int  # number of them
-    # today, changed: ``customers`` at the end of each month, of the branch on the left and on the right
+    run: str  # run id of the simulated scenario
+    replications: int  # number of replications
+    # ``customers`` at the end of each month, for the left (today) and right (changed) branch
     today: Mapping[str, Sequence[float]]
     changed: Mapping[str, Sequence[float]]
-    means: Mapping[str, float]  # of the branch on the left, by `YEAR_METRICS`
-    # of the right one from the left one, paired by replication, by `YEAR_METRICS`
+    means: Mapping[str, float]  # `YEAR_METRICS` of the left branch
+    # paired differences in `YEAR_METRICS`, right branch minus left
     differences: Mapping[str, Interval]
-    # of 100 customers who leave today's branch, how many do so for each reason; empty where an earlier
-    # version kept the year
+    # percentage of churn in today's branch due to each reason; empty if saved by an earlier version
     reasons: Mapping[str, float] = field(default_factory=dict)
 
     def evaluate_placeholder(self, placeholder: str) -> float | None:
-        """The number of a placeholder; None where it may be luck."""
+        """Return the value of a placeholder, or None if the difference is not significant."""
         kind, name = placeholder.split(":")
         if kind == "of_100":
             return self.reasons[name]
@@ -78,11 +78,13 @@ class YearProjection:
 
 
 def fill_year_placeholders(text: str, years: Sequence[YearProjection]) -> str | None:
-    """The sentence of a year with its numbers: both, where two behaviours differ, as in ``590–1,200``.
+    """Fill in the placeholders of a lesson's year text, with a range if two behaviours disagree.
+
+    A range is written as in ``590–1,200``.
 
     Returns
     -------
-    None where one of them may be luck.
+    None if any of the differences is not significant.
     """
     parts = PLACEHOLDER.split(text)
     for at in range(1, len(parts), 2):
@@ -96,25 +98,26 @@ def fill_year_placeholders(text: str, years: Sequence[YearProjection]) -> str | 
 
 
 def are_noticeably_different(numbers: Sequence[float]) -> bool:
-    """Whether people would call some numbers different."""
+    """Return whether the largest number exceeds the smallest by more than 25%."""
     return max(numbers) > _SIMILAR_RATIO_THRESHOLD * min(numbers)
 
 
 def find_nearest_guess(
     guesses: Sequence[int], years: Sequence[YearProjection], reason: str | None = None
 ) -> int:
-    """Number, from 1, of the guess nearest to the difference in customers; 0 where there is none.
+    """Return the number (from 1) of the guess closest to the simulated result, or 0 if there is none.
 
     Parameters
     ----------
-    years : by one behaviour, or by two: then it is the nearest to both together.
-    reason : to leave; guessed is then how many of 100 who leave do so for it.
+    years : projections under one or two behaviours. With two, their geometric mean is used.
+    reason : a churn reason. If given, the guesses are percentages of churn due to this reason; otherwise they
+        are differences in the number of customers.
     """
     placeholder = "difference:customers_end" if reason is None else f"of_100:{reason}"
     numbers = [year.evaluate_placeholder(placeholder) for year in years]
     if None in numbers or not guesses:
         return 0
-    # Nobody at all is nearest to the lowest guess.
+    # Avoid log(0): a result of zero matches the lowest guess.
     middle = fmean(log(max(number or 0, 0.1)) for number in numbers)
     distances = [abs(log(guess) - middle) for guess in guesses]
     return distances.index(min(distances)) + 1
@@ -128,30 +131,31 @@ def _format_placeholder_value(placeholder: str, number: float) -> str:
 
 
 def format_ratio(ratio: float) -> str:
-    """Times as many, as a person says it: ``3.5``, ``3`` or ``12``."""
+    """Format a ratio for a lesson, such as ``3.5``, ``3`` or ``12``."""
     if ratio == inf:
         return "∞"
     return f"{ratio:.2g}" if ratio < 10 else f"{ratio:,.0f}"
 
 
 def format_rounded_count(value: float) -> str:
-    """A number of people as nobody would say it more precisely: two digits, such as ``120`` or ``1,300``."""
+    """Format a count rounded to two significant digits, such as ``120`` or ``1,300``."""
     step = 10 ** max(0, len(f"{value:.0f}") - 2)
-    # Half of a step is rounded up, as the page does it.
+    # Round halves up, to match the page's JavaScript.
     return f"{floor(value / step + 0.5) * step:,}"
 
 
 def project_lesson_years(lesson: Lesson, progress: Progress | None = None) -> list[YearProjection]:
-    """The year of a lesson, simulated unless it is kept; none without a market.
+    """Return a lesson's one-year projections, simulating any that are not yet saved.
 
     Returns
     -------
-    The year by the lesson's behaviour; where it names none, also the one by research.
+    The projection under the lesson's behaviour, followed by one under the research preset if the lesson names
+    no behaviour. The list is empty if the lesson has no market.
 
     Raises
     ------
     StoppedEarly
-        It was stopped.
+        If the simulation is interrupted.
     """
     if lesson.year is None:
         return []
@@ -167,10 +171,10 @@ def project_lesson_years(lesson: Lesson, progress: Progress | None = None) -> li
 def _load_or_simulate_year(
     lesson: Lesson, scenario: Scenario, name: str, progress: Progress | None
 ) -> YearProjection:
-    """One of a lesson's years, which is kept by its name."""
+    """Load the projection saved under ``name``, or simulate and save it if it is missing or outdated."""
     identity = compute_run_id(scenario.resolved, scenario.files)
     asks_why = lesson.file.taught is not None or "{of_100:" in (lesson.file.year or "")
-    with contextlib.suppress(TypeError):  # an earlier version kept other numbers
+    with contextlib.suppress(TypeError):  # saved by an earlier version with different fields
         year = YearProjection(**load_saved_year(lesson, name))
         if year.run == identity and (year.reasons or not asks_why):
             return year
@@ -180,23 +184,23 @@ def _load_or_simulate_year(
 
 
 def count_initial_customers(lesson: Lesson) -> int:
-    """Customers of the bank before the year of a lesson; 0 without one."""
+    """Return the bank's number of customers at the start of a lesson's year, or 0 without a market."""
     market = lesson.year.baseline_option.market if lesson.year is not None else None
     return 0 if market is None else sum(branch.customers for branch in market.banks[0].branches)
 
 
 def load_saved_year(lesson: Lesson, name: str = "") -> dict[str, Any]:
-    """What is kept of a lesson's year; empty without anything."""
+    """Return the saved one-year results of a lesson, or an empty dict if there are none."""
     return dict(_read_saved_years(lesson).get(name or lesson.name, {}))
 
 
 def save_year(lesson: Lesson, year: Mapping[str, Any], name: str = "") -> None:
-    """Keep the year of a lesson beside it, if it has a folder; else it is only simulated again next time."""
+    """Save a lesson's one-year results in its folder; do nothing if the lesson has no folder."""
     if lesson.folder is None:
         return
-    # Read again: another page may have been made meanwhile.
+    # Read the file again, because another process may have updated it.
     years = {**_read_saved_years(lesson), name or lesson.name: year}
-    # A line for each lesson, so that one changes where one does.
+    # Write one line per lesson, to keep diffs small.
     lines = [f"{json.dumps(name)}: {json.dumps(year)}" for name, year in sorted(years.items())]
     file = lesson.folder / SAVED_YEARS_FILE
     with contextlib.suppress(StoppedEarly):
@@ -205,7 +209,7 @@ def save_year(lesson: Lesson, year: Mapping[str, Any], name: str = "") -> None:
 
 
 def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
-    """What is kept of all lessons in a lesson's folder."""
+    """Return the saved one-year results of all lessons in a lesson's folder."""
     if lesson.folder is None:
         return {}
     try:

@@ -1,17 +1,17 @@
-// What is different on the two sides, as a room sees it: before the film, above those who left, and beside a year.
+// Finds and draws the difference between the two branches. It is shown before and after the playback and with the year.
 
-const MAX_WINDOWS_PER_ROW = 14; // windows side by side; more stand in a second row, or a third
+const MAX_WINDOWS_PER_ROW = 14; // further windows go in a second or third row
 const MAX_WINDOWS = 3 * MAX_WINDOWS_PER_ROW;
-const CUSTOMERS_PER_CROWD_FIGURE = 10; // whom a figure stands for where they differ in number
+const CUSTOMERS_PER_CROWD_FIGURE = 10; // used when the sides differ in their number of customers
 
 const sum = (numbers) => numbers.reduce((all, number) => all + number, 0);
 const countOpenWindows = ({ count, broken }) => count + broken.size;
 const findVisitsServedBy = (day, group) => day.visits.filter(({ steps }) => steps.some((step) => step.group === group));
 
-// The group in whose line customers of a queue stand.
+// Return the index of the first staff group that serves a queue.
 const findServingGroup = (map, queue) => map.groups.findIndex(({ serves }) => serves.includes(queue));
 
-// Those for whom customers wait longest come first.
+// Return the staff group indices, sorted by their customers' total wait, longest first.
 function sortGroupsByWait(map, days) {
   const waited = map.groups.map(() => 0);
   for (const { steps } of days.flatMap(({ visits }) => visits))
@@ -21,15 +21,15 @@ function sortGroupsByWait(map, days) {
 }
 
 class Cause {
-  // `helps` are, for each side, groups with a queue that they serve there alone.
+  // `helps` lists, for each side, the [group, queue] pairs that are served only on that side.
   constructor(map, days, helps = [[], []]) {
     Object.assign(this, { map, days, helps });
-    // Whoever brings nobody further than the door.
+    // A greeter group is one that only ever serves the first step of a longer visit.
     this.greeters = map.groups.map((_, group) => {
       const served = map.is_phone ? [] : findVisitsServedBy(days[0], group);
       return served.length > 0 && served.every(({ steps }) => steps[0].group === group && steps.length > 1);
     });
-    // Who looks up is drawn only where the sides differ in it.
+    // Attentiveness is drawn only if it differs between the sides.
     this.attentionDiffers = map.groups.map((_, group) => {
       const [left, right] = days.map((day) => day.onDuty[group]?.[0]?.attentive);
       return left !== right;
@@ -51,8 +51,8 @@ class Cause {
     this.groups = differing.find((groups) => groups.length) ?? this.selectGroupsByCustomers(byWait);
   }
 
-  // The time of day at which the sides differ most in staff, or else most are there. Who is missing weighs more than
-  // who is there instead at another time.
+  // Select the time of day at which staffing differs most or, if it never differs, at which most staff are present. An
+  // absence counts for more than an extra person at another time.
   selectTime() {
     const { map, days } = this;
     const times = [];
@@ -69,7 +69,7 @@ class Cause {
     Object.assign(this, widest, { isBrief: !widest.isSameStaffing && alike > times.length / 2 });
   }
 
-  // Where staff are alike, customers may go to others of them than before.
+  // With equal staffing, select the groups between which customers have shifted, if any.
   selectGroupsByCustomers(groups) {
     const countServed = (group) => this.days.map((day) => findVisitsServedBy(day, group).length);
     const getShift = (group) => Math.abs(countServed(group)[0] - countServed(group)[1]);
@@ -80,7 +80,7 @@ class Cause {
     return moved;
   }
 
-  // What each window of a group is like, in the words of people.js; as many as are ever open on either side.
+  // Return the state (see people.js) of each window of a group, for as many windows as are ever open on either side.
   getWindowStates(group, side, time = this.time) {
     const now = this.days.map((day) => getStaffing(day, group, time));
     const { broken, atLunch, attentive } = now[side];
@@ -89,9 +89,9 @@ class Cause {
     );
     const all = Math.min(MAX_WINDOWS, Math.max(own, other));
     const open = countOpenWindows(now[side]);
-    // The same ones, whoever is missing.
+    // Keep the same staff indifferent, regardless of who is absent.
     const indifferent = this.attentionDiffers[group] ? Math.round((1 - attentive) * all) : 0;
-    // With fewer of some and more of others nobody is missing: it is a choice.
+    // If another group has gained staff, the change is a reallocation, so nobody is drawn as missing.
     const expected = side && Math.max(...this.more) <= 0 ? countOpenWindows(now[0]) : 0;
     return Array.from({ length: all }, (_, i) => {
       if (broken.has(i + 1)) return "broken";
@@ -101,7 +101,7 @@ class Cause {
     });
   }
 
-  // How one of a group meets a customer, in the same words.
+  // Return the window state (see people.js) for one encounter between a customer and a staff group.
   getEncounterState(group, isIndifferent) {
     return isIndifferent && this.attentionDiffers[group] ? "indifferent" : "attentive";
   }
@@ -123,8 +123,8 @@ class Cause {
     });
   }
 
-  // Places for the windows of some groups, side by side in a box, each below its name and text. Those alone need no
-  // name for whom everybody waits.
+  // Lay out the windows of some groups side by side in a box, each below its name and text. The name is omitted if the
+  // busiest group is the only one shown.
   layOutColumns(ctx, { x, y, w, h }, groups, texts = []) {
     const font = getMinFontSize();
     const showsNames = groups.length > 1 || texts.length > 0 || groups[0] !== this.busiest;
@@ -132,10 +132,10 @@ class Cause {
     const nameWidths = names.map((name) => (showsNames ? measureText(ctx, name, font) + 0.8 * font : 1));
     const counts = groups.map((group) => this.getWindowStates(group, 0).length);
     const rows = Math.ceil(sum(counts) / MAX_WINDOWS_PER_ROW) || 1;
-    // A greeter stands beside a door, and takes the room of two.
+    // A greeter is drawn next to a door and needs twice the width.
     const parts = groups.map((group) => (this.greeters[group] ? 2 : 1));
     const perRow = counts.map((count, i) => parts[i] * Math.ceil(count / rows) || 1);
-    // As wide as its windows, or as its name where there is room for all of them.
+    // Make each column as wide as its windows, or as wide as its name if there is enough space.
     const even = w / groups.length;
     const shares = nameWidths.map((nameWidth, i) => Math.max((w * perRow[i]) / sum(perRow), Math.min(nameWidth, even)));
     const columnWidths = shares.map((share) => (w * share) / sum(shares));
@@ -157,7 +157,7 @@ class Cause {
     });
   }
 
-  // `met` are windows of whom we know more: how they meet the one with a name.
+  // Draw the staff windows. `encounters` overrides the state of the window that is serving the followed customer.
   drawWindows(ctx, columns, side, time = this.time, encounters = {}) {
     for (const { group, left, w, windows, name, nameY } of columns) {
       drawText(ctx, name, left + w / 2, nameY, getMinFontSize(), { align: "center", room: 0.97 * w });
@@ -171,7 +171,7 @@ class Cause {
     }
   }
 
-  // One of a group, in the words of people.js; `isNew`: who is not there on the other side.
+  // Draw one member of staff in a state from people.js. `isNew` marks staff who are not present on the other side.
   drawStaff(ctx, box, group, state, isNew = false) {
     const { map, greeters } = this;
     if (greeters[group] && state in VIGNETTES) drawVignette(ctx, box, state);

@@ -1,8 +1,8 @@
-// Keys, clicker, buttons and sliders; the list of lessons; and a window with what the trainer may say.
+// Keyboard, clicker, buttons and sliders, the lesson menu, and the window with the trainer's notes.
 
 const KEY_HELP =
   "1–4 one more hand · ⌫ one less · Space go on, or stop · PageDown next · PageUp back · F full screen · N notes · B blank · L 中文";
-let notesWindow; // a window
+let notesWindow; // undefined until the trainer opens the notes
 
 const isBlank = () => document.body.classList.contains("blank");
 
@@ -11,7 +11,7 @@ const KEY_ACTIONS = {
   PageUp: () => goBack(),
   ArrowRight: () => goForward(),
   ArrowLeft: () => goBack(),
-  // It stops a film and lets it go on; where none is on its way it leads to the next screen.
+  // Space pauses or resumes a playback. If nothing is playing, it goes to the next screen.
   " ": () => (isPlaying || isPaused ? togglePause() : goForward()),
   Backspace: () => updateVotes(undoVote),
   f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
@@ -38,7 +38,7 @@ function handleKey(event) {
   action();
 }
 
-// A button that was clicked gives the keys back: space plays, it does not click once more.
+// Remove the focus from a clicked button, so that Space controls the playback instead of clicking the button again.
 function blurButton() {
   if (document.activeElement.tagName === "BUTTON") document.activeElement.blur();
 }
@@ -61,7 +61,7 @@ function addListeners() {
     seek(+target.value);
   };
   addEventListener("pagehide", saveState);
-  // Nobody saw what would have passed meanwhile.
+  // Do not count the time during which the page was hidden.
   addEventListener("visibilitychange", () => (lastFrameTime = 0));
   addEventListener("resize", updateOrientation);
   updateOrientation();
@@ -69,7 +69,7 @@ function addListeners() {
   for (const { box } of panels) observer.observe(box);
 }
 
-// Paper has the window's shape, so that pictures keep theirs.
+// Track the window's orientation, and give printed pages the window's shape so that pictures are not distorted.
 function updateOrientation() {
   document.documentElement.classList.toggle("upright", innerHeight > innerWidth);
   $("#paper").textContent = `@page { size: ${innerWidth}px ${innerHeight}px; margin: 0; }`;
@@ -94,7 +94,7 @@ function renderControls() {
 function renderSliders() {
   const sliders = getScreen().sliders?.() ?? [];
   const inputs = [...$("#sliders").querySelectorAll("input")];
-  // A slider that is being moved stays where it is.
+  // Update existing sliders in place, so that dragging is not interrupted.
   if (inputs.map(({ ariaLabel }) => ariaLabel).join() === sliders.map(({ label }) => label).join())
     return inputs.forEach((input, i) => {
       const { values, at } = sliders[i];
@@ -132,7 +132,7 @@ function openMenu() {
   $("#menu").showModal();
 }
 
-// What the trainer may say has a window of its own, to be kept off the projector; keys do the same there.
+// Open the trainer's notes in a separate window that can be kept off the projector. The same keys work there.
 function openNotes() {
   notesWindow = open("", "notes", "width=700,height=300");
   notesWindow?.addEventListener("keydown", handleKey);

@@ -1,7 +1,7 @@
-// What the screens are drawn with: colours, shapes, texts and crowds. Pictures are drawn once and copied.
+// Drawing primitives: colours, shapes, text and crowds. Sprites are drawn once and cached.
 
 const INK = "#18222c";
-// Visitors by how their visit ended, and the people who are told of a bad one.
+// The visit outcomes, followed by the people told about a bad visit.
 const PILES = ["gave_up", "unhappy", "fine", "told_bad"];
 const [GAVE_UP, UNHAPPY, FINE, TOLD_BAD] = [0, 1, 2, 3];
 const PILE_LABELS = ["gave up", "unhappy", "fine", "heard a bad story"];
@@ -16,10 +16,10 @@ function readColours() {
 
 const getPileColour = (pile) => colours[PILES[pile]];
 
-// The smallest text that is read from the back row: its capitals have 1.5% of the picture's width.
+// Return the smallest font size that is legible from the back row: capitals are 1.5% of the page width.
 const getMinFontSize = () => 0.215 * parseFloat(getComputedStyle(document.documentElement).fontSize);
 
-// At least as large as asked for, in whole pixels of the screen; `wide` and `tall` are its size on the page.
+// Return a cached canvas, rounded up to whole device pixels. Its `w` and `h` are its size in CSS pixels.
 function getCachedCanvas(key, width, height, draw) {
   const scale = devicePixelRatio || 1;
   const name = `${key}/${width.toFixed(2)}/${height.toFixed(2)}/${scale}`;
@@ -36,7 +36,7 @@ function getCachedCanvas(key, width, height, draw) {
   return canvas;
 }
 
-// `draw` has the middle at 0, 0.
+// Return a cached square sprite. `draw` is called with the origin at the centre.
 const getSprite = (key, radius, draw) =>
   getCachedCanvas(key, 4 * radius, 4 * radius, (ctx, { w }) => {
     ctx.translate(w / 2, w / 2);
@@ -62,7 +62,7 @@ function drawDisc(ctx, colour, x, y, radius) {
   ctx.fill();
 }
 
-// Smaller than `size` where it has no `room`; `edge` is a colour around the letters.
+// Draw text, shrinking it if it is wider than `room`. `edge` is the colour of an outline around the letters.
 function drawText(
   ctx,
   text,
@@ -86,7 +86,7 @@ function measureText(ctx, text, size, weight = 700) {
   return ctx.measureText(text).width;
 }
 
-// A subtitle: black on yellow or, where somebody was lost, white on the colour of their pile. `y` is its middle.
+// Draw a caption centred on `y`: black on yellow or, for a lost customer, white on the colour of `lostPile`.
 function drawCaption(ctx, text, { x = 0, y, width, size, isCentred = false, lostPile = null }) {
   const room = Math.min(width - 1.1 * size, measureText(ctx, text, size, 800));
   const left = isCentred ? x + (width - room) / 2 : x + 0.55 * size;
@@ -95,7 +95,7 @@ function drawCaption(ctx, text, { x = 0, y, width, size, isCentred = false, lost
   drawText(ctx, text, left, y + 0.04 * size, size, { colour, weight: 800, room });
 }
 
-// A number that is read from the back row, above `y`, and below it what it counts.
+// Draw a large count above `y`, with its label below.
 function drawCount(ctx, count, text, x, y, font, colour) {
   drawText(ctx, formatNumber(count), x - 0.08 * font, y - 0.45 * font, 3 * font, {
     colour,
@@ -105,7 +105,7 @@ function drawCount(ctx, count, text, x, y, font, colour) {
   drawText(ctx, text, x, y + 1.05 * font, font, { colour, base: "alphabetic" });
 }
 
-// As many people as there is room for: the largest size at which `count` of them stand in a box.
+// Return the largest figure size at which `count` people fit in a box, and a function that gives each position.
 function layOutCrowd({ left, top, w, h }, count, maxSize) {
   let size = Math.min(maxSize, h);
   while (size > 1 && Math.floor(w / (0.86 * size)) * Math.floor(h / size) < count) size *= 0.98;
@@ -117,7 +117,7 @@ function layOutCrowd({ left, top, w, h }, count, maxSize) {
   return { size, getPosition };
 }
 
-// A large number that stands on `y`, and beside it what it counts.
+// Draw a large number with its baseline at `y` and its label to the right.
 function drawNumber(ctx, text, words, y, font, colour, width = Infinity) {
   drawText(ctx, text, 0.5 * font, y, 2.5 * font, { colour, base: "alphabetic", weight: 800 });
   const w = measureText(ctx, text, 2.5 * font, 800);
@@ -125,7 +125,7 @@ function drawNumber(ctx, text, words, y, font, colour, width = Infinity) {
   drawText(ctx, words, 0.9 * font + w, y, font, { colour, base: "alphabetic", room });
 }
 
-// A dashed line from side to side, to compare heights with.
+// Draw a horizontal dashed reference line across the panel.
 function drawDashedLine(ctx, y, width, font, colour) {
   ctx.setLineDash([0.45 * font, 0.35 * font]);
   const ends = [0.4 * font, width - 0.4 * font].map((x) => [x, y]);

@@ -1,8 +1,8 @@
-// The film's clock: slow while the customer with a name is there, quick before and after.
+// Playback speed: slow while the followed customer is in the branch, and fast before and after.
 
-const SLOW_MOTION_SHARE = 0.52; // of the film, for the one with a name
+const SLOW_MOTION_SHARE = 0.52; // share of the playback time spent on the followed customer
 
-// Returns the minutes that pass in a second at a time of day.
+// Return a function that maps a time of day to the playback speed, in simulated minutes per second.
 function makeSpeedFunction({ show: { from_min: begins, until_min: ends, seconds }, followed }, days) {
   const even = (ends - begins) / seconds;
   if (!followed) return () => even;

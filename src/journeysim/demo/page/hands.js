@@ -1,4 +1,5 @@
-// The room's hands: a press of a number is one, and they stay with their question until the answer, and for the quiz.
+// Audience votes. Each press of a number key counts one raised hand. Votes are stored by question and reused in the
+// quiz.
 
 const getVotes = (question) => state.hands[question] ?? [];
 const tallyVotes = (question, guesses) =>
@@ -12,7 +13,8 @@ function undoVote(question) {
   state.hands[question] = getVotes(question).slice(0, -1);
 }
 
-// A button for each guess, with its hands; `right` is the number of the right one, once it is told.
+// Return one button per guess, showing its votes. `right` is the number of the right guess, or null until it is
+// revealed.
 function buildGuessButtons(question, guesses, right, choose) {
   return tallyVotes(question, guesses).map((count, i) => {
     const isRight = i + 1 === right;

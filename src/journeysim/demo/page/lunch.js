@@ -1,35 +1,37 @@
-// The game "Who eats at noon?": tables plan who eats when, and the room is the customers who come to all of them. The
-// program has simulated some days of every plan. What was planned stands in `state.lunch` and survives a reload.
+// The game "Who eats at noon?". Each table of participants plans the lunch breaks, and the whole audience plays the
+// customers. Every possible plan has been simulated in advance. The plans are stored in `state.lunch` and survive a
+// reload.
 
 const LUNCH_HOURS = [11, 12, 13, 14];
-const NOON = 1; // its place; whoever says nothing eats then
+const NOON = 1; // index in LUNCH_HOURS; the default for staff with no chosen hour
 const MAX_TABLES = 6;
 const [MIN_PEOPLE, MAX_PEOPLE] = [4, 60];
 const PLAYBACK_SECONDS = 20;
-let draggedRow = null; // the table and row whose bowl is dragged
-let playback; // what is shown of some plans
+let draggedRow = null; // [table, row] of the bowl being dragged
+let playback; // the plans being played back, set by preparePlayback
 
 const isSingleTable = () => state.room.tables === 1;
 const hasTwoDays = () => lesson.game.days.length > 1;
-// The day of each turn, 0 or 1: one table plans the first day twice.
+// Return the day (0 or 1) of each turn. A single table plans the first day twice.
 const listTurnDays = () => [0, ...(isSingleTable() ? [0] : []), ...(hasTwoDays() ? [1] : [])];
 const makeEmptyPlans = () => Array.from({ length: state.room.tables }, () => Array(lesson.game.eaters).fill(null));
-// `plans` are by turn and table, `at` is the table and the row of whoever is asked, and `decided` are those who were.
+// Return the state of a new round. `plans` is indexed by turn and table, `at` is the [table, row] being asked, and
+// `decided` lists the rows already asked.
 const makeRound = () => {
   const plans = listTurnDays().map(makeEmptyPlans);
   return { plans, at: [0, 0], decided: [], isTold: false, isWarned: !getGameWarning() };
 };
 const countAtLunch = (plan, hour) => plan.filter((each) => each === hour).length;
-// The program knows how many eat at each hour, not who.
+// The simulation depends only on how many staff eat at each hour, not on which of them do.
 const getPlanKey = (plan) => LUNCH_HOURS.map((_, hour) => countAtLunch(plan, hour)).join("");
-// In a year; several may be as good as the best one.
+// Return whether a plan loses no more customers in a year than the best plan. Several plans can tie.
 const isBestPlan = (plan) => getPlanKey(plan) === lesson.game.best || lesson.game.lost?.[getPlanKey(plan)] === 0;
 const getBestPlan = () => [...lesson.game.best].flatMap((count, hour) => Array(+count).fill(hour));
 const isAtLunch = (plan, row, time) => plan[row] === Math.floor(time / 60) - LUNCH_HOURS[0];
 const formatLunchHour = (hour) => formatClock(60 * LUNCH_HOURS[hour]);
 const formatTableName = (table) => formatMessage("Table {n}", { n: table + 1 });
 
-// Why the game is less than it could be, in this branch.
+// Return a warning if the game is less instructive with this branch, or an empty string.
 function getGameWarning() {
   const [best, worst] = lesson.game.usual;
   if (hasTwoDays()) return "";
@@ -41,15 +43,15 @@ function getGameWarning() {
   return translate("Here no second day asks for another plan: we play one.");
 }
 
-// All plans on one day of each kind; every round has others.
+// Each round uses a different simulated day for each demand profile, with all plans on that day.
 const getRoundIndex = ({ packs }) => state.round % packs.length;
 const loadLunchDays = ({ game: { days: gameDays, plans } }) => {
   const loadPlanDays = (kind) => plans.map((_, place) => loadDay([kind.packs[getRoundIndex(kind)], place]));
   return Promise.all(gameDays.map((kind) => Promise.all(loadPlanDays(kind))));
 };
 
-// The people of the room on a day with a plan, numbered as they come: when each stands in line, and who gives up. They
-// are those with the least patience of all who come at lunchtime, the same with every plan.
+// Return the customers whom the audience plays, numbered by arrival, with their queueing times and outcomes under a
+// plan. They are the least patient lunchtime customers and are the same for every plan.
 function getRoomCustomers(plan, day) {
   const { days: gameDays, group, plans } = lesson.game;
   const lines = new Set(map.groups[group].serves);
@@ -64,11 +66,11 @@ function getRoomCustomers(plan, day) {
     });
 }
 
-// Whom a table lost in a turn.
+// Return the customers who gave up under a table's plan in a given turn.
 const findLostCustomers = (table, turn) =>
   getRoomCustomers(state.lunch.plans[turn][table], listTurnDays()[turn]).filter(({ gaveUp }) => gaveUp);
 
-// Plans side by side on the day of a turn: those of the tables or, of one table, its plan before and this one.
+// Prepare the playback of a turn: the plans of all tables or, with a single table, its previous and current plans.
 function preparePlayback(turn, isNew) {
   const { plans } = state.lunch;
   const day = listTurnDays()[turn];
@@ -96,7 +98,7 @@ const hasGivenUp = (number) => playback.sides[0].lost.some((customer) => custome
 const hasHeardStory = (number) => [number - 1, number, number + 1].some(hasGivenUp);
 const formatHeadcount = (text, n, who) => formatMessage(text, { n, who, all: playback.sides[0].customers.length });
 
-// Which table lost fewest.
+// Return a headline that names the tables that lost the fewest customers.
 function describeWinner() {
   const counts = playback.sides.map(({ lost }) => lost.length);
   const fewest = Math.min(...counts);
@@ -105,10 +107,10 @@ function describeWinner() {
   return formatHeadcount("{who} lost fewest: *{n} of {all}*", fewest, names.join(" + "));
 }
 
-// Customers whom a year of a plan costs; NaN as long as it is not simulated.
+// Return the customers lost in a year under a plan, or NaN if the year has not been simulated yet.
 const getYearLoss = (plan) => (isBestPlan(plan) ? 0 : (lesson.game.lost[getPlanKey(plan)] ?? NaN));
 
-// The program simulates a year while the room plays, if it is still there.
+// Poll the server, if it is still running, for a plan's yearly loss while the game continues.
 async function fetchYearLoss(plan) {
   const { game, key } = lesson;
   const name = getPlanKey(plan);
@@ -126,7 +128,7 @@ async function fetchYearLoss(plan) {
   }
 }
 
-// ---- hands
+// ---- planning input
 
 const PENSION_DAY_STEPS = ["pension", "behind", "outcome"];
 const getCurrentTurn = () =>
@@ -139,7 +141,7 @@ function chooseHour([table, row], hour, isNext = true) {
   return refreshScreen();
 }
 
-// Goes on to whoever was not asked yet; in the end nobody is.
+// Confirm a row's lunch hour and move to the next undecided row, or to null if all rows are decided.
 function confirmRow([table, row]) {
   const { lunch } = state;
   getCurrentPlans()[table][row] ??= NOON;
@@ -149,7 +151,7 @@ function confirmRow([table, row]) {
   lunch.at = [...all.slice(after), ...all].find((at) => !lunch.decided.includes(at.join("/"))) ?? null;
 }
 
-// On the same screen.
+// Redraw the current screen after a change of state.
 function refreshScreen() {
   state.lunch.isWarned = true;
   enterStep(state.step, false);
@@ -165,14 +167,14 @@ function stepRow(by) {
 }
 
 const LUNCH_KEYS = {
-  // The other half of the room plans, too, and has not seen what came of the first plan.
+  // Let the other half of the audience make a plan without having seen the result of the first.
   h: () => {
     if (!isSingleTable()) return;
     enterStep("replan");
     state.lunch.plans[1] = makeEmptyPlans();
     refreshScreen();
   },
-  // Another day for the same plans.
+  // Replay the same plans on another day.
   r: () => {
     state.round++;
     const playbackSteps = ["stand", "compare", "outcome"].filter((step) => listSteps(lesson).includes(step));
@@ -189,14 +191,14 @@ const PLANNING_SCREEN = {
   draw: () => drawPlanning(panels[0], getCurrentPlans(), listTurnDays()[getCurrentTurn()], state.lunch.at),
   asks: "plan",
   guess: (number) => number <= LUNCH_HOURS.length && chooseHour(state.lunch.at ?? [0, 0], number - 1),
-  // Whoever was not asked yet, then the next screen.
+  // Go to the next undecided row, and then to the next screen.
   next: () => {
     if (!state.lunch.isWarned) return refreshScreen();
     if (!state.lunch.at) return false;
     confirmRow(state.lunch.at);
     return state.lunch.at !== null && refreshScreen();
   },
-  // A bowl is taken along to its hour.
+  // Drag a bowl to another hour.
   onPointer: ({ type, offsetX, offsetY }) => {
     if (type === "pointerdown") draggedRow = findRowAt(panels[0], offsetX, offsetY);
     if (!draggedRow) return;
@@ -208,7 +210,7 @@ const PLANNING_SCREEN = {
     ...LUNCH_KEYS,
     ArrowUp: () => stepRow(-1),
     ArrowDown: () => stepRow(1),
-    // Whoever has only two buttons moves the bowl on with one and goes on with the other.
+    // On a two-button clicker, one button moves the bowl and the other confirms it.
     PageUp: () => {
       const [table, row] = (state.lunch.at ??= [0, 0]);
       chooseHour([table, row], ((getCurrentPlans()[table][row] ?? -1) + 1) % LUNCH_HOURS.length, false);
@@ -227,7 +229,7 @@ const PLAYBACK_SCREEN = {
     state.time = Math.min(playback.until, state.time + (seconds / PLAYBACK_SECONDS) * (playback.until - playback.from));
     if (isPlaybackOver()) refreshScreen();
   },
-  // Whoever is in a hurry sees how it ended first.
+  // The first press skips to the end of the playback.
   next: () => {
     if (isPlaybackOver()) return false;
     state.time = playback.until;
@@ -239,7 +241,7 @@ const PLAYBACK_SCREEN = {
   },
 };
 
-// Where several plans are seen before the doors open.
+// The screen that shows all plans before the playback, so that the audience can pick a table.
 const PICK_TABLE_SCREEN = {
   isWide: true,
   headline: () => translate("Stand behind the table that will lose fewest"),
@@ -315,7 +317,7 @@ const LUNCH_SCREENS = {
       const count = playback.sides[0].lost.length;
       return formatHeadcount(count ? "*{n} of {all}* gave up. Stand up!" : "All {all} were served", count);
     },
-    // Where nobody gave up, nobody has a story.
+    // If nobody gave up, skip the word-of-mouth screen.
     next: () =>
       PLAYBACK_SCREEN.next() || (isSingleTable() && !playback.sides[0].lost.length && (enterStep("replan"), true)),
   },
@@ -346,7 +348,7 @@ const LUNCH_SCREENS = {
   },
   replan: {
     ...PLANNING_SCREEN,
-    // Who shares the day already cannot do better: then the second plan is the selfish one.
+    // If the first plan is already the best, ask for a selfish second plan as a contrast.
     headline: () =>
       translate(isFirstPlanBest() ? "Now everybody eats when they like" : "Talk to each other. Who moves?"),
     begin: (isNew) => {
@@ -413,7 +415,7 @@ function describeBothPlans() {
   return formatMessage("Gave up and left: *{first}* and *{second}*", { first, second });
 }
 
-// One table learns what its two plans for the first day cost in a year.
+// Return a single table's two plans for the first day, whose yearly losses are compared.
 const getYearPlans = () => state.lunch.plans.slice(0, 2).map(([plan]) => plan);
 
 const makeRangeLabels = (first, last) => Array.from({ length: last - first + 1 }, (_, i) => `${first + i}`);

@@ -1,8 +1,9 @@
-// On paper: a card for each table, with what it will try on Monday.
+// Printable cards, one per table, with the lunch plan that the table will try on Monday.
 
-const CUSTOMER_NAMES = ["Mei", "Mr Chen", "Mrs Zhao", "Mr Li", "Mrs Wang", "Mr Zhang"]; // of whom each table lost
+// names for the lost customer on each table's card
+const CUSTOMER_NAMES = ["Mei", "Mr Chen", "Mrs Zhao", "Mr Li", "Mrs Wang", "Mr Zhang"];
 
-// What a table lost on each day, with its last plan for it.
+// Return the customers that a table lost on each day, under its latest plan for that day.
 function getTableResults(table) {
   const turns = listTurnDays();
   const names = hasTwoDays() ? ["Most came before one", "Pension day"] : ["That day"];

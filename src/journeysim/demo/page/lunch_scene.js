@@ -1,9 +1,9 @@
-// Pictures of the game: the tables, who eats when, the line and who gave up, the room, and what a year costs.
+// Drawing for the lunch game: tables, lunch plans, the queue and lost customers, the audience, and yearly losses.
 
-const GAP = 3; // pixels between windows of a table
+const GAP = 3; // pixels between the windows of a plan
 const BOLD = { align: "center", weight: 800 };
 
-// One box for each of some plans, as large as can be.
+// Divide a panel into `count` equal boxes that are as large as possible.
 function layOutBoxes({ width, height }, count) {
   const gap = 0.5 * getMinFontSize();
   const perRow = width > height ? Math.ceil(count / (count < 4 ? 1 : 2)) : count < 4 ? 1 : 2;
@@ -16,14 +16,14 @@ function layOutBoxes({ width, height }, count) {
   }));
 }
 
-// What is left of a box below its name; one without a name has all its room.
+// Return the area of a box below its title, or the whole box if it has no title.
 function getInnerBox({ x, y, width, height }, name) {
   if (!name) return { x, y, width, height };
   const font = getMinFontSize();
   return { x: x + 0.2 * font, y: y + 1.5 * font, width: width - 0.4 * font, height: height - 1.7 * font };
 }
 
-// Returns the same; `isFirst`: the box stands out.
+// Draw a box with a title and return the area inside it.
 function drawTitledBox(ctx, box, name, isHighlighted = false) {
   const { x, y, width, height } = box;
   if (!name) return box;
@@ -35,7 +35,7 @@ function drawTitledBox(ctx, box, name, isHighlighted = false) {
   return getInnerBox(box, name);
 }
 
-// The table of a plan in a box, a row for each who eats: where its windows stand.
+// Return the grid geometry of a plan in a box, with one row per member of staff and one column per hour.
 function layOutPlanGrid({ x, y, width, height }, rows) {
   const font = Math.min(1.3 * getMinFontSize(), 0.16 * height);
   const [left, top] = [x + 2.1 * font, y + 1.3 * font];
@@ -50,7 +50,7 @@ function drawLetter(ctx, row, x, y, size) {
   drawText(ctx, getRowLetter(row), x, y + 0.05 * size, size, { ...BOLD, colour: colours.card });
 }
 
-// `chosen` is the row whose hour is asked for.
+// Draw a lunch plan as a grid, highlighting the `chosen` row.
 function drawPlan(ctx, plan, box, chosen = -1) {
   const { x, width, font, left, top, w, h } = layOutPlanGrid(box, plan.length);
   const isNarrow = measureText(ctx, formatLunchHour(0), font, 800) > 0.9 * w;
@@ -70,7 +70,7 @@ function drawPlan(ctx, plan, box, chosen = -1) {
 
 // ---- planning
 
-// The tables stand above how many come at each hour.
+// Lay out the plans, leaving space below them for the arrivals per hour.
 const layOutPlanBoxes = ({ width, height }, count) =>
   layOutBoxes({ width, height: height - 1.9 * getMinFontSize() }, count);
 
@@ -78,7 +78,7 @@ const getTableTitle = (table, count) => (count > 1 ? formatTableName(table) : ""
 const getTableGrid = (panel, count, table) =>
   layOutPlanGrid(getInnerBox(layOutPlanBoxes(panel, count)[table], getTableTitle(table, count)), lesson.game.eaters);
 
-// The table and the row at a point; null beside them.
+// Return the [table, row] at a point, or null if the point is outside all plans.
 function findRowAt(panel, x, y) {
   const count = state.room.tables;
   const containsPoint = (box) => x >= box.x && x < box.x + box.width && y >= box.y && y < box.y + box.height;
@@ -89,13 +89,13 @@ function findRowAt(panel, x, y) {
   return row >= 0 && row < lesson.game.eaters ? [table, row] : null;
 }
 
-// The nearest hour to a point, on one table.
+// Return the index of the hour closest to `x` in a table's plan.
 function findHourAt(panel, table, x) {
   const { left, w } = getTableGrid(panel, state.room.tables, table);
   return Math.max(0, Math.min(LUNCH_HOURS.length - 1, Math.floor((x - left) / w)));
 }
 
-// `asked` are the table and the row whose hour is asked for; null: nobody's.
+// Draw all plans and the arrivals per hour. `asked` is the [table, row] to highlight, or null.
 function drawPlanning(panel, plans, day, asked) {
   const { ctx, width, height } = panel;
   const font = getMinFontSize();
@@ -104,7 +104,7 @@ function drawPlanning(panel, plans, day, asked) {
     const inside = drawTitledBox(ctx, box, getTableTitle(table, plans.length));
     drawPlan(ctx, plans[table], inside, asked?.[0] === table ? asked[1] : -1);
   });
-  // Below one table each number stands below its hour.
+  // With a single table, align each arrival count with its hour's column.
   const { left, w } = plans.length > 1 ? { left: 0, w: width / LUNCH_HOURS.length } : getTableGrid(panel, 1, 0);
   const isNarrow = w < 7 * font;
   lesson.game.days[day].coming.forEach((count, hour) => {
@@ -116,9 +116,9 @@ function drawPlanning(panel, plans, day, asked) {
   });
 }
 
-// ---- the room
+// ---- the audience
 
-// As many tables as there are, with the people around them.
+// Draw each table with its share of the participants.
 function drawTables({ ctx, width, height }) {
   const { tables, people } = state.room;
   const font = getMinFontSize();
@@ -132,7 +132,7 @@ function drawTables({ ctx, width, height }) {
   });
 }
 
-// Everybody in the room with their number, in the order of counting off; `look` says how each is drawn.
+// Draw all participants with their numbers, in counting order. `getStyle` returns the style for a number.
 function drawRoom({ ctx, width, height }, getStyle = () => ({})) {
   const font = getMinFontSize();
   const box = { left: font, top: 0.5 * font, w: width - 2 * font, h: height - font };
@@ -143,7 +143,7 @@ function drawRoom({ ctx, width, height }, getStyle = () => ({})) {
     const [x, y] = getPosition(number - 1);
     return { number, x, y, ...getStyle(number) };
   });
-  // Who tells holds hands with both neighbours; a row ends at the wall.
+  // Link each customer who tells a story to both neighbours, within the same row only.
   for (const one of all)
     for (const other of all)
       if (one.isTelling && Math.abs(one.number - other.number) === 1 && one.y === other.y)
@@ -165,7 +165,7 @@ function drawRoom({ ctx, width, height }, getStyle = () => ({})) {
     );
 }
 
-// ---- the day
+// ---- playback
 
 function drawSides({ ctx, width, height }, elapsed) {
   ctx.clearRect(0, 0, width, height);
@@ -175,8 +175,8 @@ function drawSides({ ctx, width, height }, elapsed) {
   });
 }
 
-// One plan: who works and who eats, and the line; below it, outside, those who gave up. In the end the plan itself
-// stands above them, unless they need the room.
+// Draw one plan's playback: the staff and the queue, with the customers who gave up outside below them. When the
+// playback ends, the plan replaces the branch, unless the lost customers need the space.
 function drawSide(ctx, { x, y, width, height }, side, elapsed) {
   const font = getMinFontSize();
   const isFull = isPlaybackOver() && playback.sides.length > 3;
@@ -212,7 +212,7 @@ function drawBranch(ctx, side, spots, { x, y, width, height }) {
   );
 }
 
-// Everybody walks to their place; who is new comes in at `door`.
+// Draw the customers moving towards their positions. New customers enter at `door`.
 function drawMovingCustomers(ctx, side, spots, elapsed, door) {
   const part = elapsed && !reducedMotionQuery.matches ? 1 - Math.exp(-elapsed / 150) : 1;
   for (const [number, { customer, to, isOut }] of spots) {
@@ -226,9 +226,9 @@ function drawMovingCustomers(ctx, side, spots, elapsed, door) {
   side.spots = spots;
 }
 
-// ---- afterwards
+// ---- results
 
-// Every table with the customers whom it lost on all days; the best one stands out.
+// Draw the customers that each table lost over all days, highlighting the best table.
 function drawScores({ ctx, width, height }) {
   const font = getMinFontSize();
   const countLost = (_, table) => getTableResults(table).map(({ lost }) => lost.length);
@@ -250,7 +250,7 @@ function drawScores({ ctx, width, height }) {
   });
 }
 
-// What a year of each plan costs, and the best one where the room has not found it.
+// Draw the yearly customer loss of each plan, adding the best plan if the audience did not find it.
 function drawYearCosts({ ctx, width, height }) {
   const font = getMinFontSize();
   const names = [translate("First plan"), translate("Second plan")];

@@ -1,13 +1,13 @@
-// People, drawn by what they do, into any box. Who attends to you shows a face, who does not hides it, and customers
-// have none while they wait. One word says it of everybody:
-//   attentive     looks at you; at the door: waves
-//   indifferent   hides behind papers; at the door: points the way, and no more
-//   missing       a black shutter; at the door: a customer who is lost
-//   lunch         a bowl on black
-//   off           nobody is planned here: an empty frame
-//   broken        a machine without a picture
+// Drawing of staff and customers, scaled to any box. Attentive staff show their faces, indifferent staff hide them, and
+// waiting customers have no face. A member of staff is in one of these states:
+//   attentive     looks at the customer; a greeter waves
+//   indifferent   hides behind papers; a greeter only points the way
+//   missing       a black shutter; for a greeter, a confused customer at the door
+//   lunch         a bowl on a black background
+//   off           not rostered: an empty outline
+//   broken        a machine with a red screen
 
-// A window, or a machine, and who works there. `box` has x, y, wide and tall, in pixels of the page.
+// Draw a staffed window or a machine. `box` has x, y, w and h in CSS pixels.
 function drawWindow(ctx, box, state, { isMachine = false, isPhone = false, mood = 1 } = {}) {
   const { x, y, w, h } = box;
   const middle = x + w / 2;
@@ -33,9 +33,9 @@ function drawWindow(ctx, box, state, { isMachine = false, isPhone = false, mood 
   drawBox(ctx, colours.desk, x, desk, w, 0.2 * h, corner);
 }
 
-// What happens at the door or after a visit, as large as the box allows. `act` is one of ACTS:
+// Draw a small scene at the door or after a visit, as large as the box allows. `name` is a key of VIGNETTES:
 //   greeter: "attentive", "indifferent" or "missing"
-//   customer: "complains" (and is not heard), "is answered", "leaves in silence", "tells friends"
+//   customer: "complains" (and is ignored), "is answered", "leaves in silence" or "tells friends"
 function drawVignette(ctx, { x, y, w, h }, name) {
   const scale = Math.min(w / 400, h / 300);
   ctx.save();
@@ -45,7 +45,7 @@ function drawVignette(ctx, { x, y, w, h }, name) {
   ctx.restore();
 }
 
-// Each is drawn 400 wide and 300 high.
+// Each vignette is drawn on an area of 400 × 300 units.
 const VIGNETTES = {
   attentive(ctx) {
     drawDoor(ctx, colours.lit);
@@ -91,8 +91,8 @@ const VIGNETTES = {
   },
 };
 
-// A customer who waits, as a picture for `stamp`, with the middle at 0, 0. `heat`, 0 to 1, is how much patience is used
-// up: it rises like in a thermometer. `number` stands on the chest; `edge` keeps neighbours apart.
+// Return the sprite of a customer. `impatience` (0 to 1) is the share of patience used up, which fills the figure like
+// a thermometer. `number` is printed on the chest, and the `edge` colour separates neighbouring figures.
 function getPersonSprite(colour, radius, edge = colours.card, { impatience = 0, number = "" } = {}) {
   const level = Math.round(20 * Math.min(1, impatience)) / 20;
   return getSprite(`person ${colour} ${edge} ${level} ${number}`, radius, (ctx, r) => {
@@ -117,7 +117,7 @@ function getPersonSprite(colour, radius, edge = colours.card, { impatience = 0, 
   });
 }
 
-// The two buttons of every phone: somebody calls, or has hung up.
+// Return the sprite of a caller: a phone's answer button or hang-up button.
 const getCallerSprite = (colour, radius, edge, isHungUp) =>
   getSprite(`caller ${colour} ${edge} ${isHungUp}`, radius, (ctx, r) => {
     drawDisc(ctx, edge, 0, 0, 1.15 * r);
@@ -132,11 +132,11 @@ const getCallerSprite = (colour, radius, edge, isHungUp) =>
     for (const x of [-0.66 * r, 0.3 * r]) drawBox(ctx, ink, x, 0.02 * r, 0.36 * r, 0.28 * r, 0.1 * r);
   });
 
-// A customer of the branch that is shown: a person, or one who calls. `isOut`: who has left.
+// Return the sprite of a visitor or a caller, depending on the map. `isOut` marks a customer who has left.
 const getCustomerSprite = (colour, radius, edge = colours.card, isOut = false) =>
   map?.is_phone ? getCallerSprite(colour, 0.9 * radius, edge, isOut) : getPersonSprite(colour, radius, edge);
 
-// `mood`, -1 to 1, bends the mouth.
+// Draw a face. `mood` ranges from -1 (frown) to 1 (smile).
 function drawFace(ctx, x, y, r, mood, colour = colours.skin) {
   drawDisc(ctx, colour, x, y, r);
   ctx.beginPath();
@@ -153,7 +153,7 @@ function drawFace(ctx, x, y, r, mood, colour = colours.skin) {
   ctx.stroke();
 }
 
-// ---- parts of the above
+// ---- parts of the figures
 
 function drawShoulders(ctx, x, y, r) {
   ctx.beginPath();
@@ -163,7 +163,7 @@ function drawShoulders(ctx, x, y, r) {
   ctx.fill();
 }
 
-// The back of a head, or what is seen of it above papers.
+// Draw the back of a head, or the top of a head behind papers.
 function drawHiddenHead(ctx, x, y, r, isPhone) {
   drawDisc(ctx, colours.hair, x, y, r);
   if (isPhone) drawHeadset(ctx, x, y, r);
@@ -211,7 +211,7 @@ function drawOutline(ctx, { x, y, w, h }, corner) {
   ctx.stroke();
 }
 
-// For a window that is not there otherwise.
+// Draw a plus sign on a window that the other side does not have.
 function drawPlus(ctx, { x, y, w, h }) {
   const r = Math.min(0.24 * w, 0.15 * h);
   drawDisc(ctx, colours.staff, x + w - r, y + r, r);
@@ -226,7 +226,7 @@ function drawMachine(ctx, { x, y, w, h }, isBroken) {
   drawBox(ctx, isBroken ? colours.gave_up : colours.card, middle - 0.5 * r, y + 0.25 * h, r, 0.3 * h, 0.1 * r);
 }
 
-// A bowl of soup, steaming, with chopsticks.
+// Draw a steaming bowl of soup with chopsticks.
 function drawBowl(ctx, x, y, r) {
   const [china, wood, soup, steam] = ["#e9533f", "#e5b25a", "#ffe9b0", "#b9b2a3"];
   for (const [from, to] of [
@@ -261,7 +261,7 @@ function drawBowl(ctx, x, y, r) {
   }
 }
 
-// In an act of ACTS: the feet stand at its foot.
+// Draw a standing person, with the feet at the bottom of a vignette.
 function drawStandingFigure(ctx, x, h, colour, { mood = -1, isWaving, isPointing, isHidden } = {}) {
   const at = (dx, up) => [x + dx * h, 291 - up * h];
   for (const side of [-1, 1]) drawLine(ctx, [at(0.09 * side, 0.03), at(0.07 * side, 0.35)], 0.1 * h, colours.ink);
@@ -282,7 +282,7 @@ function drawDoor(ctx, wall, x = 24, y = 36, w = 120) {
   drawBox(ctx, "#ffe9b0", x + 0.12 * w, y + 20, 0.76 * w, 274 - y);
 }
 
-// A bubble whose tip points at somebody.
+// Draw a speech bubble whose tail points to `tip`.
 function drawSpeechBubble(ctx, { x, y, w, h }, colour, tip) {
   drawBox(ctx, colour, x, y, w, h, 0.3 * h);
   const root = x + (tip[0] > x + w / 2 ? 0.7 : 0.3) * w;

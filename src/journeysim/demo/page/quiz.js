@@ -1,5 +1,6 @@
-// A week later: five questions from the lessons that were shown, with what the room had guessed. One file for phones and
-// for paper, where the answers stand overleaf. It is made here and saved; nothing is sent.
+// The follow-up quiz for a week later: five questions from the lessons shown, with the audience's original votes. It is
+// a single file for phones and for printing, with the answers overleaf. The file is created and saved locally; nothing
+// is uploaded.
 
 const QUIZ_QUESTIONS = 5;
 const TYPICAL_DAY_QUESTIONS = [
@@ -12,11 +13,11 @@ const TYPICAL_DAY_QUESTIONS = [
 const sumVotes = (room) => room.reduce((all, hands) => all + hands, 0);
 const formatApproximate = (number) => formatMessage("about {n}", { n: formatNumber(number) });
 
-// A week later nobody knows which lesson a sentence belongs to.
+// Add the lesson's title, because a week later the audience will not remember which lesson a question belongs to.
 const prefixLessonTitle = (lessonData, text) =>
   `${lessonData.lesson}${lessonData.language === "zh" ? "。" : ". "}${text}`;
 
-// Questions of a lesson, the most important first: `room` is how many hands each guess had.
+// Return a lesson's quiz questions, most important first. `room` holds the number of votes for each guess.
 function buildLessonQuestions(lessonData) {
   const questions = [
     {
@@ -47,7 +48,7 @@ function buildLessonQuestions(lessonData) {
       right: FAULT_KEYS.indexOf(fault) + 1,
       room: tallyVotes(`${lessonData.key}/fault ${i + 1}`, faults),
     }));
-    // What was nobody's fault is asked last.
+    // Ask last about contacts that were nobody's fault.
     return [...questions, ...asked.sort((a, b) => (a.right === 3) - (b.right === 3))];
   }
   const typicalCount = lessonData.usual_day[1];
@@ -65,7 +66,7 @@ function buildLessonQuestions(lessonData) {
   return questions;
 }
 
-// All lessons come before a second question about one; of many those come first that the room got wrong.
+// Select one question from every lesson before a second from any, preferring questions that the audience got wrong.
 function selectQuizQuestions() {
   const shown = listLessons(state.language).filter(({ key }) => state.shown.includes(key));
   const all = (shown.length ? shown : [lesson]).flatMap((lessonData) =>
@@ -77,10 +78,10 @@ function selectQuizQuestions() {
 
 const escapeHtml = (text) => text.replaceAll("*", "").replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-// Chinese breaks where a phrase ends, if it can.
+// Wrap each phrase in a span, so that Chinese text breaks at punctuation where possible.
 const wrapPhrases = (text) => escapeHtml(text).replace(/[^，。？！；：]+[，。？！；：]*/g, "<span>$&</span>");
 
-// What the room had guessed, where hands were counted.
+// Return a sentence about the audience's most popular guess, or an empty string if no votes were counted.
 function describeVotes({ room, guesses }) {
   const [all, topGuess] = [sumVotes(room), room.indexOf(Math.max(...room))];
   const values = { guess: guesses[topGuess], n: room[topGuess], all };

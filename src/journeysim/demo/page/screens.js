@@ -1,16 +1,20 @@
-// The steps of a lesson, a screen each. All that a screen leaves out it does not have:
-//   head, aside   its headline, and a line at the foot
-//   pile          whose colour its headline has, where it is not that of the lesson
-//   titles        of its two sides, where they are not those of the lesson
-//   begin         called as it opens; true: anew, not after a reload or in another language
-//   isMoving      whether it plays by itself; `advance` lets so many seconds pass
-//   draw          draws a frame, after `elapsed` milliseconds
-//   next, back    steps within the screen; they return whether there was one
-//   asks          "yes": the room's hands are counted; "fault", "save": a number does what its button says
-//   sliders       each with a label, its values, where it stands, and what moves it
-//   isWide        whether it has one picture in place of two
-//   keys          what other keys do; `point` takes a finger or the mouse on the picture, which else goes on
-//   guesses       buttons with numbers; `guess` takes a number where it is no hand
+// The screens of a lesson, one per step. All properties of a screen are optional:
+//   headline     returns the headline
+//   footnote     returns the line of text in the footer
+//   pile         returns the outcome whose colour the headline uses, if different from the lesson's
+//   titles       returns the titles of both sides, if different from the lesson's
+//   begin        called when the screen opens; the argument is false after a reload or a change of language
+//   isMoving     returns whether the screen plays automatically
+//   advance      advances the playback by a number of seconds
+//   draw         draws a frame, given the milliseconds since the previous frame
+//   next, back   step within the screen and return whether there was a step to take
+//   asks         "yes": number keys count votes; "fault" or "save": a number key presses its button
+//   sliders      returns the sliders, each with `label`, `values`, position `at` and `onMove`
+//   isWide       whether the screen has one panel instead of two
+//   keys         handlers for additional keys
+//   onPointer    handles touch and mouse input on the panel; without it, a click goes to the next screen
+//   guesses      returns the numbered buttons
+//   guess        handles a number key that is not a vote
 
 const getDayQuestionId = () => `${lesson.key}/day`;
 const getYearQuestionId = () => `${lesson.key}/year`;
@@ -65,7 +69,7 @@ const SCREENS = {
       state.seen = Math.min(1, state.seen + seconds / PERSON_SECONDS);
       if (state.seen === 1) setPlaying(false);
     },
-    // Whoever is in a hurry sees how it ended first.
+    // The first press skips to the end of the animation.
     next: () => {
       if (state.seen === 1) return false;
       state.seen = 1;
@@ -93,7 +97,7 @@ const SCREENS = {
         : getLessonPile() === TOLD_BAD
           ? ["Without bad stories", "With them"].map(translate)
           : lesson.sides.map(({ name }) => name);
-      // Said aloud where it is another than in the lessons before.
+      // Name the behaviour preset if it differs from that of the earlier lessons.
       if (rests_on !== listLessons(lesson.language).find(({ year }) => year).year.rests_on)
         titles[1] += ` · ${rests_on}`;
       return titles;
@@ -118,7 +122,7 @@ const SCREENS = {
       drawYear(panels, lesson, state.month);
       setText($("#legend"), formatFigureLegend());
     },
-    // The year begins when the room has guessed; whoever is in a hurry sees its answer first.
+    // The first press starts the year after the audience has guessed. The next press skips to the result.
     next: () => {
       if (state.month === countMonths(lesson)) return false;
       state.month = isYearQuestionOpen() ? getYearStartMonth() : countMonths(lesson);
@@ -138,7 +142,7 @@ const SCREENS = {
       );
     },
   },
-  // What each lesson of the day costs, one more with every step.
+  // The summary of each lesson's yearly effect, revealed one lesson at a time.
   street: {
     isWide: true,
     pile: () => getGainPile(listSummaryRows()[state.row - 1].won),
@@ -175,7 +179,7 @@ const SCREENS = {
   },
 };
 
-// By whose word people tell and leave, with each number where they differ.
+// Return a footnote that names the behaviour behind the year, with both results if two presets disagree.
 function describeAssumptions(lessonData) {
   const { rests_on, customers } = lessonData.year;
   if (customers.length < 2) return formatMessage("Simulated · {behaviour}", { behaviour: rests_on });
@@ -225,7 +229,7 @@ function advanceClock(seconds, minutesInSecond) {
 
 const getYearStartMonth = () => (reducedMotionQuery.matches ? countMonths(lesson) : 0.01);
 
-// The stage is laid out anew where the film ends, or is seen again.
+// Return the phase of the playback. The scenes are laid out again whenever the phase changes.
 const getPhase = () =>
   state.step === "ask" ? "before" : state.step !== "watch" && state.time >= lesson.show.until_min ? "after" : "during";
 
@@ -244,7 +248,7 @@ function drawScenes(elapsed) {
   $("#time").style.setProperty("--passed", `${(100 * (state.time - begins)) / (ends - begins)}%`);
 }
 
-// Where more come to one side, that is the cause, and is said all the time.
+// If the sides differ in their number of arrivals, that is the cause, so show a running count in both titles.
 function showArrivalCounts(until) {
   if (days[0].visits.length === days[1].visits.length) return;
   panels.forEach(({ title }, side) => {

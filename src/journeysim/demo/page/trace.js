@@ -1,4 +1,4 @@
-// Days as they were simulated: unpacks them, and says who is where at a time of day.
+// Unpacks the simulated days and looks up where customers and staff are at a given time of day.
 
 const packCache = new Map();
 
@@ -16,7 +16,7 @@ async function loadDay([pack, index]) {
   return packCache.get(key);
 }
 
-// The rows of one day, from the columns of all days of a pack; trace.py tells what they hold.
+// Extract one day's rows from the columns of a pack. The columns are described in playback.py.
 function extractRows(columns, index) {
   const names = Object.keys(columns);
   return columns[names[0]][index].map((_, row) =>
@@ -24,7 +24,7 @@ function extractRows(columns, index) {
   );
 }
 
-// A day as visits with their steps; all times are minutes after midnight.
+// Build a day as a list of visits with their steps. All times are in minutes after midnight.
 function buildDay(visits, steps, changes) {
   const day = { visits: [], piles: PILES.map(() => []), onDuty: [] };
   let [came, first] = [0, 0];
@@ -55,7 +55,7 @@ function buildDay(visits, steps, changes) {
   return day;
 }
 
-// How many of a group are on duty, and the numbers of its machines that are broken.
+// Return a group's staffing at a time of day, including the numbers of its broken machines.
 function getStaffing(day, group, time) {
   let now = { count: 0, broken: new Set(), atLunch: 0, attentive: 1 };
   for (const change of day.onDuty[group] ?? []) if (change.at <= time) now = change;
@@ -67,7 +67,7 @@ function formatClock(time) {
   return `${Math.floor(minutes / 60) % 24}:${String(minutes % 60).padStart(2, "0")}`;
 }
 
-// How many have left by a time, of those in a pile.
+// Return how many visits in a pile have ended by a given time.
 function countDeparted(pile, time) {
   let [low, high] = [0, pile.length];
   while (low < high) {
@@ -78,7 +78,7 @@ function countDeparted(pile, time) {
   return low;
 }
 
-// Who is in line for a queue, and who with a server. A pure function of the trace.
+// Return the customers who are queueing and those being served at a given time. This function has no side effects.
 function locateCustomers(day, time, map) {
   const crowd = { inLine: [], served: [] };
   for (const visit of day.visits) {
@@ -87,7 +87,7 @@ function locateCustomers(day, time, map) {
     const at = visit.steps.findIndex((step) => step.ended > time);
     const step = visit.steps[at];
     const before = visit.steps[at - 1];
-    // Behind the scenes the customer stays at the window, if its server is kept.
+    // During a back-office step, the customer stays at the window if the previous server is still held.
     if (map.back[step.touchpoint]) {
       if (before?.released > time && before.server) crowd.served.push({ visit, at: before });
     } else if (step.queue >= 0 && step.started > time) crowd.inLine.push({ visit, step });
