@@ -51,7 +51,7 @@ def _show_version(requested: bool) -> None:
 def _declare_root_options(
     version: Annotated[
         bool,
-        typer.Option("--version", callback=_show_version, is_eager=True, help="Print the version and leave."),
+        typer.Option("--version", callback=_show_version, is_eager=True, help="Print the version and exit."),
     ] = False,
 ) -> None:
     """Declare the global options, which are given before the command name."""
@@ -85,6 +85,13 @@ class _LocalisedCommand(TyperCommand):
                 args = [*args[:name], "", *args[name:]]
         return super().parse_args(ctx, args)
 
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        """List the arguments and options, without the Python types that Typer shows for arguments."""
+        for kind, heading in (("argument", "Arguments"), ("option", "Options")):
+            if entries := _list_parameters(self, ctx, kind):
+                with formatter.section(heading):
+                    formatter.write_dl(entries)
+
     def get_help(self, ctx: Any) -> str:
         return super().get_help(ctx) if get_language() == "en" else format_help(self, ctx)
 
@@ -109,7 +116,7 @@ def build_app(command_name: str = "") -> typer.Typer:
     app = typer.Typer(
         name="journeysim",
         cls=_LocalisedGroup,
-        help="Simulates a bank's branch days from a journey map and compares what-if options.",
+        help="Simulate a bank branch from a journey map and compare what-if options.",
         epilog=GETTING_STARTED,
         pretty_exceptions_enable=False,
         rich_markup_mode=None,
@@ -155,7 +162,7 @@ TYPER_MESSAGES = (
     gettext_noop("default: {}"),
     gettext_noop("{}<=x<={}"),
     gettext_noop("x>={}"),
-    gettext_noop("Which column is which; repeatable. {}."),
+    gettext_noop("Assign a column to a role; repeatable. Roles: {}."),
 )
 """Templates of Typer's built-in messages, in the order in which they are matched.
 

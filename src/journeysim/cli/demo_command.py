@@ -41,12 +41,14 @@ def demo(
         typer.Option(
             "--file",
             metavar="FILE.html",
-            help="Write one file instead, which opens by double click on any machine.",
+            help="Write a single HTML file that opens on any computer, instead of starting a server.",
         ),
     ] = None,
     lang: Annotated[
         Language | None,
-        typer.Option("--lang", help="Language of the page; default: the file's, without one the system's."),
+        typer.Option(
+            "--lang", help="Language of the page; default: the file's language, otherwise the system's."
+        ),
     ] = None,
 ) -> None:
     """Open or write a lesson page that compares two versions of a branch with the same customers."""
@@ -100,9 +102,7 @@ def _write_page(
         html = document.render_html()
     _show_notes(page)
     write_atomically(file, html.encode())
-    print_stdout(
-        translate_lazy(lazy_format("{}: {:.1f} MB; it needs no network", file, file.stat().st_size / 1e6))
-    )
+    print_stdout(translate_lazy(lazy_format("{}: {:.1f} MB; works offline", file, file.stat().st_size / 1e6)))
 
 
 def _show_notes(page: LessonPage) -> None:
@@ -129,7 +129,7 @@ def _open_page(
         server = PageServer(html, DEFAULT_PORT, page.lunch_games)
     except OSError:
         server = PageServer(html, lunch_games=page.lunch_games)
-    opened = lazy_format("The page opens in the browser: {}\nTo stop, press Ctrl-C here.", server.address)
+    opened = lazy_format("Opening the page in your browser: {}\nPress Ctrl-C here to stop.", server.address)
     print_stdout(translate_lazy(opened))
     # With some browsers the call blocks until they close, and the server must respond meanwhile.
     threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()

@@ -168,16 +168,16 @@ def check_not_example(path: Path) -> None:
     """Raise `InputError` if ``path`` is a built-in example, which must not be overwritten."""
     if is_shipped(path):
         hint = lazy_format(
-            "make a copy to write to: {}", format_command("new", "--example", path, f"my-{path.stem}")
+            "make an editable copy with: {}", format_command("new", "--example", path, f"my-{path.stem}")
         )
         raise InputError.at(
-            str(path), "--write needs a map of your own", lazy_format("an example that ships"), hint
+            str(path), "--write needs a map of your own", lazy_format("a built-in example"), hint
         )
 
 
 def format_report_hint(folder: Path) -> str:
     """Return a hint with the command that writes the report for a run folder."""
-    return _("a page to forward: {command}").format(command=format_command("report", folder))
+    return _("shareable report: {command}").format(command=format_command("report", folder))
 
 
 def guard_command(command: Callable[P, None]) -> Callable[P, None]:
@@ -257,8 +257,10 @@ def exit_on_error(stop_hint: str = "") -> Iterator[None]:
     except MemoryError:
         stop(OUT_OF_MEMORY_MESSAGE)
     except UnicodeEncodeError as error:
-        problem = lazy_format("names of files are in {} here", sys.getfilesystemencoding())
-        hint = "give it another name, or set PYTHONUTF8=1"
+        problem = lazy_format(
+            "this file name cannot be represented in the system's encoding, {}", sys.getfilesystemencoding()
+        )
+        hint = "rename the file, or set PYTHONUTF8=1"
         _exit_with_error(EXIT_INVALID_INPUT, InputError.at(error.object, problem, hint=hint))
     except OSError as error:
         # Stdout may be the cause of the error, and nothing more is printed to it.
@@ -365,7 +367,7 @@ def _adapt_to_memory_limit(stop_hint: str) -> None:
     if limit == resource.RLIM_INFINITY or limit >= _AMPLE_MEMORY_BYTES:
         return
     if limit < _MIN_MEMORY_BYTES:
-        problem = lazy_format("{} MB of memory or more are required", _MIN_MEMORY_BYTES >> 20)
+        problem = lazy_format("at least {} MB of memory is required", _MIN_MEMORY_BYTES >> 20)
         raise InputError.at("ulimit -v", problem, f"{limit >> 20} MB", "raise this limit")
     import ctypes
 
@@ -422,8 +424,8 @@ def _redirect_to_devnull(stream: TextIO) -> None:
 def _format_internal_error(error: Exception) -> str:
     command = format_command(*sys.argv[1:])
     return lazy_format(
-        "this is a fault in journeysim, not in your input: {}\nPlease report it, with the command that led "
-        "to it and with what this prints:\n  {}",
+        "this is a bug in journeysim, not a problem with your input: {}\nPlease report it, including the "
+        "command that you ran and the output of:\n  {}",
         f"{type(error).__name__}: {error}",
         f"set {DEBUG_VARIABLE}=1\n  {command}" if os.name == "nt" else f"{DEBUG_VARIABLE}=1 {command}",
     )

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 # A paragraph that starts with "\b" is not rewrapped.
 GETTING_STARTED = """\b
-Begin with:
-  journeysim new my-branch                    your own branch
-  journeysim run lunch-hour                   an example
-  journeysim new --example                    all examples, to copy and edit"""
+Getting started:
+  journeysim new my-branch                    create a map of your own branch
+  journeysim run lunch-hour                   run an example
+  journeysim new --example                    list the examples that you can copy"""
 
-EXIT_CODES_HELP = "Exit codes: 0 done, 2 invalid input, 3 stopped early, 1 internal error."
+EXIT_CODES_HELP = "Exit codes: 0 success, 2 invalid input, 3 stopped early, 1 internal error."
 
 COMMAND_HELP = {
     "new": (
-        "Write a map of your own branch and a first what-if.",
-        """Write a commented map of your own branch, and a first what-if that runs at once.
+        "Create a map of your own branch and a first what-if.",
+        """Create a commented map of your own branch and a first what-if that is ready to run.
 
-It asks for opening hours, customers a day and people at the counter; Enter takes the number in brackets.
+The command asks for the opening hours, the customers per day and the number of counter staff. Press Enter to
+accept the default in brackets.
 
 \b
 Examples:
@@ -26,28 +27,33 @@ Examples:
 """,
     ),
     "fit": (
-        "Make a map of your branch from its own records.",
-        """Make a map of your branch from the log of its ticket machine or phone system.
+        "Fit a map of your branch to its records.",
+        """Fit a map of your branch to the log of its ticket machine or phone system.
 
-The log has a row per ticket or call, or per step (also XES): when the customer came, was served and left,
-what for, and who served, as far as it says. Readings of a take-a-number display every few minutes will do,
-too.
+The log has one row per ticket, call or step (XES is also accepted). The command uses whichever of these it
+finds: when the customer arrived, was served and left, what they needed, and who served them. Readings of a
+take-a-number display every few minutes also work.
 
-The map holds the recorded days and a usual day made of them; comments say what each number rests on. Beside
-it, my-branch-recorded.yaml holds the recorded days alone.
+The map contains the recorded days and a typical day derived from them, with comments that give the source of
+each value. A second file, my-branch-recorded.yaml, contains only the recorded days.
+
+Given a bank's folder, the command fits a map for every branch in the logs in its records sub-folder, and
+summarises the latest month. Run it again each month; your manual edits to the maps are kept.
 
 \b
 Examples, with your own records:
   journeysim fit tickets.csv -o my-branch.yaml
   journeysim fit january.xlsx february.xlsx --date-order dmy --column need=Anliegen
   journeysim fit --customers customers.csv
+  journeysim fit bank
 """,
     ),
     "run": (
-        "Simulate a scenario and say which option to take.",
-        """Simulate every option of a scenario, compare it with the baseline and say which one to take.
+        "Simulate a scenario and recommend an option.",
+        """Simulate every option of a scenario, compare each with the baseline and recommend one.
 
-Everything is kept in a folder below runs/. The same command with more --replications extends a finished run.
+The results are saved in a folder under runs/. To extend a finished run, repeat the command with a higher
+--replications.
 
 \b
 Examples:
@@ -58,11 +64,11 @@ Examples:
 """,
     ),
     "report": (
-        "Write the report on a run, one HTML file to forward, or an Excel workbook.",
-        """Write the report on a run: an HTML page that needs no network and prints well, or an Excel file.
+        "Write a run's report as a shareable HTML file or an Excel workbook.",
+        """Write a run's report as a printable HTML page that works offline, or as an Excel workbook.
 
-It says what to do and why, with numbers and figures, what that rests on, how sure it is, and how to get the
-numbers again.
+The report gives the recommendation with supporting tables and charts, its assumptions and uncertainty, and
+how to reproduce the results.
 
 \b
 Examples:
@@ -71,11 +77,12 @@ Examples:
 """,
     ),
     "golden": (
-        "Find the improvement that is worth most for its cost.",
-        """Find the small improvement that is worth most over three years for its cost.
+        "Find the improvement with the best return on its cost.",
+        """Find the small improvement with the highest 3-year NPV for its cost (the golden point).
 
-It tries shorter service at each touchpoint, more attentive staff in each group, better waiting in each queue
-and fewer failures, all under the same luck, and estimates the best two again on fresh replications.
+The command tries shorter service at each touchpoint, more attentive staff in each group, better waiting
+conditions in each queue and fewer failures, with the same customers in every option. The best two
+improvements are then retested on independent replications.
 
 \b
 Examples:
@@ -85,12 +92,12 @@ Examples:
 """,
     ),
     "select": (
-        "Choose the best of many options, with a guarantee.",
-        """Choose the best option of a scenario by one metric, with a stated probability of being right.
+        "Select the best of many options, with a statistical guarantee.",
+        """Select the best option by one metric, with a guaranteed probability of being right.
 
-All options are simulated together under the same luck, and those that fall too far behind are dropped (the
-procedure KN of Kim and Nelson). If the best leads all others by --lead or more, it is chosen with a
-probability of at least 1 - alpha, and estimated again on fresh replications.
+All options are simulated with the same customers, and options that fall too far behind are eliminated (Kim
+and Nelson's KN procedure). If the best option beats all others by at least --lead, it is selected with a
+probability of at least 1 - alpha. The selected option is then retested on independent replications.
 
 \b
 Examples:
@@ -99,13 +106,13 @@ Examples:
 """,
     ),
     "staff": (
-        "Find the cheapest shifts that meet a target.",
-        """Find the cheapest shifts that serve the customers of every touchpoint in time.
+        "Find the cheapest shifts that meet a service target.",
+        """Find the cheapest shifts that meet the service-level target of every touchpoint.
 
-It searches all groups of people together, for each kind of day, and simulates the shifts found again with
-other customers, beside today's roster.
+The command plans all staff groups together for each type of day. It then compares the proposed shifts with
+today's roster in new simulations with different customers.
 
-Where people of the map have names, or with --week, it plans a week by date.
+If the map names its employees, or with --week, it plans a specific week by date.
 
 \b
 Examples:
@@ -115,11 +122,11 @@ Examples:
 """,
     ),
     "sensitivity": (
-        "Say what an answer depends on.",
-        """Move every number by itself and rank them by how much a metric changes.
+        "Show which assumptions a result depends on.",
+        """Vary each assumption in turn and rank the assumptions by their effect on a metric.
 
-The numbers of the map go a fifth down and a fifth up, staff one server less and one more, all under the same
-luck. A tornado is drawn into the run's folder.
+The map's values are varied by 20% in each direction, and staff counts by 1, with the same customers in every
+option. A tornado chart is saved in the run's folder.
 
 \b
 Examples:
@@ -129,12 +136,12 @@ Examples:
 """,
     ),
     "validate": (
-        "Predict recorded days and say how far a map can be trusted.",
-        """Simulate the days of a log and say how far the map can be trusted.
+        "Test a map against recorded days.",
+        """Simulate the days in a log and report how far the map can be trusted.
 
-Who came and who was on duty is taken from the log, everything else from the map; so use days from which the
-map was not made. The answer says whether you can trust what-ifs on waits and on giving up, and where the map
-is off.
+Arrivals and staff on duty come from the log, and everything else comes from the map, so use days that the map
+was not fitted to. The result says whether what-ifs about waits and abandonment can be trusted, and where the
+map is inaccurate.
 
 \b
 Examples, with your own map and records:
@@ -143,8 +150,8 @@ Examples, with your own map and records:
 """,
     ),
     "export": (
-        "Write a run for other programs.",
-        """Write a kept run for other programs: event logs, tables, a diagram.
+        "Export a saved run for other programs.",
+        """Export a saved run as an event log, a table or a diagram for other programs.
 
 \b
 Formats:
@@ -152,7 +159,8 @@ Formats:
   csv      a table as text                                parquet  a table as Parquet
   mermaid  the journey with its scores as a diagram       vidigi   event log for animations with vidigi
 
-Event logs, of one option and one replication, and tables of steps or visits need a run with --steps.
+An event log covers one option and one replication. Event logs and tables of steps or visits require a run
+with --steps.
 
 \b
 Examples:
@@ -162,11 +170,11 @@ Examples:
 """,
     ),
     "check": (
-        "Say what is wrong with maps, scenarios, behaviours and lessons.",
-        """Report everything that is wrong with maps, scenarios, behaviours and lessons.
+        "Check maps, scenarios, behaviour files and lessons for errors.",
+        """Report all problems in maps, scenarios, behaviour files and lessons.
 
-Each problem is one line, file:line:column: path: what is wrong, what was found, and a hint. Nothing is
-simulated, except for lessons: 20 days show whether what they teach is true.
+Each problem is printed on one line, with its file:line:column, its path, what is wrong, the value found and a
+hint. Nothing is simulated, except that a lesson is run for 20 days to test its claim.
 
 \b
 Examples:
@@ -175,11 +183,11 @@ Examples:
 """,
     ),
     "counts": (
-        "Measure the arrivals of a map from a table of counts.",
-        """Print arrivals by weekday, factors of named days and day_cv, measured from counts by date.
+        "Estimate a map's arrivals from a table of customer counts.",
+        """Estimate arrivals by weekday, factors for named days and day_cv from customer counts by date.
 
-A few weeks are enough. Paste the result into the map in place of its arrivals. Days that the map names, and
-the bank days after them, get factors; all others count as usual weekdays.
+A few weeks of counts are enough. Paste the output into the map to replace its arrivals. Days that the map
+names, and the business days after them, get their own factors. All other days count as typical weekdays.
 
 \b
 Example, with your own table:
@@ -187,10 +195,11 @@ Example, with your own table:
 """,
     ),
     "draw": (
-        "Draw a journey map, before a run or after it.",
-        """Draw a journey map: stages, touchpoints on both sides of the line of visibility, queues, staff.
+        "Draw a journey map, with or without simulation results.",
+        """Draw a journey map with its stages, front-stage and back-stage touchpoints, queues and staff.
 
-Given the folder of a run, it also shows how customers feel, how long they wait, and where things go worst.
+Given the folder of a run, the drawing also shows how customers feel, how long they wait and where the worst
+problems are.
 
 \b
 Examples:
@@ -200,10 +209,10 @@ Examples:
 """,
     ),
     "demo": (
-        "Show two branches with the same customers to a room.",
-        """Let a room plan the tellers' lunch, and then guess what a change does to a branch.
+        "Present an interactive lesson that compares two branches.",
+        """Let an audience plan the tellers' lunch breaks and then predict how a change affects a branch.
 
-The page opens in the browser and needs no network. A scenario becomes a lesson for each of its options.
+The page opens in the browser and works offline. Given a scenario, it shows one lesson for each option.
 
 \b
 Examples:
@@ -213,13 +222,13 @@ Examples:
 """,
     ),
     "assumptions": (
-        "List every constant of how people behave, with its source.",
-        """List every constant of how people judge, tell, leave and choose, with its source.
+        "List the assumptions about customer behaviour, with their sources.",
+        """List every assumption about satisfaction, word of mouth, churn and choice of bank, with its source.
 
-For a scenario it marks the values that the scenario sets, and lists what its options change.
+Given a scenario, the list marks the values that the scenario sets and shows what its options change.
 
-Below stand the numbers that each replication of a market draws anew, with their ranges and sources, and
-whether the scenario has entered them.
+A second table lists the assumptions that are sampled in each replication of a market, with their ranges and
+sources, and whether the scenario has fixed their values.
 
 \b
 Examples:
@@ -229,14 +238,14 @@ Examples:
     ),
     "schema": (
         "Print a JSON Schema for editors.",
-        """Print the JSON Schema with which an editor completes and checks a file as you type.
+        """Print the JSON Schema that editors use to autocomplete and validate a file as you type.
 
 \b
 Example:
   journeysim schema journey > journey.json
 
 \b
-Then begin the YAML file with this line:
+Then add this line at the top of the YAML file:
   # yaml-language-server: $schema=journey.json
 """,
     ),

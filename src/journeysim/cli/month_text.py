@@ -72,12 +72,12 @@ def format_month(month: MonthSummary) -> str:
 def build_month_summary(month: BankMonth) -> MonthSummary:
     """Build the headline, table and sections of a bank's monthly summary in the current language."""
     sections = (
-        SummarySection("outcomes", _("Came true?"), tuple(map(_format_outcome, month.evaluations))),
+        SummarySection("outcomes", _("Forecast check"), tuple(map(_format_outcome, month.evaluations))),
         SummarySection("changed", _("What changed"), tuple(_describe_changes(month))),
-        SummarySection("look", _("Please look"), tuple(_list_review_items(month))),
-        SummarySection("kept", _("Kept, yours"), tuple(_describe_preserved_edits(month.branches))),
-        SummarySection("renewed", _("Renewed"), tuple(_describe_refitted_maps(month.branches))),
-        SummarySection("tested", _("Tested"), tuple(_describe_backtests(month.branches))),
+        SummarySection("look", _("To review"), tuple(_list_review_items(month))),
+        SummarySection("kept", _("Edits kept"), tuple(_describe_preserved_edits(month.branches))),
+        SummarySection("renewed", _("Maps fitted"), tuple(_describe_refitted_maps(month.branches))),
+        SummarySection("tested", _("Backtest"), tuple(_describe_backtests(month.branches))),
         SummarySection("quality", _("Data quality"), tuple(_summarise_quality(month.branches))),
     )
     effects = tuple(
@@ -96,17 +96,17 @@ def build_month_summary(month: BankMonth) -> MonthSummary:
 _MAX_BRANCHES_DETAILED = 3
 """The maximum number of branches that get their own sentence. The remaining branches share one."""
 _DECLINE_REASONS = {
-    CauseKind.PEOPLE: gettext_noop("a person gone"),
-    CauseKind.PACE: gettext_noop("somebody slower"),
-    CauseKind.CUSTOMERS: gettext_noop("more customers come"),
-    CauseKind.HOURS: gettext_noop("other hours"),
+    CauseKind.PEOPLE: gettext_noop("fewer staff"),
+    CauseKind.PACE: gettext_noop("slower service"),
+    CauseKind.CUSTOMERS: gettext_noop("higher demand"),
+    CauseKind.HOURS: gettext_noop("changed opening hours"),
     CauseKind.UNKNOWN: gettext_noop("reason unknown"),
 }
 _IMPROVEMENT_REASONS = {
     **_DECLINE_REASONS,
-    CauseKind.PEOPLE: gettext_noop("one more person"),
-    CauseKind.PACE: gettext_noop("somebody quicker"),
-    CauseKind.CUSTOMERS: gettext_noop("fewer customers come"),
+    CauseKind.PEOPLE: gettext_noop("more staff"),
+    CauseKind.PACE: gettext_noop("faster service"),
+    CauseKind.CUSTOMERS: gettext_noop("lower demand"),
 }
 
 
@@ -118,7 +118,10 @@ def _describe_first_days(month: BankMonth) -> str:
     days = [day for branch in month.branches for day in branch.arrivals]
     if not days:
         return ""
-    text = _("{period}: {n} customers came. Monthly figures need {days} recorded days in one calendar month.")
+    text = _(
+        "{period}: {n} customers visited. Monthly figures need at least {days} recorded days in one "
+        "calendar month."
+    )
     customers = sum(sum(branch.arrivals.values()) for branch in month.branches)
     return text.format(
         period=format_date_range(min(days), max(days)), n=f"{customers:,}", days=MIN_REPORTED_DAYS
@@ -132,9 +135,12 @@ def format_headline(month: BankMonth) -> str:
     known = sum(branch.diagnosis is not None for branch in month.branches)
     if not known:
         arrivals = [branch.figures.customers for branch in month.branches if branch.figures.customers]
-        text = _("{month}: {n} customers came.")
+        text = _("{month}: {n} customers visited.")
         if month.previous_month is None:
-            text = _("{month}: {n} customers came. Which branches got worse can be told from next month on.")
+            text = _(
+                "{month}: {n} customers visited. From next month, this summary will show which branches got "
+                "worse."
+            )
         return text.format(month=name, n=f"{sum(arrivals):,}")
     reported = month.flagged_branches
     if reported and reported[0].impact.lost_per_day > 0:
@@ -145,11 +151,11 @@ def format_headline(month: BankMonth) -> str:
         )
         return text.format(month=name, n=len(reported), branches=known, names=_format_branch_names(reported))
     text = translate_plural(
-        "{month}: its {branches} branch did not clearly get worse{better}",
-        "{month}: none of {branches} branches clearly got worse{better}",
+        "{month}: the {branches} branch did not get clearly worse{better}",
+        "{month}: none of the {branches} branches got clearly worse{better}",
         known,
     )
-    better = _("; better: {names}").format(names=_format_branch_names(reported)) if reported else ""
+    better = _("; improved: {names}").format(names=_format_branch_names(reported)) if reported else ""
     return text.format(month=name, branches=known, better=better)
 
 
@@ -158,7 +164,7 @@ def describe_causes(month: BankMonth) -> Iterator[str]:
     for finding in month.flagged_branches[:_MAX_BRANCHES_DETAILED]:
         yield _describe_branch_change(month, finding)
     if others := [
-        _("{branch}, {reason}: {n} a day").format(
+        _("{branch}, {reason}: {n} customers a day affected").format(
             branch=finding.branch.name,
             reason=_describe_cause(month, finding),
             n=f"{abs(finding.impact.lost_per_day):.0f}",
@@ -171,7 +177,9 @@ def describe_causes(month: BankMonth) -> Iterator[str]:
         for gap in find_export_gaps(_get_daily_arrivals(month))
         if gap.branch and not gap.moved_to
     ]:
-        yield _("Call: {}: closed, or an export missing?").format(_("; ").join(missing))
+        yield _("Please check whether the branch was closed or an export is missing: {}.").format(
+            _("; ").join(missing)
+        )
 
 
 def _format_branch_names(reported: Sequence[FlaggedBranch]) -> str:
@@ -198,15 +206,15 @@ def _describe_branch_change(month: BankMonth, finding: FlaggedBranch) -> str:
     assert finding.branch.diagnosis is not None
     cost, more = finding.impact, finding.branch.diagnosis.extra_server_gain
     if cost.is_over:
-        text = _("{n} fewer customers a day were served within {target}; that is over.")
+        text = _("{n} fewer customers a day were served within {target}, but this has ended.")
         if cost.lost_per_day < 0:
-            text = _("{n} more customers a day were served within {target}; that is over.")
+            text = _("{n} more customers a day were served within {target}, but this has ended.")
     elif cost.lost_per_day < 0:
         text = _("{n} more customers a day are served within {target}.")
     elif more is None or round(more) < 1:
         text = _("{n} fewer customers a day are served within {target}.")
     else:
-        text = _("{n} fewer customers a day are served within {target}; one more person would bring {more}.")
+        text = _("{n} fewer customers a day are served within {target}; one more employee would add {more}.")
     effect = text.format(
         n=f"{abs(cost.lost_per_day):.0f}",
         target=format_duration(month.month.target_min),
@@ -229,15 +237,15 @@ def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
     match cause.kind:
         case CauseKind.PEOPLE:
             n = round(abs(cause.size))
-            text = translate_plural("one person fewer {since}{who}", "{n} people fewer {since}{who}", n)
+            text = translate_plural("1 employee fewer {since}{who}", "{n} employees fewer {since}{who}", n)
             if cause.size > 0:
-                text = translate_plural("one person more {since}{who}", "{n} people more {since}{who}", n)
+                text = translate_plural("1 more employee {since}{who}", "{n} more employees {since}{who}", n)
             return text.format(n=n, since=since, who=who)
         case CauseKind.PACE:
-            colleague = _("a new colleague") if cause.is_new else _("a colleague")
-            text = _("{colleague}{who} takes {by} longer {since}")
+            colleague = _("a new employee") if cause.is_new else _("an employee")
+            text = _("{colleague}{who} taking {by} longer per customer {since}")
             if cause.size < 0:
-                text = _("{colleague}{who} takes {by} less time {since}")
+                text = _("{colleague}{who} taking {by} less time per customer {since}")
             return text.format(colleague=colleague, who=who, by=f"{abs(cause.size):.0%}", since=since)
         case CauseKind.CUSTOMERS:
             text = _("{by} more customers {since}") if cause.size > 0 else _("{by} fewer customers {since}")
@@ -245,11 +253,15 @@ def _describe_cause(month: BankMonth, finding: FlaggedBranch) -> str:
             closed = {successor.branch: successor.closed_branch for successor in month.migrations}.get(
                 finding.branch.name
             )
-            return text + _(" (from {branch}, closed then?)").format(branch=closed) if closed else text
+            return (
+                text + _(" (possibly from {branch}, which seems to have closed)").format(branch=closed)
+                if closed
+                else text
+            )
         case CauseKind.HOURS:
             assert cause.hours is not None
-            return _("{since} {change}").format(since=since, change=translate_lazy(cause.hours.text))
-    return _("the records do not say why; ask the branch")
+            return _("{since}, {change}").format(since=since, change=translate_lazy(cause.hours.text))
+    return _("the records do not show the cause, so please ask the branch")
 
 
 def _format_staff_name(name: str) -> str:
@@ -270,7 +282,7 @@ def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
             yield (
                 gap.branch,
                 lazy_format(
-                    "no records since {}; if the branch is now called {}, write into bank.yaml: {}",
+                    "no records since {}; if the branch has been renamed to {}, add this to bank.yaml: {}",
                     format_date_range(gap.since, gap.since),
                     gap.moved_to,
                     f"moved: {{{gap.branch}: {gap.moved_to}}}",
@@ -322,11 +334,14 @@ def _format_outcome(outcome: ImplementedChange) -> str:
         format_date_range(outcome.since, outcome.since),
     )
     if effect is None:
-        return _("{what}: too early to tell, it began on {since}.").format(what=title, since=since)
+        return _("{what}: too early to tell, because the change only began on {since}.").format(
+            what=title, since=since
+        )
     sentences = [
         _(
-            "Since {since}, {share} are served within {target}. Without this change it would be {without}: "
-            "a difference of {change} in a hundred ({low} to {high})."
+            "Since {since}, {share} of customers have been served within {target}, compared with an "
+            "estimated {without} without this change. The difference is {change} percentage points ({low} "
+            "to {high})."
         ).format(
             since=since,
             target=format_duration(outcome.target_wait_min),
@@ -339,12 +354,18 @@ def _format_outcome(outcome: ImplementedChange) -> str:
     ]
     forecasts = [format_signed(100 * forecast.change) for forecast in outcome.forecasts]
     if verdict := _compare_with_forecast(outcome, effect):
-        sentences = [f"{verdict}{_('.')}", *sentences, _("Promised: {}.").format(*forecasts)]
+        sentences = [
+            f"{verdict}{_('.')}",
+            *sentences,
+            _("Forecast: {} percentage points.").format(*forecasts),
+        ]
     elif len(outcome.options) > 1:
-        sentences.append(_("They began together, so their effects cannot be told apart."))
+        sentences.append(_("These changes began at the same time, so their effects cannot be separated."))
         if len(forecasts) > 1:
             sentences.append(
-                _("Promised for each by itself: {}.").format(translate_lazy(join_with_and(forecasts)))
+                _("Forecast for each change alone: {} percentage points.").format(
+                    translate_lazy(join_with_and(forecasts))
+                )
             )
     return _("{what}: {texts}").format(
         what=title, texts=join_sentences([*sentences, *_describe_financial_effect(outcome, effect)])
@@ -369,8 +390,8 @@ def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -
     # The forecast was made for other days, which have their own sampling error of about the same size.
     margin = math.sqrt(2) * (effect.high - effect.low) / 2
     if effect.change < forecast - margin:
-        return _("less than promised")
-    return _("more than promised") if effect.change > forecast + margin else _("as promised")
+        return _("below the forecast")
+    return _("above the forecast") if effect.change > forecast + margin else _("in line with the forecast")
 
 
 def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
@@ -385,8 +406,8 @@ def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffec
         low, middle, high = (format_signed(end * factor) for end in npv)
         before = forecasts[0].estimate_npv(forecasts[0].change) or npv
         yield _(
-            "Over three years that is worth {middle} {unit} ({low} to {high}), if a customer brings as "
-            "much as the question assumed; promised: {promised}."
+            "The 3-year NPV is {middle} {unit} ({low} to {high}), at the margin per customer that the "
+            "scenario assumed; the forecast was {promised}."
         ).format(middle=middle, unit=unit, low=low, high=high, promised=format_signed(before[1] * factor))
         return
     cost = sum(forecast.cost for forecast in forecasts)
@@ -418,7 +439,7 @@ def _build_effect_summary(outcome: ImplementedChange, effect: RealisedEffect) ->
 
 def _describe_changes(month: BankMonth) -> Iterator[str]:
     """Yield a line for each change detected in the records, bank-wide changes first."""
-    busy, quiet = gettext_noop("busy everywhere on {}"), gettext_noop("quiet everywhere on {}")
+    busy, quiet = gettext_noop("all branches were busy on {}"), gettext_noop("all branches were quiet on {}")
     days: dict[str, list[str]] = {}
     for day, by in month.unusual_days.items():
         days.setdefault(busy if by > 0 else quiet, []).append(
@@ -448,7 +469,7 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
 
 def format_dated_change(change: ChangePoint) -> str:
     """Return a message that describes a detected change in a branch and its start date."""
-    return lazy_format("since {} {}", format_date_range(change.since, change.since), change.text)
+    return lazy_format("since {}, {}", format_date_range(change.since, change.since), change.text)
 
 
 def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
@@ -477,10 +498,11 @@ def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
     Edits are overwritten only in maps that an earlier version wrote.
     """
     for path, typed, recorded in renewal.apart:
-        yield lazy_format("{}: you typed {}, the records now say {}", path, typed, recorded)
+        yield lazy_format("{}: you entered {}, but the records now show {}", path, typed, recorded)
     if not renewal.is_known and renewal.renewed:
         yield lazy_format(
-            "replaced; what was typed there must be typed again: {}", join_with_commas(renewal.renewed)
+            "these values were overwritten, so please re-enter any manual edits: {}",
+            join_with_commas(renewal.renewed),
         )
 
 
@@ -506,9 +528,9 @@ def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
     refitted = sum(branch.merge is not None for branch in made)
     new = len(made) - refitted
     if refitted:
-        yield translate_plural("{n} map, from the records", "{n} maps, from the records", refitted).format(
-            n=refitted
-        )
+        yield translate_plural(
+            "{n} map refitted to the records", "{n} maps refitted to the records", refitted
+        ).format(n=refitted)
     if new:
         yield translate_plural("{n} new map", "{n} new maps", new).format(n=new)
     if days := [day for branch in branches for day in branch.arrivals]:
@@ -536,7 +558,7 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
         if fits[name] is False:
             yield translate_lazy(lazy_format("{}: {}", name, backtest.sentence))
     if too_few := [name for name in tested if fits[name] is None]:
-        yield translate_lazy(lazy_format("{}: these days are too few to tell", join_with_and(too_few)))
+        yield translate_lazy(lazy_format("{}: too few new days to judge the map", join_with_and(too_few)))
     yield from describe_trust_levels({branch.name: branch.trust for branch in branches})
     yield from describe_limitations({branch.name: branch.limitations for branch in branches})
 
@@ -581,8 +603,8 @@ _COLUMN_FORMATTERS: Mapping[str, Callable[[BranchFigures], str]] = {
     gettext_noop("served within\n{target}, %"): lambda of: _format_percent(
         of.within_target, of.with_known_outcome
     ),
-    gettext_noop("gave up,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
-    gettext_noop("satisfied, by\nown ratings, %"): lambda of: _format_percent(of.satisfied, of.rated),
+    gettext_noop("abandoned,\n%"): lambda of: _format_percent(of.abandoned, of.with_known_outcome),
+    gettext_noop("satisfied (from\nratings), %"): lambda of: _format_percent(of.satisfied, of.rated),
 }
 """The formatter of each column, by heading. A cell is empty if the records lack the data."""
 

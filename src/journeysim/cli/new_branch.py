@@ -30,34 +30,35 @@ _EXAMPLE_FOLDERS = (gettext_noop("scenarios"), gettext_noop("journeys"), gettext
 
 
 def new(
-    folder: Annotated[Path | None, typer.Argument(metavar="FOLDER", help="The folder to make.")] = None,
+    folder: Annotated[Path | None, typer.Argument(metavar="FOLDER", help="The folder to create.")] = None,
     from_: Annotated[
         Path | None,
         typer.Option(
             "--from",
             metavar="TABLE",
-            help="Take hours and customers from your ticket machine's counts, Excel or CSV.",
+            help="Take opening hours and arrivals from your ticket machine's counts (Excel or CSV).",
         ),
     ] = None,
     example: Annotated[
         str | None,
         typer.Option(
             metavar="NAME",
-            help="Copy a scenario, map or lesson that ships, with all its files; without NAME: list them.",
+            help="Copy a built-in scenario, map or lesson with all its files. Omit NAME to list them.",
         ),
     ] = None,
     market: Annotated[
         bool,
         typer.Option(
             "--market",
-            help="Also ask how many customers the branch has, what one brings in a year and which share "
-            "leaves; the what-if then says who stays, and what that is worth.",
+            help="Also ask for the number of customers, the annual margin per customer and the churn rate, "
+            "so that the what-if shows retention and NPV.",
         ),
     ] = False,
     lang: Annotated[
         Language | None,
         typer.Option(
-            "--lang", help="Language of the questions and the files; default: the table's or the system's."
+            "--lang",
+            help="Language of the prompts and files; default: that of the table or of the system.",
         ),
     ] = None,
 ) -> None:
@@ -70,7 +71,10 @@ def new(
     shipped = None if example is None else _find_example(example)
     if shipped is not None and market:
         raise InputError.at(
-            "--market", "an example is copied as it is", "", "leave out --example or --market"
+            "--market",
+            "this option cannot be used when copying an example",
+            "",
+            "remove either --example or --market",
         )
     if folder is None:
         where, problem = lazy_format("FOLDER"), "the name of a new folder is required"

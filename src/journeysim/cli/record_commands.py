@@ -58,14 +58,14 @@ COLUMN_ROLES = (
 
 
 LogFilesArgument = Annotated[
-    list[Path], typer.Argument(metavar="LOG...", help="Files of the ticket machine: CSV, Excel or Parquet.")
+    list[Path], typer.Argument(metavar="LOG", help="Ticket machine logs in CSV, Excel or Parquet format.")
 ]
 ColumnOption = Annotated[
     list[str] | None,
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help=f"Which column is which; repeatable. {', '.join(COLUMN_ROLES)}, case_outcome.",
+        help=f"Assign a column to a role; repeatable. Roles: {', '.join(COLUMN_ROLES)}, case_outcome.",
     ),
 ]
 ZoneOption = Annotated[
@@ -76,41 +76,48 @@ DateOrderOption = Annotated[
 ]
 RosterOption = Annotated[
     Path | None,
-    typer.Option(metavar="FILE", help="Who worked when; default: worked out from who served when."),
+    typer.Option(
+        metavar="FILE", help="Staff roster for the recorded days; default: inferred from who served when."
+    ),
 ]
 PlaceOption = Annotated[
-    str | None, typer.Option(metavar="NAME", help="Which branch, if the records have several.")
+    str | None, typer.Option(metavar="NAME", help="The branch to use, if the records cover several.")
 ]
 
 
 def fit(
     logs: Annotated[
         list[Path] | None,
-        typer.Argument(metavar="[LOG...]", help="Files of the ticket machine: CSV, Excel or Parquet."),
+        typer.Argument(
+            metavar="LOG",
+            help="Ticket machine logs in CSV, Excel or Parquet format, or a bank's folder with a records "
+            "sub-folder.",
+        ),
     ] = None,
-    out: Annotated[Path, typer.Option("-o", "--out", metavar="MAP", help="The map to write.")] = Path(
+    out: Annotated[Path, typer.Option("-o", "--out", metavar="MAP", help="The map file to write.")] = Path(
         "my-branch.yaml"
     ),
     column: ColumnOption = None,
     zone: ZoneOption = None,
     date_order: DateOrderOption = None,
     until: Annotated[
-        str | None, typer.Option(metavar="DATE", help="Last date to use; keep later ones for a test.")
+        str | None,
+        typer.Option(metavar="DATE", help="Last date to fit to, so that later days remain for validation."),
     ] = None,
     roster: RosterOption = None,
     place: PlaceOption = None,
     by_speed: Annotated[
         bool,
-        typer.Option("--by-speed", help="Put people who clearly take longer into groups of their own."),
+        typer.Option("--by-speed", help="Put employees who are clearly slower into separate staff groups."),
     ] = False,
     lang: LanguageOption = None,
     customers: Annotated[
         list[Path] | None,
         typer.Option(
             metavar="FILE",
-            help="Write into behaviour.yaml who leaves the bank, from a table by month (customers at the "
-            "start and end, accounts closed and opened, share satisfied, as far as you have them), a cohort "
-            "table, or one row per customer (tenure_months, churned); repeatable.",
+            help="Estimate churn and write it to behaviour.yaml; repeatable. The file can be a monthly table "
+            "(any of: customers at the start and end, accounts closed and opened, share satisfied), a "
+            "cohort table, or one row per customer (tenure_months, churned).",
         ),
     ] = None,
 ) -> None:
@@ -118,7 +125,9 @@ def fit(
     if logs and any(log.is_dir() for log in logs):
         if roster or place or customers or until or by_speed:
             problem = "with a bank's folder, only --column, --zone, --date-order and --lang can be used"
-            raise InputError.at(str(logs[0]), problem, "", "leave the others out, or name files")
+            raise InputError.at(
+                str(logs[0]), problem, "", "remove the other options, or give log files instead of a folder"
+            )
         _fit_bank(logs, column, zone, date_order, lang)
         return
     from journeysim.calibration import (
@@ -133,7 +142,7 @@ def fit(
     from journeysim.files import check_writable_file
 
     if not logs and not customers:
-        raise InputError.at(lazy_format("LOG"), "a log, or --customers with a file, is required")
+        raise InputError.at(lazy_format("LOG"), "a log file or --customers FILE is required")
     check_writable_file(out)
     if customers:
         behaviour = out.with_name("behaviour.yaml")
@@ -178,13 +187,13 @@ def _fit_bank(
     lang: Language | None,
 ) -> None:
     """Fit the maps of all branches in a bank's folder and print the monthly summary."""
-    print_stderr(_("finding the exports"))  # printed before the slow imports
+    print_stderr(_("looking for exported records"))  # printed before the slow imports
     from journeysim.calibration import review_bank_month, save_month_summary
     from journeysim.cli.month_text import build_month_summary, format_month
     from journeysim.cli.terminal import show_stages
 
     if len(folders) > 1:
-        raise InputError.at(lazy_format("LOG"), "one folder of a bank, or files, are required")
+        raise InputError.at(lazy_format("LOG"), "either one bank folder or a list of log files is required")
 
     def make_month(**options: Any) -> BankMonth:
         del options["place"]
@@ -206,14 +215,16 @@ def _fit_bank(
 
 
 def validate(
-    journey: Annotated[Path, typer.Argument(metavar="MAP", help="A map, such as `journeysim fit` writes.")],
+    journey: Annotated[
+        Path, typer.Argument(metavar="MAP", help="A journey map, such as one written by `journeysim fit`.")
+    ],
     logs: LogFilesArgument,
     from_: Annotated[
         str | None,
         typer.Option(
             "--from",
             metavar="DATE",
-            help="First day to predict; default: the log's last month, or the last fifth of its cases.",
+            help="First day to predict; default: the log's last month, or the last 20% of its cases.",
         ),
     ] = None,
     column: ColumnOption = None,
@@ -222,17 +233,19 @@ def validate(
     roster: RosterOption = None,
     place: PlaceOption = None,
     all_days: Annotated[
-        bool, typer.Option("--all-days", help="Also predict unusual days and those with a surge.")
+        bool, typer.Option("--all-days", help="Also predict atypical days and days with a surge in arrivals.")
     ] = False,
-    replications: Annotated[int, make_replications_option(1, "Simulations of the days.")] = 20,
+    replications: Annotated[
+        int, make_replications_option(1, "Number of replications of the recorded days.")
+    ] = 20,
     seed: SeedOption = None,
     write: Annotated[
         bool,
-        typer.Option("--write", help="Write into the map how far it can be trusted, for answers to repeat."),
+        typer.Option("--write", help="Write the trust level into the map, so that later answers mention it."),
     ] = False,
     out: Annotated[
         Path | None,
-        typer.Option(metavar="DIR", help="Folder for the figure and the verdicts; default: the map's."),
+        typer.Option(metavar="DIR", help="Folder for the chart and the verdicts; default: the map's folder."),
     ] = None,
     lang: LanguageOption = None,
     json_: JsonOption = False,
@@ -288,9 +301,9 @@ def validate(
         print_stdout(text)
         if trust:
             print_stdout(f"\n{translate_lazy(trust)}")
-        months = _("Months so far, and by how much the map was off:")
+        months = _("The map's error in each month validated so far:")
         print_stdout(f"\n{months}\n{translate_lazy(months_line(history))}")
-        print_stdout(_("Figure: {}").format(picture))
+        print_stdout(_("Chart: {}").format(picture))
 
 
 def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
@@ -302,13 +315,19 @@ def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) ->
 
     if verdict.test.seen:
         # Days that the map was fitted to say nothing about its accuracy on other days.
-        return lazy_format("Nothing is written: the map was made from these days.") if write else ""
+        return (
+            lazy_format("Nothing was written, because the map was fitted to these same days.")
+            if write
+            else ""
+        )
     if write:
         write_trust(Path(branch.file), verdict.trust)
-        return lazy_format("Written to {}: answers that rest on it will say so.", branch.file)
+        return lazy_format(
+            "The trust level was written to {}. Answers based on this map will mention it.", branch.file
+        )
     if verdict.trust == (branch.trust or "what-ifs"):
         return ""
-    return lazy_format("Add --write, and answers that rest on this map will say so.")
+    return lazy_format("Add --write to save this trust level, so that answers based on this map mention it.")
 
 
 @dataclass(frozen=True)
@@ -378,14 +397,16 @@ def _prompt_for_answer(question: AmbiguousInputError) -> Sequence[str]:
     options = [" ".join(answer) for answer in question.answers]
     for number, sentence in enumerate(getattr(question, "sentences", options), 1):
         print_stderr(f"  {number}  {render_message(language, sentence)}")
-    print_stderr(render_message(language, lazy_format("Which is right? [1]")))
+    print_stderr(render_message(language, lazy_format("Which is correct? [1]")))
     while True:
         text = sys.stdin.readline()
         if not text:
             raise _add_command_hint(question)
         if text.strip() in ("", *map(str, range(1, len(question.answers) + 1))):
             return question.answers[int(text.strip() or 1) - 1]
-        print_stderr(render_message(language, lazy_format("  a number from 1 to {}", len(question.answers))))
+        print_stderr(
+            render_message(language, lazy_format("  enter a number from 1 to {}", len(question.answers)))
+        )
 
 
 def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
@@ -400,7 +421,7 @@ def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
             not in {*COLUMN_ROLES, "case_outcome", *get_known_names("steps"), *get_known_names("displays")}
             or not name
         ):
-            problem, hint = "a meaning and a column are required", "need=type; " + ", ".join(COLUMN_ROLES)
+            problem, hint = "a role and a column name are required", "need=type; " + ", ".join(COLUMN_ROLES)
             raise InputError.at("--column", problem, text, hint)
         columns[role] = name
     return columns

@@ -48,15 +48,15 @@ def format_fit(maps: FittedMaps) -> str:
     """Format the output of ``fit``: trust level, data quality, findings, assumptions and next step."""
     lines = [
         *wrap_text(translate_lazy(_describe_source_data(maps)), "  "),
-        *_format_section(_("How far to trust it"), _describe_trust(maps)),
+        *_format_section(_("How far to trust the map"), _describe_trust(maps)),
         *_format_section(_("What changed"), _describe_changes(maps)),
-        *_format_section(_("Your map"), _describe_refit(maps.renewal, maps.before)),
+        *_format_section(_("Changes to your map"), _describe_refit(maps.renewal, maps.before)),
         *format_data_quality(maps.quality),
         *_format_section(
-            _("Found"), (*maps.log.reading, *maps.fit.presence.notes, *_describe_findings(maps))
+            _("Findings"), (*maps.log.reading, *maps.fit.presence.notes, *_describe_findings(maps))
         ),
         *_format_ratings(maps.ratings),
-        *_format_section(_("Assumed"), _describe_assumptions(maps)),
+        *_format_section(_("Assumptions made"), _describe_assumptions(maps)),
         "",
         f"{_('Next')}  {format_command('run', maps.path)}",
     ]
@@ -74,16 +74,16 @@ def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[s
     if renewal is None:
         return
     if renewal.kept:
-        yield lazy_format("kept as it was typed by hand: {}", join_with_commas(renewal.kept))
+        yield lazy_format("manual edits kept: {}", join_with_commas(renewal.kept))
     if renewal.left_out:
-        yield lazy_format("left out, as somebody had deleted it: {}", join_with_commas(renewal.left_out))
+        yield lazy_format("left out because you had deleted them: {}", join_with_commas(renewal.left_out))
     yield from describe_edit_conflicts(renewal)
     if renewal.gone:
         yield lazy_format("no longer in the records: {}", join_with_commas(renewal.gone))
     if renewal.is_known and renewal.renewed:
         sections = dict.fromkeys(path.partition(".")[0] for path in renewal.renewed)
-        yield lazy_format("renewed from the records: {}", join_with_commas(sections))
-    yield lazy_format("the map before: {}", before)
+        yield lazy_format("refitted to the records: {}", join_with_commas(sections))
+    yield lazy_format("previous map saved as: {}", before)
 
 
 def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
@@ -91,7 +91,7 @@ def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
     if not quality:
         return []
     width = max(len(f"{finding.rows:,}") for finding in quality)
-    lines = ["", _("Data quality (rows, what is wrong with them, what was done)")]
+    lines = ["", _("Data quality (number of rows, problem, action taken)")]
     for finding in quality:
         indent = " " * (width + 4)
         fault = translate_lazy(lazy_format("{}: {}", lazy_format(finding.rule), lazy_format(finding.done)))
@@ -104,7 +104,7 @@ def format_data_quality(quality: Sequence[QualityFinding]) -> list[str]:
 def _describe_source_data(maps: FittedMaps) -> str:
     fit = maps.fit
     return lazy_format(
-        "{} is a map of your branch, made from {:,} customers on {} usual days, {}.",
+        "{} is a map of your branch, fitted to {:,} customers on {} typical days, {}.",
         maps.path,
         fit.customers,
         len(fit.dates),
@@ -117,9 +117,9 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
     for change in maps.log.changes:
         since = format_dated_change(change)
         if change.since == maps.since:
-            yield lazy_format("{}: the map uses only the days since then", since)
+            yield lazy_format("{}: the map is fitted only to the days since then", since)
         elif maps.since is None or change.since > maps.since:
-            yield lazy_format("{}: too few days for a map of their own", since)
+            yield lazy_format("{}: too few days since then to fit a map to them alone", since)
         else:
             yield since
 
@@ -129,7 +129,9 @@ def _describe_trust(maps: FittedMaps) -> Iterator[str]:
     for kind, evidence in maps.fit.limitations.items():
         yield lazy_format("{} ({})", lazy_format(LIMITATION_TEXTS[kind]), evidence)
     if maps.trust is None:
-        yield lazy_format("it has no waits: the records do not say when anybody began to wait")
+        yield lazy_format(
+            "the map has no waits, because the records do not show when customers began to wait"
+        )
         return
     verdict = lazy_format(TRUST_TEXTS[maps.trust])
     yield (
@@ -142,9 +144,9 @@ def _describe_trust(maps: FittedMaps) -> Iterator[str]:
     elif maps.again is not None:
         days = len(maps.again.test.dates)
         sentence = (
-            gettext_noop("its last day, predicted from those before, has a {1}")
+            gettext_noop("predicting the last day from the earlier days gives a {1}")
             if days == 1
-            else gettext_noop("its last {} days, predicted from those before, have a {}")
+            else gettext_noop("predicting the last {} days from the earlier days gives a {}")
         )
         yield lazy_format(sentence, days, _compare_waits(maps.again))
 
@@ -153,12 +155,14 @@ def _compare_waits(verdict: Verdict) -> str:
     """Return a phrase that compares the simulated and recorded mean wait and abandonment rate."""
     recorded, simulated = map(verdict.wait_text, (verdict.wait.observed, verdict.wait.simulated))
     if verdict.test.of_displays:
-        return lazy_format("mean of {} people waiting in a line, recorded {}", simulated, recorded)
-    waits = lazy_format("mean wait of {}, recorded {}", simulated, recorded)
+        return lazy_format("mean queue length of {} (recorded: {})", simulated, recorded)
+    waits = lazy_format("mean wait of {} (recorded: {})", simulated, recorded)
     if not verdict.test.gives_up:
         return waits
     gave_up = verdict.gave_up
-    return lazy_format("{}; {:.1%} give up, recorded {:.1%}", waits, gave_up.simulated, gave_up.observed)
+    return lazy_format(
+        "{} and {:.1%} abandonment (recorded: {:.1%})", waits, gave_up.simulated, gave_up.observed
+    )
 
 
 def _describe_findings(maps: FittedMaps) -> Iterator[str]:
@@ -167,12 +171,12 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
     needs_text = lazy_format(gettext_noop("{} need") if needs == 1 else gettext_noop("{} needs"), needs)
     arrivals = lazy_format("{:,.0f} customers a day, {}", per_day, needs_text)
     if lines == 1:
-        yield lazy_format("{} in 1 line", arrivals)
+        yield lazy_format("{} in 1 queue", arrivals)
     else:
-        yield lazy_format("{} in {} lines", arrivals, lines) if lines else arrivals
+        yield lazy_format("{} in {} queues", arrivals, lines) if lines else arrivals
     for kind in fit.days.others:
         days = join_with_and([describe_day_term(term) for term in kind.terms])
-        yield lazy_format("on {} {:.1f} times as many customers come", days, kind.factor.value)
+        yield lazy_format("on {}, there are {:.1f} times as many customers", days, kind.factor.value)
     if fit.outcomes:
         counts = join_with_commas(
             [lazy_format("{} ({:,})", name, count) for name, count in fit.outcomes.items()]
@@ -181,30 +185,32 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
             "case outcomes: {}; add the kind and value of each under outcomes in the map", counts
         )
     if fit.days.outside:
-        yield lazy_format("{:,} more came outside the hours of the map: left out", fit.days.outside)
+        yield lazy_format(
+            "{:,} more customers arrived outside the map's opening hours and were left out", fit.days.outside
+        )
     if len(fit.groups) > 1:
         several = [group for group, lines in fit.groups.items() if len(lines) > 1]
-        groups = lazy_format("{} groups of staff by what they serve", len(fit.groups))
+        groups = lazy_format("{} staff groups, based on the needs that they serve", len(fit.groups))
         by_wait = several and fit.longest_wait.issuperset(several)
-        yield lazy_format("{}; they take whoever has waited longest", groups) if by_wait else groups
+        yield lazy_format("{}; they serve the longest-waiting customer first", groups) if by_wait else groups
     if fit.gave_up[""].value > 0:
-        yield lazy_format("{:.1%} gave up waiting", fit.gave_up[""].value)
+        yield lazy_format("{:.1%} of customers abandoned the queue", fit.gave_up[""].value)
     if fit.lines and fit.servers is not None:
         yield _describe_speed_differences(fit.servers)
         if fit.servers.slower and not fit.time_factor:
             slower = len(fit.servers.slower)
             sentence = (
-                gettext_noop("{} of them clearly takes longer: --by-speed gives that person a group")
+                gettext_noop("{} employee is clearly slower: use --by-speed to put them in a separate group")
                 if slower == 1
                 else gettext_noop(
-                    "{} of them clearly take longer: --by-speed gives them a group of their own"
+                    "{} employees are clearly slower: use --by-speed to put them in a separate group"
                 )
             )
             yield lazy_format(sentence, slower)
     if fit.lines and fit.told_by_services:
         yield lazy_format(
-            "people on duty: those who served while somebody waited, and at other times the usual "
-            "number for that hour"
+            "staff on duty: counted from the services while customers were waiting, and otherwise the "
+            "typical number for that hour"
         )
 
 
@@ -213,10 +219,13 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
     if ratings is None:
         return []
     if not ratings.shares:
-        alike = _("Ratings: {:,} of {:,} served customers rated, all alike: they tell nothing.")
+        alike = _(
+            "Ratings: {:,} of {:,} served customers gave a rating, but the ratings are all the same and so "
+            "are not informative."
+        )
         return ["", *wrap_text(alike.format(ratings.rated, ratings.served), "  ")]
     counts = lazy_format(
-        "Ratings: {:,} of {:,} served customers rated; {} counted as satisfied.",
+        "Ratings: {:,} of {:,} served customers gave a rating; {} counted as satisfied.",
         ratings.rated,
         ratings.served,
         join_with_and(ratings.satisfied),
@@ -230,7 +239,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
         ]
         for shares in ratings.shares
     ]
-    head = ["", _("rated"), _("satisfied"), _("in the map")]
+    head = ["", _("ratings given"), _("satisfied"), _("in the simulation")]
     return ["", *wrap_text(translate_lazy(counts), "  "), *TextTable("", head, rows).format_lines()]
 
 
@@ -247,16 +256,16 @@ def _label_rating_group(shares: SatisfiedShare) -> str:
 def _describe_speed_differences(servers: ServerSpeeds) -> str:
     """Describe how much employees differ in service speed and how much that affects the wait."""
     if round(servers.slowest_over_quickest, 2) == 0:
-        return lazy_format("{} people who seem to serve equally fast", servers.people)
+        return lazy_format("{} employees, who seem to serve equally fast", servers.people)
     difference = lazy_format(
-        "of {} people, the slowest take {:.0%} longer than the quickest",
+        "of {} employees, the slowest take {:.0%} longer than the fastest",
         servers.people,
         servers.slowest_over_quickest,
     )
     if servers.wait_by_day < _STAFF_EFFECT_THRESHOLD:
-        return lazy_format("{}; for the wait it hardly matters who is on duty", difference)
+        return lazy_format("{}; who is on duty hardly affects the wait", difference)
     return lazy_format(
-        "{}; depending on who is on duty, the wait differs by about {:.0%} from day to day",
+        "{}; depending on who is on duty, the wait varies by about {:.0%} from day to day",
         difference,
         servers.wait_by_day,
     )
@@ -270,22 +279,27 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
 
     if is_read_as(UTC_NOTE):
         yield lazy_format(
-            "the branch keeps UTC time, as its records do: if not, name its zone, as in --zone Europe/Berlin"
+            "the branch's local time is UTC, as in its records; if it is not, give the time zone, such as "
+            "--zone Europe/Berlin"
         )
-    yield lazy_format("customers who are inside at closing time are served")
+    yield lazy_format("customers who are inside at closing time are still served")
     if is_read_as(START_FROM_SERVER_NOTE) or is_read_as(START_FROM_FIFO_NOTE):
         yield lazy_format(
-            "people are served in the order in which they come: the records do not say when anybody "
-            "was called"
+            "customers are served in order of arrival, because the records do not show when they were called"
         )
     if not fit.lines:
-        yield lazy_format("nobody waits for staff: the records do not say when a step was ready")
+        yield lazy_format(
+            "customers never wait for staff, because the records do not show when a step was ready to start"
+        )
     elif not fit.gave_up[""].value > 0:
         yield lazy_format(
-            "nobody gives up waiting: the records name nobody who did; if some do, waits come out too long"
+            "customers never abandon the queue, because the records show none who did; if some do, the "
+            "simulated waits are too long"
         )
     elif not fit.patience:
-        yield lazy_format("nobody gives up waiting: too few did to say after how long")
+        yield lazy_format(
+            "customers never abandon the queue, because too few did so to estimate their patience"
+        )
     returns = [
         route_back
         for place in fit.places.values()
@@ -300,14 +314,21 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
         )
     if untimed := [name for name, place in fit.places.items() if not place.has_service_times]:
         yield lazy_format(
-            "services at {} take as long as elsewhere: the records have no times", join_with_and(untimed)
+            "service at {} takes as long as elsewhere, because the records have no service times there",
+            join_with_and(untimed),
         )
     if any(place.route.cut_short for place in fit.places.values()):
-        yield lazy_format("cases end where the records end, which is too early for many: export more months")
+        yield lazy_format("cases end when the records end, which cuts many of them short; export more months")
     if fit.days.pooled:
-        yield lazy_format("weekdays with the same hours are alike: there are too few days to tell")
+        yield lazy_format(
+            "weekdays with the same opening hours have the same arrivals, because there are too few days to "
+            "tell them apart"
+        )
     if fit.days.day_cv is None:
-        yield lazy_format("days differ by chance alone: there are too few to tell")
+        yield lazy_format(
+            "daily arrivals vary only at random, because there are too few days to estimate any further "
+            "variation"
+        )
 
 
 def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
@@ -328,7 +349,13 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
     days = _("{} days, {} to {}, on which {:,} cases began").format(
         len(test.dates), test.dates[0], test.dates[-1], test.cases
     )
-    head = ("", _("happened"), _("simulated"), _("off by, 95%\ninterval over days"), _("cases\nbefore"))
+    head = (
+        "",
+        _("recorded"),
+        _("simulated"),
+        _("error (95% confidence\ninterval across days)"),
+        _("earlier\ncases"),
+    )
 
     def format_row(name: str, number: int, measure: dict[str, float | None]) -> list[str]:
         observed, simulated, before = (
@@ -346,7 +373,7 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
         format_row(activity["activity"], number, activity)
         for number, activity in enumerate(document["by_activity"], first)
     ]
-    activity_title = _("How often each activity was done in a case")
+    activity_title = _("Number of times each activity occurred per case")
     return _format_page(
         verdict,
         limitations,
@@ -371,31 +398,37 @@ def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts:
 def _format_accuracy(verdict: Verdict) -> list[str]:
     """Format a table of the errors in mean wait and abandonment rate, overall and by hour."""
     test, unit, wait = verdict.test, *_choose_wait_format(verdict)
-    title = _("waiting in a line") if test.of_displays else _("mean wait, {}").format(_(unit))
+    title = _("queue length") if test.of_displays else _("mean wait, {}").format(_(unit))
     measures = [(title, verdict.wait, WAIT_S, wait)]
     if test.gives_up:
-        measures.append((_("gave up, %"), verdict.gave_up, GAVE_UP, _format_percent))
+        measures.append((_("abandoned, %"), verdict.gave_up, GAVE_UP, _format_percent))
     rows, rescaled = [], []
     for name, accuracy, measure, formatter in measures:
         errors = [formatter(error) for error in accuracy.errors]
         observed, simulated = formatter(accuracy.observed), formatter(accuracy.simulated)
         rows.append([name, observed, simulated, _format_relative_error(accuracy.off_by), *errors])
         rescaled.append(f"{name} {formatter(Closeness.of(test, measure, test.at_own_level).simulated)}")
-    head = ("", _("happened"), _("simulated"), _("off by, 95%\ninterval over days"), _("error\nby hour"))
+    head = (
+        "",
+        _("recorded"),
+        _("simulated"),
+        _("error (95% confidence\ninterval across days)"),
+        _("error\nby hour"),
+    )
     title = _("{} days, {} to {}, {:,.0f} customers").format(
         len(test.dates), test.dates[0], test.dates[-1], test.came.sum()
     )
-    table = TextTable(title, (*head, _("formula's\nerror"), _("last month's\nerror")), rows)
+    table = TextTable(title, (*head, _("error of\nErlang A"), _("error using\nlast month")), rows)
     level = lazy_format(
-        "With services as long as on these days ({:+.0%}): {}.",
+        "With the service times recorded on these days ({:+.0%}): {}.",
         test.service_level - 1,
         join_messages(rescaled, "{}, {}"),
     )
     lines = [*table.format_lines(), *wrap_text(translate_lazy(level), "")]
     if test.usual is not None:
-        changes = join_with_and(test.usual.told or [lazy_format("nothing that matters for waits")])
+        changes = join_with_and(test.usual.told or [lazy_format("nothing that affects waits")])
         lines += wrap_text(
-            translate_lazy(lazy_format("Different from the usual day of the map: {}.", changes)), ""
+            translate_lazy(lazy_format("Differences from the map's typical day: {}.", changes)), ""
         )
     return lines
 
@@ -411,7 +444,7 @@ def _format_waits_by_hour(verdict: Verdict) -> list[str]:
     begins = gaps.index(max(gaps))
     rows = {f"{hour:02}:00": hour for hour in (*hours[begins:], *hours[:begins])}
     return _format_wait_table(
-        _("By hour, ± half the 95% interval over days"), _("hour"), rows, arrivals, 3, verdict
+        _("By hour (± 95% confidence interval across days)"), _("hour"), rows, arrivals, 3, verdict
     )
 
 
@@ -421,7 +454,7 @@ def _format_waits_by_need(verdict: Verdict) -> list[str]:
     arrivals = test.came.sum(axis=(0, 1))
     rows = {need: at for at, need in enumerate(test.needs) if arrivals[at]}
     return _format_wait_table(
-        _("By need, ± half the 95% interval over days"), _("need"), rows, arrivals, 2, verdict
+        _("By need (± 95% confidence interval across days)"), _("need"), rows, arrivals, 2, verdict
     )
 
 
@@ -443,10 +476,12 @@ def _format_wait_table(
     """
     test, unit, wait = verdict.test, *_choose_wait_format(verdict)
     observed, simulated = (waits.sum(axis=sum_axis) for waits in (test.observed, test.simulated))
-    wait_heading = _("waiting:\nhappened") if test.of_displays else _("wait, {}:\nhappened").format(_(unit))
+    wait_heading = (
+        _("queue length:\nrecorded") if test.of_displays else _("wait, {}:\nrecorded").format(_(unit))
+    )
     measures = [(wait_heading, WAIT_S, wait)]
     if test.gives_up:
-        measures.append((_("gave up, %:\nhappened"), GAVE_UP, _format_percent))
+        measures.append((_("abandoned, %:\nrecorded"), GAVE_UP, _format_percent))
     lines = []
     for name, at in rows.items():
         cells = [name, f"{arrivals[at]:,.0f}"]
@@ -463,9 +498,9 @@ def _describe_worst_hours(verdict: Verdict) -> list[str]:
     if not verdict.worst_hours:
         return []
     sentence = (
-        gettext_noop("{} o'clock makes up {:.0%} of the error in waits.")
+        gettext_noop("The hour {} accounts for {:.0%} of the error in waits.")
         if len(verdict.worst_hours) == 1
-        else gettext_noop("{} o'clock make up {:.0%} of the error in waits.")
+        else gettext_noop("The hours {} account for {:.0%} of the error in waits.")
     )
     return [translate_lazy(lazy_format(sentence, join_with_and(verdict.hours_text), verdict.worst_share))]
 

@@ -40,14 +40,17 @@ if TYPE_CHECKING:
     from journeysim.search import Illness, Sensitivity, ShiftRule, Staffing
 
 MonthsOption = Annotated[
-    int | None, typer.Option(metavar="N", min=1, help="Months of the horizon; default: the scenario's.")
+    int | None,
+    typer.Option(metavar="N", min=1, help="Number of months to simulate; default: as in the scenario."),
 ]
 
 
 def golden(
     scenario: Annotated[
         Path,
-        typer.Argument(metavar="SCENARIO", help="A scenario file with a market; its baseline is improved."),
+        typer.Argument(
+            metavar="SCENARIO", help="A scenario file with a market. The search improves its baseline."
+        ),
     ],
     set_: SetOption = None,
     months: MonthsOption = None,
@@ -55,29 +58,31 @@ def golden(
         list[str] | None,
         typer.Option(
             metavar="LEVER=VALUE",
-            help="Your own yearly cost of a lever (service, attentive, conditions, fails) or of LEVER.PLACE: "
-            "a sum, or with % a share of what the staff who serve there cost; repeatable. Default: costs "
-            "that --details prints.",
+            help="Annual cost of a lever (service, attentive, conditions, fails) or of LEVER.PLACE, as an "
+            "amount or as a percentage of the cost of the staff who serve there; repeatable. --details "
+            "prints the default costs.",
         ),
     ] = None,
     budget: Annotated[
         float | None,
         typer.Option(
             metavar="SUM",
-            help="Find instead which changes together bring most for this sum a year, the scenario's own "
-            "options and more hours of staff among them; no market is needed.",
+            help="Instead, find the best combination of changes for this annual budget, including the "
+            "scenario's own options and extra shifts. No market is needed.",
         ),
     ] = None,
     replications: Annotated[
         int | None,
         make_replications_option(
-            2, "Replications of every improvement; default: 4, with --budget but without a market 10."
+            2, "Replications of each improvement; default: 4, or 10 with --budget and no market."
         ),
     ] = None,
     fresh: Annotated[
         int | None,
         make_replications_option(
-            2, "Fresh replications of the best; default: 10, with --budget as many as the scenario has."
+            2,
+            "Independent replications to confirm the best result; default: 10, or the scenario's number "
+            "with --budget.",
         ),
     ] = None,
     seed: SeedOption = None,
@@ -141,30 +146,31 @@ def golden(
 
 def select(
     scenario: Annotated[
-        Path, typer.Argument(metavar="SCENARIO", help="A scenario file with two options or more.")
+        Path, typer.Argument(metavar="SCENARIO", help="A scenario file with at least 2 options.")
     ],
     metric: Annotated[
         str | None,
-        typer.Option(metavar="METRIC", help="What to choose by; default: as `journeysim run` recommends."),
+        typer.Option(
+            metavar="METRIC",
+            help="Metric to select by; default: the one that `journeysim run` uses for its recommendation.",
+        ),
     ] = None,
     lead: Annotated[
         float | None,
         typer.Option(
             metavar="X",
-            help="Smallest difference worth telling apart, in its units; default: 0.01 of a share, half a "
-            "minute, 1% of the customers or of what the staff costs a year.",
+            help="Smallest difference worth detecting (indifference zone), in the metric's units; default: "
+            "0.01 for shares, 0.5 min for times, or 1% of the customers or of the annual staff cost.",
         ),
     ] = None,
     alpha: Annotated[
-        float, typer.Option(metavar="P", help="Largest probability of a wrong choice; default: 0.05.")
+        float, typer.Option(metavar="P", help="Maximum probability of selecting the wrong option.")
     ] = 0.05,
-    smallest: Annotated[bool, typer.Option("--smallest", help="The smallest mean is best.")] = False,
-    first: Annotated[
-        int, make_replications_option(20, "First replications of every option; default: 20.")
-    ] = 20,
-    at_most: Annotated[
-        int, make_replications_option(20, "Most replications of an option; default: 500.")
-    ] = 500,
+    smallest: Annotated[
+        bool, typer.Option("--smallest", help="Select the smallest mean instead of the largest.")
+    ] = False,
+    first: Annotated[int, make_replications_option(20, "Initial replications of each option.")] = 20,
+    at_most: Annotated[int, make_replications_option(20, "Maximum replications of each option.")] = 500,
     set_: SetOption = None,
     seed: SeedOption = None,
     jobs: JobsOption = None,
@@ -196,42 +202,50 @@ def sensitivity(
         Path,
         typer.Argument(
             metavar="SCENARIO",
-            help="A scenario file, a bare journey map, or the folder of a run to explain.",
+            help="A scenario file, a journey map, or the folder of a saved run.",
         ),
     ],
     metric: Annotated[
         str | None,
-        typer.Option(metavar="METRIC", help="What to ask about; default: as `journeysim run` recommends."),
+        typer.Option(
+            metavar="METRIC",
+            help="Metric to analyse; default: the one that `journeysim run` uses for its recommendation.",
+        ),
     ] = None,
     vary: Annotated[
         list[str] | None,
         typer.Option(
             metavar="PATH[=LOW..HIGH]",
-            help="Move only this, between values, factors (x0.7..x1.3) or steps (-1..+1); repeatable.",
+            help="Vary only this parameter, between two values, factors (x0.7..x1.3) or increments (-1..+1); "
+            "repeatable.",
         ),
     ] = None,
     option: Annotated[
         str | None,
-        typer.Option(metavar="NAME", help="Ask about this option's difference from the baseline."),
+        typer.Option(metavar="NAME", help="Analyse this option's difference from the baseline."),
     ] = None,
     behaviour: Annotated[
-        bool, typer.Option("--behaviour", help="Also move the constants of behaviour that are assumptions.")
+        bool,
+        typer.Option("--behaviour", help="Also vary the behaviour parameters that have not been measured."),
     ] = False,
     all_: Annotated[
-        bool, typer.Option("--all", help="Move everything, also routes, money and constants with a source.")
+        bool,
+        typer.Option(
+            "--all", help="Vary all parameters, including routing, money and measured behaviour parameters."
+        ),
     ] = False,
     set_: SetOption = None,
     months: MonthsOption = None,
-    replications: Annotated[
-        int, make_replications_option(2, "Replications at each end of a range; default: 4.")
-    ] = 4,
+    replications: Annotated[int, make_replications_option(2, "Replications at each end of a range.")] = 4,
     seed: SeedOption = None,
     jobs: JobsOption = None,
     cluster: ClusterOption = None,
     out: RunsFolderOption = Path("runs"),
     picture: Annotated[
         Path | None,
-        typer.Option("-o", metavar="FILE", help="Write the tornado here too: .svg, .png or .pdf."),
+        typer.Option(
+            "-o", metavar="FILE", help="Also save the tornado chart to this .svg, .png or .pdf file."
+        ),
     ] = None,
     resume: ResumeOption = False,
     details: DetailsOption = False,
@@ -321,32 +335,36 @@ RemovedOption = Annotated[str | None, typer.Option(hidden=True)]
 
 
 def staff(
-    scenario: Annotated[Path, typer.Argument(metavar="SCENARIO", help="A scenario, or a bare journey map.")],
+    scenario: Annotated[Path, typer.Argument(metavar="SCENARIO", help="A scenario file or a journey map.")],
     target: Annotated[
         list[str] | None,
         typer.Option(
             metavar="'[TOUCHPOINT:] 80% in 10 min'",
-            help="Customers to be served in time, for all touchpoints or for one; repeatable. "
-            "Default: 80% in the scenario's target wait.",
+            help="Service-level target for all touchpoints or for one; repeatable. Default: 80% served "
+            "within the scenario's target wait.",
         ),
     ] = None,
     shifts: Annotated[
-        str, typer.Option(metavar="LENGTHS", help="How long shifts may be, breaks included.")
+        str, typer.Option(metavar="LENGTHS", help="Allowed shift lengths, including breaks.")
     ] = "4h,6h,8h",
     break_: Annotated[
         str,
-        typer.Option("--break", metavar="DURATION", help="Break in shifts of more than six hours."),
+        typer.Option(
+            "--break", metavar="DURATION", help="Length of the break in shifts of more than 6 hours."
+        ),
     ] = "30min",
     least: Annotated[
         list[str] | None,
         typer.Option(
-            metavar="[GROUP=]N", help="People on duty at any time, in all or in one group; repeatable."
+            metavar="[GROUP=]N",
+            help="Minimum staff on duty at any time, in total or in one group; repeatable.",
         ),
     ] = None,
     most: Annotated[
         list[str] | None,
         typer.Option(
-            metavar="[GROUP=]N", help="People who can work on one day, in all or in one group; repeatable."
+            metavar="[GROUP=]N",
+            help="Maximum number of employees per day, in total or in one group; repeatable.",
         ),
     ] = None,
     hours_a_week: Annotated[
@@ -354,7 +372,7 @@ def staff(
         typer.Option(
             metavar="HOURS",
             min=1,
-            help="Hours that one person works in a week: says how many people the shifts take.",
+            help="Weekly hours per employee, used to report the headcount that the shifts need.",
         ),
     ] = None,
     week: Annotated[
@@ -362,26 +380,31 @@ def staff(
         typer.Option(
             formats=["%Y-%m-%d"],
             metavar="DATE",
-            help="Plan the seven days from a date on, each by itself, with its leave, pay day or holiday.",
+            help="Plan each of the 7 days from this date individually, allowing for leave, pay days and "
+            "holidays.",
         ),
     ] = None,
     ill: Annotated[
         str | None,
         typer.Option(
-            metavar="NAME=DATE", help="Somebody who is ill: the smallest change of the roster for that day."
+            metavar="NAME=DATE",
+            help="Cover for an employee who is off sick, changing that day's roster as little as possible.",
         ),
     ] = None,
     anew: Annotated[
         bool,
         typer.Option(
             "--anew",
-            help="Plan a week afresh that stands on the map; else as few duties of it change as possible.",
+            help="Rebuild an existing week's roster from scratch. By default, as few shifts as possible are "
+            "changed.",
         ),
     ] = False,
     write: Annotated[bool, typer.Option("--write", help="Write the shifts into the map.")] = False,
     set_: SetOption = None,
-    replications: Annotated[int, make_replications_option(2, "Replications of the search.")] = 10,
-    fresh: Annotated[int, make_replications_option(2, "Fresh replications of the shifts found.")] = 30,
+    replications: Annotated[int, make_replications_option(2, "Replications during the search.")] = 10,
+    fresh: Annotated[
+        int, make_replications_option(2, "Independent replications to confirm the proposed shifts.")
+    ] = 30,
     seed: SeedOption = None,
     jobs: JobsOption = None,
     cluster: ClusterOption = None,
@@ -414,7 +437,7 @@ def staff(
     )
     longest = max(rule.lengths_min) / 60
     if hours_a_week is not None and hours_a_week < longest:
-        problem = "at least as many hours as in the longest shift are required"
+        problem = "the weekly hours must be at least as long as the longest shift"
         raise InputError.at(
             "--hours-a-week", problem, f"{hours_a_week:g}", lazy_format("{:g} or more", longest)
         )
@@ -484,12 +507,15 @@ def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
     from journeysim.scenario import write_shifts
 
     if staffing.keeps_today:
-        return _("Nothing is written: today's roster stays")
+        return _("Nothing was written, because today's roster should be kept")
     path, in_place = write_shifts(path, staffing.patches)
     message = (
         _("Written to {path}")
         if in_place
-        else _("Written to {path}, the whole map without its comments: the old file could not be changed")
+        else _(
+            "The original file could not be edited, so the whole map was written to {path}, without its "
+            "comments"
+        )
     )
     return message.format(path=path)
 
@@ -497,12 +523,12 @@ def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
 def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
     """Return a problem, with a hint about the replacement, for each removed option that was given."""
     hints = {
-        "group": gettext_noop("leave it out, all groups are searched together"),
-        "slot": gettext_noop("leave it out, shifts begin at any half hour"),
-        "shift-hours": gettext_noop("--shifts lists their lengths, such as 4h,6h,8h"),
+        "group": gettext_noop("remove it, because all staff groups are now planned together"),
+        "slot": gettext_noop("remove it, because shifts can now start at any half hour"),
+        "shift-hours": gettext_noop("list the shift lengths with --shifts, such as 4h,6h,8h"),
     }
     return [
-        Problem(f"--{name}", 0, 0, "", "no longer an option", value, hints[name])
+        Problem(f"--{name}", 0, 0, "", "this option has been removed", value, hints[name])
         for name, value in values.items()
         if value is not None
     ]
@@ -524,7 +550,7 @@ def _parse_headcounts(option: str, settings: list[str] | None) -> dict[str, int]
     for text in settings or []:
         name, _, number = text.rpartition("=")
         if not number.strip().isdecimal():
-            problem = "a number of people is required"
+            problem = "a number of employees is required"
             raise InputError.at(option, problem, text, "2, or tellers=1")
         people[name.strip()] = int(number)
     return people

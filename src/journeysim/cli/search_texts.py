@@ -86,14 +86,14 @@ def format_page(
 
 def _describe_saved_folders(folders: Iterable[Path | None]) -> list[str]:
     """Return a line for each folder in which a search saved a run."""
-    return [_("kept in {folder}").format(folder=folder) for folder in folders if folder is not None]
+    return [_("run saved in {folder}").format(folder=folder) for folder in folders if folder is not None]
 
 
 def _format_run_count(scenario: Scenario) -> str:
     count = scenario.replications
-    return translate_plural("{runs} run of {span}", "{runs} runs of {span}", max(count, 2)).format(
-        runs=count, span=format_horizon(scenario)
-    )
+    return translate_plural(
+        "{runs} simulation of {span}", "{runs} simulations of {span}", max(count, 2)
+    ).format(runs=count, span=format_horizon(scenario))
 
 
 def format_horizon(scenario: Scenario) -> str:
@@ -115,32 +115,32 @@ def format_golden(result: Golden) -> str:
     )
     if result.fresh is not None:
         confirmation = (
-            _("{runs}; the best {best} again in {n} other worlds")
+            _("{runs}; the top {best} retested in {n} new simulations with resampled assumptions")
             if scenario.draws_worlds
-            else _("{runs}; the best {best} again in {n} other runs")
+            else _("{runs}; the top {best} retested in {n} new simulations")
         )
         count = result.fresh.scenario.replications
         runs = confirmation.format(runs=runs, best=len(result.confirmed), n=count)
     folders = [run.folder for run in (result.screening, result.fresh) if run is not None]
     notes = {
-        _("Rests on"): [
+        _("Based on"): [
             runs,
             *list_map_warnings(scenario),
             *filter(
                 None,
                 [warn_few_replications(scenario.replications), describe_simulated_days(result.screening)],
             ),
-            _("the cost of each improvement is assumed: enter your own with --cost"),
+            _("the cost of each improvement is an assumption: enter your own with --cost"),
         ],
-        _("More"): [
-            _("all improvements and the assumed costs: add --details"),
+        _("Next steps"): [
+            _("add --details to see all improvements and the assumed costs"),
             *_describe_saved_folders(folders),
         ],
     }
-    question = _("Which small improvement of {baseline} is worth most for its cost?").format(
+    question = _("Which small improvement to {baseline} gives the best return on its cost?").format(
         baseline=scenario.baseline
     )
-    head = ("", _("worth over\n3 years") + money, _("cost\na year") + money, _("worth\nper cost"))
+    head = ("", _("3-year\nNPV") + money, _("annual\ncost") + money, _("NPV per unit\nof cost"))
     table = TextTable("", head, rows)
     omitted = len(result.ranking) - len(rows)
     return format_page(result.scenario, question, golden_answer(result), table, omitted, notes)
@@ -154,7 +154,7 @@ def _label_improvement(gain: Gain) -> str:
 def _format_npv_and_cost(gain: Gain) -> Iterator[str]:
     npv, cost, ratio = gain.worth.difference, gain.notch.cost_per_year, gain.worth_per_cost
     is_insignificant = not sign_of(npv) and not math.isnan(npv.low)
-    yield _("may be chance") if is_insignificant else amount(npv.difference)
+    yield _("no clear difference") if is_insignificant else amount(npv.difference)
     for number in (cost, ratio):
         yield MISSING_CELL if number is None or math.isnan(number) else amount(number)
 
@@ -163,7 +163,9 @@ def format_golden_tables(result: Golden) -> str:
     """Format the ``--details`` tables of ``golden``: full ranking, confirmation run and assumed costs."""
     parts = [_format_golden_heading(result), _format_golden_table(result, _("Screening"), result.ranking)]
     if result.confirmed and result.fresh is not None:
-        title = _("The best again, on {n} fresh replications").format(n=result.fresh.scenario.replications)
+        title = _("The best improvements, retested in {n} new simulations").format(
+            n=result.fresh.scenario.replications
+        )
         parts.append(_format_golden_table(result, title, result.confirmed))
     parts += [_format_golden_notes(result), [*_format_assumed_costs(result)]]
     return "\n\n".join("\n".join(part) for part in parts)
@@ -175,9 +177,9 @@ def _format_golden_heading(result: Golden) -> list[str]:
     min_replications = min([count, *(gain.worth.difference.n for gain in result.confirmed)])
     return wrap_text(
         _(
-            "{scenario}: golden point of {baseline}. {n} small improvements, {count} replications of "
-            "{span} with the same luck, seed {seed}; differences from {baseline} ± half their {confidence} "
-            "interval"
+            "{scenario}: best improvement to {baseline}. {n} small improvements, {count} simulations of "
+            "{span} with the same customers in every option, random seed {seed}; differences from "
+            "{baseline} ± their {confidence} confidence interval"
         ).format(
             scenario=result.scenario,
             baseline=scenario.baseline,
@@ -195,11 +197,11 @@ def _format_golden_table(result: Golden, title: str, gains: tuple[Gain, ...]) ->
     money = f"\n{result.currency}" if result.currency else "\n"
     head = (
         _("improvement"),
-        _("worth over 3 years") + money,
-        _("net value\na year"),
-        _("cost\na year"),
-        _("worth\nper cost"),
-        _("real"),
+        _("3-year NPV") + money,
+        _("annual\nnet value"),
+        _("annual\ncost"),
+        _("NPV per unit\nof cost"),
+        _("clear\ndifference"),
     )
     return TextTable(title, head, [_format_golden_row(gain) for gain in gains]).format_lines()
 
@@ -226,22 +228,20 @@ def _format_npv_interval(npv: Difference) -> str:
 
 def _format_golden_notes(result: Golden) -> list[str]:
     order = (
-        _("worth over three years for each unit of yearly cost")
+        _("3-year NPV per unit of annual cost")
         if result.by_cost
-        else _("worth over three years, as no cost is known")
+        else _("3-year NPV, because no cost is known")
     )
     ranked = _(
-        "Ranked by {order}: first those whose interval lies above 0, then those that seem to gain, then "
-        "the rest. Real: Holm-adjusted p < .05 over the improvements of the table. The best of many looks "
-        "better than it is, so trust the numbers of the fresh replications."
+        "Ranked by {order}. Improvements whose confidence interval is above 0 come first, then others with "
+        "a positive estimate, then the rest. A clear difference means a Holm-adjusted p < 0.05 across the "
+        "table. The best of many estimates tends to be too high, so rely on the figures from the new "
+        "simulations."
     )
     lines = wrap_text(ranked.format(order=order), "")
     if any(gain.notch.cost_per_year is None for gain in result.ranking) and result.by_cost:
         lines += wrap_text(
-            _(
-                "The cost is unknown where none of the map's staff serve, or where they have no "
-                "cost_per_hour."
-            ),
+            _("A cost is unknown if none of the map's staff serve there, or if they have no cost_per_hour."),
             "",
         )
     improvements = {gain.notch.where: gain.notch for gain in result.ranking}
@@ -251,18 +251,18 @@ def _format_golden_notes(result: Golden) -> list[str]:
         if improvement.touches != (improvement.place,)
     ]
     if touchpoints:
-        places = _("Where the staff and the lines are: {places}.")
+        places = _("Touchpoints of each staff group and queue: {places}.")
         lines += wrap_text(places.format(places=_("; ").join(touchpoints)), "")
     return lines
 
 
 def _format_assumed_costs(result: Golden) -> Iterator[str]:
-    yield _("Assumed costs a year (change one with --cost LEVER=VALUE)")
+    yield _("Assumed annual costs (override with --cost LEVER=VALUE)")
     for name, rule in result.costs.items():
         if rule.is_share:
-            line = _("{setting} of the yearly cost of the staff who serve there ({meaning})")
+            line = _("{setting} of the annual cost of the staff who serve there ({meaning})")
         elif name.startswith("conditions"):
-            line = _("{setting} a year for each line ({meaning})")
+            line = _("{setting} a year per queue ({meaning})")
         else:
             line = _("{setting} a year ({meaning})")
         yield "  " + line.format(setting=f"{name}={rule.text}", meaning=_(rule.meaning))
@@ -305,28 +305,32 @@ def format_selection(result: Selected) -> str:
             format_number(candidate.mean * column.factor, column.decimals),
             candidate.excluded.label
             if candidate.excluded is not None
-            else _("to the end")
+            else _("not eliminated")
             if candidate.eliminated_at is None
-            else _("{n}, then out").format(n=candidate.eliminated_at),
+            else _("eliminated after {n}").format(n=candidate.eliminated_at),
         ]
         for candidate in result.candidates
     ]
-    table = TextTable("", ("", "\n".join(filter(None, (_("mean"), column.heading))), _("runs")), rows)
+    table = TextTable("", ("", "\n".join(filter(None, (_("mean"), column.heading))), _("simulations")), rows)
     confirmation = (
-        _("the answer's numbers come from {n} other worlds, because the best of many looks better than it is")
+        _(
+            "the figures in the answer come from {n} new simulations with resampled assumptions, because "
+            "the best of many estimates tends to look better than it is"
+        )
         if result.scenario.draws_worlds
         else _(
-            "the answer's numbers come from {n} other runs, because the best of many looks better than it is"
+            "the figures in the answer come from {n} new simulations, because the best of many estimates "
+            "tends to look better than it is"
         )
     )
     notes = {
-        _("Rests on"): [
+        _("Based on"): [
             result.guarantee,
             confirmation.format(n=result.fresh.scenario.replications),
             *list_map_warnings(result.scenario),
             *filter(None, [describe_simulated_days(result.fresh)]),
         ],
-        _("More"): _describe_saved_folders([result.folder, result.fresh.folder]),
+        _("Next steps"): _describe_saved_folders([result.folder, result.fresh.folder]),
     }
     question = (
         _("Which of {n} options has the smallest {what}?")
@@ -350,7 +354,7 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
             format_signed(end * column.factor, column.decimals) for end in to_interval_tuple(gap.difference)
         )
         against = (
-            _("{choice}: {change} points ({low} to {high}) compared with {baseline}")
+            _("{choice}: {change} percentage points ({low} to {high}) compared with {baseline}")
             if column.heading == "%"
             else _("{choice}: {change} ({low} to {high}) compared with {baseline}")
         )
@@ -358,10 +362,12 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
         text = against.format(choice=text, change=change, low=ends[0], high=ends[1], baseline=baseline)
     text += _(".")
     if result.equals:
-        equals = _(" {options} had exactly the same mean as this one.")
+        equals = _(" {options} had exactly the same mean.")
         text += equals.format(options=_(", ").join(result.equals))
     if result.close:
-        text += _(" These may be as good or better: {options}.").format(options=_(", ").join(result.close))
+        text += _(" These options may be as good or better: {options}.").format(
+            options=_(", ").join(result.close)
+        )
     for reason, sentence in (
         (Exclusion.LOSES_SUCCESSES, _("Ruled out, because fewer cases succeed: {names}.")),
         (
@@ -392,22 +398,22 @@ def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
     ]
     unit = column.heading.replace("%", _("points")).split()
     change = "\n".join((_("changes by"), *unit))
-    head = ("", _("as it is"), _("changed to"), change, _("or to"), change)
+    head = ("", _("current value"), _("changed to"), change, _("or to"), change)
     runs = (
-        _("{n} numbers changed one at a time, {runs} each")
+        _("{n} assumptions varied one at a time, {runs} each")
         if result.unknowns is None
-        else _("{n} numbers changed one at a time from the preset's own values, {runs} each")
+        else _("{n} assumptions varied one at a time around the preset's values, {runs} each")
     ).format(n=len(result.swings), runs=_format_run_count(result.run.scenario))
     small_sample_warning = warn_few_replications(result.run.scenario.replications, result.run.recorded_days)
     notes = {
-        _("Rests on"): [
+        _("Based on"): [
             runs,
             *list_map_warnings(result.scenario),
             *filter(None, [small_sample_warning, describe_simulated_days(result.run)]),
         ],
-        _("More"): [
-            _("all numbers, with intervals: add --details"),
-            *(_("picture in {path}").format(path=path) for path in pictures),
+        _("Next steps"): [
+            _("add --details to see all assumptions, with confidence intervals"),
+            *(_("chart saved in {path}").format(path=path) for path in pictures),
             *_describe_saved_folders([result.run.folder]),
         ],
     }
@@ -458,16 +464,14 @@ def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> 
             cells += [f"{factor}{span}", text]
         rows += [cells, [f"  {_suggest_measurement(parameter)}", *[""] * 4]]
     unit = "\n".join(column.heading.split())
-    title = _(
-        "What nobody knows: results of {n} plausible worlds, where the number is low and where it is high"
-    )
+    title = _("Uncertain assumptions: mean result of the {n} simulations, split by low and high values")
     lines = TextTable(
         title.format(n=uncertainty.worlds), ("", _("low"), unit, _("high"), unit), rows
     ).format_lines()
     gap = f"{uncertainty.chance * column.factor:,.{column.decimals}f} {column.heading}".rstrip()
     remark = _(
-        "If low and high lie less than {gap} apart, that may be chance, as it is for {n} of the {numbers} "
-        "numbers."
+        "A gap of less than {gap} between low and high may be random variation. This applies to {n} of the "
+        "{numbers} assumptions."
     ).format(gap=gap, n=uncertainty.within_chance, numbers=len(uncertainty.numbers))
     # Drop the empty line that follows an over-long label in a row without numbers.
     return [*filter(None, lines), *wrap_text(remark, "")]
@@ -476,7 +480,7 @@ def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> 
 def _suggest_measurement(parameter: Unknown) -> str:
     """Return advice on how a bank can measure or enter an uncertain parameter."""
     if not parameter.setting:
-        return _("{path}, which no bank can look up").format(path=parameter.path)
+        return _("{path}, which a bank cannot measure directly").format(path=parameter.path)
     how = _("enter it: {setting}") if parameter.setting.startswith("--") else _("measure it: {setting}")
     return how.format(setting=parameter.setting)
 
@@ -487,7 +491,7 @@ def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
         return MISSING_CELL, MISSING_CELL
     value = translate_lazy(end.text)
     if not sign_of(end.change):
-        return value, _("same")
+        return value, _("no clear change")
     return value, format_signed(end.change.difference * column.factor, column.decimals)
 
 
@@ -500,16 +504,16 @@ def format_sensitivity_tables(result: Sensitivity) -> str:
     parts.append(_format_uncertainty_table(result))
     no_effect = [swing.title for swing in result.swings if swing.most == 0]
     if no_effect:
-        nothing = _("No effect, neither low nor high: {numbers}.")
+        nothing = _("No effect at either end of the range: {numbers}.")
         parts.append(wrap_text(nothing.format(numbers=_(", ").join(no_effect)), ""))
     if result.left_out:
         reasons = [
             _("{part}: {option}").format(part=what.title, option=translate_lazy(lazy_format(what.reason)))
             for what in result.left_out
         ]
-        parts.append([_("Not tried:"), *(f"  {reason}" for reason in reasons)])
+        parts.append([_("Could not be varied:"), *(f"  {reason}" for reason in reasons)])
     if result.never:
-        parts.append(wrap_text(_("Never changed: {numbers}.").format(numbers=_("; ").join(result.never)), ""))
+        parts.append(wrap_text(_("Never varied: {numbers}.").format(numbers=_("; ").join(result.never)), ""))
     return "\n\n".join("\n".join(part) for part in parts if part)
 
 
@@ -517,19 +521,19 @@ def _format_sensitivity_heading(result: Sensitivity) -> list[str]:
     column, scenario = metric_column(result.metric), result.run.scenario
     what = result.metric
     if result.option:
-        what = _("difference of {option} from {baseline} in {metric}").format(
+        what = _("the difference in {metric} between {option} and {baseline}").format(
             option=result.option, baseline=result.scenario.baseline, metric=result.metric
         )
     unit = _(unit_text(column, difference=bool(result.option)) or " ").rstrip()
     heading = (
         _(
-            "{scenario}: {what} is {value} as things are. {n} numbers changed one at a time, {count} "
-            "replications with the same luck, seed {seed}"
+            "{scenario}: {what} is {value} with the current values. {n} assumptions varied one at a time, "
+            "{count} simulations with the same customers in every option, random seed {seed}"
         )
         if result.scenario.baseline_option.market is None
         else _(
-            "{scenario}: {what} is {value} as things are. {n} numbers changed one at a time, {count} "
-            "replications of {span} with the same luck, seed {seed}"
+            "{scenario}: {what} is {value} with the current values. {n} assumptions varied one at a time, "
+            "{count} simulations of {span} with the same customers in every option, random seed {seed}"
         )
     )
     return wrap_text(
@@ -550,8 +554,8 @@ def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> 
     column = metric_column(result.metric)
     unit = unit_text(column, difference=True)
     head = (
-        _("number"),
-        _("middle"),
+        _("assumption varied"),
+        _("current value"),
         _("range"),
         _("change at\nits low end") + (", %" if unit else ""),
         _("change at\nits high end") + (", %" if unit else ""),
@@ -565,7 +569,7 @@ def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> 
         ]
         for swing in influential
     ]
-    return TextTable(_("What changes it most"), head, rows).format_lines()
+    return TextTable(_("Assumptions with the largest effect"), head, rows).format_lines()
 
 
 def _format_range(swing: Swing) -> str:
@@ -584,17 +588,17 @@ def _format_sensitivity_notes(result: Sensitivity) -> list[str]:
     is_share = METRICS[result.metric].unit == "share"
     text = (
         _(
-            "± half the {confidence} interval of the paired change, in percentage points; * real even after "
-            "Holm's adjustment for the number of ends (p < .05)"
+            "± {confidence} confidence interval of the paired change, in percentage points; * clear "
+            "difference even after Holm's correction for multiple comparisons (p < 0.05)"
         )
         if is_share
         else _(
-            "± half the {confidence} interval of the paired change; * real even after Holm's adjustment for "
-            "the number of ends (p < .05)"
+            "± {confidence} confidence interval of the paired change; * clear difference even after Holm's "
+            "correction for multiple comparisons (p < 0.05)"
         )
     ).format(confidence=f"{CONFIDENCE:.0%}")
     if any(end.clipped for swing in result.swings for end in swing.ends):
-        text += _("; ! the range is cut where it went beyond what is possible")
+        text += _("; ! the range was cut at the limit of valid values")
     return wrap_text(text, "")
 
 
@@ -610,13 +614,13 @@ def format_budget(result: Spending) -> str:
         for step, before in zip(result.steps, (0.0, *(step.cost for step in result.steps)), strict=False)
     ]
     head = (
-        _("In this order"),
-        _("cost\na year") + money,
-        _("{unit},\nwith all above").format(unit=result.unit),
+        _("In order of priority"),
+        _("annual\ncost") + money,
+        _("{unit},\ncumulative").format(unit=result.unit),
     )
     tried = translate_plural(
-        "{n} combination of changes, {runs} runs each",
-        "{n} combinations of changes, {runs} runs each",
+        "{n} combination of changes, {runs} simulations each",
+        "{n} combinations of changes, {runs} simulations each",
         result.tried,
     )
     basis, folder = [tried.format(n=result.tried, runs=result.scenario.replications)], None
@@ -626,11 +630,11 @@ def format_budget(result: Spending) -> str:
             None, [warn_few_replications(result.run.scenario.replications, result.run.recorded_days)]
         )
         if any(step.change.cost_is_assumed for step in result.steps):
-            basis.append(_("* this cost is assumed: enter your own with --cost"))
+            basis.append(_("* this cost is an assumption: enter your own with --cost"))
         folder = result.run.folder
     question = _("What is the best use of {amount} a year?").format(
         amount=f"{amount(result.budget)} {result.currency}".rstrip()
     )
     more = [] if folder is None else [format_report_hint(folder)]
-    notes, table = {_("Rests on"): basis, _("More"): more}, TextTable("", head, rows)
+    notes, table = {_("Based on"): basis, _("Next steps"): more}, TextTable("", head, rows)
     return format_page(result.scenario.name, question, budget_answer(result), table, 0, notes)

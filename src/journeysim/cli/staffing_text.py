@@ -41,22 +41,22 @@ def format_staffing(
     ----------
     scenario : the scenario that was searched. If given, a caveat is added when its days may be atypical.
     """
-    head = (_("served in time"), _("target"), _("today"), _("these shifts"))
+    head = (_("service level"), _("target"), _("today"), _("proposed shifts"))
     parts = [
-        format_labelled(_("Answer"), [format_staffing_answer(staffing, scenario)]),
+        format_labelled(_("Recommendation"), [format_staffing_answer(staffing, scenario)]),
         TextTable("", head, list(_format_service_level_rows(staffing))).format_lines(),
         *(_format_week_tables(staffing) if staffing.plan.works else _format_shift_lists(staffing)),
     ]
     rest = []
     if hours_a_week is not None:
         people = [f"{name} {number}" for name, number in staffing.people_needed(hours_a_week).items()]
-        takes = _("people with {hours} hours a week each: {people}")
+        takes = _("employees needed at {hours} hours a week each: {people}")
         rest = format_labelled(
-            _("Needs"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
+            _("Headcount"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
         )
     rest += format_labelled(_("Pay"), [*_describe_unplanned_pay(staffing)])
-    rest += format_labelled(_("Rests on"), [_("; ").join(_describe_basis(staffing))])
-    rest += format_labelled(_("More"), [*_list_output_files(staffing)], width=sys.maxsize)
+    rest += format_labelled(_("Based on"), [_("; ").join(_describe_basis(staffing))])
+    rest += format_labelled(_("Next steps"), [*_list_output_files(staffing)], width=sys.maxsize)
     return "\n\n".join("\n".join(part) for part in [*parts, rest])
 
 
@@ -66,9 +66,9 @@ def _list_output_files(staffing: Staffing) -> Iterator[str]:
     if folder is None:
         return
     if staffing.by_date:
-        page = _("a page for the wall: {file}")
+        page = _("printable roster: {file}")
         if staffing.before is not None:
-            page = _("a page for the wall, with a frame around each change: {file}")
+            page = _("printable roster, with each change highlighted: {file}")
         yield page.format(file=folder / ROSTER_PAGE)
     yield format_report_hint(folder)
 
@@ -78,30 +78,33 @@ def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
     today, proposed = map(round, staffing.unplanned_hours)
     if not staffing.ill and (today or proposed):
         yield _(
-            "{found} h of contracts are paid though nobody is planned, and {today} h by today's roster"
+            "{found} contracted hours are paid but not scheduled, compared with {today} in today's roster"
         ).format(found=proposed, today=today)
 
 
 def _describe_basis(staffing: Staffing) -> Iterator[str]:
     """Yield the notes on what the staffing results are based on and why they differ from today's."""
     scenario = staffing.run.scenario
-    yield _("{n} runs of {span}, with other customers than in the search").format(
+    yield _("{n} simulations of {span}, with different customers from those in the search").format(
         n=staffing.weeks, span=format_horizon(scenario)
     )
     yield from list_map_warnings(scenario)
     if staffing.replications < DEFAULT_REPLICATIONS:
         yield _(
-            "the search had only {n} runs, which can mislead, mostly to dearer shifts: ask for more with "
-            "--replications"
+            "the search used only {n} simulations, which can be misleading and usually favours more "
+            "expensive shifts: increase --replications"
         ).format(n=staffing.replications)
     if staffing.before is not None and staffing.ill is None:
-        yield _("this week as it stood on the map, changed as little as possible: --anew plans it afresh")
+        yield _(
+            "the map's existing roster for this week, changed as little as possible: use --anew to plan it "
+            "from scratch"
+        )
     if without := _find_groups_without_break(staffing):
-        yield _("{groups} have no break on the map, but have one in these shifts").format(
+        yield _("{groups} have no break in the map, but do have one in the proposed shifts").format(
             groups=_join_with_and(without)
         )
     if booked := scenario.baseline_option.journey.groups_with_slots():
-        yield _("{groups} as today, because appointments follow their hours").format(
+        yield _("{groups} keep their current shifts, because appointments depend on their hours").format(
             groups=_join_with_and(booked)
         )
 
@@ -118,7 +121,7 @@ def _describe_cost(staffing: Staffing) -> str:
     today, cost = staffing.amounts_per_week
     costs = _("{cost} a week, {gap} more than today")
     if not round(cost - today):
-        costs = _("{cost} a week, as today")
+        costs = _("{cost} a week, the same as today")
     elif cost < today:
         costs = _("{cost} a week, {gap} less than today")
     costs = costs.format(cost=f"{cost:,.0f}{unit}", gap=f"{abs(cost - today):,.0f}")
@@ -129,18 +132,19 @@ def _describe_cost(staffing: Staffing) -> str:
         ).format(costs=costs)
     if staffing.missed:
         answer = _(
-            "No shifts were found that meet every target. The best ones cost {costs}, and miss it at {where}."
+            "No shifts were found that meet every target. The best shifts cost {costs}, and miss the target "
+            "at {where}."
         )
     answer = answer.format(costs=costs, where=_format_missed_targets(staffing))
     if cost > today and staffing.missed_today:
         more = _(
-            " They cost more because today's roster misses the target at {places}. If serving as many in "
-            "time as today is enough, keep it."
+            " They cost more because today's roster misses the target at {places}. If today's service level "
+            "is acceptable, keep today's roster."
         )
         if staffing.to_match_today is not None:
             more = _(
-                " They cost more because today's roster misses the target at {places}. If serving as many in "
-                "time as today is enough, other shifts cost {saved} less than today's."
+                " They cost more because today's roster misses the target at {places}. If today's service "
+                "level is acceptable, other shifts achieve it for {saved} less than today's cost."
             )
         places = _join_with_and(dict.fromkeys(name for _kind, name in staffing.missed_today))
         answer += more.format(places=places, saved=f"{today - (staffing.to_match_today or 0):,.0f}")
@@ -173,21 +177,20 @@ def _describe_named_roster(staffing: Staffing) -> Iterator[str]:
     """Yield sentences on a roster of named staff: changed shifts, missed targets and broken rules."""
     days = format_date_range(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
     if staffing.before is not None:
-        yield from [*_describe_shift_changes(staffing, staffing.before)] or [
-            _("Nobody has to change anything.")
-        ]
+        yield from [*_describe_shift_changes(staffing, staffing.before)] or [_("No shifts need to change.")]
     if staffing.missed:
-        yield _("No roster was found that meets every target, {days}. This one misses it at {where}.").format(
-            days=days, where=_format_missed_targets(staffing)
-        )
+        yield _(
+            "No roster was found that meets every target for {days}. This roster misses the target at "
+            "{where}."
+        ).format(days=days, where=_format_missed_targets(staffing))
     else:
-        yield _("Every target is met, {days}.").format(days=days) + _describe_near_misses(staffing)
+        yield _("Every target is met for {days}.").format(days=days) + _describe_near_misses(staffing)
     yield from describe_violations(staffing.journey, staffing.plan.lacks, _format_weekday)
 
 
 def list_roster_warnings(staffing: Staffing) -> list[str]:
     """Return a warning if the solver stopped before proving that the roster is nearly optimal."""
-    text = _("There may be a better roster, by up to {share}: the search ended before it could tell.")
+    text = _("The search stopped early, so a roster that is up to {share} better may exist.")
     return [text.format(share=f"{staffing.plan.gap:.0%}")] if staffing.plan.gap else []
 
 
@@ -197,11 +200,11 @@ def _describe_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[
     for kind, name in sorted({*now, *before.works}):
         was, shift = before.works.get((kind, name)), now.get((kind, name))
         then, hours = (format_span((each.start, each.end)) if each else "" for each in (was, shift))
-        change = _("{name} moves to {group} {hours}, from {then}.")
+        change = _("{name} moves from {then} to {group} {hours}.")
         if shift is None:
-            change = _("{name} is off, not {then}.")
+            change = _("{name} is off instead of working {then}.")
         elif was is None:
-            change = _("{name} comes in: {group}, {hours}.")
+            change = _("{name} works an extra shift: {group}, {hours}.")
         elif (was.group, then) == (shift.group, hours):
             continue
         change = change.format(
@@ -268,7 +271,7 @@ def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
         (cell_len(shift.group) for roster in staffing.rosters.values() for shift in roster), default=0
     )
     for kind in staffing.kinds:
-        heading = _("On {days}, beside the shifts of {others}") if kind.beside else _("On {days}")
+        heading = _("On {days}, in addition to the shifts for {others}") if kind.beside else _("On {days}")
         others = f" {_('or')} ".join(format_day_key(name) for name in kind.beside)
         lines = [heading.format(days=format_day_key(kind.name), others=others)]
         for shift, people in sorted(staffing.rosters[kind.name].items()):
@@ -276,4 +279,4 @@ def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
             times = _("{n} x {hours}").format(n=people, hours=entry["hours"])
             times += _(", break {times}").format(times=entry["between"]) if "between" in entry else ""
             lines.append(f"  {shift.group}{' ' * (width - cell_len(shift.group))}  {times}")
-        yield lines if len(lines) > 1 else [_("{days}: nobody extra").format(days=lines[0])]
+        yield lines if len(lines) > 1 else [_("{days}: no extra shifts").format(days=lines[0])]

@@ -54,9 +54,9 @@ from journeysim.tables import (
 from journeysim.units import format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
-# Your branch. Change what is not so; every number here is a guess until you do.
-#   journeysim check branch.yaml      says what is wrong, and where
-#   journeysim run what-if.yaml       answers
+# Your branch. Every number here is a guess, so correct any that do not match your branch.
+#   journeysim check branch.yaml      checks this file for errors
+#   journeysim run what-if.yaml       simulates the options and recommends one
 
 {journey}
 currency: EUR{assumed}
@@ -66,49 +66,49 @@ hours:
 
 arrivals:
 {arrivals}
-  # Days that differ:                              day_factor: {{mon: 1.2, 10th: 2}}
+  # For busier or quieter days:                    day_factor: {{mon: 1.2, 10th: 2}}
 
-segments:                        # kinds of customers, with shares that make 1
+segments:                        # types of customer; the shares must add up to 1
   regular:
     share: 1
-    patience: {{exponential: {{mean: 25 min}}}}      # how long people wait before they leave{margin}
+    patience: {{exponential: {{mean: 25 min}}}}      # how long customers wait before giving up{margin}
 
-needs:                           # of 10 customers, 9 come to the counter
+needs:                           # 90% of customers come for the counter
   counter: {{share: {at_the_counter}, start: counter}}
   advice: {{share: {for_advice}, start: advice}}
 
 staff:
   counter:
-    shifts:                      # breaks are taken in turn
+    shifts:                      # employees take their breaks in turn
 {shifts}
     serves: [counter_line]
     cost_per_hour: 25
   adviser:
     count: {advisers}
-    serves: [advice_line, counter_line]          # helps at the counter when nobody waits for advice
+    serves: [advice_line, counter_line]          # helps at the counter if nobody needs advice
     cost_per_hour: 35
-  # A machine is staff, too:     cash machine: {{kind: machine, count: 1, serves: [machine_line]}}
+  # Machines also go here:       cash machine: {{kind: machine, count: 1, serves: [machine_line]}}
 
 queues:
   counter_line: {{}}
   advice_line: {{}}
 
-touchpoints:                     # how long it takes: the mean, and how much it differs (cv: deviation / mean)
+touchpoints:                     # service times: mean and variability (cv = standard deviation / mean)
   counter: {{stage: Transact, queue: counter_line, service: {{gamma: {{mean: {counter_min} min, cv: 0.7}}}}}}
   advice: {{stage: Advise, queue: advice_line, service: {{gamma: {{mean: {advice_min} min, cv: 0.5}}}}}}
 """)
 
 RATES_TEMPLATE = gettext_noop("""\
-  per_hour:                      # customers an hour, from each time on: {customers} a day
+  per_hour:                      # customers per hour from each time onwards; {customers} a day in total
 {rates}
-  # From the ticket machine instead of per_hour:   counts: {{file: tickets.xlsx}}""")
+  # To use ticket machine counts instead:          counts: {{file: tickets.xlsx}}""")
 
-COUNTS_TEMPLATE = gettext_noop("  counts: {{{file}}}     # other dates: the mean of their weekday")
+COUNTS_TEMPLATE = gettext_noop("  counts: {{{file}}}     # other dates use the mean for their weekday")
 
-_MARGIN_TEMPLATE = gettext_noop("\n    margin_per_year: {amount}         # what a customer brings in a year")
+_MARGIN_TEMPLATE = gettext_noop("\n    margin_per_year: {amount}         # annual margin per customer")
 
 _ASSUMED_TEMPLATE = gettext_noop(
-    "\nassumed: [margin_per_year, arrivals, service]    # take out what you have measured"
+    "\nassumed: [margin_per_year, arrivals, service]    # remove each item once you have measured it"
 )
 
 _WHAT_IF_TEMPLATE = gettext_noop("""\
@@ -116,9 +116,9 @@ scenario: Who helps {when}?
 journey: branch.yaml
 {market}target_wait: 10 min
 
-options:                         # each is compared with the first
+options:                         # each option is compared with the first
   Today: {{}}
-  One more {when}:
+  One more {when}:               # one more employee at the counter
     set:
       staff.counter.shifts.{extra_shift}: {help}
   One more all day:
@@ -127,7 +127,7 @@ options:                         # each is compared with the first
 """)
 
 _MARKET_TEMPLATE = gettext_noop("""\
-market:                          # who stays, and what that is worth
+market:                          # simulates retention and its financial value
   customers: {customers}
   months: 12
 {leaving}
@@ -189,7 +189,8 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
         write_atomically(journey, render_map(name, branch, customers).encode())
         write_atomically(question, render_what_if(branch, customers).encode())
         summary = _(
-            "{map}    your branch\n{what_if}   the question: who helps {when}?\n\nAnswer it:  {command}"
+            "{map}    the map of your branch\n{what_if}   a what-if: one more counter employee {when} or "
+            "all day\n\nRun it:  {command}"
         )
         command = format_command("run", question)
         print_stdout(
@@ -302,9 +303,9 @@ def _render_market(customers: CustomerBase) -> str:
     share = customers.annual_churn
     setting = f"set: {{behaviour.leaving.per_year: {share or 0.05}}}"
     churn_line = (
-        _("# {setting}     # the share that leaves in a year, once you know it")
+        _("# {setting}     # annual churn rate: uncomment this line once you know it")
         if share is None
-        else _("{setting}     # the share that leaves in a year")
+        else _("{setting}     # annual churn rate")
     )
     return _(_MARKET_TEMPLATE).format(customers=customers.count, leaving=churn_line.format(setting=setting))
 
@@ -374,8 +375,8 @@ _PERIOD_PATTERNS = {
 }
 """The patterns of the words that name a period, such as "per day", in an answer."""
 _WRONG_PERIOD_MESSAGES = {
-    "day": gettext_noop("a number for a day is required"),
-    "year": gettext_noop("a number for a year is required"),
+    "day": gettext_noop("a number per day is required"),
+    "year": gettext_noop("a number per year is required"),
 }
 
 
@@ -396,7 +397,7 @@ def _extract_number(text: str, period: str = "") -> float:
     if not numbers:
         raise make_value_error("a number is required")
     if len(numbers) > 1:
-        raise make_value_error("one number is required")
+        raise make_value_error("a single number is required")
     if period and any(re.search(words, text) for name, words in _PERIOD_PATTERNS.items() if name != period):
         raise make_value_error(_WRONG_PERIOD_MESSAGES[period])
     digits, multiplier = numbers[0]
@@ -435,14 +436,18 @@ def _ask_customers(daily_arrivals: float) -> CustomerBase:
     default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
     prefix = _APPROXIMATE_PREFIX[get_language()]
     return CustomerBase(
-        _ask(gettext_noop("Customers of the branch, whether they come or not"), str(default), _parse_count),
         _ask(
-            gettext_noop("What one brings in a year, EUR"),
+            gettext_noop("Total number of the branch's customers, including those who never visit"),
+            str(default),
+            _parse_count,
+        ),
+        _ask(
+            gettext_noop("Annual margin per customer, EUR"),
             f"{prefix}{DEFAULT_ANNUAL_MARGIN[get_language()]}",
             _parse_margin,
         ),
         _ask(
-            gettext_noop("Customers who leave the bank in a year"),
+            gettext_noop("Share of customers who leave the bank each year"),
             f"{prefix}{_DEFAULT_CHURN}",
             _parse_churn_rate,
         ),
@@ -452,13 +457,17 @@ def _ask_customers(daily_arrivals: float) -> CustomerBase:
 def _ask_counter_staff(per_hour: float) -> int:
     """Prompt for the number of counter staff, with the peak offered load as the default."""
     offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
-    return _ask(gettext_noop("People at the counter"), str(max(1, math.ceil(offered_load))), _parse_count)
+    return _ask(
+        gettext_noop("Number of employees at the counter"), str(max(1, math.ceil(offered_load))), _parse_count
+    )
 
 
 def _ask_branch() -> StarterBranch:
     """Prompt for a branch's opening hours, daily customers and counter staff."""
-    spans = _ask(gettext_noop("Open from and to, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
-    customers = _ask(gettext_noop("Customers on a usual day"), "120", lambda text: _parse_count(text, "day"))
+    spans = _ask(gettext_noop("Opening hours, Monday to Friday"), "09:00-17:00", _parse_opening_hours)
+    customers = _ask(
+        gettext_noop("Customers on a typical day"), "120", lambda text: _parse_count(text, "day")
+    )
     # The minutes during which the branch is open, excluding any midday closure.
     minutes = [minute for start, end in spans for minute in range(start, end)]
     shape = _ARRIVAL_PROFILES[get_language()]
@@ -492,7 +501,9 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Start
     except DataFileError as fault:
         problem, value, hint = fault.parts
         if isinstance(fault, NoCountsError):
-            log = lazy_format("if the file is a log of single tickets, use {}", format_command("fit", table))
+            log = lazy_format(
+                "if the file is a log with one row per ticket, use {}", format_command("fit", table)
+            )
             hint = join_messages([lazy_format(hint), log])
         raise InputError.at(str(table), problem, value, hint) from None
     print_notes(grid.notes)

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
 
 VARIANTS_NOT_USED = gettext_noop(
-    "this command uses the scenario without its variants: only journeysim run on one map compares them"
+    "this command ignores the scenario's variants: only journeysim run on a single map compares them"
 )
 
 
@@ -69,7 +69,7 @@ def progress_bar(
     title: str,
     within_s: float | None = None,
     console: Console | None = None,
-    unit: str = gettext_noop("replications"),
+    unit: str = gettext_noop("simulations"),
     interim: InterimAnswer | None = None,
 ) -> Iterator[Watchers]:
     """Show a progress bar while the block runs.
@@ -128,7 +128,7 @@ def progress_bar(
 
 @contextlib.contextmanager
 def show_stages(
-    title: str, unit: str = gettext_noop("replications"), language: Language | None = None
+    title: str, unit: str = gettext_noop("simulations"), language: Language | None = None
 ) -> Iterator[Watchers]:
     """Print a line on stderr and show a new progress bar for each stage of the block.
 
@@ -178,14 +178,14 @@ def read_scenario(
     language. Unless ``with_variants`` is true, a note says that the scenario's variants are ignored.
     """
     if is_for_all_branches(path):
-        hint = "for a question about all branches, use journeysim run, or golden with --budget"
-        raise InputError.at(str(path), "a question about one branch is required", "", hint)
+        hint = "for a scenario about all branches, use journeysim run, or journeysim golden with --budget"
+        raise InputError.at(str(path), "a scenario about a single branch is required", "", hint)
     horizon = [] if months is None else [f"market.months={months}"]
     scenario = load_scenario(path, changes=(*(changes or ()), *horizon), replications=replications, seed=seed)
     with use_language(choose_language(scenario.baseline_option.journey, lang)):
         if is_shipped(path):
             copy = format_command("new", "--example", path, _("my-{name}").format(name=path.stem))
-            note = lazy_format("{} is an example that ships with journeysim; to edit a copy: {}", path, copy)
+            note = lazy_format("{} is a built-in example; to make an editable copy, run: {}", path, copy)
             print_notes([note])
         if scenario.warnings:
             print_stderr(format_warnings(scenario.warnings))
@@ -210,7 +210,9 @@ def choose_run_folder(folder: Path, lang: Language | None) -> Path:
         return folder
     name, first = next(iter(list_variant_folders(folder, index).items()))
     with use_language(guess_language([first / "scenario.yaml"], lang)):
-        note = gettext_noop("this command uses the first variant, {}; for another, name its folder inside {}")
+        note = gettext_noop(
+            "this command uses the first variant, {}; to use another variant, give its sub-folder of {}"
+        )
         print_notes([lazy_format(note, name, folder)])
     return first
 

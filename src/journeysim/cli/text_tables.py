@@ -16,7 +16,7 @@ DEFAULT_WIDTH = 100
 COLUMN_GAP = 2
 """The number of spaces between table columns."""
 
-LABEL_WIDTH = 14
+LABEL_WIDTH = 16
 """The width of the label column of an answer, in terminal columns."""
 
 
