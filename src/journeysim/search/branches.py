@@ -199,19 +199,19 @@ def rank_branches(
     if "variants" in read_document(question).data:
         warnings.warn(VARIANTS_IGNORED_WARNING, InputWarning, stacklevel=2)
     if budget is not None and bank_question.branch_specific_options:
-        problem = "a budget is for options that name no branch"
+        problem = "--budget cannot be used with options that name a specific branch"
         raise InputError.at(
             str(question),
             problem,
             bank_question.branch_specific_options[0],
-            "journeysim run says what this one brings",
+            "use journeysim run to evaluate this option",
         )
     rankings, problems = [], list[Problem]()
     left_out = [
         (
             entry.branch,
             lazy_format(
-                "closed? It has no records after {}",
+                "possibly closed, because it has no records after {}",
                 format_date_range(entry.closed_after, entry.closed_after),
             ),
         )
@@ -266,8 +266,10 @@ def _evaluate_branch(
     """Simulate a scenario in one branch and return a ranking that contains only that branch."""
     scenario = scenario_from_document(question, changes)
     if len(scenario.options) < 2:
-        hint = "give two options: Today, and what you want to try"
-        raise InputError.at(question.file, "an option beside the baseline is required", "", hint)
+        hint = "give two options: Today and the change that you want to try"
+        raise InputError.at(
+            question.file, "at least one option other than the baseline is required", "", hint
+        )
     journey = scenario.baseline_option.journey
     raise_if_problems([] if budget is None else check_baseline(scenario, journey.document.file))
     default_replications = None if "replications" in question.data else _DEFAULT_REPLICATIONS
@@ -337,8 +339,10 @@ def split_question_by_branch(question: Path) -> BankQuestion:
         if (map_data := _read_branch_map(path))
     }
     if not maps:
-        hint = "journeysim fit makes them from a folder of records"
-        raise InputError.at(str(question), "maps of branches beside the question are required", "", hint)
+        hint = "create them from a folder of records with journeysim fit"
+        raise InputError.at(
+            str(question), "branch maps are required in the same folder as the scenario", "", hint
+        )
     names = {path: str(map_data.get("journey", path.stem)) for path, map_data in maps.items()}
     known = {make_branch_key(name) for path, map_data in names.items() for name in (path.stem, map_data)}
     options = _get_raw_options(document.data)
@@ -348,7 +352,7 @@ def split_question_by_branch(question: Path) -> BankQuestion:
     }
     for name in set().union(*named.values()):
         if make_branch_key(name) not in known:
-            problem = "no branch beside the question has this name"
+            problem = "no branch map in the scenario's folder has this name"
             raise InputError.at(str(question), problem, name, suggest_name(name, names.values()))
     questions = [_build_branch_question(document, path, name) for path, name in names.items()]
     ends = {name: end for path, name in names.items() if (end := _find_last_recorded_day(path, maps[path]))}

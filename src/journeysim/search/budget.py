@@ -82,7 +82,7 @@ _MIN_GAIN_SHARE = 0.001
 """The minimum relative increase in customers served within the target for a change to count."""
 _PROGRAMMES_PATH = "market.programmes"
 _GAIN_UNITS = {
-    "worth_3_years": gettext_noop("worth over 3 years"),
+    "worth_3_years": gettext_noop("3-year NPV"),
     "customers_end": gettext_noop("customers"),
 }
 _WAIT_REDUCING_KINDS = (ParameterKind.SERVICE, ParameterKind.FAILS)
@@ -206,7 +206,7 @@ class Spending:
     def unit(self) -> str:
         """The label for the unit of the steps' gains, such as ``3-year NPV``."""
         with use_language(self.language):
-            return _(_GAIN_UNITS.get(self.metric, gettext_noop("in time a year")))
+            return _(_GAIN_UNITS.get(self.metric, gettext_noop("served in time a year")))
 
 
 def spend(
@@ -276,7 +276,7 @@ def spend(
             cheapest = search.find_cheapest_over_budget()
             return Spending(loaded, budget, search.simulated_count, cheapest=cheapest, language=language)
         execution.watchers.begin(
-            lambda: _("again {where}, {n} replications").format(
+            lambda: _("confirming {where}, {n} simulations").format(
                 where=describe_confirmation(prepared), n=confirming.replications
             )
         )
@@ -299,7 +299,7 @@ def spend(
 def check_budget(budget: float) -> Iterator[Problem]:
     """Yield a problem unless the budget is positive and finite."""
     if not 0 < budget < math.inf:
-        yield Problem("--budget", 0, 0, "", "a sum above 0 is required", f"{budget:g}", "30000")
+        yield Problem("--budget", 0, 0, "", "a budget above 0 is required", f"{budget:g}", "30000")
 
 
 def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
@@ -309,7 +309,9 @@ def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
     free = [name for name, group in option.journey.staff.items() if not group.cost_per_hour]
     free = [name for name in free if option.journey.staff[name].kind == "person"]
     if free:
-        problem = lazy_format("without a cost any sum would buy any number of {}", free[0])
+        problem = lazy_format(
+            "a cost is required, otherwise any budget would pay for an unlimited number of {}", free[0]
+        )
         yield Problem(file, 0, 0, f"staff.{free[0]}.cost_per_hour", problem, "", "cost_per_hour: 25")
 
 
@@ -442,7 +444,7 @@ class _BudgetSearch:
         """Simulate combinations in one run with the baseline, which determines demand, and store results."""
         n = len(combinations)
         self._execution.watchers.begin(
-            lambda: translate_plural("{n} change side by side", "{n} changes side by side", n).format(n=n)
+            lambda: translate_plural("comparing {n} change", "comparing {n} changes", n).format(n=n)
         )
         together = [(), *combinations]
         options = [replace(self._options[each], name=str(number)) for number, each in enumerate(together)]
@@ -492,7 +494,7 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
     ]
     if not priced:
         return {}
-    execution.watchers.begin(lambda: _("the cost of programmes"))
+    execution.watchers.begin(lambda: _("estimating the cost of programmes"))
     run = run_scenario(
         scenario.with_options("budget", [today, *priced], baseline=today.name),
         replace(execution, out=None, replications=None, seed=None),
@@ -612,13 +614,13 @@ def _describe_spending(result: Spending) -> str:
     currency = f" {result.currency}" if result.currency else ""
     if result.run is None:
         if result.cheapest is None:
-            return _("Keep the money: nothing that was tried is better than {baseline}.").format(
+            return _("Do not spend the budget: none of the changes tried is better than {baseline}.").format(
                 baseline=result.scenario.baseline
             )
         change, cost = result.cheapest
         return _(
-            "No change that helps costs {budget} a year or less. The cheapest one that helps: {change}, "
-            "{cost} a year."
+            "No helpful change fits a budget of {budget} a year. The cheapest helpful change is {change}, "
+            "at {cost} a year."
         ).format(
             budget=f"{amount(result.budget)}{currency}",
             change=change.name,
@@ -642,8 +644,8 @@ def _describe_spending(result: Spending) -> str:
         adviser.format_share(adviser.baseline, SERVICE_LEVEL),
     )
     answer = _(
-        "{spent}: {share} are served within {target}, not {before}. That is {n} more customers a year "
-        "({low} to {high})"
+        "{spent}: the share of customers served within {target} goes from {before} to {share}. That is {n} "
+        "more customers a year (95% confidence interval {low} to {high})"
     ).format(
         spent=spent,
         share=share,

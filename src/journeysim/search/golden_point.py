@@ -209,7 +209,7 @@ def golden(
         currency = format_currency(loaded.baseline_option.journey.currency)
     with use_language(language), execution.workers():
         execution.watchers.begin(
-            lambda: _("screening: {n} improvements beside {baseline}, {times} replications each").format(
+            lambda: _("screening {n} improvements against {baseline}, {times} simulations each").format(
                 n=len(improvements), baseline=loaded.baseline, times=loaded.replications
             )
         )
@@ -225,7 +225,7 @@ def golden(
         if not best:
             return Golden(loaded.name, currency, all_costs, screening, ranking, language=language)
         execution.watchers.begin(
-            lambda: _("again {where}: {titles}, {n} replications each").format(
+            lambda: _("confirming {where}: {titles}, {n} simulations each").format(
                 where=describe_confirmation(loaded),
                 titles=join_names([improvement.title for improvement in best], _("and")),
                 n=fresh,
@@ -257,8 +257,8 @@ def golden(
 def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
     """Yield a problem if the baseline applies only during a limited period."""
     if option.passes:
-        problem = "a baseline with a period cannot be improved"
-        hint = "choose a baseline that always holds"
+        problem = "a baseline that applies only for a period cannot be improved"
+        hint = "choose a baseline without a period"
         yield Problem(file, 0, 0, f"options.{option.name}.period", problem, "", hint)
 
 
@@ -271,17 +271,17 @@ def price_improvements(
     """
     option = scenario.baseline_option
     if option.market is None:
-        problem = "a market is required: without one no customer leaves and nothing is gained"
-        hint = "give the scenario a market, for example market: {customers: 12000}"
+        problem = "a market is required, because without one there is no churn to reduce and no NPV"
+        hint = "add a market to the scenario, for example market: {customers: 12000}"
         raise InputError.at(file, problem, hint=hint)
     raise_if_problems(check_baseline_period(option, file))
     if not earns_money(option):
-        hint = "give the map's segments a margin_per_year"
-        raise InputError.at(file, "no customer is worth anything, so nothing is gained", hint=hint)
+        hint = "add margin_per_year to the map's segments"
+        raise InputError.at(file, "customers have no margin, so no improvement can pay off", hint=hint)
     improvements = list_improvements(option)
     costs = parse_improvement_costs(settings, improvements)
     if not improvements:
-        raise InputError.at(file, "no touchpoint has anything to improve")
+        raise InputError.at(file, "none of the touchpoints can be improved")
     group_costs, taken = compute_annual_staff_costs(option), {option.name}
     return [
         replace(
@@ -385,15 +385,13 @@ def golden_answer(result: Golden) -> str:
 
 
 def _mark_provisional(answer: str) -> str:
-    return _("So far, and it may still change: {answer}").format(answer=answer)
+    return _("Preliminary result, which may still change: {answer}").format(answer=answer)
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
     """Return a preliminary answer that describes the best improvement of the screening."""
     npv = _format_npv_and_cost(best, currency)
-    return _mark_provisional(
-        _("{name} is worth {worth}.").format(name=_format_improvement_name(best), worth=npv)
-    )
+    return _mark_provisional(_("{name} has {worth}.").format(name=_format_improvement_name(best), worth=npv))
 
 
 def _describe_result(result: Golden) -> str:
@@ -402,7 +400,7 @@ def _describe_result(result: Golden) -> str:
     tried = translate_plural("{n} improvement tried", "{n} improvements tried", count).format(n=count)
     if not result.confirmed:
         return _(
-            "No golden point: none of the {tried} was worth anything over three years in the screening."
+            "No improvement is recommended: none of the {tried} had a positive 3-year NPV in the screening."
         ).format(tried=tried)
     if result.point is not None:
         return _describe_golden_point(result, result.point)
@@ -410,8 +408,8 @@ def _describe_result(result: Golden) -> str:
     name = _format_improvement_name(best)
     if others and others[0].pays:
         return _(
-            "{name}, first of the {tried}, does not clearly help on {n} fresh replications. "
-            "The second, {second}, is worth {worth} there."
+            "{name} ranked first of the {tried}, but does not clearly help in {n} new simulations. In those "
+            "simulations the runner-up, {second}, has {worth}."
         ).format(
             name=f"{name[:1].upper()}{name[1:]}",
             tried=tried,
@@ -420,9 +418,9 @@ def _describe_result(result: Golden) -> str:
             worth=_format_npv_and_cost(others[0], result.currency),
         )
     return _(
-        "No golden point: none of the best {best} of the {tried} clearly helped. The first in the "
-        "screening, {name}, is worth {worth} on {n} fresh replications; with more of them (--fresh, "
-        "--replications) the answer may become clear."
+        "No improvement is recommended: of the {tried}, the top {best} did not clearly help. The leader of "
+        "the screening, {name}, has {worth} in {n} new simulations. More simulations (--fresh, "
+        "--replications) may give a clear answer."
     ).format(
         best=len(result.confirmed),
         tried=tried,
@@ -434,7 +432,7 @@ def _describe_result(result: Golden) -> str:
 
 def _describe_golden_point(result: Golden, point: Gain) -> str:
     """Describe the recommended improvement and whether it clearly beats the runner-up."""
-    text = _("Golden point: {name}. It is worth {worth}.").format(
+    text = _("Best improvement (golden point): {name}. It has {worth}.").format(
         name=_format_improvement_name(point), worth=_format_npv_and_cost(point, result.currency)
     )
     other = next((gain for gain in result.confirmed if gain is not point), None)
@@ -444,12 +442,12 @@ def _describe_golden_point(result: Golden, point: Gain) -> str:
     # The runner-up is recommended only if it significantly beat the winner of the screening.
     is_significant = ahead is not None and (ahead.low > 0 or point is not result.confirmed[0])
     against = {
-        (True, True): _(" It gains more for its cost than the second, {second}."),
-        (True, False): _(" It gains more than the second, {second}."),
-        (False, True): _(" It may gain no more for its cost than the second, {second}."),
-        (False, False): _(" It may gain no more than the second, {second}."),
+        (True, True): _(" Its return on cost is clearly better than that of the runner-up, {second}."),
+        (True, False): _(" It is clearly better than the runner-up, {second}."),
+        (False, True): _(" Its return on cost is not clearly better than that of the runner-up, {second}."),
+        (False, False): _(" It is not clearly better than the runner-up, {second}."),
     }[is_significant, has_cost]
-    return text + (_(" The second was {second}.") if ahead is None else against).format(
+    return text + (_(" The runner-up was {second}.") if ahead is None else against).format(
         second=_format_improvement_name(other)
     )
 
@@ -461,18 +459,18 @@ def _format_improvement_name(gain: Gain) -> str:
 def _format_npv_and_cost(gain: Gain, currency: str) -> str:
     npv, cost = _format_npv(gain.worth.difference, currency), gain.notch.cost_per_year
     if cost is None:
-        return _("{worth}; its cost is not known").format(worth=npv)
+        return _("{worth}, before its unknown cost").format(worth=npv)
     if cost == 0:
         return _("{worth} and costs nothing").format(worth=npv)
-    return _("{worth} after its cost of {cost} a year").format(worth=npv, cost=amount(cost))
+    return _("{worth} after an annual cost of {cost}").format(worth=npv, cost=amount(cost))
 
 
 def _format_npv(difference: Difference, currency: str = "") -> str:
-    npv = _("{amount} over three years").format(amount=f"{amount(difference.difference)} {currency}".rstrip())
+    npv = _("a 3-year NPV of {amount}").format(amount=f"{amount(difference.difference)} {currency}".rstrip())
     if math.isnan(difference.low):
-        return _("{worth} (too few replications for an interval)").format(worth=npv)
+        return _("{worth} (too few simulations for a confidence interval)").format(worth=npv)
     low, high = amount(difference.low), amount(difference.high)
-    return _("{middle} ({low} to {high})").format(middle=npv, low=low, high=high)
+    return _("{middle} (95% confidence interval {low} to {high})").format(middle=npv, low=low, high=high)
 
 
 @accept_found_keyword

@@ -35,7 +35,9 @@ class SelectionRule:
     def faults(self, options: int) -> list[str]:
         """Return a message for each setting that is invalid for the given number of options."""
         max_alpha = 1 - 1 / max(options, 1)
-        ceiling = gettext_noop("a ceiling of at least the {} first replications is needed, found {}")
+        ceiling = gettext_noop(
+            "the maximum number of replications must be at least the {} initial replications, found {}"
+        )
         alpha = gettext_noop("an alpha above 0 and below {:.3g} is required, found {:g}")
         faults = (
             (options < 2, lazy_format("at least 2 options to choose from are required, found {}", options)),
@@ -43,7 +45,7 @@ class SelectionRule:
             (options >= 2 and not 0 < self.alpha < max_alpha, lazy_format(alpha, max_alpha, self.alpha)),
             (
                 self.first < 20,
-                lazy_format("at least 20 first replications are required, found {}", self.first),
+                lazy_format("at least 20 initial replications are required, found {}", self.first),
             ),
             (self.at_most < self.first, lazy_format(ceiling, self.first, self.at_most)),
         )

@@ -135,7 +135,7 @@ class ParameterLocation:
                 value = journey.count_of(self.loc[1])
         value = default if value is None else value
         if value is None:
-            raise PerturbationError(gettext_noop("there is nothing there"))
+            raise PerturbationError(gettext_noop("there is no value at this path"))
         return value
 
     def get_distribution(self, option: Option) -> Distribution:
@@ -143,7 +143,7 @@ class ParameterLocation:
         for loc, distribution in self.get_journey(option).distributions():
             if tuple(map(str, loc)) == self.loc:
                 return distribution
-        raise PerturbationError(gettext_noop("there is no distribution there"))
+        raise PerturbationError(gettext_noop("there is no distribution at this path"))
 
 
 @dataclass(frozen=True)
@@ -195,10 +195,10 @@ class DurationParameter(VariableParameter):
             factor = perturbation.apply(1.0)
         elif mean is None:
             raise PerturbationError(
-                gettext_noop("it differs by need or segment: give factors, such as x0.8..x1.2")
+                gettext_noop("the duration varies by need or segment: give factors, such as x0.8..x1.2")
             )
         elif mean == 0:
-            raise PerturbationError(gettext_noop("it takes no time"))
+            raise PerturbationError(gettext_noop("the duration is 0"))
         else:
             factor = _parse_minutes(perturbation.amount) / mean + (
                 1.0 if perturbation.mode is PerturbationMode.PLUS else 0.0
@@ -241,14 +241,16 @@ class RosterParameter(VariableParameter):
         roster = self.location.get_value(option)
         if isinstance(roster, dict) and "file" in roster:
             if perturbation.mode is not PerturbationMode.PLUS or not isinstance(perturbation.amount, int):
-                raise PerturbationError(gettext_noop("the roster is in a file"))
+                raise PerturbationError(gettext_noop("the roster is read from a file"))
             more = roster.get("more", 0) + perturbation.amount
             return PerturbedValue({self.path: more if more < 0 else f"+{more}"}, f"{perturbation.amount:+}")
         perturbed, clipped = _perturb_roster(roster, perturbation)
         if perturbed == roster:
             fewer = perturbation.mode is not PerturbationMode.TO and perturbation.apply(1) < 1
             raise PerturbationError(
-                gettext_noop("nobody can be spared") if fewer else gettext_noop("it stays as it is")
+                gettext_noop("the last employee cannot be removed")
+                if fewer
+                else gettext_noop("the number of staff would not change")
             )
         return PerturbedValue({self.path: perturbed}, _format_roster(perturbed), clipped)
 
@@ -338,14 +340,15 @@ class ScalarParameter(VariableParameter):
         """Return the perturbed value, clipping a number to the parameter's minimum and maximum."""
         value = self._get_value(option)
         if isinstance(value, str):
-            duration = (
-                scale_duration(value, perturbation.apply(1.0))
-                if perturbation.mode is PerturbationMode.TIMES
-                else f"{_parse_minutes(perturbation.amount) + (_parse_minutes(value) if perturbation.mode is PerturbationMode.PLUS else 0):.12g} min"
-            )
+            if perturbation.mode is PerturbationMode.TIMES:
+                duration = scale_duration(value, perturbation.apply(1.0))
+            else:
+                minutes = _parse_minutes(perturbation.amount)
+                minutes += _parse_minutes(value) if perturbation.mode is PerturbationMode.PLUS else 0
+                duration = f"{minutes:.12g} min"
             return PerturbedValue({self.path: duration}, _format_minutes(_parse_minutes(duration)))
         if value == 0 and perturbation.mode is PerturbationMode.TIMES:
-            raise PerturbationError(gettext_noop("it is 0"))
+            raise PerturbationError(gettext_noop("the value is 0"))
         wanted = perturbation.apply(value)
         if (
             isinstance(value, int)
@@ -357,13 +360,13 @@ class ScalarParameter(VariableParameter):
             wanted = rounded if rounded != value else value + (1 if wanted > value else -1)
         new = min(max(wanted, self.minimum), self.maximum)
         if new == value:
-            raise PerturbationError(lazy_format("it is at its limit of {:g}", new))
+            raise PerturbationError(lazy_format("the value is already at its limit of {:g}", new))
         return PerturbedValue({self.path: new}, format_compact(new, 4), new != wanted)
 
     def _get_value(self, option: Option) -> int | float | str:
         value = self.location.get_value(option, self.default)
         if isinstance(value, bool) or not isinstance(value, int | float | str):
-            raise PerturbationError(gettext_noop("there is no number there"))
+            raise PerturbationError(gettext_noop("there is no number at this path"))
         return value
 
 
@@ -423,13 +426,13 @@ class ShareParameter(VariableParameter):
                 continue
             others = math.fsum(share for name, share in shares.items() if name != self.key)
             if others <= 0:
-                raise PerturbationError(gettext_noop("no other share can take up what it gives"))
+                raise PerturbationError(gettext_noop("no other share can change to keep the total at 1"))
             after[customers] = {
                 name: round(new if name == self.key else share * (1 - new) / others, _DECIMALS)
                 for name, share in shares.items()
             }
         if after == before:
-            raise PerturbationError(gettext_noop("no other share can take up what it gives"))
+            raise PerturbationError(gettext_noop("no other share can change to keep the total at 1"))
         text = _format_value_range([shares[self.key] for shares in after.values()])
         return PerturbedValue(self.build_patches(option, after), text, clipped)
 
@@ -447,7 +450,7 @@ class ExplicitValueParameter(VariableParameter):
         """Return a patch that sets the explicit value, rejecting factors and increments."""
         if perturbation.mode is not PerturbationMode.TO:
             raise PerturbationError(
-                gettext_noop("there is no number there: give the values themselves, LOW..HIGH")
+                gettext_noop("there is no number at this path: give explicit values as LOW..HIGH")
             )
         text = str(perturbation.amount)
         return PerturbedValue({self.path: perturbation.amount}, text if len(text) <= 16 else f"{text[:15]}…")

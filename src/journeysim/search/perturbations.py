@@ -97,11 +97,15 @@ _SUM_TO_ONE = {
 _ParameterSpecs = Mapping[tuple[str, ...], tuple[Any, ...]]
 """The (class, kind, title, *limits) of parameters by location, where ``*`` matches every entry."""
 _MEASURED_SPECS: _ParameterSpecs = {
-    ("segments", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience of {segment}")),
+    ("segments", "*", "patience"): (
+        DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience of {segment}"),
+    ),
     ("segments", "*", "acceptable_wait"): (
         DurationParameter, ParameterKind.ACCEPTABLE, gettext_noop("acceptable wait of {segment}"),
     ),
-    ("touchpoints", "*", "fails"): (ScalarParameter, ParameterKind.FAILS, gettext_noop("failures at {place}"), 0, 1),
+    ("touchpoints", "*", "fails"): (
+        ScalarParameter, ParameterKind.FAILS, gettext_noop("failures at {place}"), 0, 1,
+    ),
 }  # fmt: skip
 _MONEY_SPECS: _ParameterSpecs = {
     ("segments", "*", "margin_per_year"): (
@@ -124,15 +128,23 @@ _MONEY_SPECS: _ParameterSpecs = {
     ),
 }
 _OPTIONAL_SPECS: _ParameterSpecs = {
-    ("queues", "*", "patience"): (DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience in {queue}")),
-    ("queues", "*", "capacity"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("room in {queue}"), 0, 1e6),
-    ("queues", "*", "balk", "probability"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("balking at {queue}"), 0, 1),
+    ("queues", "*", "patience"): (
+        DurationParameter, ParameterKind.PATIENCE, gettext_noop("patience in {queue}"),
+    ),
+    ("queues", "*", "capacity"): (
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("room in {queue}"), 0, 1e6,
+    ),
+    ("queues", "*", "balk", "probability"): (
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("balking at {queue}"), 0, 1,
+    ),
     ("arrivals", "day_cv"): (ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("spread of days"), 0),
     ("arrivals", "appointments", "no_show"): (
         ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("share of appointments that are missed"), 0, 1,
     ),
     ("staff", "*", "sick"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("illness of {group}"), 0, 1),
-    ("staff", "*", "time_factor"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group}"), 0.1, 10),
+    ("staff", "*", "time_factor"): (
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group}"), 0.1, 10,
+    ),
 }  # fmt: skip
 
 
@@ -244,8 +256,11 @@ def describe_fixed_parameters(scenario: Scenario) -> list[str]:
     if scenario.baseline_option.market is None:
         return []
     return [
-        _("who is with which bank, the network and the horizon, because all options of a run share them"),
-        _("behaviour.leaving.per_year and for_service, because the baseline is scaled to them"),
+        _(
+            "each customer's bank, the social network and the horizon, because all options of a run share "
+            "them"
+        ),
+        _("behaviour.leaving.per_year and for_service, because the baseline is calibrated to them"),
     ]
 
 
@@ -289,17 +304,17 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
     if match is None:
         if isinstance(parameter, ExplicitValueParameter):
             hint = suggest_name(path, list(known)) or "give LOW..HIGH"
-            problem = "there is no number that could be changed by itself"
+            problem = "there is no number at this path that can be varied automatically"
             raise InputError.at(where, problem, path, hint)
         return build_default_range(parameter)
     # Splitting at ".." is safe, because times and decimals never contain two consecutive dots.
     low, dots, high = (part.strip() for part in ends.partition(".."))
     if not dots or not low or not high:
-        hint = "x0.8..x1.2 for a fifth less and a fifth more"
+        hint = "x0.8..x1.2 for 20% less and 20% more"
         raise InputError.at(where, "LOW..HIGH is required", ends, hint)
     perturbations = _parse_perturbation(low, where), _parse_perturbation(high, where)
     if _is_reversed(*perturbations):
-        raise InputError.at(where, "the lower end comes first", ends, f"{path}={high}..{low}")
+        raise InputError.at(where, "the low end must come first", ends, f"{path}={high}..{low}")
     return parameter, *perturbations
 
 
@@ -546,7 +561,7 @@ def _build_route_parameter(
     def get_shares(option: Option) -> Shares:
         rules = rules_location.get_value(option)
         if get_nested(rules, loc) is None:
-            raise PerturbationError(gettext_noop("the option has other routes"))
+            raise PerturbationError(gettext_noop("the option has different routes"))
         value = rules[number][key]
         return {"": dict(value) if target else {"": value, "not taken": 1 - value}}
 
@@ -630,7 +645,7 @@ def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[s
     """Parse one ``--cost`` setting into its key (``LEVER`` or ``LEVER.PLACE``) and its cost rule."""
     where, match = f"--cost {preview_value(setting)}", _COST_PATTERN.fullmatch(setting)
     if match is None or not float(match.group(2)) <= _MAX_COST:
-        hint = "service=5% of the yearly cost of those who serve there, or conditions=3000 a year"
+        hint = "service=5% (of the annual cost of the staff who serve there), or conditions=3000 (a year)"
         raise InputError.at(where, "LEVER=VALUE is required", hint=hint)
     name, value, percent = match.groups()
     lever, _, place = name.partition(".")
@@ -639,7 +654,9 @@ def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[s
         raise InputError.at(where, "no lever has this name", lever, hint)
     if place and (lever, place) not in places:
         hint = suggest_name(place, [other for other_lever, other in places if other_lever == lever])
-        raise InputError.at(where, lazy_format("nothing can be improved by {} there", lever), place, hint)
+        raise InputError.at(
+            where, lazy_format("the lever {} cannot improve anything at this place", lever), place, hint
+        )
     return name, CostRule(float(value) / (100 if percent else 1), bool(percent))
 
 

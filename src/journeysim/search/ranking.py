@@ -66,7 +66,7 @@ def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str
 
 def describe_confirmation(scenario: Scenario) -> str:
     """Return a phrase for progress messages that says how the confirmation run is independent."""
-    return _("in fresh worlds") if scenario.draws_worlds else _("with other customers")
+    return _("with resampled assumptions") if scenario.draws_worlds else _("with different customers")
 
 
 def for_a_year(answer: str, scenario: Scenario, language: Language | None = None) -> str:
@@ -84,9 +84,9 @@ def for_a_year(answer: str, scenario: Scenario, language: Language | None = None
         return answer
     with use_language(language):
         condition = _(
-            "If every open day were like these: {answer} If such days are rarer, costs and gains are "
-            "smaller, and another change may be best: put the days into the map by date, such as {example}, "
-            "and ask again."
+            "Assuming that every open day is like the simulated days: {answer} If such days are rarer, the "
+            "costs and gains are smaller and another change may be best. In that case, add the days to the "
+            "map by date, such as {example}, and run the command again."
         )
     return condition.format(answer=answer, example="arrivals.day_factor: {15th: 1.6}")
 

@@ -75,7 +75,9 @@ from journeysim.statistics import Estimate, estimate_mean
 from journeysim.units import FloatArray
 
 _MARKER_FILES = {
-    SELECTION_FILE: b"Replications by which `journeysim select` chose: options have different numbers of them.\n"
+    SELECTION_FILE: (
+        b"Replications by which `journeysim select` chose: options have different numbers of them.\n"
+    )
 }
 _MIN_STAGE_SIZE = 10
 
@@ -144,12 +146,13 @@ class Selected:
             if not self.guaranteed:
                 left = sum(candidate.eliminated_at is None for candidate in self.candidates)
                 return _(
-                    "No guarantee: {left} options were still left after {n} replications, so the one with "
-                    "the best mean was taken. A larger lead or more replications would settle it."
+                    "No guarantee: {left} options remained after {n} simulations, so the one with the best "
+                    "mean was selected. A larger --lead or more replications (--at-most) would settle the "
+                    "choice."
                 ).format(left=left, n=self.rule.at_most)
             return _(
-                "If one of the {n} options leads every other by at least {lead} on average, it is the chosen "
-                "one with a probability of at least {share}."
+                "If one of the {n} options beats every other by at least {lead} on average, it is selected "
+                "with a probability of at least {share}."
             ).format(
                 n=sum(candidate.excluded is None for candidate in self.candidates),
                 lead=self._format_lead(),
@@ -161,7 +164,7 @@ class Selected:
         metric = METRICS[self.metric]
         lead = f"{self.rule.lead * metric.display_factor:,.10g}"
         if metric.unit == "share":
-            return _("{n} in a hundred").format(n=lead)
+            return _("1 percentage point") if lead == "1" else _("{n} percentage points").format(n=lead)
         return _("{n} min").format(n=lead) if self.metric.endswith("_min") else lead
 
     @property
@@ -259,10 +262,10 @@ def select(
         try:
             excluded = _run_selection(selection, cache, file)
         except KeyboardInterrupt:
-            raise StoppedEarly(lazy_format("stopped after {} replications", selection.replications)) from None
+            raise StoppedEarly(lazy_format("stopped after {} simulations", selection.replications)) from None
         best = loaded.options[selection.best].name
         execution.watchers.begin(
-            lambda: _("again {where}: {option}, {n} replications").format(
+            lambda: _("confirming {where}: {option}, {n} simulations").format(
                 where=describe_confirmation(loaded), option=best, n=rule.first
             )
         )
@@ -302,7 +305,7 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
             # wasted work is at most about 50% of its earlier replications.
             longer = max(selection.rule.first, done + max(_MIN_STAGE_SIZE, done // 2))
             end = min(longer, selection.last_replication)
-            message = lazy_format("replications {} to {} of {} options", done + 1, end, len(survivors))
+            message = lazy_format("simulations {} to {} of {} options", done + 1, end, len(survivors))
             cache.execution.watchers.begin(partial(translate_lazy, message))
             cache.simulate_missing([options[index] for index in survivors], end)
             values = cache.get_values(end)
@@ -315,7 +318,7 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
         for index in survivors:
             if np.isnan(values[done, index]):
                 problem = lazy_format("a value of {} in every replication is required", cache.metric)
-                value = lazy_format("option {} has none in replication {}", options[index].name, done + 1)
+                value = lazy_format("option {} has no value in replication {}", options[index].name, done + 1)
                 raise InputError([Problem(file, 0, 0, "metric", problem, value)])
         selection.take(values[done])
     return excluded
@@ -330,7 +333,7 @@ def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
     problem = lazy_format(
         "a log longer than the warm-up of {} days is required to rank options", log.warm_up_days
     )
-    hint = "use a longer log, or arrivals per hour in place of the log"
+    hint = "use a longer log, or replace the log with arrivals per hour"
     return [Problem(file, 0, 0, "arrivals", problem, str(log.log_days), hint)]
 
 
@@ -390,7 +393,10 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
             sum(groups.values()) for groups in compute_annual_staff_costs(scenario.baseline_option).values()
         )
     if not total:
-        problem, hint = "the smallest difference worth telling apart is required", "such as --lead 10"
+        problem, hint = (
+            "this metric has no default for the smallest difference worth detecting",
+            "give one, such as --lead 10",
+        )
         raise InputError([Problem(scenario.name, 0, 0, "--lead", problem, "", hint)])
     return float(f"{0.01 * total:.1g}")
 

@@ -278,16 +278,20 @@ def sensitivity(
         uncertain = None
         if loaded.draws_worlds:
             if finished is None or finished.worlds.height < HYPERCUBE_SIZE:
-                execution.watchers.begin(lambda: _("{n} plausible worlds").format(n=HYPERCUBE_SIZE))
+                execution.watchers.begin(
+                    lambda: _("{n} simulations with sampled assumptions").format(n=HYPERCUBE_SIZE)
+                )
                 sampled_scenario = loaded.with_options("plausible worlds", base_options).overridden(
                     HYPERCUBE_SIZE
                 )
                 finished = run_scenario(sampled_scenario, execution)
             uncertain = analyse_uncertain_parameters(finished.on_equal_terms, metric, option or "")
         execution.watchers.begin(
-            lambda: _("{ends} with {ranges}, {n} replications each").format(
-                ends=translate_plural("{n} trial", "{n} trials", len(plan.ends)).format(n=len(plan.ends)),
-                ranges=translate_plural("{n} number", "{n} numbers", len(ranges)).format(n=len(ranges)),
+            lambda: _("testing {ends} of {ranges}, {n} simulations each").format(
+                ends=translate_plural("{n} value", "{n} values", len(plan.ends)).format(n=len(plan.ends)),
+                ranges=translate_plural("{n} assumption", "{n} assumptions", len(ranges)).format(
+                    n=len(ranges)
+                ),
                 n=loaded.replications,
             )
         )
@@ -371,12 +375,18 @@ def _select_base_options(
     problems += check_replications(scenario.replications)
     others = {side.name: side for side in scenario.options if side.name != baseline.name}
     if option is not None and option not in others:
-        hint = suggest_name(option, list(others)) if others else "the scenario has the baseline alone"
-        problem = "the name of an option beside the baseline is required"
+        hint = suggest_name(option, list(others)) if others else "the scenario has only the baseline"
+        problem = "the name of an option other than the baseline is required"
         problems.append(Problem(file, 0, 0, "--option", problem, option, hint))
     base_options = (baseline, *(side for name, side in others.items() if name == option))
     problems += [
-        Problem(file, 0, 0, f"options.{side.name}.period", "an option with a period cannot be varied")
+        Problem(
+            file,
+            0,
+            0,
+            f"options.{side.name}.period",
+            "an option that applies only for a period cannot be analysed",
+        )
         for side in base_options
         if side.passes
     ]
@@ -426,7 +436,8 @@ def _plan_range_end(
         ):
             raise PerturbationError(
                 gettext_noop(
-                    "an option sets this itself: give steps or factors, such as -1..+1 or x0.8..x1.2"
+                    "an option already sets this value: give increments or factors, such as -1..+1 or "
+                    "x0.8..x1.2"
                 )
             )
         name = claim_unique_name(f"{side.name}, {title}" if options else title, names_taken)
@@ -526,18 +537,18 @@ def sensitivity_answer(result: Sensitivity) -> str:
     """Return the conclusion of a sensitivity analysis as text, naming the parameters that matter most."""
     count = len(result.swings)
     significant = [swing.title for swing in result.swings if swing.sure]
-    what = _("this") if result.option else METRICS[result.metric].phrases[get_language()]
+    what = _("this effect") if result.option else METRICS[result.metric].phrases[get_language()]
     if significant:
         sentence = (
-            _("{what} depends most on {names}; {n} of the {count} numbers tried matter.")
+            _("{what} depends most on {names}; {n} of the {count} assumptions tested have a clear effect.")
             if count > 1
             else _("{what} depends most on {names}.")
         )
         what = what[:1].upper() + what[1:]
     elif count > 1:
-        sentence = _("None of the {count} numbers tried clearly changes {what}.")
+        sentence = _("None of the {count} assumptions tested clearly changes {what}.")
     else:
-        sentence = _("The number tried does not clearly change {what}.")
+        sentence = _("The assumption tested does not clearly change {what}.")
     names = join_names(significant[:_MAX_LISTED], _("and"))
     sentence = sentence.format(what=what, names=names, n=len(significant), count=count)
     if not result.option:
@@ -560,7 +571,10 @@ def _describe_robustness(result: Sensitivity) -> str:
     reversed_template = (
         _("{does}, but lowers it with {ends}.") if middle > 0 else _("{does}, but raises it with {ends}.")
     )
-    for sign, template in ((-middle, reversed_template), (0, _("{does}, but not clearly with {ends}."))):
+    for sign, template in (
+        (-middle, reversed_template),
+        (0, _("{does}, but the effect is unclear with {ends}.")),
+    ):
         ends = [
             _("{number} at {value}").format(number=swing.title, value=translate_lazy(end.text))
             for swing in result.swings
@@ -570,7 +584,7 @@ def _describe_robustness(result: Sensitivity) -> str:
         if ends:
             more = [_("{n} more").format(n=len(ends) - _MAX_LISTED)] if len(ends) > _MAX_LISTED else []
             return template.format(does=effect, ends=join_names([*ends[:_MAX_LISTED], *more], _("or")))
-    return _("{does}, even if one of the numbers is wrong by as much as was tried.").format(does=effect)
+    return _("{does}, even if any one assumption is at either end of its tested range.").format(does=effect)
 
 
 @accept_found_keyword

@@ -64,7 +64,7 @@ def parse_target(text: str) -> Target:
     """
     match = _TARGET_PATTERN.fullmatch(text.strip())
     if match is None:
-        problem = "a share of customers and the wait that is in time are required"
+        problem = "a percentage of customers and a target wait are required"
         raise InputError.at("--target", problem, text, _TARGET_HINT)
     limit_min, share = parse_duration_option("--target", match["limit"]), float(match["share"]) / 100
     if not 0 < share < 1 or limit_min < 0:
@@ -140,6 +140,10 @@ def _report_invalid_targets(
 ) -> Iterator[Problem]:
     for name in sorted(names):
         exists = name in journey.touchpoints
-        problem = "nobody waits for people here" if exists else "no touchpoint has this name"
+        problem = (
+            "this touchpoint has no queue that is served by employees"
+            if exists
+            else "no touchpoint has this name"
+        )
         hint = lazy_format("one of {}", ", ".join(known)) if exists else suggest_name(name, known)
         yield Problem("--target", 0, 0, "", problem, name, hint)
