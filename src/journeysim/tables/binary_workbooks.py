@@ -1,7 +1,7 @@
-"""Measure the sheets of Excel's binary workbooks (.xls and .xlsb) without loading them.
+"""Measurement of the sheets in Excel's binary workbooks (.xls and .xlsb) without loading them.
 
-Only the positions of filled cells are read. A damaged file is measured as far as it can be read, and is then
-left to Calamine, which says what is wrong with it.
+Only the positions of filled cells are read. A damaged file is measured as far as possible and then passed to
+Calamine, which reports the error.
 
 References
 ----------
@@ -16,11 +16,14 @@ from contextlib import suppress
 
 _XLS_END, _XLS_RUN_OF_NUMBERS = 0x00A, 0x0BD
 _XLS_FILLED = frozenset({0x006, 0x0BD, 0x0D6, 0x0FD, 0x203, 0x204, 0x205, 0x27E})
-"""Formula, MulRk, RString, LabelSst, Number, Label, BoolErr and RK; each starts with its row and column."""
+"""Record types of filled .xls cells, each of which starts with a row and a column.
+
+They are Formula, MulRk, RString, LabelSst, Number, Label, BoolErr and RK.
+"""
 _XLS_PASSWORD = 0x02F
 _XLSB_ROW, _XLSB_SHEET = 0, 156
 _XLSB_FILLED = range(2, 12)
-"""BrtCellRk to BrtFmlaError; each starts with its column."""
+"""Record types of filled .xlsb cells (BrtCellRk to BrtFmlaError), which start with a column."""
 _DIRECTORY_ENTRY_BYTES = 128
 _SMALL_STREAM_BYTES = 4096
 _SMALL_SECTOR_BYTES = 64
@@ -28,7 +31,7 @@ _TWO_SHORTS, _LONG = struct.Struct("<HH"), struct.Struct("<I")
 
 
 def measure_xls(content: bytes) -> Iterator[tuple[int, int]]:
-    """Yield the rows and columns of the rectangle around the filled cells of each sheet of an .xls file."""
+    """Yield the height and width of the used range of each sheet in an .xls file."""
     rows, columns, at = set[int](), set[int](), 0
     with suppress(struct.error, IndexError):
         stream = _extract_workbook_stream(content)
@@ -50,7 +53,7 @@ def measure_xls(content: bytes) -> Iterator[tuple[int, int]]:
 
 
 def measure_xlsb_sheet(part: bytes) -> tuple[int, int]:
-    """Return the rows and columns of the rectangle around the filled cells of an unpacked .xlsb sheet."""
+    """Return the height and width of the used range of an uncompressed .xlsb sheet."""
     rows, columns, row = set[int](), set[int](), 0
     with suppress(struct.error):
         for kind, start in _iter_xlsb_records(part):
@@ -81,7 +84,7 @@ def _measure_extent(positions: Collection[int]) -> int:
 
 
 def _iter_xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
-    """Yield the type of each record and where its data starts; types and sizes have 7 bits in each byte."""
+    """Yield the type and data offset of each .xlsb record; types and sizes use 7 bits per byte."""
     at = 0
     with suppress(IndexError):
         while True:
@@ -100,7 +103,7 @@ def _iter_xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
 
 
 def _extract_workbook_stream(content: bytes) -> bytes:
-    """Return the stream with the sheets from a compound file; empty if it has none."""
+    """Return the workbook stream of an OLE compound file, or empty bytes if there is none."""
     (shift,) = struct.unpack_from("<H", content, 30)
     directory_at, _, _, small_table_at, _, further_at = struct.unpack_from("<6I", content, 48)
     size = 1 << min(max(shift, 9), 12)
@@ -126,7 +129,7 @@ def _extract_workbook_stream(content: bytes) -> bytes:
 
 
 def _join_sectors(sectors: memoryview, size: int, following: list[int], at: int) -> bytes:
-    """Join the chain of sectors that starts with sector ``at``; a chain that loops ends there."""
+    """Concatenate the sector chain that starts at sector ``at``, stopping if the chain loops."""
     chain: dict[int, memoryview] = {}
     while at < len(following) and at not in chain:
         chain[at] = sectors[at * size : (at + 1) * size]

@@ -1,4 +1,4 @@
-"""Exports of a whole bank, told apart by branch."""
+"""Splitting of bank-wide log exports by branch."""
 
 from __future__ import annotations
 
@@ -28,26 +28,26 @@ from journeysim.tables.rows import DataFile, load_table
 from journeysim.tables.ticket_columns import TIMESTAMP_ROLES, TicketColumnMatcher
 
 CLOSURE_THRESHOLD = timedelta(weeks=2)
-"""So long a branch that is open has records if others have."""
+"""A branch counts as closed if it has no records for this long while other branches do."""
 _DATES = re.compile(r"[\W_]*\d+[年月日号]?")
 
 
 _MIN_FILLED_SHARE = 0.4
-"""Share of the usual number of filled cells below which a row is none of a log but a total or a note."""
+"""A row with less than this share of the median number of filled cells is a total or a note."""
 
 
 @dataclass(frozen=True)
 class BranchRows:
-    """Rows of a branch as they are written."""
+    """The raw log rows of one branch."""
 
-    tables: list[pl.DataFrame]  # one for each set of columns
-    # of their columns, as a file beside them has them: an analyst's own, and columns of moments that
-    # other branches of the same export show
+    tables: list[pl.DataFrame]  # one table for each set of columns
+    # Column names in the format of `CUSTOM_NAMES_FILE`: the user's own names, plus the timestamp columns
+    # identified from the whole export.
     names: Mapping[str, Any]
     findings: tuple[QualityFinding, ...] = ()  # columns of very wide exports that were not read
 
     def has_column(self, column: str) -> bool:
-        """Whether one of the tables has a column."""
+        """Return whether any of the branch's tables has the given column."""
         return any(column in table.columns for table in self.tables)
 
 
@@ -58,23 +58,23 @@ def split_by_branch(
     root: Path,
     renamed: Mapping[str, str],
 ) -> dict[str, BranchRows]:
-    """Rows of some exports as they are written, by branch, a table for each set of columns.
+    """Split the raw rows of log exports by branch, with one table for each set of columns.
 
-    A file that names no branch is of the one that its name begins with, such as ``ashton-2026-11.csv``, or in
-    whose folder it lies. Names that differ in capitals and blanks alone are of one branch. A row that two
-    exports have counts once.
+    A file without a branch column belongs to the branch in its file name (``ashton-2026-11.csv``) or folder
+    name. Names that differ only in case and spacing refer to the same branch. A row that appears in two
+    exports is counted once.
 
     Parameters
     ----------
-    layouts : of the logs that they may be.
-    columns : names of columns by what they mean, as somebody gave them.
-    root : folder of all exports.
-    renamed : the name to use, by the name in records, where a branch has got another.
+    layouts : the kinds of log that the files can be.
+    columns : column names by role, as given by the user.
+    root : the folder that contains all exports.
+    renamed : the name to use for each renamed branch, keyed by its name in the records.
 
     Raises
     ------
-    UnusableLog
-        With all files that cannot be read.
+    UnusableLogError
+        If any file cannot be read. All such files are reported.
     """
     by_branch: dict[str, dict[tuple[str, ...], list[pl.DataFrame]]] = {}
     renamed = {make_branch_key(new): old for new, old in renamed.items()}
@@ -93,7 +93,7 @@ def split_by_branch(
         except DataFileError as fault:
             faults.append((file, fault))
             continue
-        # Whose title tells the day must say so now, as the rows leave their sheets and files.
+        # Take dates from titles now, before the rows are separated from their sheets and files.
         cells, _ = complete_dates(table.cells, table.titles, file.path)
         custom_names = load_custom_names(file.path, root.parent)
         given = {key: name for key, name in columns.items() if name in cells.columns}
@@ -120,7 +120,7 @@ def split_by_branch(
                 by_branch.setdefault(key, {}).setdefault(tuple(branch_rows.columns), []).append(branch_rows)
     if faults:
         raise UnusableLogError(faults)
-    # Names of files often lack the capitals that those in rows have.
+    # Prefer a capitalised spelling, because file names are often in lower case.
     display_names = {
         key: max(variants, key=lambda name: name != name.casefold()) for key, variants in spellings.items()
     }
@@ -135,7 +135,7 @@ def split_by_branch(
 
 
 def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[QualityFinding]:
-    """Return a finding on the columns of a very wide export that were not read, if there are any."""
+    """Return a data quality finding if columns of a very wide export were not read."""
     if not columns:
         return []
     rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
@@ -143,7 +143,7 @@ def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[Q
 
 
 def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
-    """An analyst's own names for the column of branches."""
+    """Return the user's own names for the branch column."""
     custom = merge_name_documents([names]).get("tickets", {}).get("place", {})
     return (
         {"place": [normalise_name(name) for text in custom.values() for name in text.split(",")]}
@@ -153,13 +153,13 @@ def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[s
 
 
 def _flag_note_rows(cells: pl.DataFrame) -> pl.Series:
-    """Rows that fill hardly any cells, as totals and notes below a log do."""
+    """Return a mask of the nearly empty rows, such as totals and notes below a log."""
     count = pl.sum_horizontal(pl.all().is_not_null())
     return cells.select(count < _MIN_FILLED_SHARE * count.median()).to_series()
 
 
 def _find_time_columns(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping[str, Any]:
-    """Columns of moments in an export of several branches: in a quiet one, hardly any wait tells them."""
+    """Identify timestamp columns from a whole export; a quiet branch alone has too few waits."""
     by_role = TicketColumnMatcher(cells, given).by_role
     return {
         "tickets": {
@@ -169,12 +169,12 @@ def _find_time_columns(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping
 
 
 def make_branch_key(name: str) -> str:
-    """A branch's name without capitals and blanks, as its files are called."""
+    """Return a branch name in lower case with hyphens, as used in file names."""
     return re.sub(r"\W+", "-", name.casefold()).strip("-")
 
 
 def infer_branch_from_path(path: Path, root: Path) -> str:
-    """Branch of a file that names none in its rows."""
+    """Return the branch name implied by a file's folder or name."""
     if path.parent != root:
         return path.relative_to(root).parts[0]
     return " ".join(re.split(r"[\W_]+", _DATES.sub(" ", path.stem))).strip() or path.stem
@@ -185,7 +185,7 @@ def _find_place_column(names: Sequence[str], layout: LogLayout, columns: Mapping
 
 
 def _merge_exports(parts: Sequence[pl.DataFrame]) -> pl.DataFrame:
-    """Rows of several exports, each as often as the one has it that has it most often."""
+    """Merge overlapping exports, keeping each row as often as it occurs in any single export."""
     names = parts[0].columns
     counted = [part.with_columns(again=pl.int_range(pl.len()).over(names)) for part in parts]
     return pl.concat(counted, how="vertical_relaxed").unique(maintain_order=True).drop("again")

@@ -1,6 +1,6 @@
-"""What people mean by a day or a time of day in a single cell, a title or the name of a sheet.
+"""Parsing of hand-written dates and times in single cells, titles and sheet names.
 
-Whole columns, as machines write them, are read by ``timestamps``.
+Whole columns of machine-written timestamps are parsed by ``timestamps``.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ from journeysim.units import REFERENCE_MONDAY, WEEKDAYS
 
 DateOrder = Literal["dmy", "mdy", "ymd"]
 AmbiguousDate = tuple[int, int, int]
-"""A date as it is written where the year does not stand first: day and month, either way round, and year."""
+"""A date that ends with the year: day and month in either order, then the year."""
 _MONTHS_PER_YEAR = 12
 _MIN_DATES_FOR_ORDER = 3
-"""Dates from which on their order can be told by how they lie."""
+"""Minimum number of dates needed to infer the day/month order from their spread."""
 _MIN_WEEKDAY_PREFIX = 5
-"""Letters from which on the beginning of a weekday's name is none of a person."""
+"""Minimum length of a weekday prefix; shorter prefixes could be people's names."""
 _WEEKDAY_AND_DATE = re.compile(r"([^\W\d_]+)\W+\d{1,2}(?:[./]\d{1,2}|[-. ]+[^\W\d_]+)\W*")
 _MORNINGS, _AFTERNOONS = ("上午", "凌晨", "清晨", "早上", "午前", "오전"), ("下午", "傍晚", "午後", "오후")
 _NOON, _EVENING = "中午", "晚上"
@@ -34,24 +34,24 @@ _LOOSE_CLOCK = re.compile(
     r"\s*([aApP][mM])?(?:\s*[Uu]hr)?"
 )
 _AM_PM_MARKER = re.compile(rf"(?i)[ap]m|{'|'.join(PARTS_OF_DAY)}")
-"""What says which half of the day is meant."""
+"""A word that indicates the half of the day, such as am or pm."""
 RANGE_SEPARATOR = re.compile(
     r"\s*(?:[-\u2013\u2014~\uff5e\u301c\uff0d\u81f3\u5230]|to|bis)\s*(?:次日|翌日)?\s*"
 )
-"""What people write between the start and the end of a span of time."""
+"""The separator between the start and the end of a time range."""
 Span = tuple[int, int]
-"""From one minute to another, counted from midnight; the end may be on the next morning, after 1440."""
+"""A start and an end in minutes after midnight; an end above 1440 is on the next day."""
 _LATEST_MIN = 32 * 60
-"""The end of a night that is counted from the midnight before it."""
+"""The latest accepted time for a night that runs past midnight (32:00), in minutes."""
 _TIMESTAMP = re.compile(r"\d\D+(?!00:00)\d{1,2}:\d\d")
-"""A date with a time of day, as a log of single customers has them."""
+"""A date followed by a time of day, as in a log of individual customers."""
 _DATE_AND_TIME = re.compile(
     r"\d{2,4}[-/.年]\d\d?[-/.月]\d\d?\D{1,3}(?!00:00)\d\d?:\d\d|\d{4},? (?!00:00)\d\d?:\d\d"
 )
 _TIMESTAMP_LOG_THRESHOLD, _ROWS_SAMPLED = 10, 30
 _DATE_WITHOUT_YEAR = re.compile(r"\d{1,2}月\d{1,2}日|\d{1,2}[-. ]+([^\W\d_]+)|([^\W\d_]+)[-. ]+\d{1,2}")
 _MIN_NUMERIC_DATE = 19_000_101
-"""From this number on one may be a date, such as 20270104."""
+"""The smallest number that can be a date in the form 20270104."""
 _SLASHED_DATE = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})\b")
 _DASHED_DATE = re.compile(r"(?<![\d-])(\d{1,2})-(\d{1,2})-(20\d\d)\b")
 
@@ -62,30 +62,33 @@ _DATE_PATTERNS = (
     r"(?P<day>\d{1,2})[-. ]+(?P<month>[^\W\d_]{3,})[-. ]+(?P<year>\d{4}|\d{2})\b",
     r"(?P<month>[^\W\d_]{3,})\.? (?P<day>\d{1,2}),? (?P<year>\d{4})\b",
 )
-"""Ways to write a date, perhaps beside its weekday as in "Mon 2027-01-04"."""
+"""Date formats, which can appear next to a weekday, as in "Mon 2027-01-04"."""
 _MONTH_PATTERNS = (
     r"^(?P<year>\d{4})[-/.年]?(?P<month>\d{1,2})(?:[-/.月].*)?$",
     r"^(?:\d{1,2}\.)?(?P<month>\d{1,2})[-/.](?P<year>\d{4})$",
     r"^(?:\d{1,2}[-. ]+)?(?P<month>[^\W\d_]{3,})[-. ]+(?P<year>\d{4}|\d{2})$",
 )
-"""Ways to write a month, perhaps with a day of it."""
+"""Month formats, optionally including a day."""
 _YEAR_AND_MONTH = re.compile(r"(20\d\d)[-/.年 ]+(\d{1,2})(?!\d)")
 _DAY_AND_MONTH = re.compile(r"\d{1,2}[月./-]\d{1,2}")
 _MAX_TITLE_SPAN_DAYS = 100
-"""Days over which the sheets of a workbook spread; a wrong order of day and month makes it a year."""
+"""Maximum date range of a workbook's sheets; swapping day and month spreads them over a year."""
 _CACHE_SIZE = 10_000
-"""Texts whose meaning is kept in mind: a year of counts has each date a hundred times."""
+"""Number of parsed texts to cache; a year of counts repeats each date about 100 times."""
 
 
 class NoCountsError(DataFileError):
-    """No table of counts is in a file."""
+    """The error raised when a file contains no count table."""
 
     def __init__(self, found: str, hint: str) -> None:
         super().__init__("file", gettext_noop("no table of counts was found"), found, hint)
 
 
 def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
-    """Days that cells of a grid's edge name, by their place; a weekday is one of the week from `REFERENCE_MONDAY`."""
+    """Return the dates in a header row or column by position.
+
+    A weekday without a date becomes the matching day of the week that starts on `REFERENCE_MONDAY`.
+    """
     days: dict[int, date] = {}
     slashed: dict[int, AmbiguousDate] = {}
     for at, cell in enumerate(row):
@@ -122,7 +125,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
 
 
 def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
-    """Return whether dates with times fill many rows and columns; counts and rosters have them in a few."""
+    """Return whether timestamps fill many rows and columns, unlike in a count table or roster."""
 
     def is_timestamp(cell: Cell) -> bool:
         return isinstance(cell, str | datetime) and _DATE_AND_TIME.search(str(cell)) is not None
@@ -132,33 +135,33 @@ def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
 
 
 def is_weekday_placeholder(day: date) -> bool:
-    """Whether a day stands for its weekday; see `parse_day_headers`."""
+    """Return whether a date is a placeholder for a weekday; see `parse_day_headers`."""
     return REFERENCE_MONDAY <= day < REFERENCE_MONDAY + timedelta(days=7)
 
 
 def format_day(day: date) -> str:
-    """Return a day of `parse_day_headers` as its weekday or its date."""
+    """Format a date from `parse_day_headers` as a weekday name or an ISO date."""
     return lazy_format(WEEKDAYS[day.weekday()]) if is_weekday_placeholder(day) else day.isoformat()
 
 
 def parse_title_month(text: str) -> tuple[int, int] | None:
-    """Year and month that a title names, as in ``城东支行 2026年10月``."""
+    """Return the year and month in a title such as ``城东支行 2026年10月``, or None."""
     match = _YEAR_AND_MONTH.search(text)
     return (int(match[1]), int(match[2])) if match and 1 <= int(match[2]) <= _MONTHS_PER_YEAR else None
 
 
 def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[date]:
-    """Days that titles tell, one each, such as ``10月1日``, ``10.1`` or ``1`` in a workbook of October 2026.
+    """Return one date per title, from texts such as ``10月1日``, ``10.1`` or just ``1``.
 
     Parameters
     ----------
-    context : all other text about them.
-    saved : when the file was: without a year they are the last such days before it.
+    context : other text in the file, which can supply the year and month.
+    saved : the file's modification date. Dates without a year are taken to be the latest ones before it.
 
     Returns
     -------
-    none where they are no different days, or day and month could be either way round, or a title has a time
-    of day, or two dates, as for a period.
+    An empty list if the dates are not distinct, if the day/month order is ambiguous, or if a title contains a
+    time of day or a date range.
     """
     if any(re.search(r"\d:\d\d", title) or len(_DAY_AND_MONTH.findall(title)) > 1 for title in titles):
         return []
@@ -189,7 +192,7 @@ def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[
 
 
 def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:
-    """Days that some texts hold; none where one holds none, or they are not different days of one season."""
+    """Parse one date per text; return an empty list unless all are distinct and close together."""
     days = [day for text in texts if (day := parse_loose_date(text))]
     are_distinct = len(set(days)) == len(texts) > 0
     return days if are_distinct and (max(days) - min(days)).days < _MAX_TITLE_SPAN_DAYS else []
@@ -197,7 +200,7 @@ def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:
 
 @lru_cache(_CACHE_SIZE)
 def parse_weekday(text: str) -> int | None:
-    """Number of a weekday, also with a date that lacks its year, as in ``Mo 01.02.``."""
+    """Return the weekday number (Monday is 0) of a text such as ``Mon`` or ``Mo 01.02.``, or None."""
     match = _WEEKDAY_AND_DATE.fullmatch(text)
     name = normalise_name(re.sub("^(周|星期|礼拜)", "", match[1] if match else text))
     return _find_name_index(name, get_known_names("weekdays"), _MIN_WEEKDAY_PREFIX)
@@ -205,12 +208,12 @@ def parse_weekday(text: str) -> int | None:
 
 @lru_cache(_CACHE_SIZE)
 def parse_loose_date(text: str) -> date | None:
-    """Date that a text holds; None if it holds none."""
+    """Return the date contained in a text, or None if there is none."""
     return _match_date(text, _DATE_PATTERNS)
 
 
 def _match_date(text: str, patterns: Iterable[str]) -> date | None:
-    """Date that a text has in the first of some forms that it has; the first of a month without a day."""
+    """Return the date from the first pattern that matches a text; a missing day defaults to 1."""
     match = next(filter(None, (re.search(form, text) for form in patterns)), None)
     if match is None:
         return None
@@ -220,13 +223,13 @@ def _match_date(text: str, patterns: Iterable[str]) -> date | None:
 
 
 def parse_month_name(word: str) -> int | None:
-    """Number of a month by its name or how that begins, such as ``févr`` or ``stycznia``."""
+    """Return the number of a month from its name or a prefix, such as ``stycznia`` or ``févr``."""
     place = _find_name_index(normalise_name(word), get_known_names("months"), 3)
     return None if place is None else place + 1
 
 
 def _find_name_index(word: str, known: Mapping[str, Collection[str]], min_prefix: int) -> int | None:
-    """Place of the first meaning that has a word as a name, or as the beginning of one."""
+    """Return the index of the first entry that has ``word`` as a name or as the prefix of a name."""
     whole = (at for at, names in enumerate(known.values()) if word in names)
     begins = (at for at, names in enumerate(known.values()) if any(name.startswith(word) for name in names))
     return next(whole, next(begins, None) if len(word) >= min_prefix else None)
@@ -244,7 +247,10 @@ def _make_date(year: int, month: int, day: int) -> date | None:
 
 
 def infer_month_position(cells: Sequence[Cell]) -> int | None:
-    """Which number of dates such as 1/2/2027 is the month, if they tell: the day is the same in all rows."""
+    """Return the position (1 or 2) of the month in dates such as 1/2/2027, or None if unclear.
+
+    In a monthly table, the day is the same in every row.
+    """
     dates = [match for cell in cells if (match := _SLASHED_DATE.fullmatch(str(cell)))]
     first, second = ({int(date[place]) for date in dates} for place in (1, 2))
     if max(first | second, default=0) > _MONTHS_PER_YEAR:
@@ -253,15 +259,15 @@ def infer_month_position(cells: Sequence[Cell]) -> int | None:
 
 
 def parse_month(cell: Cell, month_position: int | None) -> date | None:
-    """First day of the month that a cell names.
+    """Return the first day of the month in a cell, or None if the cell holds no month.
 
     Parameters
     ----------
-    month_position : place of the month in dates such as 1/2/2027.
+    month_position : position of the month in dates such as 1/2/2027.
     """
     if isinstance(cell, date):
         return cell.replace(day=1) if type(cell) is date else date(cell.year, cell.month, 1)
-    # A month such as 10.2030 has been read as a number.
+    # A month such as 10.2030 may have been parsed as a number.
     text = f"{cell:.4f}" if isinstance(cell, float) else str(cell or "").strip().lower()
     if (match := _SLASHED_DATE.fullmatch(text)) and month_position is not None:
         return _make_date(_parse_year(match[3]), int(match[month_position]), 1)
@@ -270,9 +276,10 @@ def parse_month(cell: Cell, month_position: int | None) -> date | None:
 
 @lru_cache(_CACHE_SIZE)
 def parse_time_of_day(text: str) -> int | None:
-    """Minute of the day that a person means by 8, 8.30, 8h30, 8:30 pm, 下午1点, 08:30:00 or Excel's 0.354.
+    """Parse a hand-written time of day as minutes after midnight, or return None.
 
-    25:00 is one o'clock on the next morning.
+    Accepted forms include 8, 8.30, 8h30, 8:30 pm, 下午1点, 08:30:00 and Excel's 0.354.
+    25:00 means 1:00 on the next day.
     """
     if re.fullmatch(r"0?\.\d{3,}", text):
         return round(float(text) * 1440)
@@ -290,7 +297,10 @@ def parse_time_of_day(text: str) -> int | None:
 
 
 def to_24_hour(part: str, hour: int) -> int:
-    """Hour of the day that is meant: by 中午11 it is 11, by 中午1 it is 13, by 晚上12 it is 24."""
+    """Convert an hour with a part-of-day word to the 24-hour clock.
+
+    For example, 中午11 is 11, 中午1 is 13 and 晚上12 is 24.
+    """
     if hour > 12 or (part == _NOON and hour >= 10):
         return hour
     if part == _EVENING and hour == 12:
@@ -299,7 +309,7 @@ def to_24_hour(part: str, hour: int) -> int:
 
 
 def parse_time_range(text: str) -> Span | None:
-    """Minutes from which and until which, as people mean by 8.30 - 17.30, 9-5, 1-5pm or 9 am - 5 pm."""
+    """Parse a range such as 8.30 - 17.30, 9-5 or 1-5pm as start and end minutes, or return None."""
     parts = RANGE_SEPARATOR.split(text.strip(), 1)
     ends = [parse_time_of_day(part) for part in parts]
     start, end = ends if len(ends) == 2 else (None, None)
@@ -307,12 +317,12 @@ def parse_time_range(text: str) -> Span | None:
         return None
     begins, closes = (_AM_PM_MARKER.search(part) is not None for part in parts)
     if closes and not begins and start + 720 < end:
-        start += 720  # one word for both
+        start += 720  # a single "pm" applies to both times
     return start, end + 720 if end < start < end + 720 < 1440 else end
 
 
 def find_possible_orders(dates: Collection[AmbiguousDate]) -> frozenset[DateOrder]:
-    """Orders of day and month that fit all dates: both where either does, none where they mix them."""
+    """Return the day/month orders that fit all dates: both if ambiguous, none if orders are mixed."""
     orders: set[DateOrder] = set()
     if all(second <= _MONTHS_PER_YEAR for _, second, _ in dates):
         orders.add("dmy")
@@ -322,12 +332,12 @@ def find_possible_orders(dates: Collection[AmbiguousDate]) -> frozenset[DateOrde
 
 
 def infer_date_order(dates: Collection[AmbiguousDate], default: DateOrder | None = None) -> DateOrder | None:
-    """Order of day and month in some dates; None where nothing tells it.
+    """Infer the day/month order of some dates, or return None if it cannot be determined.
 
-    Where either would do it is the one in which they are days in a row, as in the other they are the same day
-    of one month after another; else the usual one.
+    If both orders fit, prefer the one that gives consecutive days over the one that gives the same day in
+    consecutive months. Otherwise use ``default``.
     """
-    dates = [date_ for date_ in dates if all(date_[:2])]  # machines write 00/00/0000 for never
+    dates = [date_ for date_ in dates if all(date_[:2])]  # some systems write 00/00/0000 for "never"
     possible = find_possible_orders(dates)
     if len(possible) == 2 and len(dates) >= _MIN_DATES_FOR_ORDER:
         days_by_order: dict[DateOrder, list[date]] = {

@@ -1,6 +1,7 @@
-"""What columns mean whose names say nothing, and what statuses say of customers, from what goes with what.
+"""Inference of column roles and status meanings from cell values, for when names are no help.
 
-A server serves one customer at a time: so his services follow each other, and stays that hold a wait do not.
+The main rule is that a server serves one customer at a time. A server's services therefore do not overlap,
+whereas intervals that include waiting do.
 """
 
 from __future__ import annotations
@@ -29,24 +30,24 @@ from journeysim.tables.timestamps import (
 )
 
 RARE_SHARE, FREQUENT_SHARE = 0.03, 0.1
-"""Share of rows up to which faults may break a rule, and from which on it does not hold."""
+"""A rule holds if violations are rarer than the first share, and fails if they exceed the second."""
 _SLACK_MS = 2_000
 _MIN_ROWS_PER_CATEGORY = 5
-"""Rows for each value from which on a column has codes or names of a few things."""
+"""Minimum average number of rows per distinct value in a categorical column."""
 _MIN_STATUS_ROWS, _MAX_TIMEOUT_SPREAD_S = 3, 10
 _SAMPLE_ROWS, _MAJORITY_SHARE = 400, 0.5
 _MAX_DURATION_H, MIN_TIME_OF_DAY_H = 3, 5
-"""Times such as 01:30:00 whose median is less are lengths; those with more are times of day."""
+"""Values such as 01:30:00 are durations below the first median, and times of day above the second."""
 ContentKind = Literal["moment", "day", "length", "name"]
 _SERIAL_ROWS, _MIN_SERIALS = 20_000, 8
 _MIN_LEG_SHARE, _MAX_LEG_GAP_S = 0.15, 3600
 _MAX_CATEGORIES = 60
 _MIN_EXPLAINED_VARIANCE = 0.15
-"""Share of the spread of services that a column explains if it says what they were for."""
+"""Minimum share of the variance in log service time that a column of needs must explain."""
 
 
 def compute_overlap_share(server: pl.Series, start: pl.Series, end: pl.Series) -> float:
-    """Share of services that begin before the same server ended the one before."""
+    """Return the share of services that start before the same server's previous service has ended."""
     frame = pl.DataFrame({"server": server.cast(pl.String), "start": start, "end": end}).drop_nulls()
     frame = frame.filter(pl.col("end") > pl.col("start")).sort("start", "end")
     late = pl.col("start") + pl.duration(milliseconds=_SLACK_MS) < pl.col("end").shift(1)
@@ -54,12 +55,12 @@ def compute_overlap_share(server: pl.Series, start: pl.Series, end: pl.Series) -
 
 
 def share_true(rows: pl.Series) -> float:
-    """Share of the rows in which something holds, of those that tell."""
+    """Return the share of true values in a Boolean series, ignoring nulls."""
     return float(rows.mean() or 0.0)  # type: ignore[arg-type]
 
 
 def find_categorical_columns(cells: pl.DataFrame, names: Collection[str]) -> list[str]:
-    """Columns of few values, each in several rows."""
+    """Return the columns that have few distinct values, each repeated in several rows."""
     categorical = []
     for name in names:
         values = cells[name].drop_nulls().n_unique()
@@ -69,7 +70,7 @@ def find_categorical_columns(cells: pl.DataFrame, names: Collection[str]) -> lis
 
 
 def parse_time_column(column: pl.Series, *, has_date_column: bool = False) -> ParsedTimes | None:
-    """A column of times, in the order of day and month that its dates tell; see `parse_times`."""
+    """Parse a column of times, inferring the day/month order from its dates; see `parse_times`."""
     column = normalise_dotted_times(column)
     order = infer_date_order(find_ambiguous_dates(column), guess_date_order(column)) or "dmy"
     return parse_times(column, order=order, has_date_column=has_date_column)
@@ -78,7 +79,7 @@ def parse_time_column(column: pl.Series, *, has_date_column: bool = False) -> Pa
 def parse_timestamp_columns(
     cells: pl.DataFrame, names: Iterable[str], *, has_date_column: bool = False
 ) -> dict[str, pl.Series]:
-    """Columns of moments; none where some lack the date."""
+    """Parse the named columns as timestamps; return nothing if only some of them include a date."""
     parsed: dict[str, pl.Series] = {}
     kinds = set()
     for name in names:
@@ -90,7 +91,10 @@ def parse_timestamp_columns(
 
 
 def are_call_legs(ids: pl.Series, at: pl.Series) -> bool:
-    """Whether a log has several rows a call, soon after each other: numbers of tickets may begin anew."""
+    """Return whether a log has several rows per call (call legs).
+
+    Rows with the same id must be close in time, because ticket numbers can be reused.
+    """
     rows = pl.DataFrame({"id": ids, "at": at}).drop_nulls().sort("at")
     later = rows.select(pl.col("at").diff().over("id").dt.total_seconds().drop_nulls())["at"]
     return (
@@ -101,7 +105,10 @@ def are_call_legs(ids: pl.Series, at: pl.Series) -> bool:
 def infer_server_column(
     cells: pl.DataFrame, unassigned: Collection[str], start: pl.Series, end: pl.Series
 ) -> str | None:
-    """The column of who served: each of its values has one customer at a time, all together have several."""
+    """Return the column that identifies the server, or None.
+
+    Services must overlap in the log as a whole, but not within any one value of the column.
+    """
     everybody = pl.repeat("", cells.height, eager=True)
     if compute_overlap_share(everybody, start, end) < FREQUENT_SHARE:
         return None
@@ -110,7 +117,7 @@ def infer_server_column(
         for name in find_categorical_columns(cells, unassigned)
         if compute_overlap_share(cells[name], start, end) < RARE_SHARE
     ]
-    # By chance, too, hardly any services overlap that have one of many numbers.
+    # Prefer fewer values, because with many values overlaps are rare by chance alone.
     return min(candidates, key=lambda name: cells[name].n_unique(), default=None)
 
 
@@ -121,7 +128,11 @@ def infer_place_column(
     start: pl.Series,
     end: pl.Series,
 ) -> str | None:
-    """The column of branches, where each has a counter 1, which seems to serve several people at a time."""
+    """Return the column that identifies the branch, or None.
+
+    If several branches each have a counter 1, that counter appears to serve several customers at once. The
+    branch column is the one that removes these overlaps.
+    """
     if server is None or compute_overlap_share(server, start, end) < FREQUENT_SHARE:
         return None
     for name in find_categorical_columns(cells, unassigned):
@@ -134,7 +145,7 @@ def infer_place_column(
 
 
 def infer_need_column(cells: pl.DataFrame, unassigned: Collection[str], service_s: pl.Series) -> str | None:
-    """The column that explains best how long services took."""
+    """Return the categorical column that best explains service times, or None."""
     explained = {}
     for name in find_categorical_columns(cells, unassigned):
         frame = pl.DataFrame({"need": cells[name].cast(pl.String), "log_s": service_s.log()})
@@ -150,9 +161,10 @@ def infer_need_column(cells: pl.DataFrame, unassigned: Collection[str], service_
 def infer_outcome_column(
     cells: pl.DataFrame, unassigned: Collection[str], start: pl.Series, end: pl.Series, folder: Path
 ) -> str | None:
-    """The column of which some values go with customers who did not come.
+    """Return the column that has a status for no-shows, or None.
 
-    Short services alone do not show that, as some needs take no longer, unless all end after the same time.
+    Short services alone are not enough evidence, because some needs are quick. They must also all have about
+    the same length, as a timeout does.
     """
     marks = cells.select(pl.col(unassigned).cast(pl.String).fill_null("")) if unassigned else cells
     for name in find_categorical_columns(marks, unassigned):
@@ -171,11 +183,11 @@ def infer_outcome_column(
 
 
 def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> set[ContentKind]:
-    """What the cells of a column can be.
+    """Return the kinds of content that a column can hold: timestamp, date, duration or name.
 
     Parameters
     ----------
-    has_date_column : whether another column holds dates, so that 900 may be nine o'clock.
+    has_date_column : whether another column holds dates, so that 900 can mean 9:00.
     """
     known = column.drop_nulls()
     if known.is_empty():
@@ -201,7 +213,7 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
         if has_date_column and parse_times(sample, has_date_column=True) is not None:
             possible |= {"moment", "day"} if times is not None and times.kind == "day" else {"moment"}
         elif times is not None and times.kind != "clock" and times.local.null_count() < len(sample) / 2:
-            # No length is as large as a number that counts from 1970 or 1900 to a moment.
+            # No duration is as large as a timestamp counted from 1970 or 1900.
             possible = {"name", "moment"} if times.kind == "moment" else {*possible, times.kind}
         return possible
     if times is None or _are_mostly_names(sample, times):
@@ -212,7 +224,7 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
         )
     if times.kind != "clock":
         return {times.kind}
-    # Midnight stands for never, or for no time.
+    # Midnight is a placeholder for "never" or for a missing time.
     by_day = times.local.filter(times.local.dt.time() != time())
     if by_day.is_empty():
         return {"moment", "length"}
@@ -224,7 +236,7 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
 
 
 def _are_mostly_names(sample: pl.Series, times: ParsedTimes) -> bool:
-    """Whether only the odd value of a text column, such as a need called 24:00, reads as a time."""
+    """Return whether only stray values of a text column, such as a need called 24:00, parse as times."""
     if sample.dtype != pl.String:
         return False
     is_time = times.local.is_not_null()
@@ -235,10 +247,10 @@ def _are_mostly_names(sample: pl.Series, times: ParsedTimes) -> bool:
 
 
 def are_serial_numbers(column: pl.Series) -> bool:
-    """Whether a column numbers receipts or tickets, and so holds neither durations nor categories.
+    """Return whether a column holds ticket or receipt numbers rather than durations or categories.
 
-    Such numbers count up (perhaps anew each day), fill their range without gaps, or are large and spread
-    evenly. Durations go up and down, and most of them are short.
+    Serial numbers count up (possibly restarting each day), fill their range without gaps, or are large and
+    evenly spread. Durations go up and down, and most of them are short.
     """
     if column.dtype != pl.String and not column.dtype.is_numeric():
         return False
@@ -249,7 +261,7 @@ def are_serial_numbers(column: pl.Series) -> bool:
         return False
     steps = np.diff(values.to_numpy())
     if len(distinct) < min(len(values) / _MIN_ROWS_PER_CATEGORY, _MAX_CATEGORIES):
-        # Few values are categories, unless they count up by one every few rows and then begin anew.
+        # A few distinct values are categories, unless they rise by 1 every few rows and then restart.
         by_one = max(np.sum(steps == 1), np.sum(steps == -1))
         return bool(
             by_one
@@ -263,34 +275,36 @@ def are_serial_numbers(column: pl.Series) -> bool:
     return bool(max(rising, 1 - rising) >= 1 - FREQUENT_SHARE or has_no_gaps or is_large)
 
 
-SERVED, NO_SHOW, CALLED_AGAIN, STILL_WAITING = (
-    gettext_noop("served"), gettext_noop("never came"), gettext_noop("called again"), gettext_noop("still there"),
-)  # fmt: skip
+SERVED = gettext_noop("served")
+NO_SHOW = gettext_noop("never came")
+CALLED_AGAIN = gettext_noop("called again")
+STILL_WAITING = gettext_noop("still there")
 NEVER_CALLED = gettext_noop("never called")
-"""Hardly anybody with the status was called: those who were came all the same."""
+"""The category of a status whose customers were almost never called; the few called did show up."""
 _MAX_STATUSES = 50
-"""Values from which on a column holds no statuses."""
+"""Maximum number of distinct values in a status column."""
 _MAX_NO_SHOW_SERVICE_S = 60
-"""Services of people who were called in vain end sooner, and in a third of the usual time."""
+"""Maximum recorded service time of a no-show, which must also be under a third of the typical time."""
 
 
 def build_status_expr() -> pl.Expr:
-    """Status of each row; machines may mark only those who did not come, and leave the others empty."""
+    """Return an expression for each row's status, with a label for the blanks that some systems leave."""
     return pl.col("outcome").cast(pl.String).fill_null("empty")
 
 
 def classify_statuses(rows: pl.DataFrame, folder: Path | None = None) -> pl.DataFrame | None:
-    """What became of the customers of each status.
+    """Classify each status in a log by what happened to its customers.
 
     Parameters
     ----------
-    rows : of a log, with ``outcome`` and times.
-    folder : of the records, which may hold an analyst's own words.
+    rows : log rows with an ``outcome`` column and timestamps.
+    folder : the folder of the records, which can contain the user's own status words.
 
     Returns
     -------
-    ``outcome``, ``rows`` (how many), ``fate``, ``why`` (a marked sentence; "" where a known word says so) and
-    ``usual_s``, which it is filled in with, the commonest first; None where no column holds statuses.
+    One row per status, most frequent first, or None if there is no status column. The columns are
+    ``outcome``, ``rows`` (the count), ``fate`` (the category), ``why`` (a translatable reason, empty for a
+    known word) and ``usual_s`` (the median service time, which fills the placeholder in ``why``).
     """
     if "outcome" not in rows.columns:
         return None
@@ -325,7 +339,7 @@ def classify_statuses(rows: pl.DataFrame, folder: Path | None = None) -> pl.Data
 
 
 def look_up_status(status: str, folder: Path | None = None) -> str:
-    """What a known word says of a customer; "" where it is not known."""
+    """Return the category of a known status word, or an empty string if the word is unknown."""
     word = normalise_name(status)
     return next(
         (category for category, words in get_known_names("statuses", folder).items() if word in words), ""

@@ -1,4 +1,4 @@
-"""What is wrong with rows of a log of any kind: counted, shown with an example, and mended or left out."""
+"""Data quality rules for logs, which count bad rows, show an example, and fix or drop them."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ from journeysim.tables.faults import DataFileError
 from journeysim.tables.log_files import LogRows, LogSources
 
 STRAY_GAP_DAYS = 31
-"""A few rows so far from all others were dated by a clock that was wrong."""
+"""A few rows that are more than this many days from all others are attributed to a wrong clock."""
 MAX_STRAY_SHARE = 0.05
 UNREADABLE_TIME = "a time or duration that cannot be read"
 
 
 @dataclass(frozen=True)
 class QualityFinding:
-    """One line of the table of data quality."""
+    """One line of the data quality table."""
 
-    rule: str  # what is wrong, in plain words
-    rows: int  # how many rows it concerns
-    done: str  # what was done with them
-    example: str  # one of them: file, row number and its text
-    column: str = ""  # meaning of the column that is in doubt if the rule concerns many rows; empty: none
+    rule: str  # description of the problem
+    rows: int  # number of rows affected
+    done: str  # the action taken
+    example: str  # file, row number and text of one affected row
+    column: str = ""  # role of the column to suspect if many rows are affected; may be empty
 
     def __str__(self) -> str:
         return lazy_format(
@@ -39,16 +39,16 @@ class QualityFinding:
 
 
 class LogCleaner:
-    """Rows of a log while rules go over them.
+    """A helper that applies data quality rules to a log's rows and records the findings.
 
     Parameters
     ----------
-    rows : with ``file`` and ``row``, the numbers of the file and of the row in it, from 0.
+    rows : log rows, including the zero-based ``file`` and ``row`` numbers.
 
     Attributes
     ----------
-    sources : the files, to show rows of.
-    findings : what the rules found so far.
+    sources : the original files, used to show example rows.
+    findings : the findings of the rules applied so far.
     """
 
     def __init__(self, rows: pl.DataFrame, sources: LogSources) -> None:
@@ -57,7 +57,7 @@ class LogCleaner:
         self.sources = sources
 
     def flag_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "") -> pl.Series | None:
-        """Count the rows where ``bad`` holds; None where there are none."""
+        """Record a finding for the rows that match ``bad`` and return their mask, or None if none match."""
         mask = self.rows.select(bad.fill_null(value=False)).to_series()
         count = int(mask.sum())
         if not count:
@@ -67,13 +67,13 @@ class LogCleaner:
         return mask
 
     def drop_rows(self, rule: str, bad: pl.Expr, column: str = "") -> None:
-        """Count and drop the rows where ``bad`` holds."""
+        """Record a finding for the rows that match ``bad`` and drop them."""
         mask = self.flag_rows(rule, bad, "left out", column)
         if mask is not None:
             self.rows = self.rows.filter(~mask)
 
     def fix_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "", /, **changed: pl.Expr) -> None:
-        """Count the rows where ``bad`` holds, and give their columns other values."""
+        """Record a finding for the rows that match ``bad`` and replace the given column values."""
         mask = self.flag_rows(rule, bad, done, column)
         if mask is not None:
             self.rows = self.rows.with_columns(
@@ -84,9 +84,9 @@ class LogCleaner:
 
 @dataclass(frozen=True)
 class CleanRows(LogRows):
-    """The rows of a log that can be used; ``findings`` tell what was wrong with others.
+    """The usable rows of a log, with the data quality ``findings`` about the rest.
 
-    ``joined`` says whether several rows of the files were those of one customer.
+    ``joined`` is true if several rows per customer were merged into one.
     """
 
     findings: tuple[QualityFinding, ...]
@@ -94,17 +94,17 @@ class CleanRows(LogRows):
 
 
 def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Rows of one branch or office.
+    """Return the log rows of one branch or office.
 
     Parameters
     ----------
-    rows : of a log, perhaps with ``place``.
-    place : its name; None where there is only one.
+    rows : log rows, optionally with a ``place`` column.
+    place : the name of the branch; can be None if the log has only one.
 
     Raises
     ------
-    DataFault
-        There is no such place, or there are several and none is named.
+    DataFileError
+        If the place does not exist, or if there are several places and none is given.
     """
     name = pl.col("place").cast(pl.String).str.strip_chars()
     places = rows.select(name.drop_nulls().unique().sort())["place"].to_list() if "place" in rows else []
@@ -123,9 +123,9 @@ def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
 
 
 def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
-    """Take a year off the last days of December where others stand in the year before.
+    """Correct late-December dates that were written with the following, week-based year.
 
-    Machines write the year to which the week belongs: 31 December 2019 became 2020-12-31.
+    Some systems write the year that the week belongs to, so 31 December 2019 becomes 2020-12-31.
     """
     dates = cleaner.rows[key].dt.date().unique().drop_nulls().to_list()
     others = {day for day in dates if (day.month, day.day) < (12, 26)}
@@ -143,7 +143,7 @@ def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
 
 
 def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
-    """Leave out a few rows far from all others, which a wrong clock dated."""
+    """Drop the few rows dated far from all others, which indicates a wrong clock."""
     stray = _find_stray_dates(cleaner.rows[key])
     if stray:
         rule = lazy_format("a date more than {} days from all others", STRAY_GAP_DAYS)
@@ -151,7 +151,7 @@ def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
 
 
 def _find_stray_dates(arrived: pl.Series) -> list[date]:
-    """Dates of a few rows far from all others."""
+    """Return the dates of small groups of rows that are far from the rest of the log."""
     counts = arrived.dt.date().value_counts().sort(arrived.name)
     if counts.height < 2:
         return []

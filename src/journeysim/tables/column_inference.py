@@ -1,8 +1,8 @@
-"""What the columns of a log of tickets mean by its numbers, whatever they are called.
+"""Inference of a ticket log's arrival, start and end columns from their values.
 
-Each triple of arrival, call and end is tried, of columns of moments and of lengths. The reading is the one
-that obeys the laws of queues best (`score_waits`); names of columns are one piece of evidence among
-others. A score is the logarithm of odds: above 0 it speaks for a reading, below 0 against it.
+Every combination of timestamp and duration columns is tried as arrival, start and end. The best mapping is
+the one that behaves most like a real queue (see `score_waits`); column names are only one piece of evidence.
+Scores are log odds: a positive score supports a mapping, and a negative score counts against it.
 """
 
 from __future__ import annotations
@@ -29,16 +29,19 @@ from journeysim.tables.timestamps import DURATION_UNITS, parse_durations
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 _SAMPLE_ROWS = 2500
-"""Rows, the first by time, by which readings are compared."""
+"""Number of rows, earliest first, on which mappings are compared."""
 _MIN_SCORE, _IMPOSSIBLE_SCORE, _EVIDENCE_THRESHOLD, _MIN_CONFIDENCE = 2.0, -5.0, 4.0, 0.75
-"""Least score of a reading, of one of its laws, and of those that no chance explains; and how likely it must
-be beside others."""
+"""Thresholds for accepting a mapping.
+
+In order: the minimum total score, the score at which one check rules a mapping out, the evidence required
+from checks that cannot pass by chance, and the minimum probability relative to other mappings.
+"""
 _NAME_SCORE_THRESHOLD = 3.5
-"""Score of names that do where hardly anybody waits: two of three tell."""
+"""The name score that suffices when few customers wait: two of the three names must match."""
 _MAX_PAIRS = 24
 _MAX_DURATION_S = 5 * 3600
 _MIN_DISTINCT_DURATIONS = 8
-"""Different lengths from which on numbers are no codes."""
+"""Minimum number of distinct values in a duration column; fewer values suggest codes."""
 _ROLES = {
     "arrived": ("arrived",),
     "started": ("called", "started"),
@@ -46,31 +49,31 @@ _ROLES = {
     "wait": ("wait", "ring"),
     "service": ("service", "total"),
 }
-"""Meanings of columns by what they can be in a reading."""
+"""The column roles in ``columns.yaml`` that can fill each slot of a mapping."""
 
 
 @dataclass
 class ColumnMapping:
-    """What the columns of a log may mean, or some of them while no end is found."""
+    """A candidate assignment of log columns to arrival, start and (if found yet) end, with its scores."""
 
-    # names of columns by meaning, as somebody would give them: ``arrived``, ``wait_s`` and the like
+    # column names by role, as a user would give them: ``arrived``, ``wait_s`` and so on
     columns: Mapping[str, str]
     # arrived, started, ended: shape (rows,), seconds since 1970; NaN where unknown
     arrived: FloatArray
     started: FloatArray
     ended: FloatArray
-    scores: dict[str, float]  # scores by law
-    min_name_score: float  # how much the least telling name of a column says so
-    is_confident: bool = False  # whether no other reading is nearly as likely
+    scores: dict[str, float]  # by check
+    min_name_score: float  # name score of the least convincing column
+    is_confident: bool = False  # whether no different mapping is nearly as likely
 
     @property
     def score(self) -> float:
-        """How well all laws are obeyed."""
+        """The sum of the scores of all checks."""
         return sum(self.scores.values())
 
     @property
     def is_supported(self) -> bool:
-        """Whether the numbers show what the columns are, or at least all their names say so."""
+        """Whether the values, or failing that all the column names, support this mapping."""
         evidence = sum(
             score
             for check, score in self.scores.items()
@@ -81,13 +84,13 @@ class ColumnMapping:
         )
 
     def agrees_with(self, names: Mapping[str, str]) -> bool:
-        """Whether columns that were found in another way, by their meaning, are the same."""
+        """Return whether this mapping matches column roles that were identified in another way."""
         others = {"started": "called", "ended": "left"}
         roles = {strip_unit(key): name for key, name in self.columns.items()}
         return all(name in (names.get(key), names.get(others.get(key, ""))) for key, name in roles.items())
 
     def is_similar(self, other: ColumnMapping, rows: IntArray) -> bool:
-        """Whether another reading gives nearly the same waits and services in some rows."""
+        """Return whether another mapping gives nearly the same mean wait and service time in some rows."""
         pairs = (
             (self.started - self.arrived, other.started - other.arrived),
             (self.ended - self.started, other.ended - other.started),
@@ -103,12 +106,12 @@ class ColumnMapping:
 
 
 def strip_unit(role: str) -> str:
-    """A meaning such as ``wait`` of ``wait_min``, as somebody gives it with its unit."""
+    """Return a role without its unit suffix, such as ``wait`` for ``wait_min``."""
     return role.partition("_")[0]
 
 
 def infer_column_mapping(cells: pl.DataFrame) -> ColumnMapping | None:
-    """What the columns of a log with a row a customer mean by its numbers; None where they do not tell."""
+    """Infer the time columns of a log with one row per customer from its values, or return None."""
     with np.errstate(all="ignore"):
         names = choose_likeliest_columns(cells.columns, MAX_COLUMNS_COMPARED)
         columns = _CandidateColumns(pl.DataFrame([cells[name] for name in names]))
@@ -127,7 +130,7 @@ def infer_column_mapping(cells: pl.DataFrame) -> ColumnMapping | None:
         best = plausible[0]
         weights = np.exp([mapping.score - best.score for mapping in plausible])
         alike = [best.is_similar(mapping, columns.sample) for mapping in plausible]
-        # Where hardly anybody waits, it is enough that clerks serve one at a time if no other reading can be.
+        # If few customers wait, non-overlapping services are enough when only one mapping is plausible.
         is_only = len(plausible) == 1 and best.scores.get(ONE_AT_A_TIME, 0) > 1
         best.is_confident = (best.is_supported or is_only) and bool(
             weights[alike].sum() >= _MIN_CONFIDENCE * weights.sum()
@@ -139,7 +142,7 @@ def infer_column_mapping(cells: pl.DataFrame) -> ColumnMapping | None:
 
 @cache
 def _score_name(name: str, role: str) -> float:
-    """How much a column's name speaks for a role, or against it where it names another."""
+    """Return 2 if a column's name matches a role, -2 if it matches another role, and otherwise 0."""
     plain = normalise_name(name)
     names, words = get_known_names("tickets"), get_known_names("tickets", kind="words")
     matches = {key for key in names if plain in names[key] or find_longest_word(plain, words[key])}
@@ -149,17 +152,17 @@ def _score_name(name: str, role: str) -> float:
 
 
 class _CandidateColumns:
-    """A table whose columns are read in all ways that their cells allow.
+    """A table's columns, parsed in every way that their values allow.
 
     Attributes
     ----------
-    timestamps : by column, seconds since 1970.
-    durations : by column and the unit of its numbers, seconds.
-    categories : by column of few values, a number for each; -1 where a cell is empty.
-    sample : the first rows by time.
-    sampled_durations : shape (lengths, sample), the lengths of these rows.
-    step_s : to which times are rounded.
-    day : column of the date that was joined to times of day; "" where none was.
+    timestamps : seconds since 1970, by column.
+    durations : seconds, by column and assumed unit.
+    categories : integer codes for each categorical column; -1 for an empty cell.
+    sample : indices of the earliest rows.
+    sampled_durations : the durations in the sampled rows, shape (durations, sample).
+    step_s : the resolution of the timestamps, in seconds.
+    day : the date column that was combined with times of day, or an empty string.
     """
 
     def __init__(self, cells: pl.DataFrame) -> None:
@@ -175,7 +178,7 @@ class _CandidateColumns:
                 self._add_times(column, days, clocks)
             if "length" in kinds:
                 self._add_durations(column)
-        if days and not self.timestamps and not clocks:  # 90058 beside a date may be a time
+        if days and not self.timestamps and not clocks:  # next to a date, 90058 can be a time
             for column in cells.select(pl.exclude(list(days))):
                 self._add_times(column, days, clocks, has_date_column=True)
         self.day = "" if self.timestamps else next(iter(days), "")
@@ -215,7 +218,7 @@ class _CandidateColumns:
             (days if times.kind == "day" else clocks)[column.name] = seconds
 
     def _add_timestamps(self, name: str, timestamps: FloatArray) -> None:
-        """Keep a column of moments, unless another has the same, perhaps by the clock of another zone."""
+        """Add a timestamp column, unless it duplicates another column, possibly in another time zone."""
         if np.isfinite(timestamps).sum() < 0.02 * self.rows:
             return
         for other, known in self.timestamps.items():
@@ -229,7 +232,7 @@ class _CandidateColumns:
         self.timestamps[name], self._aliases[name] = timestamps, [name]
 
     def _add_durations(self, column: pl.Series) -> None:
-        """Keep a column as lengths, unless it counts up from row to row, or holds no such numbers."""
+        """Add a column as durations in each plausible unit, unless it is a counter or is implausible."""
         lengths, unit_s = parse_durations(column)
         seconds = lengths.cast(pl.Float64).fill_null(np.nan).to_numpy()
         default_units = ("s", "min") if _median(seconds) < _MAX_DURATION_S else ("ms",)
@@ -251,12 +254,12 @@ class _CandidateColumns:
                 self.durations[column.name, unit] = seconds * DURATION_UNITS[unit]
 
     def score_name(self, name: str, role: str) -> float:
-        """How much the names of a column, and of those with the same moments, speak for a role."""
+        """Return the best name score for a role among a column and its duplicates."""
         return max(_score_name(alias, role) for alias in self._aliases.get(name, [name]))
 
 
 def _propose_wait_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping]:
-    """All pairs of an arrival and a call, or of one of them and a wait; mostly without an end."""
+    """Yield a partial mapping for each pair of arrival and start, or of either one and a wait."""
     timestamps, score_name, rows = columns.timestamps, columns.score_name, columns.sample
     first = next(iter(timestamps.values()))
     unknown = np.full(columns.rows, np.nan)
@@ -300,7 +303,7 @@ def _propose_wait_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping
 
 
 def _propose_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping]:
-    """Complete readings of the likeliest pairs."""
+    """Yield complete mappings by adding each possible end to the most likely partial mappings."""
     timestamps, score_name, rows = columns.timestamps, columns.score_name, columns.sample
     first = next(iter(timestamps.values()))
     latest = max(timestamps, key=lambda name: _median(timestamps[name] - first))
@@ -308,7 +311,7 @@ def _propose_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping]:
     categories = [code[rows] for code in columns.categories.values()]
     for pair in pairs:
         if min(score for check, score in pair.scores.items() if check != "names") <= _IMPOSSIBLE_SCORE:
-            continue  # no end can make this reading possible
+            continue  # no choice of end can rescue this mapping
         used, arrived, start = {*pair.columns.values()}, pair.arrived, pair.started
         ends = [
             ({"ended": name}, end, score_name(name, "ended"), 0.5 if name == latest else 0.0)
@@ -343,7 +346,7 @@ def _score_unused_columns(
     start: FloatArray,
     end: FloatArray,
 ) -> dict[str, float]:
-    """What columns that a reading does not use say for it or against it."""
+    """Score a mapping by whether the columns that it leaves unused confirm or contradict it."""
     rows, scores = columns.sample, dict[str, float]()
     arrived, start, end = arrived[rows], start[rows], end[rows]
     is_named = _score_name(used.get("started", ""), "started") > 0
@@ -360,7 +363,7 @@ def _score_unused_columns(
                 scores[f"{name} contradicts"] = -6.0
     if share_true(np.isfinite(start) == np.isfinite(end)) == 1 and "started" in used:
         scores["who has no end has no start"] = 0.5
-    waited = start - arrived > 1.5 * columns.step_s  # else a stay is no longer than the service
+    waited = start - arrived > 1.5 * columns.step_s  # without a wait, the stay equals the service
     for span, what in ((start - arrived, "wait"), (end - start, "service"), (end - arrived, "stay")):
         known = (span > 2) & (waited | (what != "stay"))
         differences = np.abs(columns.sampled_durations[:, known] - span[known])
@@ -381,20 +384,20 @@ SERVED_WHEN_FREE, ONE_AT_A_TIME = (
     "who waited is served when somebody is done",
     "one clerk serves one at a time",
 )
-"""Laws that columns of other things do not obey by chance."""
+"""Names of the checks that unrelated columns are unlikely to pass by chance."""
 _MAX_WAIT_S, _MAX_SERVICE_S = 4 * 3600, 12 * 3600
 _MIN_KNOWN_ROWS = 10
 _WAIT_THRESHOLD_S, _MIN_WAITING_ROWS = 30, 15
 _ROUNDING_S = 2.0
-"""Shorter waits and services may be the rounding of two equal times."""
+"""Shorter waits and services can be rounding errors between two equal times."""
 _WORST_SCORE = -12.0
 _GOLDEN_FRACTION = (5**0.5 - 1) / 2
-"""Multiples of it, without their whole part, lie evenly between 0 and 1 in an order without a pattern."""
+"""The fractional parts of this number's multiples are spread evenly and irregularly over 0 to 1."""
 Values = TypeVar("Values", FloatArray, IntArray)
 
 
 def share_true(rows: BoolArray) -> float:
-    """Share of the rows in which something holds; 0 of none."""
+    """Return the share of true values in an array, or 0 if it is empty."""
     return float(np.mean(rows)) if len(rows) else 0.0
 
 
@@ -405,20 +408,20 @@ def _median(values: FloatArray) -> float:
 
 
 def score_time_order(early: FloatArray, late: FloatArray, step_s: float) -> float:
-    """Score for moments that must not come before others; ``step_s`` is that of the clock."""
+    """Return a penalty for rows in which ``late`` precedes ``early`` by more than the resolution."""
     later = (late - early)[np.isfinite(late - early)]
     wrong = max(share_true(later < -step_s - 1), share_true(later < -1) - 0.2)
     return max(-40 * wrong, _WORST_SCORE)
 
 
 def _score_completeness(*times: FloatArray) -> float:
-    """Score for times of which some are missing."""
+    """Return a penalty if the times are missing in more than 40% of the rows."""
     known = share_true(np.all([np.isfinite(time) for time in times], axis=0))
     return 4 * min(math.log(max(known, 0.01) / 0.6), 0.0)
 
 
 def score_waits(arrived: FloatArray, start: FloatArray, step_s: float) -> dict[str, float]:
-    """How well two columns obey what arrivals and calls must."""
+    """Score how well two columns behave like arrival and service start times, by check."""
     wait = (start - arrived)[np.isfinite(start - arrived)]
     if len(wait) < _MIN_KNOWN_ROWS:
         return {"known": _WORST_SCORE}
@@ -448,7 +451,10 @@ def score_waits(arrived: FloatArray, start: FloatArray, step_s: float) -> dict[s
 def score_services(
     arrived: FloatArray, start: FloatArray, end: FloatArray, categories: Collection[IntArray], step_s: float
 ) -> dict[str, float]:
-    """How well a column of ends obeys what services must; one of the ``categories`` may say who served."""
+    """Score how well a column behaves like service end times, by check.
+
+    One of the ``categories`` may identify the server.
+    """
     service = (end - start)[np.isfinite(end - start)]
     if len(service) < _MIN_KNOWN_ROWS or np.median(service) > _MAX_SERVICE_S:
         return {"known": _WORST_SCORE}
@@ -465,7 +471,7 @@ def score_services(
     scores["most services are short, some long"] = min(max(2 * (skew - 0.3), -3.0), 1.0)
     waited = np.isfinite(start) & (start - arrived > _WAIT_THRESHOLD_S)
     if waited.sum() >= _MIN_WAITING_ROWS:
-        # People come at any time, but are called when somebody else is done.
+        # Customers arrive at any time, but are called just after another service ends.
         ends = end[end - start > _ROUNDING_S]
         gaps = [_median(_compute_time_since_last(ends, at[waited])) for at in (arrived, start)]
         scores[SERVED_WHEN_FREE] = min(max(2.5 * math.log((gaps[0] + 5) / (gaps[1] + 5)), -4.0), 7.0)
@@ -481,7 +487,7 @@ def score_services(
 def _score_server_overlap(
     start: FloatArray, end: FloatArray, categories: Collection[IntArray], step_s: float
 ) -> float:
-    """Score for the code whose services overlap least, beside the same clerks by chance."""
+    """Score the categorical column whose services overlap least, compared with shuffled values."""
     best = 0.0
     for code in categories:
         if len(np.unique(code[code >= 0])) > 1:
@@ -494,12 +500,12 @@ def _score_server_overlap(
 
 
 def _shuffle(values: Values) -> Values:
-    """The same values in an order that has nothing to do with theirs."""
+    """Return the values in a deterministic order that is unrelated to their original order."""
     return values[np.argsort(np.arange(len(values)) * _GOLDEN_FRACTION % 1)]
 
 
 def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:
-    """Seconds since the last of some ends, at some moments; NaN before the first."""
+    """Return the seconds from the latest preceding end to each time, or NaN if no end precedes it."""
     ends = np.sort(ends[np.isfinite(ends)])
     if not len(ends):
         return np.full(len(at), np.nan)
@@ -510,7 +516,7 @@ def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:
 def compute_overlap_share(
     server: IntArray, start: FloatArray, end: FloatArray, slack_s: float = _ROUNDING_S
 ) -> float:
-    """Share of services that begin before the same server ended the one before; -1 is nobody."""
+    """Return the share of services that overlap the same server's previous one, ignoring server -1."""
     known = np.isfinite(start) & np.isfinite(end) & (end > start) & (server >= 0)
     order = np.lexsort((end[known], start[known], server[known]))
     start, end, server = start[known][order], end[known][order], server[known][order]

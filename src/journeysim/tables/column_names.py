@@ -1,4 +1,4 @@
-"""What columns and statuses are called: ``columns.yaml`` and an analyst's own names, and how names match."""
+"""Known names of columns and statuses, from ``columns.yaml`` and the user, and name matching."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from journeysim.errors import InputError
 from journeysim.files import write_atomically
 
 CUSTOM_NAMES_FILE = "journeysim-columns.yaml"
-"""File with an analyst's own names, beside the records."""
+"""The file in a records folder that holds the user's own column names."""
 _ANSWERED_SECTION = "answered"
-"""Its section with columns that somebody named when they were asked."""
+"""The section of `CUSTOM_NAMES_FILE` that stores the user's answers to questions about columns."""
 
 _BUILTIN_NAMES_FILE = Path(__file__).with_name("columns.yaml")
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -25,7 +25,7 @@ _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _RUN_TOGETHER = re.compile(r"^([a-z]{3,})(time|date|name|type|code|num|no|id)$", re.IGNORECASE)
 """Names such as CALLTIME, which databases write without a space."""
 _SCRIPT_BOUNDARY = re.compile(r"(?<=[a-z])(?=[\u2e80-\uffff])|(?<=[\u2e80-\uffff])(?=[a-z])")
-"""Where letters end or begin in names such as 是否VIP."""
+"""The boundary between Latin and CJK characters in names such as 是否VIP."""
 _UNITS = {
     "min": 60.0, "mins": 60.0, "minutes": 60.0, "minuten": 60.0, "分钟": 60.0,
     "h": 3600.0, "hours": 3600.0, "stunden": 3600.0, "小时": 3600.0,
@@ -37,12 +37,12 @@ _UNITS = {
 def get_known_names(
     section: str, folder: Path | None = None, kind: Literal["names", "words"] = "names"
 ) -> Mapping[str, tuple[str, ...]]:
-    """Names of a section of ``columns.yaml`` by meaning, the likeliest first, as `normalise_name` has them.
+    """Return the normalised names in a section of ``columns.yaml`` by role, most likely first.
 
     Parameters
     ----------
-    folder : of the records; names that a file there adds come first.
-    kind : whole names, or words that tell the meaning of a longer one.
+    folder : the folder of the records. Names from a `CUSTOM_NAMES_FILE` there come first.
+    kind : ``names`` for whole names, or ``words`` for keywords within longer names.
     """
     if folder is None or not (custom := folder / CUSTOM_NAMES_FILE).is_file():
         return _load_section(section, kind)
@@ -79,14 +79,14 @@ def _load_section(
 
 
 def load_column_answers(folder: Path) -> Mapping[str, str]:
-    """Columns by meaning, as somebody answered when the records of a folder left them open."""
+    """Return the user's saved answers about the columns of a folder's records, by role."""
     custom = folder / CUSTOM_NAMES_FILE
     columns = _read_custom_document(custom).get(_ANSWERED_SECTION, {}) if custom.is_file() else {}
     return {str(key): str(name) for key, name in columns.items()}
 
 
 def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
-    """Write down what columns of a folder's records mean; all else in the file stays as it is."""
+    """Save the user's answers about column roles, leaving the rest of the names file unchanged."""
     custom = folder / CUSTOM_NAMES_FILE
     text = custom.read_text(encoding="utf-8") if custom.is_file() else ""
     others = re.sub(
@@ -98,7 +98,7 @@ def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
 
 
 def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:
-    """An analyst's own names for a file: those in its folder, or in the nearest one above up to a root."""
+    """Return the user's own column names from a file's folder or its nearest parent up to ``root``."""
     folders = [file.parent, *file.parent.parents]
     within = folders[: folders.index(root) + 1] if root in folders else folders[:1]
     custom = next(
@@ -108,7 +108,7 @@ def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:
 
 
 def merge_name_documents(documents: Iterable[Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
-    """One document of names for all that some have."""
+    """Merge several documents of column names into one."""
     merged: dict[str, dict[str, Any]] = {}
     for document in documents:
         for section, roles in document.items():
@@ -124,13 +124,13 @@ def merge_name_documents(documents: Iterable[Mapping[str, Any]]) -> dict[str, di
 
 def _get_entry_text(entry: Mapping[str, str] | str, kind: str) -> str:
     if isinstance(entry, dict):
-        # A word that tells the meaning of a longer name is a name itself.
+        # A keyword also counts as a whole name.
         return ", ".join(str(entry.get(key) or "") for key in dict.fromkeys((kind, "words")))
     return str(entry or "") if kind == "names" else ""
 
 
 def _read_custom_document(path: Path) -> Mapping[str, Any]:
-    """An analyst's own names."""
+    """Read and validate a file of the user's own column names."""
     try:
         document = yaml.safe_load(path.read_text(encoding="utf-8"))
     except (OSError, ValueError, RecursionError, yaml.YAMLError) as error:
@@ -144,7 +144,7 @@ def _read_custom_document(path: Path) -> Mapping[str, Any]:
 
 @lru_cache(maxsize=100_000)
 def normalise_name(name: str) -> str:
-    """A name in small letters, without accents, signs and units."""
+    """Return a name in lower case, without accents, punctuation or units."""
     spaced = _RUN_TOGETHER.sub(r"\1 \2", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name.strip()))
     letters = unicodedata.normalize("NFKD", _SCRIPT_BOUNDARY.sub(" ", spaced.lower()))
     words = re.findall(r"[^\W_]+", "".join(letter for letter in letters if not unicodedata.combining(letter)))
@@ -152,25 +152,25 @@ def normalise_name(name: str) -> str:
 
 
 def infer_unit_seconds(name: str) -> float | None:
-    """Seconds in the unit that a column's name tells, as ``wait_min`` does; None where it tells none."""
-    words = re.findall(r"[^\W_]+", name.lower()) if len(name) > 1 else []  # H may be the eighth column
+    """Return the seconds per unit named in a heading such as ``wait_min``, or None if it has no unit."""
+    words = re.findall(r"[^\W_]+", name.lower()) if len(name) > 1 else []  # a lone H can be a column letter
     return next((_UNITS[word] for word in reversed(words) if word in _UNITS), None)
 
 
 def match_columns_by_name(
     names: Sequence[str], known: Mapping[str, Sequence[str]], given: Mapping[str, str] | None = None
 ) -> dict[str, str]:
-    """Find what each column means, by whole names.
+    """Assign roles to columns whose whole name matches a known name.
 
     Parameters
     ----------
-    names : the file's columns.
-    known : usual names by meaning, the likeliest first.
-    given : columns that somebody named, by meaning; these are not looked for.
+    names : the file's column names.
+    known : known names by role, most likely first.
+    given : columns that the user specified, by role. These roles are not searched for.
 
     Returns
     -------
-    the file's names by meaning; those that somebody named as given, whether or not the file has them.
+    Column names by role. The user's columns are included even if the file lacks them.
     """
     by_role = dict(given or {})
     unassigned = {normalise_name(name): name for name in reversed(names) if name not in by_role.values()}
@@ -182,7 +182,7 @@ def match_columns_by_name(
 
 
 def infer_headerless_names(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | None:
-    """Names for the columns of a log that has none, by the words of its events; None where none fit."""
+    """Return column names for a headerless log that is recognised by its event words, or None."""
     events = {word for words in get_known_names("events").values() for word in words}
     for names in get_known_names("headless").values():
         at = names.index("event")
@@ -193,9 +193,9 @@ def infer_headerless_names(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | N
 
 
 def find_longest_word(name: str, words: Iterable[str]) -> str:
-    """The longest of some words that a plain name holds; "" where it holds none.
+    """Return the longest of ``words`` contained in a normalised name, or an empty string.
 
-    Chinese and Japanese put no spaces between words.
+    Chinese and Japanese words match anywhere, because these languages do not separate words with spaces.
     """
     matches = (word for word in words if word in name and (word[:1] > "\u2e80" or f" {word} " in f" {name} "))
     return max(matches, key=len, default="")

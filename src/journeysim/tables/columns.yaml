@@ -1,15 +1,15 @@
-# What columns and statuses are called in records of ticket machines, phone systems and process logs.
+# Known names of columns and statuses in exports from ticket machines, phone systems and process logs.
 #
-# `names` are whole names of columns, the likeliest first. `words` tell the meaning of a longer name that holds
-# them, such as "created" in "ticket_created_ts"; of several the longest counts. Capital letters, accents, signs
-# and units do not matter. What the cells hold decides between meanings that share a name: `Call Time` may be
-# the moment of a call or its length.
+# `names` lists whole column names, most likely first. `words` lists keywords that identify a longer name, such
+# as "created" in "ticket_created_ts"; the longest matching keyword wins. Case, accents, punctuation and units
+# are ignored. If several roles share a name, the cell values decide: `Call Time` can be the time of a call or
+# its duration.
 #
-# To add names of your own, put a file like this one, with only what you add, beside your records as
-# `journeysim-columns.yaml`.
+# To add your own names, create `journeysim-columns.yaml` in the folder of your records. Use the format of this
+# file, and include only your additions.
 
 tickets:
-  # -- moments
+  # -- timestamps
   arrived:
     names: >-
       arrived, arrival, joined, taken, ticket taken, drawn, arrival time, arrived at, time of arrival,
@@ -64,7 +64,7 @@ tickets:
       date, day, business date, service date, work date, datum, tag, fecha, data, jour, cdate, дата, tarih,
       日付, 날짜, ημερομηνία, تاريخ, วันที่, ngày
     words: date, day, datum, fecha, 日期
-  # -- lengths
+  # -- durations
   wait:
     names: >-
       wait, waited, waiting, waiting time, wait time, time waited, queue time, queue wait time, total queue,
@@ -100,7 +100,7 @@ tickets:
       duration, total time, call time, total duration, call duration, dauer, durée, duración, durata, duração,
       długość, duur, продолжительность, süre, 时长, 持続時間
     words: total time, total duration, call duration
-  # -- names
+  # -- categories and ids
   direction:
     names: direction, call type, call direction, richtung, sens, dirección, 呼叫方向, 呼叫类型
     words: direction
@@ -139,7 +139,7 @@ tickets:
       geschaftsstelle, niederlassung, standort, agence, succursale, sucursal, agencia, oficina, filial,
       agenzia, oddział, placowka, unidade, phòng giao dịch, 网点, 网点名称, 营业网点, 支行, 分行, 机构, 机构名称
     words: branch, unidade, filiale, zweigstelle, 网点, 支行, 机构
-  # Other places of which a log may have several. Recorded arrivals of a map are taken from all of them together.
+  # Other kinds of location. A map's recorded arrivals are taken from all sites in a log combined.
   site:
     words: hospital, store, shop, facility, krankenhaus, 医院, 院区, 门店, 营业厅, 分理处
   rating:
@@ -161,7 +161,7 @@ tickets:
     words: >-
       ticket number, ticket id, ticket no, call id, contact id, conversation id, session id, session,
       interaction id, visit id, visit key, queue num, token number, token no, 票号, 排队号, 排队编号, 流水号, 号票, 号码
-  # -- what may look like one of the above
+  # -- columns to ignore that could be mistaken for one of the above
   unused:
     names: >-
       dt age, duration planned, queue length, number waiting, position, original position, caller, caller id,
@@ -171,7 +171,7 @@ tickets:
       quoted, export, partial, wrap up, wrapup, acw, after call, after contact, connected to system, dequeue,
       customer id, customer name, first name, phone, caller, bill time, 预约, 姓名, 手机, 证件
 
-# A date and time may be in pieces.
+# Columns that hold one part of a date or time.
 pieces:
   year: year, jahr, année, annee, año, ano, anno, rok, 年, 年份
   month: month, monat, mois, mes, mês, mese, miesiac, 月, 月份
@@ -180,11 +180,11 @@ pieces:
   minute: minute, minutes, min, minuto, minuta, 分, 分钟
   second: second, seconds, sec, sekunde, seconde, segundo, secondo, 秒
 
-# Logs without a row of names: the columns of each kind, by the words in the one of events.
+# The columns of logs that have no header row. Such a log is recognised by the words in its event column.
 headless:
   asterisk: time, callid, queuename, agent, event, data1, data2, data3, data4, data5
 
-# One row for each moment of a ticket or call: what the moments are called.
+# Event names in logs that have one row per event of a ticket or call.
 events:
   arrived: >-
     issue, issued, print, printed, create, created, ticket printed, ticket created, ticket issued, taken,
@@ -199,7 +199,7 @@ events:
     no show, noshow, missed, skipped, cancelled, canceled, cancel, abandon, abandoned, left, exitwithtimeout,
     exitempty, exitwithkey, 过号, 弃号, 取消
 
-# What machines write of a customer, by what became of him. Other words are told from what goes with them.
+# Status words, by what happened to the customer. Other words are classified from the times in their rows.
 statuses:
   served: ""
   never came: >-
@@ -220,13 +220,13 @@ statuses:
   still there: >-
     new, waiting, in queue, booked, serving, called, issued, 等待中, 叫号中, 办理中, senha emitida
 
-# Which way a call went, in a column of directions.
+# Values in a column of call directions.
 directions:
   in: in, inbound, incoming, received, eingehend, entrant, entrante, 呼入, 来电
   out: out, outbound, outgoing, internal, placed, ausgehend, intern, sortant, saliente, 呼出, 去电, 内部
 
-# What customers tapped at the window when they had been served. Other words are no ratings; of numbers the
-# better half satisfies.
+# Ratings that customers give at the counter after service. Other words are ignored. On a numeric scale, the
+# better half counts as satisfied.
 ratings:
   satisfied: >-
     very satisfied, satisfied, somewhat satisfied, excellent, very good, good, great, happy, sehr zufrieden,
@@ -267,7 +267,7 @@ displays:
   ticket: >-
     current ticket, ticket, now serving, current number, aktualny numer, aktuelle nummer, 当前号码
 
-# Who works when, or how many from each time on.
+# Roster columns: either each person's hours, or the number of staff on duty from each time.
 rosters:
   server: >-
     server, person, name, employee, agent, teller, counter, desk, window, clerk, staff, mitarbeiter, schalter,
@@ -277,9 +277,9 @@ rosters:
   to: to, until, end, ends, shift end, bis, ende, hasta, 下班, 结束时间
   people: people, count, on duty, agents, tellers, number, anzahl, 人数
 
-# Counts by date and time: words in the headings of their columns.
+# Words in the column headings of tables with counts by date and time.
 counts:
-  # those who came, and their total
+  # arrivals and their total
   came: >-
     offered, arrivals, arrived, customers, clients, visitors, visits, footfall, tickets, calls, volume, count,
     number, kunden, besucher, besuche, anrufe, anzahl, clientes, visites, 取号, 到店, 客流, 来电, 呼入, 进线, 人数, 人次, 客户
@@ -287,11 +287,11 @@ counts:
     total, totals, all, sum, overall, gesamt, summe, insgesamt, alle, totale, totaal, razem, suma, итого, всего,
     合计, 总计, 总数, 总和, 共计, 全部, 总, 合計
   filler: of, the, grand, per, hour, inbound, incoming, issued, received, de, 量, 数
-  # some of those who came
+  # subsets of the arrivals
   some: >-
     answered, abandoned, lost, missed, handled, served, left, gave up, no show, no shows, transferred, of which,
     thereof, davon, bedient, 办理, 接通, 弃号, 放弃, 过号, 其中
-  # numbers that count no customers
+  # numbers that are not customer counts
   other: >-
     wait, waiting, waited, duration, handle time, handling time, talk time, service time, speed, aht, asa, rate,
     share, percent, pct, level, within, occupancy, score, rating, length, max, maximum, longest, forecast,
@@ -299,10 +299,10 @@ counts:
     on duty, fte, temperature, temp, revenue, sales, amount, cost, price, week, weekday, month, year, id, nr,
     code, branch, store, wartezeit, dauer, quote, mitarbeiter, personal, umsatz, kw, woche, monat, jahr, filiale,
     等候, 等待, 时长, 时间, 率, 占比, 柜员, 员工, 坐席, 窗口数, 在岗, 金额, 气温, 序号, 编号, 网点, 年份, 月份
-  # whole headings of the time of day
+  # whole headings of the time-of-day column
   time: time, hr, hours, h, from, start, interval, slot, period, zeit, uhrzeit, von, 时间, 时段, 时刻, 点
 
-# The team column of a roster, and what teams and staff groups of the same kind are called.
+# Headings of a roster's team column, followed by synonyms for each kind of team or staff group.
 team column:
   team: >-
     team, group, staff group, role, position, job, job title, function, department, dept, section, area, gruppe,
@@ -316,7 +316,7 @@ teams:
     conseil, conseiller, conseillers, asesor, asesores, consulenti, 客户经理, 理财, 顾问
   greeters: greeter, greeters, lobby, reception, welcome, host, hosts, empfang, accueil, recepcion, 大堂, 引导
 
-# Customers of a bank by month, told by parts of names; what stands first is looked for first.
+# Columns of a monthly customer table, matched by parts of their names in the order listed.
 customers:
   satisfied: satisf, csat, zufrieden, 满意
   promoter_score: nps, promoter, recommend, empfehl, 推荐
@@ -328,7 +328,7 @@ customers:
   month: month, date, period, monat, datum, 月份, 日期
   total: total, active, existing, customers, kunden, 存量, 客户总数, 客户数
 
-# Names of days and months, with what is short for days; months are also told by how their names begin.
+# Names of weekdays (with abbreviations) and months. Months are also matched by prefix.
 weekdays:
   monday: >-
     mon, mo, lun, ma, pon, seg, man, пн, 一, 월, 月曜日, 월요일, monday, montag, lundi, lunes, lunedi, maandag,

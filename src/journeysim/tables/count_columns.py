@@ -1,4 +1,4 @@
-"""Choose what counts the customers in a table with several columns of numbers: the total, or a sum."""
+"""Selection of the customer count in a table with several numeric columns: a total or a sum."""
 
 from __future__ import annotations
 
@@ -20,22 +20,22 @@ from journeysim.tables.spreadsheets import Cell
 from journeysim.units import FloatArray
 
 Columns = Mapping[str, Sequence[Cell]]
-"""The cells of equally long columns, by heading."""
+"""The cells of equal-length columns, by heading."""
 ChooseColumns = Callable[[Columns, Collection[str]], list[str]]
-"""Given the columns and those that seem to label rows, returns the headings to add up, at least one."""
+"""A function that takes the columns and the likely row labels, and returns the headings to sum."""
 
 _WORDS = get_known_names("counts")
 _MAX_LISTED = 5
 _MIN_AGREEING_SHARE = 0.9
-"""Share of rows in which a total must equal its parts; totals typed by hand have a few mistakes."""
+"""Minimum share of rows in which a total equals its parts; hand-typed totals have some mistakes."""
 _MAX_SUBTOTAL_COLUMNS = 30
 
 
 def choose_arrival_columns(columns: Columns, labels: Collection[str]) -> list[str]:
-    """Return the column of all arrivals or, if there is none, the columns that add up to them.
+    """Return the column of total arrivals or, if there is none, the columns that add up to the total.
 
-    Waits, rates, staff and the like are never added. Nor are columns such as "gave up" beside one that
-    includes these customers.
+    Columns of waits, rates, staff and similar values are never added. Subsets such as "gave up" are not added
+    to a column that already includes those customers.
     """
     values = {name: _to_float_array(cells) for name, cells in columns.items()}
     counts = [name for name in columns if not _has_word(name, "other") and not _has_unit(name)]
@@ -53,19 +53,19 @@ def choose_arrival_columns(columns: Columns, labels: Collection[str]) -> list[st
 
 
 def choose_staff_column(columns: Columns, labels: Collection[str]) -> list[str]:
-    """Return the column of a table of staff on duty that is headed as a total or a count, else the first."""
+    """Return the staffing table's column that is headed as a total or count, otherwise its first."""
     return [
         max(columns, key=lambda name: (name not in labels, _has_word(name, "total"), _has_word(name, "came")))
     ]
 
 
 def is_blank(cell: Cell) -> bool:
-    """Whether a cell is empty, or holds a dash or a word such as n/a."""
+    """Return whether a cell is empty or holds a dash or a marker such as n/a."""
     return cell is None or (isinstance(cell, str) and cell.lower() in BLANK_MARKERS)
 
 
 def sum_counts(cells: Sequence[Cell]) -> Cell:
-    """Return the sum of one row's counts: None if all are empty, or the first cell that is no count."""
+    """Return the sum of a row's counts, a blank if all are blank, or the first invalid cell."""
     known = [cell for cell in cells if not is_blank(cell)]
     counts = [cell for cell in known if isinstance(cell, int | float) and cell >= 0]
     if len(counts) < len(known):
@@ -74,7 +74,7 @@ def sum_counts(cells: Sequence[Cell]) -> Cell:
 
 
 def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, ...]:
-    """Return a sentence on which columns were used, or none if there was no choice."""
+    """Return a note on which columns were used, or no note if there was only one column."""
     if len(headings) < 2:
         return ()
     if len(used) == 1:
@@ -87,7 +87,7 @@ def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, 
 
 
 def format_short_list(texts: Sequence[str]) -> str:
-    """Return the first few texts, and how many more there are."""
+    """Join the first few texts and say how many more there are."""
     some = join_messages(texts[:_MAX_LISTED], "{}, {}")
     return lazy_format("{} and {} more", some, len(texts) - _MAX_LISTED) if len(texts) > _MAX_LISTED else some
 
@@ -101,12 +101,12 @@ def _has_word(heading: str, kind: str) -> bool:
 
 
 def _has_unit(heading: str) -> bool:
-    """Whether a heading names a unit of time or a percentage, other than as in "calls per 30 min"."""
+    """Return whether a heading names a time unit or a percentage, except as in "calls per 30 min"."""
     return "%" in heading or (infer_unit_seconds(heading) is not None and not _has_word(heading, "came"))
 
 
 def _is_total_heading(heading: str) -> bool:
-    """Whether a heading such as "all visits" or "calls offered" has no word that narrows it down."""
+    """Return whether a heading describes all arrivals, as "all visits" or "calls offered" does."""
     rest = normalise_name(heading)
     while word := find_longest_word(rest, (*_WORDS["total"], *_WORDS["came"], *_WORDS["filler"])):
         rest = re.sub(re.escape(word) if word >= "\u2e80" else rf"\b{re.escape(word)}\b", " ", rest)
@@ -114,12 +114,12 @@ def _is_total_heading(heading: str) -> bool:
 
 
 def _is_arrivals_heading(heading: str) -> bool:
-    """Whether a heading such as "customers" or "total" names counts even if they never change in a day."""
+    """Return whether a heading such as "customers" marks counts even if they are constant all day."""
     return _is_total_heading(heading) and normalise_name(heading) != "number"
 
 
 def _drop_summed_columns(names: list[str], values: Mapping[str, FloatArray]) -> list[str]:
-    """Drop the columns whose sum is in another column: all others, or a run of neighbours."""
+    """Drop columns whose sum is in another column: either all other columns or adjacent ones."""
     by_size = sorted(names, key=lambda name: -values[name].sum())
     is_small = len(names) <= _MAX_SUBTOTAL_COLUMNS
     for total in by_size if is_small else by_size[:1]:

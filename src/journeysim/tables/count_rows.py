@@ -1,6 +1,6 @@
-"""Rearrange count tables that have a row for each day and time, or several columns for each day.
+"""Reshaping of count tables that have one row per day and time, or several columns per day.
 
-Both become a table with times down and one column per day, which ``count_tables`` reads.
+Both layouts become a table with one row per time and one column per day, which ``count_tables`` reads.
 """
 
 from __future__ import annotations
@@ -27,43 +27,43 @@ from journeysim.units import MINUTES_PER_DAY
 
 Cells = Sequence[Cell]
 RowTimes = Mapping[int, tuple[date, int]]
-"""The day and the minute of each row."""
+"""The date and the minute of the day of each row, by row index."""
 
 _QUARTER_MINUTES = {0.0: 0, 0.15: 15, 0.25: 15, 0.3: 30, 0.5: 30, 0.45: 45, 0.75: 45}
-"""Minutes of a time of day that is written as a number, such as 8.30 or 8.5."""
+"""The minutes meant by the fractional part of a numeric time, such as 8.30 or 8.5."""
 _CLOCK = r"\d{1,2}[:.]\d\d(?:[:.]\d\d)?(?: ?[AaPp][Mm])?"
 _DATE_AND_TIME = re.compile(
     rf"(.*[\d日])(?:T|,? +|(?<=日))({_CLOCK}(?:(?:{RANGE_SEPARATOR.pattern}){_CLOCK})?)"
 )
-"""A date with a time of day, or with the start and end of a span."""
+"""A date followed by a time of day or a time range."""
 _MAX_COLUMNS_TRIED = 5
-"""How many columns are tried as the day, and as the time."""
+"""Maximum number of candidates tried for the date column, and for the time column."""
 _MAX_TEXT_COLUMNS = 200
 _MIN_HOUR_ROW_SHARE = 0.9
-"""Share of the dated rows in which a column without a telling heading must hold an hour."""
+"""Minimum share of dated rows that must hold an hour if the heading does not identify the column."""
 _NOON_MIN = MINUTES_PER_DAY // 2
 _MAX_LUNCH_MIN = 180
 
 
 @dataclass(frozen=True)
 class DayColumnTable:
-    """A table with times down and one column per day."""
+    """A count table with one row per time and one column per day."""
 
-    rows: Sequence[Cells]  # the first is the heading
-    days: Mapping[int, date]  # by column
-    notes: tuple[str, ...] = ()  # which columns of the original were used
-    omitted: tuple[str, ...] = ()  # rows of the original with counts but no day or time
+    rows: Sequence[Cells]  # starting with the header row
+    days: Mapping[int, date]  # by column index
+    notes: tuple[str, ...] = ()  # which of the original columns were used
+    omitted: tuple[str, ...] = ()  # original rows that have counts but no day or time
 
 
 def is_number(cell: Cell) -> bool:
-    """Whether a cell holds a number."""
+    """Return whether a cell holds a number."""
     return isinstance(cell, int | float)
 
 
 def parse_time_cell(cell: Cell) -> int | None:
-    """Return the minute of the day that a cell such as ``8:30``, ``1:00 PM`` or ``08-09`` names."""
+    """Return the minute of the day in a cell such as ``8:30``, ``1:00 PM`` or ``08-09``, or None."""
     if isinstance(cell, int | float):
-        # 08.30 has been read as a number.
+        # A time such as 08.30 may have been parsed as a number.
         quarter = _QUARTER_MINUTES.get(round(cell % 1, 2))
         return int(cell) * 60 + quarter if quarter is not None and 0 <= cell < 24 else None
     if isinstance(cell, datetime | time):
@@ -78,7 +78,7 @@ def _parse_time_text(text: str) -> int | None:
 
 
 def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
-    """Return the times that lack "pm" in a table that runs 11:00, 12:00, 1:00, 2:00."""
+    """Return the afternoon times that lack "pm" in a sequence such as 11:00, 12:00, 1:00, 2:00."""
     turn = next((at for at, (before, after) in enumerate(pairwise(minutes), 1) if after < before), 0)
     morning, rest = minutes[:turn], minutes[turn:]
     is_after_lunch = morning and 0 < rest[0] + _NOON_MIN - morning[-1] <= _MAX_LUNCH_MIN
@@ -88,11 +88,11 @@ def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
 def merge_day_columns(
     rows: Sequence[Cells], days: Mapping[int, date], choose: ChooseColumns
 ) -> DayColumnTable:
-    """Reduce the columns under each day, such as cash, loans and total, to one.
+    """Reduce the columns under each day, such as cash, loans and total, to a single column.
 
     Parameters
     ----------
-    rows : the row of days, perhaps a row of subheadings, and the counts.
+    rows : the header row of days, an optional row of subheadings, and the counts.
     """
     first, (head, below, *body) = min(days), rows
     places: dict[date, dict[str, int]] = {}
@@ -133,16 +133,17 @@ def merge_day_columns(
 def pivot_rows(
     transposed: Sequence[Cells], fill_value: float | None, choose: ChooseColumns
 ) -> DayColumnTable | None:
-    """Pivot a table with a row for each day and time, given by its columns; None if it is no such table.
+    """Pivot a table with one row per day and time, or return None if it has another layout.
 
     Parameters
     ----------
+    transposed : the table's columns.
     fill_value : see `find_count_grid`.
 
     Raises
     ------
-    DataFault
-        Several rows have the same day and time.
+    DataFileError
+        If several rows have the same day and time.
     """
     columns = [part for column in transposed for part in _split_date_and_time(column)]
     repeated = None
@@ -150,7 +151,7 @@ def pivot_rows(
         (at, day_by_row) for at, column in enumerate(columns) if (day_by_row := parse_day_headers(column))
     )
     for day_at, day_by_row in islice(dated, _MAX_COLUMNS_TRIED):
-        # Above the table, a title may hold a date too.
+        # Skip any title above the table that also contains a date.
         first_row = next((row for row in day_by_row if any(is_number(column[row]) for column in columns)), 0)
         headings = _find_headings(columns, first_row)
         for time_at, minutes in islice(_find_time_columns(columns, headings), _MAX_COLUMNS_TRIED):
@@ -165,7 +166,7 @@ def pivot_rows(
             if len({*row_times.values()}) < len(row_times):
                 if is_text or _is_time_heading(headings[time_at]):
                     repeated = repeated or min(row_times.values())[0]
-                    break  # columns of counts must not stand in for the time
+                    break  # do not fall back to a column of counts as the time
             elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
                 return _pivot(columns, counts, row_times, fill_value, choose)
     if repeated is not None:
@@ -192,7 +193,7 @@ def _pivot(
     times = sorted({minute for _, minute in cells})
     if fill_value is not None:
         times = _fill_time_slots(times)
-        # As a file begins and ends, days may be cut.
+        # Do not fill before the first or after the last row, because those days can be incomplete.
         begins, ends = min(cells), max(cells)
         every = ((day, at) for day in days.values() for at in times)
         cells = {**{at: fill_value for at in every if begins < at < ends}, **cells}
@@ -208,7 +209,7 @@ def _pivot(
 
 
 def _fill_time_slots(times: Sequence[int]) -> list[int]:
-    """Times of day without any gap but the longest: that is when it is closed, by night or by day."""
+    """Fill the gaps between time slots, except the longest gap, which is when the branch is closed."""
     gaps = [after - before for before, after in pairwise((*times, times[0] + MINUTES_PER_DAY))]
     slot, closes = min(gap for gap in gaps if gap > 0), gaps.index(max(gaps)) + 1
     parts = [part for part in (times[:closes], times[closes:]) if part]
@@ -216,7 +217,7 @@ def _fill_time_slots(times: Sequence[int]) -> list[int]:
 
 
 def _find_headings(columns: Sequence[Cells], first_row: int) -> list[str]:
-    """Return the headings: of the rows just above the values, the one with most different texts."""
+    """Return the header row: the row just above the values that has the most distinct texts."""
     above = [
         [cell if isinstance(cell := column[row], str) else "" for column in columns]
         for row in range(max(first_row - 3, 0), first_row)
@@ -234,14 +235,14 @@ def _is_time_heading(heading: str) -> bool:
 def _find_time_columns(
     columns: Sequence[Cells], headings: Sequence[str]
 ) -> Iterator[tuple[int, dict[int, int]]]:
-    """Yield the columns of regular times of day, the likeliest first, each with its minutes by row."""
-    # Small counts look like hours, so a column of numbers is the last to be taken for the time.
+    """Yield each column of regularly spaced times with its minutes by row, most likely first."""
+    # Small counts look like hours, so numeric columns are tried last.
     with_text, named, others = list[int](), list[int](), list[int]()
     for at, column in enumerate(columns):
         is_text = not any(map(is_number, column))
         (with_text if is_text else named if _is_time_heading(headings[at]) else others).append(at)
     del with_text[_MAX_TEXT_COLUMNS:]
-    # Beside a column that is headed as the time and holds times, other numbers are no hours.
+    # If a text column is headed as the time and holds times, ignore the other numeric columns.
     headed = (columns[at] for at in with_text if _is_time_heading(headings[at]))
     if any(2 * len(_parse_minutes_by_row(column, is_named=False)) > len(column) for column in headed):
         others = []
@@ -251,13 +252,13 @@ def _find_time_columns(
             candidates.sort(key=lambda pair: (-len(pair[1]), len({*pair[1].values()})))
         for at, minutes in candidates:
             times = sorted({*minutes.values()})
-            # Single customers come at any minute; counts begin anew every five minutes, or less often.
+            # Count intervals start at multiples of 5 minutes, whereas customers arrive at any minute.
             if len(times) > 1 and all((minute - times[0]) % 5 == 0 for minute in times):
                 yield at, minutes
 
 
 def _parse_minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
-    """Read a column as times of day. Under a heading such as "hour", 930 and 24 are times too."""
+    """Parse a column as times of day; under a heading such as "hour", 930 and 24 also count."""
     numbers = {row: cell for row, cell in enumerate(column) if isinstance(cell, int | float)}
     digits = {row: cell for row, cell in numbers.items() if 0 <= cell <= 2400 and cell % 100 in range(60)}
     if is_named and 2 * sum(cell >= 100 for cell in digits.values()) > len(numbers):
@@ -271,7 +272,7 @@ def _parse_minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
 def _combine_days_and_times(
     day_column: Cells, day_by_row: Mapping[int, date], minutes: Mapping[int, int]
 ) -> RowTimes:
-    """Return the day and minute of each row. A day that is written only once holds for the rows below it."""
+    """Return the date and minute of each row, filling down dates that are written only once."""
     written = {row: (day, minutes[row]) for row, day in day_by_row.items() if row in minutes}
     continued, day = {}, None
     for row, cell in enumerate(day_column):
@@ -284,7 +285,7 @@ def _combine_days_and_times(
 def _find_count_columns(
     columns: Mapping[int, Cells], headings: Sequence[str], row_times: RowTimes
 ) -> dict[str, Cells]:
-    """Return the columns that mostly hold numbers, by a unique heading."""
+    """Return the mostly numeric columns, keyed by a unique heading."""
     counts: dict[str, Cells] = {}
     for at, column in columns.items():
         cells = [column[row] for row in row_times]
@@ -296,7 +297,7 @@ def _find_count_columns(
 
 
 def _are_hours(heading: str, row_times: RowTimes, dated_rows: int) -> bool:
-    """Whether numbers are hours: the heading says so, they rise through each day, or all days share them."""
+    """Return whether numbers are hours, judging by their heading, daily rise or daily repetition."""
     by_day: dict[date, list[int]] = {}
     for day, minute in row_times.values():
         by_day.setdefault(day, []).append(minute)
@@ -308,7 +309,7 @@ def _are_hours(heading: str, row_times: RowTimes, dated_rows: int) -> bool:
 
 
 def _varies_within_days(column: Cells, row_times: RowTimes) -> bool:
-    """Whether a column says more than the number of its row, or something of the whole day."""
+    """Return whether a column varies within a day and is not just the row number."""
     days = {day for day, _ in row_times.values()}
     values = {(day, column[row]) for row, (day, _) in row_times.items()}
     return not _is_row_number(column, row_times) and len(values) > len(days)
@@ -322,7 +323,7 @@ def _is_row_number(column: Cells, row_times: RowTimes) -> bool:
 
 
 def _drop_label_columns(columns: Mapping[str, Cells], row_times: RowTimes) -> Mapping[str, Cells]:
-    """Drop the columns whose numbers label a row: its number, hour, week, branch or daily total."""
+    """Drop numeric columns that only label a row: row number, hour, week, branch or daily total."""
     remaining = {
         name: cells
         for name, cells in columns.items()
@@ -348,7 +349,7 @@ def _is_hour_column(column: Cells, row_times: RowTimes) -> bool:
 
 
 def _is_date_part_column(column: Cells, row_times: RowTimes) -> bool:
-    """Whether a column holds the year, month, day, week or weekday of its rows."""
+    """Return whether a column holds the year, month, day, week or weekday of its rows."""
     by_day = {day: column[row] for row, (day, _) in row_times.items()}
     parts = zip(
         *((day.year, day.month, day.day, *day.isocalendar(), day.weekday()) for day in by_day), strict=True
@@ -357,7 +358,7 @@ def _is_date_part_column(column: Cells, row_times: RowTimes) -> bool:
 
 
 def _split_date_and_time(column: Cells) -> list[Cells]:
-    """A column of dates with times of day as two columns; any other as it is."""
+    """Split a column of timestamps into dates and times; return any other column unchanged."""
     parts: list[tuple[Cell, Cell]] = []
     for cell in column:
         match = _DATE_AND_TIME.fullmatch(cell) if isinstance(cell, str) else None

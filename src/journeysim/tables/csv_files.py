@@ -1,4 +1,4 @@
-"""Write CSV files in which no text runs as a formula in a spreadsheet, and undo that guard when reading.
+"""CSV output that is safe from formula injection in spreadsheets, and the matching unescaping.
 
 Every CSV file that journeysim writes goes through `write_csv`.
 """
@@ -14,36 +14,37 @@ import polars as pl
 from journeysim.files import replace_atomically
 
 _FORMULA = "('*[=+\\-@\t\r\n\uff1d\uff0b\uff0d\uff20])"
-"""The start of a cell that a spreadsheet would run, after any apostrophes that already guard it."""
+"""The start of a cell that a spreadsheet would evaluate, after any escaping apostrophes."""
 _NEEDS_ESCAPE, _ESCAPED = re.compile(f"^{_FORMULA}"), re.compile(f"^'{_FORMULA}")
 _EXCEL_PRECISION_LIMIT = 10**15
-"""The smallest whole number of which Excel rounds digits away."""
+"""The smallest integer that Excel cannot store exactly."""
 
 
 def write_csv(
     path: Path, table: pl.DataFrame | pl.LazyFrame, *, exact_ids: bool = False, **options: Any
 ) -> None:
-    """Write a table as CSV, whole or not at all, with an apostrophe before every text that is a formula.
+    """Write a table to a CSV file atomically, escaping any text that looks like a formula.
 
-    Headings are guarded too. A text that already looks guarded gets one more apostrophe, so that `unescape_cell`
-    restores every text exactly.
+    Cells and headings are escaped with a leading apostrophe. Text that already looks escaped gets another
+    apostrophe, so that `unescape_cell` restores every text exactly.
 
     Parameters
     ----------
-    table : a lazy table is streamed, so it may be larger than the memory.
-    exact_ids : whether long integers in ``*_id`` columns are written as ``="123"``, which Excel keeps exact.
-    options : passed on to `polars.LazyFrame.sink_csv`.
+    table : the data. A lazy frame is streamed, so it can be larger than memory.
+    exact_ids : whether to write long integers in ``*_id`` columns as ``="123"``, so that Excel does not round
+        them.
+    options : passed to `polars.LazyFrame.sink_csv`.
 
     Raises
     ------
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     rows = table.lazy()
     schema = rows.collect_schema()
     columns: list[pl.Expr] = []
     for name, dtype in schema.items():
-        # By position: polars takes a name such as * or ^a$ for a pattern.
+        # Select by position, because polars treats a name such as * or ^a$ as a pattern.
         column = pl.nth(len(columns))
         if dtype in (pl.String, pl.Categorical, pl.Enum):
             column = escape_formulas(column.cast(pl.String))
@@ -58,12 +59,12 @@ def write_csv(
 
 
 def escape_formulas(texts: pl.Expr) -> pl.Expr:
-    """Return texts with an apostrophe before each one that a spreadsheet would run as a formula."""
+    """Prefix an apostrophe to each text that a spreadsheet would evaluate as a formula."""
     return texts.str.replace(_NEEDS_ESCAPE.pattern, "'$1")
 
 
 def unescape_formulas(texts: pl.Expr) -> pl.Expr:
-    """Return texts as they were before `escape_formulas`."""
+    """Remove the apostrophes that `escape_formulas` added."""
     return texts.str.replace(_ESCAPED.pattern, "$1")
 
 
@@ -73,7 +74,7 @@ def unescape_cell(text: str) -> str:
 
 
 def unescape_column(column: pl.Series) -> pl.Series:
-    """Apply `unescape_cell` to a column; a column that holds no text is returned as it is."""
+    """Apply `unescape_cell` to a text column; return any other column unchanged."""
     if column.dtype != pl.String or not column.str.starts_with("'").any():
         return column
     return column.str.replace(_ESCAPED.pattern, "$1")

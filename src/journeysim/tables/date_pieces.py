@@ -1,4 +1,4 @@
-"""Dates, times and names that stand in several columns, or lack the year, made whole."""
+"""Completion of dates, times and names that are split across columns, inconsistent or incomplete."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ from journeysim.tables.spreadsheets import SheetTitle
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 DATETIME_COLUMN = "date and time"
-"""Name of the column that is made of year, month, day, hour, minute and second."""
+"""Name of the column that combines year, month, day, hour, minute and second."""
 _FIRST_NAME, _LAST_NAME = "first name", "last name"
 _DATE = (
     r"\d[-/.年년] ?\d{1,2}[-/.月월] ?\d|\d-[A-Za-z]{3}-\d|[A-Za-z]{3}[-. ]+(?:\d{1,2},? )?20\d\d"
     r"|^(?:20\d{6}|20\d{12}|1\d{9}|1\d{12}|[2-7]\d{4}\.\d+)$"
 )
-"""What is in a date, in a text or as the numbers that machines and spreadsheets count."""
+"""A pattern that matches a date, written as text or as an epoch or spreadsheet serial number."""
 _NUMERIC_DATE = r"^\d{1,4}[-/.]\d{1,2}[-/.]\d"
 _CLOCK = r"(^|[^\d.])\d{1,2}[:.hH时点]\d\d([^\d]|$)"
 _DOTTED_TIME = r"^([01]?\d|2[0-3])\.[0-5]\d(\.[0-5]\d)?$"
 _DASH_BEFORE_CLOCK = r"^(\d{4}-\d\d-\d\d)[-_](\d\d)[.:-](\d\d)[.:-](\d\d)"
-"""A moment as in 2027-03-01-07.00.57, the form of IBM Db2."""
+"""A timestamp in IBM Db2 format, such as 2027-03-01-07.00.57."""
 _MAX_INVALID_DATE_SHARE = 0.1
-"""Share of values that are impossible as dates, above which a column holds none."""
+"""Maximum share of impossible dates in a column that is still treated as dates."""
 _YEAR_LAST = r"^(?<one>\d{1,2})(?<mark>[-/.])(?<other>\d{1,2})[-/.](?<year>\d{4}|\d\d)"
 _DATE_TOLERANCE_DAYS = 7
 _DATE_WITHOUT_YEAR = (
@@ -38,16 +38,17 @@ _DATE_WITHOUT_YEAR = (
 
 
 def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path) -> tuple[pl.DataFrame, str]:
-    """A table whose dates are whole.
+    """Complete the dates in a table by joining parts, unifying formats and adding missing years.
 
     Parameters
     ----------
-    titles : of its sheets, which may tell their day.
-    file : whose name may do so, too. Dates without a year are the last ones before it was saved.
+    titles : the titles of the table's sheets, which can contain the date.
+    file : the source file, whose name can also contain the date. Dates without a year are taken to be the
+        latest ones before the file was saved.
 
     Returns
     -------
-    the table, and what was done, in words.
+    The table, and a note on what was changed.
     """
     saved = datetime.fromtimestamp(file.stat().st_mtime, UTC).date()
     cells = _join_name_parts(_join_date_parts(cells))
@@ -84,12 +85,12 @@ def normalise_dotted_times(column: pl.Series) -> pl.Series:
         return column
     has_seconds = texts.str.count_matches(".", literal=True).max() == 2
     if has_seconds and texts.n_unique() < len(texts) / 2 and not _are_times_not_dates(column):
-        return column  # 02.03.27 in many rows is their date
+        return column  # a value such as 02.03.27 that repeats in many rows is a date
     return column.str.replace_all(".", ":", literal=True).zip_with(column.str.contains(_DOTTED_TIME), column)
 
 
 def _find_dotted_times(column: pl.Series) -> pl.Series | None:
-    """Return the cells with digits if nearly all of them can be times with dots; else None."""
+    """Return the cells that look like dotted times, or None unless nearly all cells with digits do."""
     if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_DOTTED_TIME).any():
         return None
     texts = column.filter(column.str.contains(r"\d"))
@@ -100,7 +101,7 @@ def _find_dotted_times(column: pl.Series) -> pl.Series | None:
 
 
 def _are_times_not_dates(column: pl.Series) -> bool:
-    """Whether a column holds times such as 07.00.57, of which many cannot be a date in any order."""
+    """Return whether a column holds times such as 07.00.57, many of which cannot be dates."""
     texts = _find_dotted_times(column)
     if texts is None or not texts.str.contains(r"\..*\.").all():
         return False
@@ -116,11 +117,11 @@ def _are_times_not_dates(column: pl.Series) -> bool:
 
 
 def resolve_date_formats(column: pl.Series) -> pl.Series:
-    """Write the year first where a column has dates in several forms, as 03-15-2027 beside 15/03/2027.
+    """Convert a column that mixes date formats, such as 03-15-2027 and 15/03/2027, to year first.
 
-    One date that fits only one order decides for all dates with the same separator. Without such a date, the
-    order is the one that falls among the dates with the year first; failing that, dots have the day first.
-    A column that can be read in a single order is returned as it is.
+    One unambiguous date determines the order of all dates with the same separator. If there is none, the
+    order that falls within the range of the year-first dates is used; failing that, dotted dates are day
+    first. A column that can be read in a single order is returned unchanged.
     """
     if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_NUMERIC_DATE).any():
         return column
@@ -168,7 +169,7 @@ def resolve_date_formats(column: pl.Series) -> pl.Series:
 def _add_title_dates(
     cells: pl.DataFrame, saved: date, titles: Sequence[SheetTitle], file: str
 ) -> tuple[pl.DataFrame, str]:
-    """A table of times of day with the dates that stand above it, or in the names of sheets or the file."""
+    """Add a date column to a table with only times of day, from its titles, sheet names or file name."""
     own = cells.select(pl.exclude("sheet"))
     texts = [column.drop_nulls().head(20) for column in own if column.dtype == pl.String]
     has_dates = len(texts) < own.width or any(text.str.contains(_DATE).any() for text in texts)
@@ -187,7 +188,7 @@ def _add_title_dates(
 
 
 def _join_date_parts(cells: pl.DataFrame) -> pl.DataFrame:
-    """Join year, month, day, hour, minute and second, where each has a column."""
+    """Combine separate year, month, day, hour, minute and second columns into one column."""
     pieces = match_columns_by_name(cells.columns, get_known_names("pieces"))
     if not {"year", "month", "day"} <= pieces.keys():
         return cells
@@ -206,7 +207,7 @@ def _join_date_parts(cells: pl.DataFrame) -> pl.DataFrame:
 
 
 def _join_name_parts(cells: pl.DataFrame) -> pl.DataFrame:
-    """Join first and last names, without which two people may be one."""
+    """Combine first-name and last-name columns, so that different people are not confused."""
     plain = {normalise_name(name): name for name in cells.columns}
     for key, last in plain.items():
         first = plain.get(key.replace(_LAST_NAME, _FIRST_NAME))
@@ -217,10 +218,10 @@ def _join_name_parts(cells: pl.DataFrame) -> pl.DataFrame:
 
 
 def _add_year(column: pl.Series, saved: date) -> pl.Series:
-    """Dates such as 03/02 with the year in which they were last."""
+    """Add the year to dates such as 03/02, choosing the latest year not after ``saved``."""
     parts = column.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest()
     first, second = (pl.col(key).cast(pl.Int64) for key in ("first", "second"))
-    # Whichever of the two is the month.
+    # Either number could be the month.
     earliest = pl.min_horizontal(100 * first + second, 100 * second + first)
     is_later = earliest > 100 * saved.month + saved.day
     year = pl.when(is_later).then(pl.lit(str(saved.year - 1))).otherwise(pl.lit(str(saved.year)))
@@ -230,7 +231,7 @@ def _add_year(column: pl.Series, saved: date) -> pl.Series:
 
 _WORD_BEFORE_TIME = r"^(?<date>.*?)(?<word>[^\W\d_][^\d:]*?) ?(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?)$"
 _WORD_AFTER_TIME = r"^(?<date>.*?)(?<hour>\d{1,2})(?<rest>:\d\d(?::\d\d)?) ?(?<word>[^\W\d_][^\d:]*)$"
-"""A clock beside a word, such as 오후 1:04 or 1:04 μ.μ."""
+"""A time preceded or followed by a word, such as 오후 1:04 or 1:04 μ.μ."""
 _DATE_PARTS = r"^(?<first>\d{1,4})[-/.](?<second>\d{1,2})[-/.](?<third>\d{1,4})(?<rest>\D.*)?$"
 _MIN_MATCH_SHARE, _MAX_BACKWARD_SHARE, _MIN_SCORE_GAP = 0.95, 0.05, 0.002
 _DAYTIME_HOURS = (7, 20)
@@ -238,9 +239,9 @@ _MONTHS_PER_YEAR = 12
 
 
 def convert_to_24_hour(text: pl.Series) -> pl.Series:
-    """Clocks beside one of two words for the halves of the day, as clocks with 24 hours; others as they are.
+    """Convert times with AM/PM words in any language to the 24-hour clock; leave others unchanged.
 
-    All rows tell which half a word means: the other way round they go back at noon, and lie in the night.
+    The data shows which word means PM: with the wrong choice, times go backwards at noon and fall at night.
     """
     for pattern in (_WORD_BEFORE_TIME, _WORD_AFTER_TIME):
         parts = text.str.extract_groups(pattern).struct.unnest()
@@ -268,14 +269,14 @@ def convert_to_24_hour(text: pl.Series) -> pl.Series:
 
 
 def unify_date_order(column: pl.Series) -> pl.Series | None:
-    """Dates of a column of which some have the day first and others the month, with the year first.
+    """Convert a column that mixes day-first and month-first dates to year first.
 
-    A spreadsheet turns 01/02 round and leaves 13/02, and two exports may lie one below the other. A date that
-    can be read in two ways is taken as the one nearest to those around it that cannot.
+    Mixed orders arise when a spreadsheet swaps 01/02 but leaves 13/02, or when two exports are concatenated.
+    An ambiguous date is resolved to the reading closest to the unambiguous dates around it.
 
     Returns
     -------
-    None where all have one order, or the rows do not go on in time.
+    None if all dates have the same order, or if the rows are not chronological.
     """
     parts = column.str.extract_groups(_DATE_PARTS).struct.unnest()
     if parts["first"].count() < _MIN_MATCH_SHARE * column.count() or not parts["first"].count():
@@ -290,7 +291,7 @@ def unify_date_order(column: pl.Series) -> pl.Series | None:
         return None
     readings = np.stack(
         [_to_epoch_days(year, other, one), _to_epoch_days(year, one, other)]
-    )  # the month second, and first
+    )  # day first, then month first
     is_unambiguous = np.isfinite(readings).sum(axis=0) == 1
     unambiguous = pl.Series(
         np.where(is_unambiguous, np.nanmin(np.where(np.isfinite(readings), readings, np.inf), axis=0), np.nan)
@@ -314,14 +315,14 @@ def unify_date_order(column: pl.Series) -> pl.Series | None:
 
 
 def _has_mixed_orders(is_iso: BoolArray, one: FloatArray, other: FloatArray) -> bool:
-    """Whether no order of day and month fits all dates, or those with the year first may be turned round."""
+    """Return whether no single day/month order fits all dates, or the ISO dates may be swapped."""
     both = (one[~is_iso] > _MONTHS_PER_YEAR).any() and (other[~is_iso] > _MONTHS_PER_YEAR).any()
     swapped = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > _MONTHS_PER_YEAR).any()
     return bool(both or swapped)
 
 
 def _to_epoch_days(year: FloatArray, month: FloatArray, day: FloatArray) -> FloatArray:
-    """Days since 1970; NaN where there is no such date."""
+    """Return the days since 1970 for each date, or NaN for an invalid date."""
     is_date = (month >= 1) & (month <= _MONTHS_PER_YEAR) & (day >= 1) & (day <= 31) & np.isfinite(year)
     months: IntArray = np.where(is_date, (year - 1970) * 12 + month - 1, 0).astype(np.int64)
     first = months.astype("datetime64[M]").astype("datetime64[D]").astype(np.float64)

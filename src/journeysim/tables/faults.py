@@ -1,4 +1,4 @@
-"""The error for a data file that cannot be used at all."""
+"""The error raised for an unusable data file."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from journeysim.errors import preview_value
 
 
 class DataFileError(Exception):
-    """A data file cannot be used at all: what is required, what was found, how to mend it.
+    """An error that makes a whole data file unusable, with the problem, the value found and a hint.
 
     Parameters
     ----------
-    key : key of the map, beside the name of the file, at which to report it.
-    answers : options of the command line that would settle it, the likeliest first.
+    key : the map key, next to the file name, at which to report the error.
+    answers : command-line options that would resolve the error, most likely first.
     """
 
     def __init__(
@@ -33,7 +33,7 @@ class DataFileError(Exception):
 
 @contextmanager
 def convert_read_errors() -> Iterator[None]:
-    """Tell what cannot be read as a fault of the data file."""
+    """Re-raise low-level read errors as `DataFileError`."""
     try:
         yield
     except (pl.exceptions.PolarsError, pl.exceptions.PanicException, OSError, ValueError) as error:

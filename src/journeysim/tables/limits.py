@@ -15,20 +15,20 @@ from journeysim.tables.column_names import get_known_names, load_column_answers,
 from journeysim.tables.faults import DataFileError
 
 MAX_FILE_BYTES = 500_000_000
-"""Applies to a file on disk, and to a workbook when unpacked."""
+"""Maximum size of a file on disk, and of a workbook when uncompressed."""
 MAX_ROWS = 5_000_000
 MAX_COLUMNS = 16_384
-"""As many as a sheet of Excel has."""
+"""Maximum number of columns, the same as in Excel."""
 MAX_WORKBOOK_CELLS = 10_000_000
-"""Cells of a log in a workbook or web page, each of which becomes a Python object."""
+"""Maximum number of cells in a workbook or HTML log; each cell becomes a Python object."""
 MAX_GRID_CELLS = 2_000_000
-"""Cells of a count table, roster or customer table, which is searched cell by cell."""
+"""Maximum number of cells in a count table, roster or customer table, which is searched by cell."""
 MAX_COLUMNS_READ = 200
 MIN_COLUMNS_READ = 20
 MAX_CELLS_READ = 50_000_000
 """Fewer columns are read from a long table, down to `MIN_COLUMNS_READ`, to stay within this many cells."""
 MAX_COLUMNS_COMPARED = 30
-"""Columns whose values are tried in all combinations, to find the arrival, the start and the end."""
+"""Maximum number of columns tried in all combinations to find the arrival, start and end."""
 
 _SECTIONS = ("tickets", "steps", "displays", "rosters", "pieces")
 _REDUCE_SIZE_HINT = gettext_noop("save only the rows and columns that are needed, as a CSV file")
@@ -58,25 +58,25 @@ def check_width(columns: int) -> None:
 
 
 class CellBudget:
-    """Counts the cells of a file's sheets against a limit, before they are loaded."""
+    """A limit on the total number of cells in a file's sheets, checked before they are loaded."""
 
     def __init__(self, limit: int) -> None:
         self.limit = limit
         self._used = 0
 
     def check(self, cells: int, found: str = "") -> None:
-        """Raise `DataFileError` if this many further cells would exceed the limit."""
+        """Raise `DataFileError` if adding this many cells would exceed the limit."""
         if self._used + cells > self.limit:
             problem = lazy_format("a file of this kind has at most {:,} cells", self.limit)
             raise DataFileError("file", problem, found, _REDUCE_SIZE_HINT)
 
     def check_sheet(self, rows: int, columns: int) -> None:
-        """Like `check`, for the rectangle around all filled cells of a sheet."""
+        """Raise `DataFileError` if a sheet's used range is too wide or would exceed the limit."""
         check_width(columns)
         self.check(rows * columns, lazy_format("cells spread over {:,} rows and {:,} columns", rows, columns))
 
     def add_sheet(self, rows: int, columns: int) -> None:
-        """Check a sheet and count its cells as used."""
+        """Check a sheet's size and count its cells towards the limit."""
         self.check_sheet(rows, columns)
         self._used += rows * columns
 
@@ -84,12 +84,12 @@ class CellBudget:
 def choose_columns_to_read(
     names: Sequence[str], rows: int, folder: Path, required: Collection[str]
 ) -> list[str]:
-    """Return the columns that are read from a table with about this many rows; usually all of them.
+    """Return the columns to read from a table with about ``rows`` rows, usually all of them.
 
     Parameters
     ----------
-    folder : of the file; it may hold the user's own column names.
-    required : columns that the user named.
+    folder : the file's folder, which can contain the user's own column names.
+    required : columns that the user specified.
     """
     limit = max(MIN_COLUMNS_READ, min(MAX_COLUMNS_READ, MAX_CELLS_READ // max(rows, 1)))
     if len(names) <= limit:
@@ -101,9 +101,9 @@ def choose_columns_to_read(
 def choose_likeliest_columns(
     names: Sequence[str], limit: int, folder: Path | None = None, required: Collection[str] = ()
 ) -> list[str]:
-    """Return at most ``limit`` columns, in their order.
+    """Return the ``limit`` columns most likely to be useful, in their original order.
 
-    Required columns come first, then those with a known name, the first few, and those with a known word.
+    Priority goes to required columns, then known names, then the leftmost columns, then known keywords.
     """
     if len(names) <= limit:
         return list(names)
@@ -128,7 +128,7 @@ def choose_likeliest_columns(
 
 @cache
 def _build_known_word_pattern() -> re.Pattern[str]:
-    """Return a pattern for any word that tells the meaning of a ticket log's column; see `find_longest_word`."""
+    """Return a pattern that matches any known keyword for ticket log columns; see `find_longest_word`."""
     words = [word for aliases in get_known_names("tickets", kind="words").values() for word in aliases]
     spaced = "|".join(re.escape(word) for word in words if word < "\u2e80")
     unspaced = "|".join(re.escape(word) for word in words if word >= "\u2e80")

@@ -1,6 +1,6 @@
-"""Files of a log: which column means what, its times as local time, and its rows by their number.
+"""Reading of log files: assigns column roles, converts to local time, and numbers the rows.
 
-Tickets, steps and displays differ in their columns alone; see `LogLayout`.
+Logs of tickets, process steps and queue displays differ only in their columns; see `LogLayout`.
 """
 
 from __future__ import annotations
@@ -39,14 +39,15 @@ from journeysim.tables.timestamps import (
 )
 
 MAX_MISSING_TIME_SHARE = 0.2
-"""Share of rows without a time from which on the column itself is in doubt."""
+"""Maximum share of rows without a time before the column itself is considered wrong."""
 _MAX_EXAMPLE_LENGTH = 90
 _TRANSLATED_ROLES = (
-    gettext_noop("arrived"), gettext_noop("called"), gettext_noop("started"), gettext_noop("ended"), gettext_noop("left"), gettext_noop("day"),
-    gettext_noop("need"), gettext_noop("segment"), gettext_noop("server"), gettext_noop("place"), gettext_noop("rating"), gettext_noop("outcome"),
+    gettext_noop("arrived"), gettext_noop("called"), gettext_noop("started"), gettext_noop("ended"),
+    gettext_noop("left"), gettext_noop("day"), gettext_noop("need"), gettext_noop("segment"),
+    gettext_noop("server"), gettext_noop("place"), gettext_noop("rating"), gettext_noop("outcome"),
     gettext_noop("id"), gettext_noop("wait"), gettext_noop("service"),
 )  # fmt: skip
-"""Meanings of columns that are told in the reader's language; all others stay as they are."""
+"""Column roles that are translated in messages; other roles are shown as they are."""
 _WRONG_ORDER_MESSAGES = {
     "dmy": gettext_noop("the dates do not have the day first"),
     "mdy": gettext_noop("the dates do not have the month first"),
@@ -57,21 +58,21 @@ _DATE_OR_TIME = re.compile(r"\d:\d\d|\d[-/.]\d{1,2}[-/.]\d")
 
 @dataclass(frozen=True)
 class LogLayout:
-    """The columns of one kind of log."""
+    """The column roles and known column names of one kind of log."""
 
-    aliases: Mapping[str, Sequence[str]]  # their usual names by what they mean; see `match_columns_by_name`
-    time_roles: tuple[str, ...]  # those that are moments
-    required_role: str  # the one without which a row says nothing
-    required_label: str  # the same in a message
-    # words in longer names that tell the same
+    aliases: Mapping[str, Sequence[str]]  # known names by role; see `match_columns_by_name`
+    time_roles: tuple[str, ...]  # the roles that hold timestamps
+    required_role: str  # the role that every row needs
+    required_label: str  # description of the required role in messages
+    # keywords that identify a role within a longer name
     words: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    fallback_roles: tuple[str, ...] = ()  # moments that do for the first one in rows that lack it
+    fallback_roles: tuple[str, ...] = ()  # timestamps that can replace a missing required role
 
     def is_header(self, cells: Sequence[str | None]) -> bool:
-        """Whether a row of cells is the head of such a log: it names the first column, or several."""
+        """Return whether a row is a header, because it names the required column or several others."""
         names = [name for name in cells if name]
         if any(map(_DATE_OR_TIME.search, names)):
-            return False  # a row of the table, whose words may be those of a head
+            return False  # a data row, even if its words resemble column names
         has_first = any(normalise_name(name) in self.aliases[self.required_role] for name in names)
         if has_first or len(match_columns_by_name(names, self.aliases)) > 2:
             return True
@@ -81,7 +82,7 @@ class LogLayout:
 
 
 class AmbiguousDatesError(DataFileError):
-    """Dates whose day and month could be either way round; ``example`` is one of them."""
+    """The error raised when the day/month order is ambiguous; ``example`` holds one such date."""
 
     def __init__(self, key: str, first: str) -> None:
         hint = "say which stands first with date_order: dmy or date_order: mdy"
@@ -93,7 +94,7 @@ class AmbiguousDatesError(DataFileError):
 
 
 class MissingDatesError(DataFileError):
-    """Times of day without a date."""
+    """The error raised when a log has times of day but no dates."""
 
     def __init__(self, key: str, found: str) -> None:
         hint = "if another column has the date, name it as day"
@@ -102,7 +103,7 @@ class MissingDatesError(DataFileError):
 
 @dataclass(frozen=True)
 class LogSources:
-    """The files of a log as they were read, to show rows of; and their columns by what they mean."""
+    """A log's original files and raw tables, used to show example rows, and their columns by role."""
 
     files: tuple[DataFile, ...]
     tables: tuple[RawTable, ...]
@@ -110,17 +111,17 @@ class LogSources:
 
     @property
     def folder(self) -> Path:
-        """Folder of the first file, which may hold an analyst's own names."""
+        """The folder of the first file, which can contain the user's own column names."""
         return self.files[0].path.parent
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Names of the files and of their columns."""
+        """The names of all the log's files and columns."""
         columns = (name for table in self.tables for name in table.cells.columns)
         return tuple(dict.fromkeys([*(file.shown for file in self.files), *columns]))
 
     def example(self, rows: pl.DataFrame) -> str:
-        """File, number and text of the first of some rows."""
+        """Return the file name, row number and text of the first of the given rows."""
         file, row = int(rows["file"][0]), int(rows["row"][0])
         table = self.tables[file]
         cells = ["" if cell is None else str(cell) for cell in table.cells.row(row)]
@@ -130,12 +131,12 @@ class LogSources:
 
 
 class UnusableLogError(Exception):
-    """A log that cannot be read.
+    """The error raised when a log cannot be read.
 
     Parameters
     ----------
-    faults : what is wrong with files as a whole, by the file.
-    problems : what is wrong with rows.
+    faults : errors that concern a whole file, each with its file.
+    problems : problems with individual rows.
     """
 
     def __init__(
@@ -147,23 +148,23 @@ class UnusableLogError(Exception):
 
 @dataclass(frozen=True)
 class LogRows:
-    """All rows of a log, in the order of its files."""
+    """All rows of a log, in file order."""
 
-    # ``file`` and ``row``, their numbers from 0, ``ragged``, ``unread`` where a time or duration cannot
-    # be read, and the columns by what they mean; local times, and durations in seconds. Where clocks
-    # changed, ``started_ahead_s`` and the like say by how much local time was ahead of UTC.
+    # The columns by role, with local times and durations in seconds, plus ``file`` and ``row`` (numbered from
+    # 0), ``ragged`` (too many cells) and ``unread`` (an unreadable time or duration). If the clocks changed,
+    # columns such as ``started_ahead_s`` hold the UTC offset.
     rows: pl.DataFrame
-    reading: tuple[str, ...]  # how the files and columns were read
-    sources: LogSources  # the files, to show rows of
+    reading: tuple[str, ...]  # notes on how the files and columns were read
+    sources: LogSources  # the original files, used to show example rows
 
 
 def read_column_names(file: DataFile, layouts: Sequence[LogLayout]) -> list[str]:
-    """Names of a file's columns, below whatever stands above a head that one of the layouts knows.
+    """Return a file's column names, taken from the first header row that one of the layouts accepts.
 
     Raises
     ------
-    UnusableLog
-        The file cannot be read.
+    UnusableLogError
+        If the file cannot be read.
     """
 
     def is_header(cells: Sequence[str | None]) -> bool:
@@ -186,29 +187,29 @@ def read_log_files(
     order: DateOrder | None = None,
     reader_class: type[LogFileReader] | None = None,
 ) -> LogRows:
-    """Read the files of a log.
+    """Read the files of a log into one table with columns named by role.
 
     Parameters
     ----------
-    layout : which columns it has.
-    columns : names of columns by what they mean; others are found by their names.
-    times : the columns of times that are wanted as such; others stay as they are written; None: all.
+    layout : the kind of log.
+    columns : column names by role, as given by the user. Other roles are found by name.
+    times : the timestamp roles to parse, by default all. Other columns are left as written.
     zone : time zone of the branch.
-    order : order of day, month and year where dates can be read in two ways.
-    reader_class : reads each file; None: by whole names of columns.
+    order : order of day, month and year for ambiguous dates.
+    reader_class : the reader for each file. The default matches whole column names.
 
     Raises
     ------
     InputError
-        There is no such order.
-    UnusableLog
-        With all that is wrong.
+        If ``order`` is invalid.
+    UnusableLogError
+        If any file cannot be read. All problems are reported at once.
     """
     wanted = layout.time_roles if times is None else times
     readers = [(reader_class or LogFileReader)(file, layout, columns, wanted, zone) for file in files]
     frames = [reader.read(parse_date_order(order)) for reader in readers]
     for at, reader in enumerate(readers):
-        # What somebody named holds for the files that have it.
+        # A column given by the user applies only to the files that have it.
         if elsewhere := reader.missing_roles - frozenset.intersection(
             *(other.missing_roles for other in readers)
         ):
@@ -216,7 +217,7 @@ def read_log_files(
             frames[at] = reader.read(parse_date_order(order))
     orders = {reader.order for reader in readers if reader.order is not None}
     if len(orders) == 1:
-        # Files of one machine write dates alike, and a short one may hold none that tells day from month.
+        # Files from one system share a date format, and a short file may have only ambiguous dates.
         known = next(iter(orders))
         for at, reader in enumerate(readers):
             if any(isinstance(fault, AmbiguousDatesError) for fault in reader.faults):
@@ -240,16 +241,16 @@ def read_log_files(
 
 
 class LogFileReader:
-    """Reads one file of a log.
+    """A reader for one file of a log.
 
     Attributes
     ----------
-    faults, problems : what is wrong with the file, and with rows of it.
-    notes : how it was read.
-    order : order of day and month that its dates tell, where they do.
-    table : its cells.
-    names : its columns by what they mean.
-    missing_roles : meanings for which somebody named a column that is not there.
+    faults, problems : errors in the file as a whole, and in individual rows.
+    notes : notes on how the file was read.
+    order : the day/month order inferred from the file's dates, if any.
+    table : the raw cells.
+    names : column names by role.
+    missing_roles : roles for which the user gave a column that the file lacks.
     """
 
     def __init__(
@@ -272,7 +273,7 @@ class LogFileReader:
         self._columns = dict(columns)
 
     def read(self, order: DateOrder | None) -> pl.DataFrame | None:
-        """The file's rows, columns named by what they mean; None where something is wrong with it."""
+        """Return the file's rows with columns named by role, or None if the file has an error."""
         self.faults, self.problems, self.notes = [], [], []
         try:
             self.table = self._read_table()
@@ -282,33 +283,33 @@ class LogFileReader:
             return None
 
     def forget_given_columns(self, roles: Collection[str]) -> None:
-        """Find the columns of some meanings by their names and cells, whatever somebody said."""
+        """Discard the user's column choices for some roles, so that they are detected automatically."""
         self._columns = {key: name for key, name in self._columns.items() if key not in roles}
 
     def find_columns(self, cells: pl.DataFrame) -> dict[str, str]:
-        """The table's columns by what they mean."""
+        """Return the table's column names by role."""
         return match_columns_by_name(cells.columns, self._layout.aliases, self._columns)
 
     @property
     def parsed_roles(self) -> frozenset[str]:
-        """Columns that are read as times or lengths, and not taken as they stand."""
+        """The roles whose columns are parsed as times or durations rather than copied unchanged."""
         return frozenset({"day", *self._times})
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Add to the times that were read those that follow from others."""
+        """Add derived times to ``parsed``; a hook for subclasses that does nothing by default."""
 
     def _read_table(self) -> RawTable:
         self.file, table = load_table(
             self.file, self._is_header, MAX_ROWS, keep_ragged=True, required=self._columns.values()
         )
         cells, dated = complete_dates(_blank_repeated_headers(table.cells), table.titles, self.file.path)
-        # polars 2.1 panics where columns of different pieces meet.
+        # polars 2.1 panics when it combines columns with different chunk layouts.
         return replace(
             table, cells=cells.rechunk(), form=join_messages(filter(None, (table.form, dated)), "{}, {}")
         )
 
     def _is_header(self, cells: Sequence[str | None]) -> bool:
-        # A column that somebody named may be misspelt.
+        # Also accept the layout's headers, because the user may have misspelt a column.
         named = bool(self._columns) and set(self._columns.values()) <= set(cells)
         return named or self._layout.is_header(cells)
 
@@ -333,7 +334,7 @@ class LogFileReader:
         if "day" in raw:
             raw |= {key: normalise_dotted_times(column) for key, column in raw.items() if key != "day"}
             if raw["day"].null_count() > MAX_MISSING_TIME_SHARE * cells.height:
-                # Reports write a date once, beside the first customer of the day.
+                # Some reports write the date only in the first row of each day.
                 raw["day"] = raw["day"].fill_null(strategy="forward")
         wanted = {key: column for key, column in raw.items() if key in self._times or key == "day"}
         parsed = self._parse_timestamps(wanted, self._infer_date_order(wanted, order))
@@ -367,14 +368,14 @@ class LogFileReader:
             and first in frame.columns
             and raw[first].dtype == pl.String
         ):
-            # A plain number in place of the first time is a total, not a time that cannot be read.
+            # A plain number in the required time column is a total, not an unreadable time.
             unreadable &= ~(
                 frame[first].is_null() & raw[first].str.contains(r"^[\d.]{1,7}$").fill_null(value=False)
             )
         return frame.with_columns(ragged=ragged, unread=unreadable)
 
     def _check_required_column(self, names: Mapping[str, str]) -> None:
-        """Refuse a table without the column without which a row says nothing."""
+        """Raise `DataFileError` if the table has no column for the layout's required role."""
         first = self._layout.required_role
         if first not in names:
             known = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
@@ -385,9 +386,9 @@ class LogFileReader:
             )
 
     def _flag_unreadable(self, parsed: Mapping[str, pl.Series]) -> pl.Series:
-        """Rows where a time or duration stands that cannot be read.
+        """Return a mask of the rows that contain an unreadable time or duration.
 
-        Where that holds for much of a column of which times are made, its rows are noted as problems.
+        If a column that is needed to derive times has many such rows, they are reported as problems.
         """
         cells = self.table.cells
         unreadable = pl.repeat(value=False, n=cells.height, eager=True)
@@ -406,7 +407,7 @@ class LogFileReader:
         return unreadable
 
     def _check_missing_times(self, frame: pl.DataFrame) -> None:
-        """Note the rows without their first time where they are so many that the column is in doubt."""
+        """Report the rows that lack the required time, if there are enough to suggest a wrong column."""
         name = self.names.get(self._layout.required_role)
         if name is None:
             return
@@ -420,12 +421,12 @@ class LogFileReader:
             self._report_rows(name, missing, "a date and time is required", "for example 2027-01-04 09:12:30")
 
     def _report_rows(self, name: str, rows: pl.Series, problem: str, hint: str) -> None:
-        """Note what stands in a column where the mask ``rows`` holds."""
+        """Record a problem for each cell of a column that is selected by the mask ``rows``."""
         bad_cells = [(row, self.table.cells[name][row]) for row in rows.arg_true().to_list()]
         self.problems += build_row_problems(self.file, name, bad_cells, problem, hint)
 
     def _infer_date_order(self, raw: Mapping[str, pl.Series], given: DateOrder | None) -> DateOrder:
-        """Order of day, month and year in the file's dates."""
+        """Return the order of day, month and year in the file's dates, checking any order given."""
         dates_by_key = {key: dates for key, column in raw.items() if (dates := find_ambiguous_dates(column))}
         if not dates_by_key:
             return given or "dmy"
@@ -458,7 +459,7 @@ class LogFileReader:
         return self.order
 
     def _parse_timestamps(self, raw: Mapping[str, pl.Series], order: DateOrder) -> dict[str, pl.Series]:
-        """Moments, from dates and times of day where they stand in two columns."""
+        """Parse the timestamp columns, combining times of day with a separate date column if needed."""
         has_day = "day" in raw
         unknown = pl.repeat(None, self.table.cells.height, dtype=pl.Datetime("us"), eager=True)
         times = {
@@ -503,7 +504,7 @@ class LogFileReader:
 
 
 def _blank_repeated_headers(cells: pl.DataFrame) -> pl.DataFrame:
-    """A table whose head stands there again above each page or group; those rows become empty."""
+    """Blank out header rows that are repeated above each page or group of a table."""
     texts = [name for name in cells.columns if cells[name].dtype == pl.String]
     if len(texts) < 2:
         return cells
@@ -515,7 +516,7 @@ def _blank_repeated_headers(cells: pl.DataFrame) -> pl.DataFrame:
 
 
 def _check_truncated_times(key: str, column: pl.Series) -> None:
-    """Refuse times such as 46:29.0, of which a spreadsheet has kept minutes and seconds alone."""
+    """Raise `DataFileError` for times such as 46:29.0, whose hour a spreadsheet has dropped."""
     known = column.drop_nulls()
     if column.dtype != pl.String or known.is_empty():
         return

@@ -1,4 +1,4 @@
-"""Text as it is meant, however a file was saved."""
+"""Detection of encodings and decimal marks, and normalisation of text and numbers."""
 
 from __future__ import annotations
 
@@ -7,18 +7,18 @@ import unicodedata
 from collections.abc import Iterable
 
 _CHINESE = re.compile(rb"[\xb0-\xf7][\xa1-\xfe]{3}|\d\xc4\xea\d")
-"""Two Chinese characters in a row, or the one for "year" after a digit."""
+"""Two consecutive Chinese characters, or the character for "year" after a digit, in GB encoding."""
 _NON_ASCII = re.compile(rb"[\x80-\xff]+")
 _DOUBLE_BYTE = re.compile(rb"[\x81-\xfe][\x40-\xfe]")
 _COMMON_CHINESE = re.compile(rb"[\xa1-\xd7][\xa1-\xfe]")
-"""Marks and the usual characters of Chinese; Cyrillic and Greek letters are mostly others."""
+"""Chinese punctuation and common characters; Cyrillic and Greek text mostly uses other bytes."""
 _POLISH = re.compile("[a-zó][¹³¿][a-zó]")
-"""What ą, ł and ż look like where a Central European text is taken for a Western one."""
+"""How ą, ł and ż appear when Central European text is decoded as Western European."""
 _MOJIBAKE = re.compile(
     r"\w*[a-zß-ÿ][‚„”†‡ˆ‰‹›˜™ŠŒŽŸ¡-§©¬®¯±-³µ¶¹¼-¿×÷][a-zß-ÿ]\w*|[À-ÖØ-öø-ÿ]{4,}"
     r"|\w*(?:ƒ\w|\ufffd|Ã[¡-¿€„†‡ˆ‰Š‹ŒŽ™š›œžŸ])\w*"
 )
-"""Signs amid small letters, accents only, or signs of no word: the text is in another encoding."""
+"""Evidence of a wrong encoding: symbols within words, runs of accents, or invalid characters."""
 
 _NUMBER_PATTERNS = {
     mark: re.compile(
@@ -26,33 +26,33 @@ _NUMBER_PATTERNS = {
     )
     for mark, group in ((".", ","), (",", "."))
 }
-"""Numbers by the sign before their decimals; thousands may be set apart."""
+"""Number patterns by decimal mark, with optional thousands separators."""
 _MONTH = re.compile(r"\d{1,2}\.(?:19|20)\d\d")
 """A month such as 03.2027, which looks like a number."""
 
 NULL_MARKERS = (
     "", "none", "null", "nan", "n/a", "unknown", "#n/a", "#ref!", "#value!", "#div/0!", "#name?", "#num!",
 )  # fmt: skip
-"""What machines and spreadsheets write in place of something that is not known, in small letters."""
+"""The markers, in lower case, that systems and spreadsheets write for a missing value."""
 BLANK_MARKERS = (*NULL_MARKERS, "-")
-"""The same in place of a name; a dash among numbers may be 0."""
+"""The markers for a missing name, which include a dash; among numbers, a dash can mean 0."""
 
 UNICODE_SPACES = dict.fromkeys(map(ord, "\u0085\u00a0\u2007\u2028\u2029\u202f\u3000"), " ")
-"""Spaces and breaks within a line that web pages and text programs write, for `str.translate`."""
+"""A `str.translate` table that replaces Unicode spaces and line separators with a plain space."""
 
 
 def normalise_text(text: str) -> str:
-    """A name without copied spaces, and with accents as one character, where macOS may write two."""
+    """Return text with plain spaces and composed accents (NFC), which macOS may have decomposed."""
     return text if text.isascii() else unicodedata.normalize("NFC", text.translate(UNICODE_SPACES))
 
 
 def detect_encoding(raw: bytes) -> str:
-    """Encoding of a text file: UTF-8 or 16, with or without a mark, or else what old spreadsheets write.
+    """Return the encoding of a text file: UTF-8, UTF-16 or a legacy spreadsheet code page.
 
     Raises
     ------
     ValueError
-        It is none of these; the message is a word that would come out wrong.
+        If the encoding is none of these. The message is a word that would be garbled.
     """
     if raw[:2] in (b"\xff\xfe", b"\xfe\xff"):
         return "utf-16"
@@ -60,7 +60,7 @@ def detect_encoding(raw: bytes) -> str:
         return "utf-16-le"
     non_ascii = set(_NON_ASCII.findall(raw))
     valid_utf8 = sum(letters.decode("utf-8", "ignore").encode() == letters for letters in non_ascii)
-    # Machines cut long names in the middle of a character.
+    # Tolerate some invalid bytes, because systems truncate long names in the middle of a character.
     if not non_ascii or valid_utf8 > len(non_ascii) / 2:
         return "utf-8-sig"
     pairs = _DOUBLE_BYTE.findall(raw)
@@ -78,10 +78,10 @@ def detect_encoding(raw: bytes) -> str:
 
 
 def detect_decimal_mark(texts: Iterable[str], separator: str) -> tuple[str, bool]:
-    """Sign before the decimals of a file's numbers, and whether that is certain.
+    """Return the decimal mark of a file's numbers, and whether it is certain.
 
-    12,5 and 0.125 tell it, and commas between cells. 1.250 alone does not: it is taken for a thousand where
-    other numbers have no sign at all, as those below a thousand would.
+    Values such as 12,5 or 0.125 determine the mark, as does a comma separator. 1.250 alone is ambiguous: it
+    is read as 1250 if other numbers have no mark at all, as numbers below 1000 would.
     """
     marks = set()
     for text in texts:
@@ -95,18 +95,18 @@ def detect_decimal_mark(texts: Iterable[str], separator: str) -> tuple[str, bool
     if separator == "," or marks <= {""}:
         return ".", True
     only_mark = min(marks - {""})
-    # Spreadsheets put semicolons between cells where the comma stands before decimals.
+    # Spreadsheets use semicolons as separators in locales with a decimal comma.
     if "" not in marks or (only_mark, separator) == (",", ";"):
         return only_mark, True
     return ("," if only_mark == "." else "."), False
 
 
 def normalise_number(text: str, mark: str) -> str | None:
-    """A number as 1250.5, whatever it was written like; None where the text is none.
+    """Rewrite a number in the form 1250.5, or return None if the text is not a number.
 
     Parameters
     ----------
-    mark : the one before decimals, where a number can be read in two ways.
+    mark : the decimal mark to assume if the number is ambiguous.
     """
     text = unicodedata.normalize("NFKC", text).strip()
     for point in sorted(_NUMBER_PATTERNS, key=lambda other: other != mark):

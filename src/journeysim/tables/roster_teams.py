@@ -1,4 +1,4 @@
-"""Find the team of each row of a roster, and the staff groups that a team's name refers to."""
+"""Detection of each roster row's team, and matching of team names to staff groups."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from journeysim.tables.spreadsheets import Cell, format_cell
 def find_row_teams(
     header_rows: Sequence[Sequence[Cell]], rows: Sequence[Sequence[Cell]], day_columns: Collection[int]
 ) -> list[str]:
-    """Return the team of each row, from a team column or from headings between the rows; "" for none.
+    """Return each roster row's team, from a team column or section headings; "" if it has none.
 
     Parameters
     ----------
-    header_rows : the rows that may hold the headings of the columns.
-    rows : the rows below them, without the legend.
+    header_rows : the rows that can contain the column headings.
+    rows : the rows below the headings, excluding the legend.
     day_columns : the positions of the columns with shifts.
     """
     has_shifts = [any(isinstance(row[at], str) for at in day_columns) for row in rows]
@@ -29,7 +29,7 @@ def find_row_teams(
         spellings: dict[str, str] = {}
         cells = [cell and spellings.setdefault(normalise_name(cell), cell) for cell in cells]
         named = [cell for cell in cells if cell]
-        # A merged cell holds its text only in its first row; where teams are repeated, empty means none.
+        # Fill down merged cells, whose text is only in the first row. If teams repeat, a blank means no team.
         return _fill_down(cells) if len(named) == len(set(named)) else [cell or "" for cell in cells]
     labels = [[cell for cell in row if isinstance(cell, str)] for row in rows]
     headings = [
@@ -41,7 +41,7 @@ def find_row_teams(
 
 
 def match_team_groups(team: str, groups: Collection[str]) -> list[str]:
-    """Return the staff groups that a team may mean: by name, else by kind, as Schalter for tellers."""
+    """Return the staff groups that match a team by name or by synonym, such as Schalter for tellers."""
     same = [group for group in groups if _to_singular(group) == _to_singular(team)]
     kind = _classify_team(team)
     return same or [group for group in groups if kind and _classify_team(group) == kind]
@@ -50,7 +50,7 @@ def match_team_groups(team: str, groups: Collection[str]) -> list[str]:
 def _find_team_column(
     header_rows: Sequence[Sequence[Cell]], people: Sequence[Sequence[Cell]], day_columns: Collection[int]
 ) -> int | None:
-    """Return the column with a team heading or, beside the names, with a few texts in blocks of rows."""
+    """Return the index of a roster's team column, identified by its heading or by repeated values."""
     width = len(header_rows[-1])
     texts: Mapping[int, list[str]] = {
         at: values
@@ -93,7 +93,7 @@ def _to_singular(name: str) -> str:
 
 
 def _classify_team(name: str) -> str:
-    """Return the kind of team that a name tells, such as "tellers"; "" if it tells none."""
+    """Return the kind of team that a name refers to, such as "tellers", or "" if it is unknown."""
     words = {
         kind: find_longest_word(normalise_name(name), aliases)
         for kind, aliases in get_known_names("teams").items()

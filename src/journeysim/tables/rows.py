@@ -1,6 +1,6 @@
-"""Rows of a data file: read within bounds, checked one by one.
+"""Reading and row-by-row validation of the data files that a map refers to.
 
-A problem with a row names the file and the row (counted from 1, the header not counted).
+A problem in a row is reported with the file name and the row number (from 1, excluding the header).
 """
 
 from __future__ import annotations
@@ -37,28 +37,27 @@ from journeysim.tables.timestamps import (
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 MAX_ROW_PROBLEMS = 10
-"""Rows of one kind of problem that are shown; the rest are counted."""
+"""Maximum number of rows listed for one kind of problem; further rows are only counted."""
 _SAMPLE_ROWS = 200
 
 
 class RowReader:
-    """The rows of a data file.
+    """A reader that parses and validates the columns of a data file that a map refers to.
 
     Parameters
     ----------
-    columns : names of the columns by the keys under which the map names them.
-    max_rows : rows that the file may have.
-    frame : the rows where they have been read, columns named by the keys, and by ``row`` the number of each,
-        from 0.
+    columns : the file's column names, by map key.
+    max_rows : maximum number of rows allowed.
+    frame : the rows, if already loaded, with columns named by map key and a zero-based ``row`` column.
 
     Attributes
     ----------
-    problems : what is wrong with rows read so far.
+    problems : the problems found in the rows read so far.
 
     Raises
     ------
-    DataFault
-        The file cannot be used as a whole; so for all methods.
+    DataFileError
+        If the file as a whole is unusable. Any method can raise this error.
     """
 
     def __init__(
@@ -76,21 +75,21 @@ class RowReader:
         )
 
     def has_column(self, key: str) -> bool:
-        """Whether the map names a column under ``key``."""
+        """Return whether the map specifies a column for ``key``."""
         return key in self._names
 
     def get_raw(self, key: str) -> pl.Series:
-        """The column as the file has it."""
+        """Return a column exactly as it was read from the file."""
         return self._frame[key]
 
     def report_rows(self, key: str, rows: pl.Series, problem: str, hint: str = "") -> None:
-        """Note the rows where the mask ``rows`` holds."""
+        """Record a problem for each row that is selected by the mask ``rows``."""
         raw = self._frame[key]
         bad_cells = [(self._frame["row"][row], raw[row]) for row in rows.arg_true().to_list()]
         self.problems += build_row_problems(self._file, self._names[key], bad_cells, problem, hint)
 
     def read_dates_and_minutes(self) -> tuple[pl.Series | None, pl.Series]:
-        """Date and minute of the day of each row; no dates where there are times of day alone."""
+        """Return each row's date and minute of the day; the dates are None if the file has only times."""
         if self.has_column("day"):
             minutes = self.read_minutes()
             moments = pl.DataFrame({"day": self.read_dates(), "days": minutes // MINUTES_PER_DAY})
@@ -109,7 +108,7 @@ class RowReader:
         return local.dt.date(), to_minute_of_day(local)
 
     def read_minutes(self) -> pl.Series:
-        """Minute of the day of each row, from a column of times of day; 25:00 is one on the next morning."""
+        """Return each row's time of day in minutes after midnight; 25:00 means 1:00 on the next day."""
         column = self._frame["time"]
         hour = (
             column.cast(pl.String).str.extract(r"^\s*(2[4-9]|3[01]):[0-5]\d(?::[0-5]\d)?\s*$").cast(pl.Int64)
@@ -124,7 +123,7 @@ class RowReader:
         return to_minute_of_day(local) + MINUTES_PER_DAY * hour.is_not_null().cast(pl.Int64)
 
     def read_dates(self) -> pl.Series:
-        """Date of each row, from a column of dates."""
+        """Return the date of each row from the date column."""
         local = self._read_times("day", ("day", "moment"), "a column of dates is required")
         self.report_rows("day", local.is_null(), "a date is required", "2027-01-04")
         return local.dt.date()
@@ -137,7 +136,7 @@ class RowReader:
         hint: str = "",
         column: pl.Series | None = None,
     ) -> pl.Series:
-        """A column of times of certain kinds, or another in its place; null where a text is none."""
+        """Parse a column, or its replacement ``column``, as times of given kinds; invalid cells are null."""
         column = self._frame[key] if column is None else column
         column = normalise_dotted_times(column) if "clock" in kinds else column
         column = resolve_date_formats(column)
@@ -155,12 +154,12 @@ class RowReader:
         return pl.repeat(None, len(column), dtype=pl.Datetime("us"), eager=True)
 
     def read_indices(self, key: str, names: list[str]) -> IntArray | None:
-        """Place of each row's name among ``names``; None where the map names no such column."""
+        """Return the index in ``names`` of each row's value, or None if the map specifies no column."""
         if not self.has_column(key):
             return None
         column = self.read_text(key)
         places = {name: place for place, name in enumerate(names)}
-        # A map may have a name such as '=A, whose apostrophe is removed from cells as a formula guard.
+        # A map can have a name such as '=A, whose apostrophe is stripped from cells as a formula escape.
         places = {unescape_cell(name): place for name, place in places.items()} | places
         indices = column.replace_strict(places, default=None, return_dtype=pl.Int64)
         bad = indices.is_null()
@@ -172,19 +171,19 @@ class RowReader:
         return array
 
     def read_text(self, key: str) -> pl.Series:
-        """Column of text, without spaces around it."""
+        """Return a text column with surrounding whitespace removed."""
         column = self._frame[key]
         if column.dtype not in (pl.String, pl.Categorical, pl.Enum):
             raise DataFileError(key, "a column of text is required", str(column.dtype))
         return column.cast(pl.String).str.strip_chars()
 
     def read_optional_minutes(self, key: str) -> FloatArray:
-        """Column of minutes of 0 or more; NaN where a cell is empty."""
+        """Return a column of non-negative minutes, with NaN for empty cells."""
         problem = "minutes of 0 or more are required"
         return self._read_optional_numbers(key, lambda values: values >= 0, problem)
 
     def read_optional_shares(self, key: str) -> FloatArray:
-        """Column of shares between 0 and 1; NaN where a cell is empty."""
+        """Return a column of shares between 0 and 1, with NaN for empty cells."""
         problem = "a share above 0 and below 1 is required"
         return self._read_optional_numbers(key, lambda values: (values > 0) & (values < 1), problem)
 
@@ -200,7 +199,7 @@ class RowReader:
         return array
 
     def read_counts(self, key: str, maximum: int) -> pl.Series:
-        """Column of whole numbers from 0 to ``maximum``."""
+        """Return a column of whole numbers from 0 to ``maximum``."""
         values = parse_numbers(self._frame[key])
         bad = values.is_null() | (values < 0) | (values > maximum) | (values != values.round())
         self.report_rows(
@@ -210,14 +209,14 @@ class RowReader:
 
 
 def to_minute_of_day(times: pl.Series) -> pl.Series:
-    """Minute of the day of moments."""
+    """Convert timestamps to minutes after midnight."""
     return (times - times.dt.truncate("1d")).dt.total_microseconds() / 60_000_000
 
 
 def build_row_problems(
     file: DataFile, column: str, rows: list[tuple[int, object]], problem: str, hint: str = ""
 ) -> list[Problem]:
-    """Problems with rows of a column: ``rows`` are (row from 0, what was found); the first ones are shown."""
+    """Return problems for the first few bad cells, given as (row index, value), and count the rest."""
     problems = []
     for row, cell in rows[:MAX_ROW_PROBLEMS]:
         shown = lazy_format("nothing") if cell is None else preview_value(cell)
@@ -233,27 +232,29 @@ def build_row_problems(
 
 @dataclass(frozen=True)
 class DataFile:
-    """A data file named in a map."""
+    """A data file that a map refers to."""
 
-    path: Path  # the file, symlinks resolved
-    shown: str  # its name in messages
-    is_text: bool  # whether it is a text file, whose rows are lines
-    above: int = 0  # lines above the head of its table, known once it is read
+    path: Path  # with symlinks resolved
+    shown: str  # the file's name in messages
+    is_text: bool  # whether each row is a line of text
+    above: int = 0  # lines above the header, known once the file has been read
 
     def line_of(self, row: int) -> int:
-        """Line of a row, the first being 0; 0 where rows are no lines."""
+        """Return the line number of a zero-based data row, or 0 if the file is not a text file."""
         return self.above + row + 2 if self.is_text else 0
 
 
 def check_data_file(path: Path, shown: str, found: str) -> DataFile:
-    """A file that is there, where it is a table of a usable size; messages say ``found``.
+    """Check the type and size of an existing file and return it as a `DataFile`.
+
+    ``found`` is the value that error messages show.
 
     Raises
     ------
-    DataFault
-        It is none.
+    DataFileError
+        If the file is not a table, or is empty or too large.
     """
-    # Phone systems write logs without an ending, such as queue_log and queue_log.1.
+    # Phone systems write logs without an extension, such as queue_log and queue_log.1.
     if path.suffix.lower() not in TABLE_SUFFIXES and not re.fullmatch(r"(\.\d+)?", path.suffix):
         raise DataFileError("file", "a .csv, .xlsx or .parquet file is required", found)
     check_file_size(path, found)
@@ -270,7 +271,7 @@ def load_table(
     keep_ragged: bool = False,
     required: Collection[str] = (),
 ) -> tuple[DataFile, RawTable]:
-    """The table of a file that has some rows, and not too many; the file then knows where they stand."""
+    """Load a file's table, check its number of rows, and record the header's position in the file."""
     table = read_table(file.path, is_header, max_rows, keep_ragged=keep_ragged, required=required)
     if table.cells.height > max_rows:
         raise DataFileError("file", lazy_format("a data file has at most {} rows", max_rows), file.shown)
@@ -280,9 +281,9 @@ def load_table(
 
 
 def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tuple[DataFile, pl.DataFrame]:
-    """The file, with what is known once it is read, and the columns that a map names, by the map's keys.
+    """Load the columns that a map specifies, renamed to the map's keys, with the updated file.
 
-    ``row`` has the number of each row, from 0. Empty cells are null, and empty rows are left out.
+    The ``row`` column holds zero-based row numbers. Empty cells are null, and empty rows are dropped.
     """
     file, table = load_table(file, set(columns.values()).issubset, max_rows, required=columns.values())
     frame = table.cells
@@ -295,7 +296,7 @@ def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tup
                 preview_value(name),
                 suggest_name(name, frame.columns),
             )
-    # Spreadsheets leave rows of separators below a table.
+    # Spreadsheets can leave rows with only separators below a table.
     nothing = [pl.col(pl.String).str.strip_chars().fill_null("") == "", pl.exclude(pl.String).is_null()]
     empty = frame.select(pl.all_horizontal(*nothing)).to_series()
     frame = frame.select(pl.col(name).alias(key) for key, name in columns.items())
@@ -303,10 +304,10 @@ def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tup
 
 
 def to_polars(table: Any) -> pl.DataFrame:
-    """A DataFrame of pandas as one of polars; one of polars as it is."""
+    """Convert a pandas DataFrame to polars; return a polars DataFrame unchanged."""
     if isinstance(table, pl.DataFrame):
         return table
     table = table.reset_index() if any(name is not None for name in table.index.names) else table
-    # Python's own values need no pyarrow, and a column may mix numbers and names.
+    # Convert through Python objects, which needs no pyarrow and allows mixed numbers and text.
     values = table.astype(object).where(table.notna(), None).to_dict("list")
     return pl.DataFrame({str(name): column for name, column in values.items()}, strict=False)

@@ -1,4 +1,4 @@
-"""Convert the rows and columns of a sheet that hold Excel's serial numbers to dates and times."""
+"""Conversion of Excel serial numbers in a sheet's rows and columns to dates and times."""
 
 from __future__ import annotations
 
@@ -13,14 +13,15 @@ _EPOCH = datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet has no time zone)
 _FIRST_DAY, _LAST_DAY = 32_874, 73_050
 """The serial numbers of 1990-01-01 and 2099-12-31."""
 _MAX_TYPICAL_GAP_DAYS = 31
-"""Dates of a table usually lie at most this far apart; large counts are scattered more widely."""
+"""Maximum median gap between a table's dates; large counts are scattered more widely."""
 _STEP_MIN = 5
 
 
 def convert_serial_dates(sheet: Sheet) -> Sheet | None:
-    """Return the sheet with 46447 as 2027-03-01 and 0.375 as 09:00; None if it has no such numbers.
+    """Convert serial numbers in a sheet to dates and times, or return None if there are none.
 
-    A row or column is converted only if all its numbers are dates close together, or all are regular times.
+    For example, 46447 becomes 2027-03-01 and 0.375 becomes 09:00. A row or column is converted only if all
+    its numbers are dates close together, or all are regularly spaced times.
     """
     rows, _ = to_rows_and_columns(sheet)
     across = [_convert_line(row) for row in rows]
@@ -32,7 +33,7 @@ def convert_serial_dates(sheet: Sheet) -> Sheet | None:
 
 
 def _convert_line(line: Sequence[Cell]) -> list[Cell] | None:
-    """Convert the numbers of a row or column; None if they are no dates or times."""
+    """Convert the serial numbers in a row or column, or return None if they are not dates or times."""
     numbers = [cell for cell in line if isinstance(cell, int | float)]
     if not numbers:
         return None
@@ -52,7 +53,7 @@ def _are_dates(numbers: Sequence[float]) -> bool:
 
 
 def _are_times(numbers: Sequence[float]) -> bool:
-    """Whether numbers are fractions of a day at multiples of five minutes, and not averages such as 0.25."""
+    """Return whether numbers are fractions of a day in 5-minute steps, and not averages such as 0.25."""
     if not all(0 <= number < 1 for number in numbers):
         return False
     minutes = {number * MINUTES_PER_DAY for number in numbers}

@@ -1,6 +1,6 @@
-"""Tables as people keep them: text of any separator, decimal sign and encoding, workbooks and web pages.
+"""Reading of tables from workbooks, web pages, Parquet files and delimited text in any encoding.
 
-`read_table` gives columns below a head, whatever stands above it, and `read_sheets` the cells.
+`read_table` returns the columns below a header, skipping any titles. `read_sheets` returns the raw cells.
 """
 
 from __future__ import annotations
@@ -45,33 +45,33 @@ from journeysim.tables.workbooks import RawRows, read_workbook
 TABLE_SUFFIXES = frozenset(
     {".csv", ".tsv", ".txt", ".dat", ".log", ".xlsx", ".xlsm", ".xlsb", ".xls", ".et", ".ods", ".parquet"}
 )
-"""Endings of tables; which of them a file has says little of what it is: see `detect_file_kind`."""
+"""Accepted file extensions; the actual format is detected from the content by `detect_file_kind`."""
 
 Cell = str | float | date | time | None
 Sheet = list[list[Cell]]
 HeaderPredicate = Callable[[Sequence[str | None]], bool]
-"""Whether a row of cells is the head of the table that is looked for."""
+"""A function that returns whether a row is the header of the table being searched for."""
 
 _SAMPLE_LINES = 50
 _HEADER_SEARCH_ROWS = 1000
 MAX_CELL_LENGTH = csv.field_size_limit()
 _LOSSY_UTF8 = "utf-8"
-"""Encoding of a text that is UTF-8 but for some characters; others are "utf-8-sig"."""
+"""The encoding label for UTF-8 with some invalid characters; valid UTF-8 is "utf-8-sig"."""
 _FORMATTED_NUMBER = r"^[-+]?\d+(?:[.,\s'’]\d+)+$|^[-+]?[0-9]*[０-９]"
-"""Numbers that may be written otherwise than as 1250."""
+"""Numbers that contain separators or full-width digits and may need normalising."""
 _TIMESTAMP = re.compile(r"\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}[ T]+\d{1,2}:\d\d")
 _FULL_WIDTH = {**{0xFF10 + digit: str(digit) for digit in range(10)}, 0xFF1A: ":", 0xFF0F: "/", 0xFF0D: "-"}
-"""Digits and the signs between them as Chinese and Japanese keyboards write them."""
+"""A translation table for the full-width digits and punctuation of Chinese and Japanese keyboards."""
 _OFFSET = re.compile(rb"[\x05\x06]\0\0\0([-+]\d\d:?\d\d)\0")
-"""A text such as +05:30, with its length before it."""
+"""A length-prefixed UTC offset, such as +05:30, in an Arrow schema."""
 _NEEDS_NORMALISING = "[\u00a0\u2007\u202f\u3000\u0300-\u036f]"
-"""What `normalise_text` changes."""
+"""The characters that `normalise_text` changes."""
 _FULL_WIDTH_TIME = r"[０-９]\D|\d：\d"
-"""Dates and times in `_FULL_WIDTH`."""
+"""Dates and times written with `_FULL_WIDTH` characters."""
 
 
 def detect_file_kind(path: Path) -> Literal["text", "workbook", "web page", "parquet"]:
-    """What a table is, whatever its ending says: machines write text and web pages as .xls."""
+    """Detect a file's format from its content, because some systems save text or HTML as .xls."""
     with path.open("rb") as stream:
         start = stream.read(200)
     if start.startswith(b"PAR1"):
@@ -83,7 +83,7 @@ def detect_file_kind(path: Path) -> Literal["text", "workbook", "web page", "par
 
 
 class SheetTitle(NamedTuple):
-    """What may tell the day of some rows: the name of their sheet, and the text above them."""
+    """The sheet name and title text of a block of rows, either of which can contain their date."""
 
     sheet: str
     above: str
@@ -92,29 +92,27 @@ class SheetTitle(NamedTuple):
 
 @dataclass(frozen=True)
 class RawTable:
-    """Columns below a head."""
+    """A table as read from a file, before its columns are interpreted."""
 
-    cells: pl.DataFrame  # one column a name; texts, except in a Parquet file; what is empty is null
+    cells: pl.DataFrame  # text columns, except from a Parquet file; empty cells are null
     form: str = ""  # how the file was read, such as "separator ;, encoding cp1252"
-    above: int = 0  # lines of a text file above the head
-    # text of the rows with more cells than the head, by their number from 0; in ``cells`` they are
-    # empty
+    above: int = 0  # lines above the header in a text file
+    # text of the rows with more cells than the header, by row index; these rows are empty in ``cells``
     ragged: Mapping[int, str] = field(default_factory=dict)
-    # by column, a number that can be read in two ways, such as 1.250
+    # an example of an ambiguous number, such as 1.250, by column
     unclear: Mapping[str, str] = field(default_factory=dict)
-    # what stands above the head, and the name of the sheet, with the rows to which it belongs
+    # the sheet name and title of each block of rows
     titles: Sequence[SheetTitle] = ()
-    skipped: Sequence[
-        str
-    ] = ()  # columns of a very wide table that were not read; see `choose_columns_to_read`
+    # columns of a very wide table that were not read; see `choose_columns_to_read`
+    skipped: Sequence[str] = ()
 
     def refuse_unclear(self, key: str, name: str) -> None:
-        """Refuse a column of numbers, to be told at a key of the map, that could be others.
+        """Check that the numbers in a column are unambiguous.
 
         Raises
         ------
-        DataFault
-            So it is.
+        DataFileError
+            If the column's decimal mark is ambiguous. The error is reported at the map key ``key``.
         """
         if text := self.unclear.get(name):
             digits = re.sub(r"\D", "", text)
@@ -123,7 +121,7 @@ class RawTable:
 
 
 def _require_encoding(raw: bytes) -> str:
-    """Encoding of a text file."""
+    """Return the encoding of a text file, or raise `DataFileError` if it is not recognised."""
     try:
         return detect_encoding(raw)
     except ValueError as error:
@@ -132,7 +130,7 @@ def _require_encoding(raw: bytes) -> str:
 
 
 def detect_separator(text: str) -> str:
-    """Separator of a text file: the mark that most of its first lines have equally often."""
+    """Return the separator that occurs equally often in the largest number of a text's first lines."""
     lines = [line for line in text[: 1 << 20].splitlines()[:_SAMPLE_LINES] if line.strip()]
 
     def score_separator(mark: str) -> tuple[int, int]:
@@ -144,12 +142,12 @@ def detect_separator(text: str) -> str:
 
 
 def read_sheets(path: Path, sheet: str | None = None) -> dict[str, Sheet]:
-    """Cells of a file's sheets by name; a text file is one sheet.
+    """Return the cells of a file's sheets by sheet name; a text file counts as one sheet.
 
     Raises
     ------
-    DataFault
-        The file cannot be read, is too large, or has no such sheet.
+    DataFileError
+        If the file cannot be read, is too large, or does not have the requested sheet.
     """
     check_file_size(path)
     kind, budget = detect_file_kind(path), CellBudget(MAX_GRID_CELLS)
@@ -177,13 +175,13 @@ def read_sheets(path: Path, sheet: str | None = None) -> dict[str, Sheet]:
 
 
 def _parse_csv_rows(text: str, separator: str, row_limit: int | None = None) -> list[tuple[int, list[str]]]:
-    """Cells of a text by row, each with the number of lines down to its end.
+    """Parse CSV text into rows, each with the number of the line on which it ends.
 
-    A mark as in 12" opens a cell that never closes: then marks are letters like others.
+    If a quotation mark is never closed, as in 12", quotation marks are treated as ordinary characters.
     """
     quoting_modes: tuple[Literal[0, 3], ...] = (csv.QUOTE_MINIMAL, csv.QUOTE_NONE)
     for quoting in quoting_modes[1:] if row_limit is None and text.count('"') % 2 else quoting_modes:
-        # Lines may also end as old Macs ended them.
+        # Also accept the carriage-return line endings of classic Mac OS.
         reader = csv.reader(io.StringIO(text, newline=None), delimiter=separator, quoting=quoting)
         with suppress(csv.Error):
             return [(reader.line_num, row) for row in islice(reader, row_limit)]
@@ -203,12 +201,12 @@ def read_table(
     keep_ragged: bool = False,
     required: Collection[str] = (),
 ) -> RawTable:
-    """Columns of a file below the first row that ``is_header`` takes, or else below the first.
+    """Read a table whose header is the first row that ``is_header`` accepts, or the first row.
 
     Parameters
     ----------
-    row_limit : rows after which reading stops, one more than wanted being read.
-    keep_ragged : whether rows with more cells than the head are told instead of refused.
+    row_limit : maximum number of rows. One extra row is read, so that the caller can detect an excess.
+    keep_ragged : whether to record rows with more cells than the header instead of raising an error.
     required : columns that are read even from a very wide table.
     """
 
@@ -249,7 +247,7 @@ def read_table(
         else _find_header(rows, is_header) or _find_header(rows, any) or ([], 0)
     )
     above = lines[top][0]
-    line_end = "\n" if "\n" in text else "\r"  # as old Macs ended them
+    line_end = "\n" if "\n" in text else "\r"  # classic Mac OS line endings
     places = _index_columns(names)
     chosen, skipped = choose([*places], text.count(line_end) * path.stat().st_size // len(start))
     read = [*(places[name] for name in chosen), len(names)]
@@ -278,22 +276,22 @@ def read_table(
 
 
 def read_parquet_columns(path: Path) -> list[str]:
-    """Names of the columns of a Parquet file.
+    """Return the column names of a Parquet file.
 
     Raises
     ------
-    DataFault
-        It cannot be read.
+    DataFileError
+        If the file cannot be read.
     """
     with convert_read_errors():
         return list(pl.read_parquet_schema(_open_parquet(path)[0]))
 
 
 def _open_parquet(path: Path) -> tuple[Path | io.BytesIO, str]:
-    """A Parquet file as polars can read it, and the distance from UTC that it has in place of a time zone.
+    """Return a Parquet source that polars can read, and any fixed UTC offset used as its time zone.
 
-    Polars ends at such a distance. It stands only in a schema of Arrow, in base64 at the end of the file;
-    without that schema the times are read in UTC.
+    Polars aborts on a fixed offset. The offset appears only in the base64 Arrow schema at the end of the
+    file; if that schema is hidden, the times are read as UTC.
     """
     with path.open("rb") as stream:
         stream.seek(-8, os.SEEK_END)
@@ -308,14 +306,14 @@ def _open_parquet(path: Path) -> tuple[Path | io.BytesIO, str]:
 
 
 def _apply_utc_offset(cells: pl.DataFrame, offset: str) -> pl.DataFrame:
-    """Times in UTC as texts with their distance from it, as other files have them."""
+    """Convert UTC timestamps to local-time text with an offset suffix, as found in other formats."""
     sign, hours, minutes = offset[0], offset[1:3], offset[-2:]
     local = pl.selectors.datetime(time_zone="*").dt.offset_by(f"{sign.strip('+')}{hours}h{minutes}m")
     return cells.with_columns(local.dt.strftime(f"%Y-%m-%d %H:%M:%S%.6f{sign}{hours}:{minutes}"))
 
 
 def _name_headerless_columns(rows: Sequence[Sequence[str | None]]) -> list[str | None]:
-    """Names for the columns of a table whose first row has a time, as the next; none where it has a head."""
+    """Return default column names if a table has no header row, and an empty list otherwise."""
     texts = [[cell or "" for cell in row] for row in rows]
     if names := infer_headerless_names(texts):
         return [*names]
@@ -326,7 +324,7 @@ def _name_headerless_columns(rows: Sequence[Sequence[str | None]]) -> list[str |
 def _find_header(
     rows: Iterable[Sequence[str | None]], is_header: HeaderPredicate
 ) -> tuple[Sequence[str | None], int] | None:
-    """Names of columns, which may stand in two rows, and the number of rows down to them."""
+    """Return the column names, which can span two rows, and the number of rows up to the data."""
     for number, (row, below) in enumerate(pairwise(chain(rows, [[]])), 1):
         lower = _merge_header_rows(row, below)
         if is_header(row) or (lower and is_header(lower)):
@@ -335,7 +333,7 @@ def _find_header(
 
 
 def _index_columns(names: Sequence[str | None]) -> dict[str, int]:
-    """Where the column of each name stands; of two with the same name the second gets another."""
+    """Return the index of each column by name, adding a suffix to duplicate names."""
     places, seen = dict[str, int](), Counter[str]()
     for at, name in enumerate(names):
         if name:
@@ -353,7 +351,10 @@ def _read_csv_body(
     line_end: str,
     row_limit: int,
 ) -> tuple[pl.DataFrame, str]:
-    """Return columns of a text file below some lines, and its encoding; the last lies beyond the head."""
+    """Return selected columns of a text file below its header, and the encoding used.
+
+    The last column lies beyond the header, so that rows with extra cells can be detected.
+    """
     quote: str | None = '"'
     while True:
         try:
@@ -374,11 +375,11 @@ def _read_csv_body(
             )
         except pl.exceptions.ComputeError as error:
             if "utf-8" in str(error) and encoding == "utf-8-sig":
-                # The first character that is none may stand late in the file.
+                # The first invalid character can come after the sample that was used for detection.
                 whole = _require_encoding(path.read_bytes())
                 encoding = _LOSSY_UTF8 if whole == encoding else whole
             elif quote is not None and re.search("malformed|could not parse", str(error)):
-                quote = None  # a mark as in 12" opens no cell
+                quote = None  # a stray quotation mark, as in 12", does not open a cell
             else:
                 raise
         else:
@@ -386,16 +387,16 @@ def _read_csv_body(
 
 
 def _normalise_table(table: RawTable, separator: str) -> RawTable:
-    """A table without spaces around its cells, whose numbers are all written as 1250.5."""
+    """Strip whitespace from a table's cells and rewrite its numbers in the form 1250.5."""
     columns = [_normalise_column(column, separator) for column in table.cells]
     unclear = {column.name: number for column, number in columns if number}
     return replace(table, cells=pl.DataFrame([column for column, _ in columns]), unclear=unclear)
 
 
 def _normalise_column(column: pl.Series, separator: str) -> tuple[pl.Series, str]:
-    """A column for `_normalise_table`, and one of its numbers if they can be read in two ways."""
+    """Normalise one column, and return it with an example of an ambiguous number if it has any."""
     if column.str.contains(r'^$|^\s|[\s"]$').any():
-        # Exports write ="007" to keep a spreadsheet from reading 7.
+        # Exports write ="007" to stop a spreadsheet from converting it to 7.
         column = column.str.strip_chars().str.replace('^=?"(.*)"$', "$1").replace("", None)
     column = unescape_column(column)
     non_ascii = column.filter(column.str.len_bytes() > column.str.len_chars())
@@ -425,9 +426,9 @@ def _combine_sheets(
     is_header: HeaderPredicate,
     choose: Callable[[Sequence[str], int], Sequence[list[str]]],
 ) -> RawTable:
-    """The longest table with such a head, and those of other sheets that have most of its columns.
+    """Concatenate a workbook's longest table with the tables that share most of its columns.
 
-    ``choose`` splits the columns of a table with so many rows into those to read and those to skip.
+    ``choose`` takes the column names and the row count, and returns the columns to read and to skip.
     """
     heads = {
         name: _find_header(
@@ -445,7 +446,7 @@ def _combine_sheets(
     bodies = {name: sheets[name][head[1] :] for name, head in heads.items() if head and name in tables}
     rows = {name: len(body) for name, body in bodies.items()}
     known = tables[max(rows, key=lambda name: rows[name])].keys()
-    # Whoever copies a head by hand may write it with other capitals and spaces.
+    # Headers that were retyped by hand can differ in case and spacing.
     spelled = {"".join(column.casefold().split()): column for column in known}
     for name, below in tables.items():
         normalised = {column: spelled.get("".join(column.casefold().split()), column) for column in below}
@@ -464,7 +465,7 @@ def _combine_sheets(
         for column in chosen
     }
     if len(matching) > 1:
-        # A sheet may be that of a branch, a counter or a service; what goes with what tells.
+        # The sheet name can identify a branch, a counter or a service; its role is inferred later.
         cells.setdefault(
             "sheet", pl.Series([name for name in matching for _ in range(rows[name])], dtype=pl.String)
         )
@@ -488,12 +489,12 @@ def _join_cells(rows: Sequence[Sequence[Cell]]) -> str:
 
 
 def _build_text_column(rows: RawRows, at: int | None) -> pl.Series:
-    """Return a column of a sheet as a text file would hold it; all null if ``at`` is None."""
+    """Return a sheet's column as text, or an all-null column if ``at`` is None."""
     cells = [None] * len(rows) if at is None else [row[at] for row in rows]
     kinds = {*map(type, cells)}
     if datetime in kinds and date in kinds:
         cells = [datetime.combine(cell, time()) if type(cell) is date else cell for cell in cells]
-    if bool in kinds:  # as a key, True equals 1
+    if bool in kinds:  # as a dict key, True equals 1
         cells = [str(cell) if isinstance(cell, bool) else cell for cell in cells]
     # Most columns repeat a few values, so each is converted only once.
     texts = {cell: format_cell(_convert_excel_cell(cell)) for cell in set(cells)}
@@ -501,9 +502,9 @@ def _build_text_column(rows: RawRows, at: int | None) -> pl.Series:
 
 
 def _merge_header_rows(head: Sequence[str | None], below: Sequence[str | None]) -> list[str | None]:
-    """Names of a head over two rows, the lower ones where there are some; none where it has one row.
+    """Merge a two-row header, preferring the lower names; return an empty list for a one-row header.
 
-    The upper row then has a name for several columns, and nothing above the others.
+    In a two-row header, the upper row has names that span several columns and blanks above the other columns.
     """
     pairs = list(zip_longest(head, below))
     is_two_rows = any(lower and not upper for upper, lower in pairs) and any(
@@ -515,13 +516,13 @@ def _merge_header_rows(head: Sequence[str | None], below: Sequence[str | None]) 
 
 
 def to_rows_and_columns(sheet: Sheet) -> tuple[Sequence[Sequence[Cell]], Sequence[Sequence[Cell]]]:
-    """Rows of a sheet, all as long as the longest, and its columns."""
+    """Return a sheet's rows, padded to equal length, and its columns."""
     columns = list(zip_longest(*sheet))
     return list(zip(*columns, strict=True)), columns
 
 
 def _parse_numbers(rows: Sequence[Sequence[Cell]], separator: str) -> Sheet:
-    """Cells whose texts are numbers where they look like some."""
+    """Convert the text cells that look like numbers to floats."""
     texts = dict.fromkeys(cell for row in rows for cell in row if isinstance(cell, str))
     sign, _ = detect_decimal_mark(texts, separator)
     numbers: dict[Cell, Cell] = {
@@ -533,7 +534,7 @@ def _parse_numbers(rows: Sequence[Sequence[Cell]], separator: str) -> Sheet:
 def _load_sheets(
     path: Path, kind: str, budget: CellBudget, wanted: str | None = None, max_rows: int | None = None
 ) -> tuple[dict[str, RawRows], str]:
-    """Cells of a workbook or web page by sheet, and the separator of texts that have such numbers.
+    """Return the cells of a workbook or web page by sheet, and the separator for `detect_decimal_mark`.
 
     See `read_workbook` for the parameters.
     """
@@ -544,7 +545,7 @@ def _load_sheets(
 
 
 def _promote_dates_to_datetimes(sheet: list[list[Cell]]) -> Sheet:
-    """The cells, with dates among moments as the midnights that they are."""
+    """Convert plain dates to midnight timestamps in columns that also contain timestamps."""
     datetime_columns = {at for row in sheet for at, cell in enumerate(row) if isinstance(cell, datetime)}
     for row in sheet if datetime_columns else ():
         for at in datetime_columns:
@@ -574,7 +575,7 @@ def _convert_excel_cell(cell: object) -> Cell:
 
 
 def format_cell(cell: Cell) -> str | None:
-    """A cell as a text file would hold it."""
+    """Return a cell's value as it would appear in a text file."""
     if cell is None or isinstance(cell, str):
         return cell
     if isinstance(cell, float):

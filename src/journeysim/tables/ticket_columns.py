@@ -1,7 +1,7 @@
-"""Which column of a log of tickets or calls means what, by its name and by what its cells can be.
+"""Assignment of roles to the columns of a ticket or call log, by name and by content.
 
-The same name means different things in different systems: `Call Time` is the moment of a call, or its length.
-So a column takes a meaning only if its cells can have it.
+The same name can mean different things in different systems: `Call Time` is either the time of a call or its
+duration. A column is therefore given a role only if its values fit that role.
 """
 
 from __future__ import annotations
@@ -42,12 +42,12 @@ TICKET_ROLES = (
     *TIMESTAMP_ROLES, "day", "need", "segment", "server", "place", "rating", "outcome", "id", "direction",
     *(f"{length}_{unit}" for length in DURATION_ROLES for unit in DURATION_UNITS),
 )  # fmt: skip
-"""What somebody can name a column as."""
+"""The roles that a user can assign to a column."""
 _SAMPLE_ROWS = 20_000
 _MAJORITY_SHARE = 0.5
 _HALF_DAY_H = 12
 _MAX_CATEGORIES = 100
-"""Values from which on a column names no service, outcome or the like."""
+"""A column with this many distinct values is not a category such as a service or an outcome."""
 _START_ROLES, _END_ROLES = ("called", "started", "wait"), ("ended", "service", "left")
 _CONTENT_BY_ROLE: Mapping[str, ContentKind] = {
     **dict.fromkeys(TIMESTAMP_ROLES, "moment"),
@@ -61,36 +61,36 @@ _NON_DURATION_NAME = re.compile(
     r"\b(id|no|nr|num|number|code|key|count|revenue|income|sales|amount|price|fee|fees|cost|costs|charge|charges)$"
     "|(编号|代码|号|次数|人数|金额|费用?|收入|价格?)$"
 )
-"""How names of columns end whose numbers are no lengths, such as SERVICE_ID and ConsultationRevenue."""
+"""Endings of column names whose numbers are not durations, as in SERVICE_ID or ConsultationRevenue."""
 _DURATION_NAME = re.compile(
     r"\b(duration|time|length|dauer|zeit|duree|duracion|durata|duracao)$|(时长|时间|時間)$"
 )
-"""How names of columns end whose numbers name nobody, such as CustomerHoldDuration of an agent."""
+"""Endings of column names whose numbers are durations, not ids, as in CustomerHoldDuration."""
 
 
 def _is_blank(column: pl.Series) -> bool:
-    """Return whether a column of text holds nothing but dashes and words such as n/a."""
+    """Return whether a text column holds only dashes and markers such as n/a."""
     return (
         column.dtype == pl.String and column.head(_SAMPLE_ROWS).str.to_lowercase().is_in(BLANK_MARKERS).all()
     )
 
 
 class TicketColumnMatcher:
-    """The columns of a log by what they mean.
+    """A matcher that assigns a role to each column of a ticket or call log.
 
-    Found by whole names, then by words in them, then by what the numbers say.
+    Columns are matched by whole name, then by keyword, and finally by their values.
 
     Parameters
     ----------
     cells : the table.
-    given : columns that somebody named, by meaning, whether or not the table has them.
-    folder : of the records, which may hold an analyst's own names.
+    given : columns that the user specified, by role, even if the table lacks them.
+    folder : the folder of the records, which can contain the user's own column names.
 
     Attributes
     ----------
-    by_role : names of columns.
-    unassigned : those that have no meaning yet.
-    proposal : what columns may mean by the numbers, where these do not show it.
+    by_role : column names by role.
+    unassigned : the columns that have no role yet.
+    proposal : a mapping that the values suggest but do not confirm.
     """
 
     def __init__(self, cells: pl.DataFrame, given: Mapping[str, str], folder: Path | None = None) -> None:
@@ -123,7 +123,7 @@ class TicketColumnMatcher:
             if _NON_DURATION_NAME.search(self._normalised[name]):
                 self._content_kinds[name].discard("length")
             elif infer_unit_seconds(name) and find_longest_word(self._normalised[name], duration_words):
-                self._content_kinds[name].discard("moment")  # Treatment_Time_Min counts from no midnight
+                self._content_kinds[name].discard("moment")  # Treatment_Time_Min is not a time of day
             elif name in self._serial:
                 self._content_kinds[name].discard("length")
             if "length" in self._content_kinds[name] and _DURATION_NAME.search(self._normalised[name]):
@@ -132,7 +132,7 @@ class TicketColumnMatcher:
         self.unassigned = unassigned.copy()
         self._assign_by_name(self._names, self._normalised)
         self._assign_by_name(self._words, self._keywords)
-        # Cells that cannot be read are told, not passed over; yes and no are none of them.
+        # Also match unreadable columns, so that they are reported, but not categories such as yes/no.
         categorical = find_categorical_columns(cells.head(_SAMPLE_ROWS), self.unassigned)
         unreadable = {
             name: "" if name in categorical or name in self._serial else self._normalised[name]
@@ -145,13 +145,13 @@ class TicketColumnMatcher:
             self._assign_by_values()
         known = {strip_unit(key) for key in self.by_role}
         if "total" in self.by_role.keys() - given.keys() and not known & set(_END_ROLES):
-            self.by_role["service"] = self.by_role.pop("total")  # no number says that it holds the wait
+            self.by_role["service"] = self.by_role.pop("total")  # no evidence that it includes the wait
 
     def _are_times_identified(self) -> bool:
-        """Whether names tell when people came, were called and were done, and no moment contradicts them."""
+        """Return whether names identify the arrival, start and end, and the timestamps are consistent."""
         known = self.by_role.keys()
         is_complete = "arrived" in known and all(known & set(some) for some in (_START_ROLES, _END_ROLES))
-        # A single moment may be that of the call or of the end.
+        # A single timestamp could equally be the start or the end.
         is_alone = len(known & set(TIMESTAMP_ROLES)) < 2
         return (
             is_complete
@@ -160,7 +160,7 @@ class TicketColumnMatcher:
         )
 
     def _assign_by_values(self) -> None:
-        """Tell moments and lengths by what every counter obeys, where names do not."""
+        """Assign timestamp and duration roles from the values, for when names are not enough."""
         columns, rows = self.by_role, self._cells.head(_SAMPLE_ROWS)
         mapping = infer_column_mapping(rows)
         inferred, is_confident = (
@@ -195,7 +195,7 @@ class TicketColumnMatcher:
         self.by_role = retained | inferred
 
     def _infer_from_two_timestamps(self, rows: pl.DataFrame) -> tuple[dict[str, str], bool]:
-        """Arrival and end, if there are no more than two moments, and whether that is sure."""
+        """Return arrival and end roles for a log with just two timestamps, and whether they are certain."""
         timestamps = parse_timestamp_columns(
             rows, [name for name, kinds in self._content_kinds.items() if "moment" in kinds]
         )
@@ -206,7 +206,7 @@ class TicketColumnMatcher:
             share_true((timestamps[last] - timestamps[first]).dt.total_hours() >= _HALF_DAY_H)
             > _MAJORITY_SHARE
         ):
-            return {"arrived": last}, True  # people booked, and nobody waits so long
+            return {"arrived": last}, True  # the first is a booking; nobody waits that long
         server = self.by_role.get("server")
         is_stay = (
             server is not None
@@ -215,7 +215,7 @@ class TicketColumnMatcher:
         return {"arrived": first, "ended": last}, is_stay
 
     def _is_out_of_order(self, key: str) -> bool:
-        """Whether a moment does not come after those that it follows: so one of them is another."""
+        """Return whether a timestamp fails to follow those that must precede it, suggesting a wrong role."""
         if key not in self.by_role:
             return False
         before = TIMESTAMP_ROLES[:3] if key == "ended" else TIMESTAMP_ROLES[:1]
@@ -229,7 +229,7 @@ class TicketColumnMatcher:
         )
 
     def _find_keyword(self, name: str) -> str:
-        """The longest word in a name that tells a meaning which its cells can have."""
+        """Return the longest known keyword in a column's name whose role fits the column's values."""
         return max(
             (
                 find_longest_word(self._normalised[name], aliases)
@@ -245,12 +245,12 @@ class TicketColumnMatcher:
         labels: Mapping[str, str],
         content: Collection[ContentKind] | None = None,
     ) -> None:
-        """Give each meaning the column with the likeliest name, of those whose cells can have it.
+        """Assign each role to the column with the most likely name among those whose values fit.
 
         Parameters
         ----------
-        labels : what each column is called.
-        content : what the cells must be instead.
+        labels : the name or keyword to match for each column.
+        content : the kinds of content to require instead of the role's own kind.
         """
         for role, aliases in known.items():
             if role == "unused":
@@ -270,7 +270,7 @@ class TicketColumnMatcher:
                 self.unassigned.remove(self.by_role[role])
 
     def _fits_role(self, name: str, role: str) -> bool:
-        """Whether a column says which way calls went, or of others not what became of customers."""
+        """Return whether a column holds call directions or, for other roles, no abandonment statuses."""
         values = self._cells[name].drop_nulls().unique().cast(pl.String)
         if role == "direction":
             known = {word for words in get_known_names("directions").values() for word in words}

@@ -1,8 +1,8 @@
-"""One file of a log of tickets or calls: its columns, its times, and what it lacks.
+"""Reading of one ticket or call log file, deriving any timestamps and durations that it lacks.
 
-Systems name alike what differs: the start of a call may be when somebody rang or when he was answered, and
-its duration may hold the wait. The cells decide: some lengths are the time between two moments, and a server
-serves one customer at a time.
+Systems use the same names for different things: the start of a call can be when the customer dialled or when
+an agent answered, and its duration can include the wait. The values decide, using two rules: some durations
+equal the gap between two timestamps, and a server serves one customer at a time.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ from journeysim.tables.timestamps import (
 )
 
 IS_LEG_COLUMN = "is_leg"
-"""Column of a log whose rows may be legs of calls."""
+"""Name of the column that marks a log whose rows can be call legs."""
 START_FROM_SERVER_NOTE = gettext_noop(
     "started: taken as the time when the same server had ended the service before"
 )
@@ -53,19 +53,22 @@ START_FROM_FIFO_NOTE = gettext_noop(
 _TOLERANCE_S = 2.0
 _MAJORITY_SHARE = 0.5
 _UNIT_NAMES = {
-    3600.0: gettext_noop("hours"), 60.0: gettext_noop("minutes"), 1.0: gettext_noop("seconds"), 0.001: gettext_noop("milliseconds"),
-}  # fmt: skip
+    3600.0: gettext_noop("hours"),
+    60.0: gettext_noop("minutes"),
+    1.0: gettext_noop("seconds"),
+    0.001: gettext_noop("milliseconds"),
+}
 
 _MAX_COUNT_TABLE_BYTES, _SAMPLE_ROWS = 5_000_000, 300
 _MIN_FILLED_SLOT_SHARE, _MIN_SLOTS = 0.7, 8
-"""Share of all times from the first to the last of a day, and their number, from which on a table counts."""
+"""Minimum share of filled time slots, and minimum number of slots, for a file to be a count table."""
 
 
 class TicketFileReader(LogFileReader):
-    """Reads one file of a log of tickets or calls."""
+    """A reader for one file of a ticket or call log."""
 
     def find_columns(self, cells: pl.DataFrame) -> dict[str, str]:
-        """Columns by what they mean; units that somebody named are kept in mind."""
+        """Return the table's column names by role, and record any units that the user specified."""
         self._unit_s = dict[str, float]()
         named = self._extract_units(self._columns)
         folder = self.file.path.parent
@@ -77,7 +80,7 @@ class TicketFileReader(LogFileReader):
         return self._extract_units(self._matcher.by_role)
 
     def _extract_units(self, columns: Mapping[str, str]) -> dict[str, str]:
-        """Columns by meaning without the unit, which is kept in mind."""
+        """Strip the unit suffixes from the roles of duration columns, and record the units."""
         named = {}
         for role, name in columns.items():
             key, _, unit = role.rpartition("_")
@@ -90,17 +93,17 @@ class TicketFileReader(LogFileReader):
 
     @property
     def parsed_roles(self) -> frozenset[str]:
-        """Columns that are read as times or lengths, and not taken as they stand."""
+        """The roles whose columns are parsed as times or durations rather than copied unchanged."""
         return super().parsed_roles | (set(DURATION_ROLES) if "started" in self._times else set())
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Add the moments that the file lacks, lengths in seconds, and names that its cells tell."""
+        """Add missing timestamps, durations in seconds, and category columns inferred from the values."""
         if "started" not in self._times:
             return
         if "site" in self.names:
             self.names.setdefault("place", self.names.pop("site"))
         durations, has_legs = self._parse_durations(parsed), self._has_legs(parsed)
-        # A length says who was served where no times do.
+        # Without start and end times, the service duration shows who was served.
         are_timed = {"started", "ended"} <= parsed.keys() and not has_legs
         retained = ("wait", "after") if are_timed else ("wait", "after", "service")
         if has_legs:
@@ -117,11 +120,11 @@ class TicketFileReader(LogFileReader):
             self._infer_category_columns(parsed)
 
     def _get_column(self, role: str) -> pl.Series | None:
-        """The column of some meaning; None where there is none."""
+        """Return the column with a given role, or None if there is none."""
         return self.table.cells[self.names[role]] if role in self.names else None
 
     def _has_legs(self, parsed: Mapping[str, pl.Series]) -> bool:
-        """Whether each row is a leg of a call, with its own start and length."""
+        """Return whether each row is one leg of a call, with its own start and duration."""
         at = parsed.get("called", parsed.get("started"))
         if at is None or not self._may_have_legs(self.names):
             return False
@@ -129,12 +132,12 @@ class TicketFileReader(LogFileReader):
 
     @staticmethod
     def _may_have_legs(names: Mapping[str, str]) -> bool:
-        """Whether there is all that legs of calls have, and no wait."""
+        """Return whether a log has all the columns of call legs and no arrival or wait column."""
         lacks_waits = not {"arrived", "wait"} & names.keys()
         return lacks_waits and {"id", "server"} <= names.keys() and bool({"service", "ended"} & names.keys())
 
     def _infer_category_columns(self, parsed: Mapping[str, pl.Series]) -> None:
-        """Find the columns of servers, outcomes and needs by their cells, where no name tells them."""
+        """Infer the branch, server, outcome and need columns from their values if no name matched."""
         cells, start, end = self.table.cells, parsed["started"], parsed["ended"]
         for key, find, times in (
             ("place", infer_place_column, (self._get_column("server"), start, end)),
@@ -152,7 +155,7 @@ class TicketFileReader(LogFileReader):
                 self.notes.append(lazy_format("{}: column {}, judging by its cells", lazy_format(key), name))
 
     def _parse_durations(self, parsed: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
-        """Columns of lengths in seconds."""
+        """Parse the duration columns and convert them to seconds, inferring their units if necessary."""
         cells, names = self.table.cells, self.names
         timestamps = [parsed[key] for key in TIMESTAMP_ROLES if key in parsed]
         durations, units = {}, dict[str, float | None]()
@@ -167,8 +170,8 @@ class TicketFileReader(LogFileReader):
                 self.table.refuse_unclear(key, names[key])
         for part, whole in (("ring", "wait"), ("hold", "service")):
             if whole not in durations and units.get(part, 1.0) is None:
-                del durations[part], units[part]  # of a length that follows from times
-        # No two moments tell the unit of a part of the wait or the service.
+                del durations[part], units[part]  # the whole duration is derived from timestamps
+        # Ring, hold and wrap-up times match no gap between timestamps, so use another column's unit.
         default_unit_s = next((unit for unit in units.values() if unit in DURATION_UNITS.values()), None)
         units = {
             key: unit or (default_unit_s if key in ("ring", "hold", "after") else None)
@@ -199,7 +202,7 @@ class TicketFileReader(LogFileReader):
         return durations
 
     def _derive_leg_times(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
-        """Tell when each leg began, when it was answered, and for how long."""
+        """Derive the arrival time, answer time and talk time of each call leg."""
         first = "called" if "called" in timestamps else "started"
         _rename_timestamp(timestamps, first, "arrived")
         self.names["arrived"] = self.names.pop(first)
@@ -214,7 +217,7 @@ class TicketFileReader(LogFileReader):
     def _infer_starts_from_stays(
         self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
     ) -> None:
-        """Tell when services began where there are only whole stays, which may be called waits."""
+        """Infer service starts for a log that records only whole stays, possibly labelled as waits."""
         if not {"arrived", "ended"} <= timestamps.keys() or "called" in timestamps or "started" in timestamps:
             return
         arrived, ended = timestamps["arrived"], timestamps["ended"]
@@ -238,7 +241,7 @@ class TicketFileReader(LogFileReader):
     def _derive_service_durations(
         self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
     ) -> None:
-        """Tell services from whole calls."""
+        """Derive the service time or the wait from the total duration of a call."""
         total = durations.get("total")
         if {"started", "ended"} <= timestamps.keys():
             return
@@ -260,7 +263,7 @@ class TicketFileReader(LogFileReader):
         self.notes.append(lazy_format("{}, less the wait, which it includes", note))
 
     def _flag_untimed_services(self, service_s: pl.Series) -> pl.Series:
-        """Customers who were served though nobody noted for how long: so say who served, and the status."""
+        """Return a mask of customers with no service time whose server and status show they were served."""
         known = (service_s > 0).fill_null(value=False)
         rows = pl.DataFrame({"known": known, "lacks": service_s.is_null()})
         conditions = [pl.col("lacks")]
@@ -274,11 +277,11 @@ class TicketFileReader(LogFileReader):
         return rows.select(answered.fill_null(value=False).alias("answered")).to_series()
 
     def _derive_timestamps(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
-        """Make the moments that the log lacks."""
+        """Derive the timestamps that the log lacks from its other timestamps and durations."""
         if "called" in timestamps:
             called = timestamps["called"]
             if "started" in timestamps:
-                # Who was called and has no start did not come.
+                # A customer who was called but has no start time is a no-show.
                 timestamps["came"] = called.is_null() | timestamps["started"].is_not_null()
                 timestamps["called"] = called.zip_with(called.is_not_null(), timestamps["started"])
             _rename_timestamp(timestamps, "called", "started")
@@ -299,7 +302,7 @@ class TicketFileReader(LogFileReader):
         if "ended" not in timestamps and "started" in timestamps and "service" in durations:
             timestamps["ended"] = timestamps["started"] + to_duration(durations["service"])
 
-    # -- what a file lacks -----------------------------------------------------------------------------------
+    # -- checks for missing information ----------------------------------------------------------------------
 
     def _check_required_column(self, names: Mapping[str, str]) -> None:
         if "started" in self._times and not {"id", "server"} & names.keys():
@@ -318,7 +321,7 @@ class TicketFileReader(LogFileReader):
         raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
     def _reject_count_table(self) -> None:
-        """Refuse a table of counts by day and time, which another command reads."""
+        """Raise `DataFileError` if the file is a table of counts, which another command reads."""
         path = self.file.path
         if path.stat().st_size > _MAX_COUNT_TABLE_BYTES:
             return
@@ -333,7 +336,7 @@ class TicketFileReader(LogFileReader):
         if sum(map(len, days)) < max(
             _MIN_FILLED_SLOT_SHARE * possible, _MIN_FILLED_SLOT_SHARE * self.table.cells.height, _MIN_SLOTS
         ):
-            return  # customers come at any time, though clocks may round it
+            return  # too sparse for counts: individual customers with rounded times
         found = lazy_format(
             "{:,.0f} customers in {} days", sum(sum(day_counts.values()) for day_counts in days), len(days)
         )
@@ -351,7 +354,7 @@ class TicketFileReader(LogFileReader):
         raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
 
     def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
-        """Refuse calls that a machine answers at once, so that the time in the queue counts as talk."""
+        """Raise `DataFileError` if calls are answered automatically, so that waiting counts as talk time."""
         if {"called", "started", "wait"} & names.keys() or not {"service", "total"} <= names.keys():
             return
         talk, call = (self.table.cells[names[key]] for key in ("service", "total"))
@@ -366,7 +369,7 @@ class TicketFileReader(LogFileReader):
 
 
 def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
-    """Take it for the end of the service when people left who had been served."""
+    """Use the departure time as the end of service for customers who were served."""
     known = timestamps.keys() | durations.keys()
     if {"started", "left"} <= known and not {"ended", "service", "total"} & known:
         served = timestamps["started"].is_not_null()
@@ -376,14 +379,14 @@ def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: di
 
 
 def _rename_timestamp(timestamps: dict[str, pl.Series], old: str, new: str) -> None:
-    """Give a moment another meaning, with its distance from UTC."""
+    """Move a timestamp column and its UTC offset column to another role."""
     for suffix in ("", "_ahead_s"):
         if old + suffix in timestamps:
             timestamps[new + suffix] = timestamps.pop(old + suffix)
 
 
 def _add_ring_and_hold_times(durations: dict[str, pl.Series]) -> None:
-    """Add the time for which a phone rang to waits, and that on hold to services, where they lack it."""
+    """Add ring time to the wait and hold time to the service, unless they are already included."""
     for part, whole in (("ring", "wait"), ("hold", "service")):
         if part not in durations or whole not in durations:
             continue
@@ -398,17 +401,17 @@ def _add_ring_and_hold_times(durations: dict[str, pl.Series]) -> None:
 
 _MAX_SERVERS = 40
 _SAMPLE_STAYS = 20_000
-"""Stays by which the number of servers is told."""
+"""Number of stays used to infer the number of servers."""
 _MAX_IMPOSSIBLE_SHARE = 0.02
-"""Share of services that may end before they begin: people who were let go first."""
+"""Maximum share of services that can end before their inferred start, as when served out of turn."""
 
 
 def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | None:
-    """Starts of services, if people were served in the order in which they came, by as few as that takes.
+    """Infer service starts assuming first come, first served with the fewest servers that fit.
 
     Returns
     -------
-    ``started`` and ``server``, in the order of the rows; None where no number of servers explains the times.
+    The columns ``started`` and ``server`` in row order, or None if no number of servers explains the times.
     """
     stays = pl.DataFrame({"arrived": arrived, "ended": ended}).with_row_index("at").drop_nulls()
     ordered = stays.sort("arrived", "ended")
@@ -432,7 +435,7 @@ def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | No
 
 
 def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Series) -> pl.Series:
-    """Starts of services, if each server began with a customer when he had ended the one before."""
+    """Infer service starts as the later of the arrival and the end of the server's previous service."""
     stays = pl.DataFrame({"arrived": arrived, "ended": ended, "server": server})
     free = pl.col("ended").shift(1).over("server", order_by="ended")
     start = pl.when(pl.col("server").is_not_null()).then(pl.max_horizontal("arrived", free))
@@ -442,7 +445,7 @@ def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Seri
 def _assign_fifo_servers(
     arrivals: Sequence[int], departures: Sequence[int], servers: int
 ) -> tuple[list[int], list[int]]:
-    """Start of each service and its server, the one who had been free first."""
+    """Return each service's start and server, giving each customer the server that was free first."""
     free = [(arrivals[0], number) for number in range(1, servers + 1)] if arrivals else []
     starts, server_ids = [], []
     for arrival, end in zip(arrivals, departures, strict=True):

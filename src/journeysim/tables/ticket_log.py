@@ -1,7 +1,7 @@
-"""Logs of tickets and calls: one row a customer, and which rows are arrivals.
+"""Cleaning of ticket and call logs into one row per arriving customer.
 
-Rows that are none are left out by rules, each with its count and an example. Maps with recorded arrivals and
-the calibration with a bank's own records read logs here, so that both leave out the same rows.
+Other rows are dropped by data quality rules, each reported with a count and an example. Maps with recorded
+arrivals and calibration both read logs through this module, so that they drop the same rows.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ TICKET_LAYOUT = LogLayout(
     get_known_names("tickets", kind="words"),
 )
 STUCK_CLOCK_THRESHOLD = 5
-"""Arrivals in one second from which on a clock is taken to have stood still, beside what chance explains."""
+"""Minimum number of simultaneous arrivals that, if too many for chance, indicates a stuck clock."""
 
 
 def read_tickets(
@@ -56,7 +56,7 @@ def read_tickets(
     zone: str | None = None,
     order: DateOrder | None = None,
 ) -> CleanRows:
-    """Read logs of tickets or calls, and leave out the rows that are no arrivals.
+    """Read ticket or call logs and drop the rows that are not customer arrivals.
 
     Parameters
     ----------
@@ -64,8 +64,8 @@ def read_tickets(
 
     Raises
     ------
-    UnusableLog
-        With all that is wrong.
+    UnusableLogError
+        If the log cannot be used. All problems are reported at once.
     """
     read = read_log_files(
         files, TICKET_LAYOUT, columns, times=times, zone=zone, order=order, reader_class=TicketFileReader
@@ -83,7 +83,7 @@ def read_tickets(
 
 
 def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
-    """Refuse a log of lost calls alone, or of services alone."""
+    """Raise `DataFileError` if a log has only abandoned calls, or only services without arrivals."""
     if not {"ended", "service"} & set(rows.columns) and contains_message(join_note, AGENT_ROWS_NOTE):
         problem, hint = "these are only lost calls: nobody was served", "export the log of all calls"
         raise DataFileError("ended", problem, join_note, hint)
@@ -94,7 +94,7 @@ def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
 
 
 def _drop_non_customers(cleaner: LogCleaner) -> None:
-    """Leave out rows of no customer, such as calls that the branch made itself."""
+    """Drop rows that do not represent a customer, such as outbound calls."""
     others = get_known_names("statuses", cleaner.sources.folder)["no customer"]
     for key in {"direction", "outcome"} & set(cleaner.rows.columns):
         words = cleaner.rows[key].cast(pl.String).unique().drop_nulls()
@@ -105,7 +105,7 @@ def _drop_non_customers(cleaner: LogCleaner) -> None:
 
 
 def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
-    """Leave out the rows that are no arrivals of this log; see each rule."""
+    """Drop or flag the rows that are not valid arrivals, such as duplicates and rows without times."""
     present = [key for key in TIME_COLUMNS if key in cleaner.rows.columns]
     cleaner.drop_rows("more cells than the table has headings", pl.col("ragged"))
     _clear_placeholder_midnights(cleaner, [key for key in present if key in times])
@@ -120,7 +120,7 @@ def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
             if key in cleaner.rows.columns
         ]
         number = pl.int_range(pl.len())
-        # Few came in the same second as another, and only those have to be compared.
+        # Only the few rows that share an arrival time need to be compared.
         alike = cleaner.rows.select(*same, number=number).filter(
             pl.col("arrived").is_duplicated(), pl.col("id").is_not_null()
         )
@@ -139,7 +139,7 @@ def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
 
 
 def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
-    """Leave out rows without a time, and tell those whose time is unreadable from those that have none."""
+    """Drop rows without any time, reporting unreadable times separately from missing ones."""
     cleaner.drop_rows(UNREADABLE_TIME, timeless & pl.col("unread"))
     rows = cleaner.rows.filter(timeless).select("file", "row")
     records = pl.lit(value=False)
@@ -148,22 +148,22 @@ def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
         count = cells.select(pl.sum_horizontal(pl.all().is_not_null())).to_series()
         full = file_rows["row"].filter(count > _MAJORITY_SHARE * cells.width)
         records |= (pl.col("file") == file) & pl.col("row").is_in(full.implode())
-    # Totals and titles fill few cells; these are records, such as calls that ended in a phone menu.
+    # Totals and titles fill few cells, so these are real records, such as calls that ended in a menu.
     cleaner.drop_rows("a record without a time of arrival, start or end", timeless & records)
     cleaner.drop_rows("no time at all, as in totals, titles and empty rows", timeless)
 
 
 def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> None:
-    """Take 00:00:00 for no time in rows whose other times lie in the day: so machines write "never".
+    """Treat 00:00:00 as missing in daytime rows, because some systems write it for "never".
 
-    Who has a start but never queued was served at once.
+    A customer with a start time but no arrival time is taken to have been served immediately.
     """
     if len(times) < 2:
         return
     midnight = {key: pl.col(key) == pl.col(key).dt.truncate("1d") for key in times}
     other = pl.coalesce(pl.when(~midnight[key]).then(key) for key in times)
     by_day = other.dt.time().is_between(time(1), time(23, 45)) | other.is_null()
-    # A midnight on the next date is one: a service ended then.
+    # A midnight that comes after the row's other times is real: a service ended then.
     is_next = {key: (pl.col(key) > other).fill_null(value=False) for key in times}
     never = [(midnight[key] & by_day & ~is_next[key]).fill_null(value=False) for key in times]
     changed: dict[str, pl.Expr] = {
@@ -178,7 +178,7 @@ def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> N
 
 
 def _find_stuck_timestamps(arrived: pl.Series) -> pl.Series:
-    """Moments with more arrivals than chance explains."""
+    """Return the timestamps that have more arrivals than chance can explain."""
     ordered = arrived.sort()
     counts = ordered.filter(ordered == ordered.shift(STUCK_CLOCK_THRESHOLD - 1)).value_counts()
     if counts.is_empty():
@@ -195,7 +195,7 @@ _DOMINANT_SHARE, _MAJORITY_SHARE, _MIN_QUEUE_LEG_SHARE = 0.8, 0.5, 0.05
 
 
 def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
-    """Rows of a log as one a customer, and what was done, in words; "" where each row was one."""
+    """Merge a log's rows into one per customer; also return a note, which is empty if none merged."""
     rows, folder = _strip_leg_numbers(cleaner.rows), cleaner.sources.folder
     event_roles = _classify_events(rows, folder)
     if event_roles and (tickets := _join_event_rows(rows, event_roles, folder)) is not None:
@@ -224,7 +224,7 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
 
 
 def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
-    """Rows whose numbers are those of calls, where each leg of a call had its own, such as 1-17000-0."""
+    """Reduce per-leg ids such as 1-17000-0 to call ids by removing the leg number."""
     if "id" not in rows.columns:
         return rows
     calls = rows["id"].cast(pl.String).str.extract_groups(r"^(?<call>.*\d)-(?<leg>\d)$").struct.unnest()
@@ -235,7 +235,7 @@ def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
 
 
 def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
-    """Calls of a log with a row for each agent whose phone rang; all else in those rows is the same."""
+    """Merge rows that differ only in the agent whose phone rang, or return None for other logs."""
     if "server" not in rows.columns or "id" in rows.columns or rows.height < _MIN_ROWS:
         return None
     calls = rows.group_by(pl.exclude("row", "server"), maintain_order=True).agg(
@@ -246,7 +246,7 @@ def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
 
 
 def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
-    """Return the moment that each word of an event log marks; empty if the rows are no events."""
+    """Return the timestamp role of each event word, or an empty dict if the log is not an event log."""
     if not {"id", "outcome"} <= set(rows.columns) or {"started", "ended"} & set(rows.columns):
         return {}
     events = rows.filter(pl.col("arrived").is_not_null())
@@ -266,7 +266,7 @@ def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
 
 
 def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
-    """Return the words that mostly follow a ticket's call and are its last event, such as "Forwarded"."""
+    """Return the event words that usually follow a ticket's call and end it, such as "Forwarded"."""
     word, ticket = pl.col("outcome").cast(pl.String), ("id", pl.col("arrived").dt.date())
     calls = [name for name, moment in known.items() if moment == "started"]
     if events.select(word.is_in([*known]).all()).item():
@@ -280,13 +280,13 @@ def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[
 
 
 def _find_transfer_words(words: Iterable[str], folder: Path) -> list[str]:
-    """Return the words that say a customer was transferred, such as "Transferred to loans"."""
+    """Return the event words that indicate a transfer, such as "Transferred to loans"."""
     keywords = (*get_known_names("statuses", folder)["sent on"], "blindtransfer", "attendedtransfer")
     return [word for word in words if find_longest_word(normalise_name(word), keywords)]
 
 
 def _join_event_rows(rows: pl.DataFrame, event_roles: Mapping[str, str], folder: Path) -> pl.DataFrame | None:
-    """Tickets of a log with a row for each moment, such as issued, called and finished."""
+    """Merge an event log (issued, called, finished) into one row per ticket, or return None."""
     event, moment = pl.col("outcome").cast(pl.String), pl.col("moment")
     events = rows.with_columns(moment=event.replace_strict(event_roles, default=None, return_dtype=pl.String))
     events = events.filter(pl.col("arrived").is_not_null(), moment.is_not_null())
@@ -306,7 +306,7 @@ def _join_event_rows(rows: pl.DataFrame, event_roles: Mapping[str, str], folder:
             pl.when(moment == "started").then(pl.col(name).forward_fill().over("id")).otherwise(name)
             for name in {"need", "segment"} & set(events.columns)
         )
-    # Numbers begin anew each day.
+    # Ticket numbers restart each day, so each arrival event starts a new ticket.
     number = (pl.col("moment") == "arrived").cum_sum().over("id").alias("number")
     at = [key for key in ("arrived", "arrived_ahead_s") if key in rows.columns]
     tickets = events.group_by("id", number, maintain_order=True).agg(
@@ -323,7 +323,7 @@ def _join_event_rows(rows: pl.DataFrame, event_roles: Mapping[str, str], folder:
 
 
 def _classify_events_by_position(events: pl.DataFrame) -> dict[str, str]:
-    """What words of events mean, by where they stand among those of a ticket; none where that is open."""
+    """Infer the role of each event word from its position within a ticket; empty if inconclusive."""
     ticket_key = ["id", pl.col("arrived").dt.date().alias("day")]
     words = (
         events.sort("arrived", maintain_order=True)
@@ -342,10 +342,10 @@ def _classify_events_by_position(events: pl.DataFrame) -> dict[str, str]:
 
 
 def _join_call_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
-    """Calls of a log with a row for each place that they went to: first a queue, then who answered.
+    """Merge the legs of each call (first a queue, then an agent) into one row, or return None.
 
-    A queue is where calls come first, and from where they go on. Calls that went to none are left out: people
-    who rang somebody directly, and whom the branch rang.
+    A queue is a destination that calls usually reach first and then move on from. Calls that never reached a
+    queue, such as direct and outbound calls, are dropped.
     """
     if IS_LEG_COLUMN not in rows.columns:
         return None
@@ -368,7 +368,7 @@ def _join_call_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
         pl.col("goes_on") > _MAJORITY_SHARE,
     )["server"].drop_nulls()
     answered = ~pl.col("server").is_in(queues.implode()) & (pl.col("service") > 0)
-    # Without a queue the phones of one agent after another ring.
+    # Without a queue, the agents' phones ring one after another.
     waits = pl.col("server").is_in(queues.implode()) if len(queues) else pl.lit(value=True)
     talked = pl.col("service").filter(answered)
     calls = legs.group_by("id", maintain_order=True).agg(

@@ -1,7 +1,7 @@
-"""Dates, times and lengths of time as machines write them: which form a column has, and what it means.
+"""Format detection and parsing for columns of machine-written dates, times and durations.
 
-Texts in any usual form, seconds since 1970, days since 1900 as spreadsheets count them, and clocks without a
-colon. Day and month that could be either way round are never guessed: see `infer_date_order`.
+Supported forms are common text formats, seconds since 1970, spreadsheet serial numbers, and times without a
+colon. An ambiguous day/month order is never guessed; see `infer_date_order`.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ _FORMATS = (
     (r"(?<!\d)\d{1,2}:\d\d", "%H:%M"),
     (r"%H(\S*)( ?)[AaPp][Mm]", r"%I\1\2%p"),
 )
-"""Parts of a text and polars' format of them; in ``<->%Y`` day or month may come first."""
+"""Patterns and their strftime formats; in ``<->%Y``, either the day or the month can be first."""
 _SPELLINGS = (
     (r"^(\d{4})[.년] ?(\d{1,2})[.월] (\d{1,2})(?:\.|일|$)", "$1-$2-$3"),
     (r"(?i)^(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so)[a-z]*\.?,? +", ""),
@@ -64,9 +64,9 @@ _SPELLINGS = (
     (r"( \d{1,2})\.(\d\d)\b", "$1:$2"),
     (r"( \d{1,2}:\d\d)\.(\d\d)(\.\d+)?( ?[AaPp][Mm])?$", "$1:$2$3$4"),
 )
-"""What is written in more ways than one, and the one that is read.
+"""Substitutions that reduce variant spellings of dates and times to one standard form.
 
-A weekday before the date and the name of a local time zone are left out.
+A weekday before the date and the name of a local time zone are removed.
 """
 _AMBIGUOUS_DATE_PATTERNS = (
     r"^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4}|\d{2})",
@@ -76,45 +76,44 @@ _YEAR_FIRST = r"^\d{4}[-/.]\d{1,2}[-/.]\d"
 _NUMBER = re.compile(r"-?\d+(\.\d+)?")
 _AMBIGUOUS_ORDERS: tuple[DateOrder, ...] = ("dmy", "mdy")
 MIN_EPOCH_S = 1e8
-"""Numbers above it count seconds since 1970."""
+"""Numbers above this value are interpreted as seconds since 1970."""
 NEARLY_ALL_SHARE = 0.95
-"""Share of rows from which on something holds for a column."""
+"""The share of rows for which a property must hold to apply to the whole column."""
 _SAMPLE_SIZE = 200
-"""Values of different forms that are looked at before the rest counts as unreadable."""
+"""Number of distinct values checked for further formats before the rest count as unreadable."""
 _VALID_YEARS = (1971, 2099)
-"""Machines write years outside these where they mean nothing: 1900, 1970 or 9999."""
+"""The range of plausible years; systems use 1900, 1970 or 9999 as placeholders."""
 PLACEHOLDER_YEAR = r"\b(?:[03-9]\d{3}|1[0-8]\d\d|19[0-6]\d|1970|2[1-9]\d\d)\b"
-"""The same in a text."""
+"""A pattern that matches a year outside `_VALID_YEARS`."""
 UTC_NOTE = gettext_noop("in UTC, used as they are: name the time zone to have local times")
-"""Form of times of which nobody knows how far ahead of UTC the branch lives."""
+"""The note for UTC timestamps when the branch's time zone is unknown."""
 _EXCEL_EPOCH_DAY = 25_569
 _DAY_S = 86_400
 
 
 @dataclass(frozen=True)
 class ParsedTimes:
-    """A column of times, read."""
+    """A parsed column of timestamps, dates or times of day."""
 
-    kind: TimeKind  # date and time, date alone, or time of day alone
-    # shape (rows,), microseconds; the time of the branch's own clock, null where there is none. Times
-    # of day stand on 1 January 1970.
+    kind: TimeKind  # date and time, date only, or time of day only
+    # Local time at the branch in microseconds, shape (rows,); null if missing. Times of day are placed on 1
+    # January 1970.
     local: pl.Series
-    # shape (rows,), seconds by which local time is ahead of UTC; None where it is not known or does not
-    # change
+    # UTC offset in seconds, shape (rows,); None if it is unknown or constant
     utc_offset_s: pl.Series | None
-    description: str  # how the column was read, in words
+    description: str  # a note on how the column was read
 
 
 @dataclass(frozen=True)
 class _TimeFormat:
-    """How one text is written: polars' format; see `_FORMATS`."""
+    """The format of a date or time text, as a strftime pattern; see `_FORMATS`."""
 
     kind: TimeKind
     pattern: str
     has_zone: bool = False
 
     def to_strftime(self, order: DateOrder) -> str:
-        """Polars' format where day, month and year stand in ``order``."""
+        """Return the strftime pattern with day, month and year in the given order."""
 
         def in_order(match: re.Match[str]) -> str:
             return match[1].join({"d": "%d", "m": "%m", "y": match[2]}[part] for part in order)
@@ -123,7 +122,7 @@ class _TimeFormat:
 
 
 def _detect_format(text: str) -> _TimeFormat | None:
-    """How a date, a time or both are written; None where it is neither."""
+    """Return the format of a date, time or timestamp text, or None if it is none of these."""
     zone = re.fullmatch(f"(.*\\d:\\d\\d.*?){_ZONE}", text)
     pattern = text if zone is None else zone[1]
     for part, code in _FORMATS:
@@ -137,9 +136,9 @@ def _detect_format(text: str) -> _TimeFormat | None:
 
 
 def find_ambiguous_dates(column: pl.Series) -> set[AmbiguousDate]:
-    """Distinct dates of a column that do not name the year first; none where most of it is something else.
+    """Return a column's distinct dates that end with the year; empty unless it is mostly dates.
 
-    Impossible dates such as 32.13.2027 are left out, since they say nothing about the order.
+    Impossible dates such as 32.13.2027 are ignored, because they say nothing about the order.
     """
     if column.dtype.is_integer():
         column = column.cast(pl.String)
@@ -147,7 +146,7 @@ def find_ambiguous_dates(column: pl.Series) -> set[AmbiguousDate]:
         return set()
     known = column.drop_nulls()
     examples = _normalise_spelling(known.head(_SAMPLE_SIZE))
-    # Among dates with the year first, those in another form may come late.
+    # In a mostly year-first column, dates in another format can appear after the sample.
     if not examples.str.contains("|".join((*_AMBIGUOUS_DATE_PATTERNS, _YEAR_FIRST))).any() or (
         known.str.contains(_YEAR_FIRST).all()
     ):
@@ -161,11 +160,11 @@ def find_ambiguous_dates(column: pl.Series) -> set[AmbiguousDate]:
 
 
 def infer_orders_from_columns(column: pl.Series, others: Sequence[pl.Series]) -> frozenset[DateOrder] | None:
-    """Order of day and month that the dates of other columns of the same rows tell.
+    """Infer a column's day/month order by comparing it with other date columns in the same rows.
 
     Returns
     -------
-    none where some rows have the one and some the other; None where nothing is told.
+    The orders that fit, which is an empty set if the rows mix both orders, or None if there is no evidence.
     """
     for other in others:
         reference = parse_times(other)
@@ -187,7 +186,7 @@ def infer_orders_from_columns(column: pl.Series, others: Sequence[pl.Series]) ->
 
 
 def guess_date_order(column: pl.Series) -> DateOrder | None:
-    """Order that a way of writing goes with: dots have the day first, AM and PM the month."""
+    """Guess the day/month order from the style: dots mean day first, and AM/PM means month first."""
     if column.dtype != pl.String:
         return None
     examples = _normalise_spelling(column.drop_nulls().head(_SAMPLE_SIZE))
@@ -197,7 +196,7 @@ def guess_date_order(column: pl.Series) -> DateOrder | None:
 
 
 def _normalise_spelling(column: pl.Series) -> pl.Series:
-    """A column of texts in the spelling that is read; see `_SPELLINGS`."""
+    """Rewrite a text column's dates and times in the standard spelling; see `_SPELLINGS`."""
     text = column.str.strip_chars()
     examples = _join_examples(text)
     for spelling, plain in _SPELLINGS:
@@ -210,13 +209,13 @@ def _normalise_spelling(column: pl.Series) -> pl.Series:
 
 
 def _join_examples(texts: pl.Series) -> str:
-    """The first texts, a line each."""
+    """Join the first values of a text column with newlines."""
     return "\n".join(texts.drop_nulls().head(_SAMPLE_SIZE))
 
 
 @cache
 def _build_hour_replacements() -> dict[str, str]:
-    """Hours of the day for all texts such as ``下午1:``."""
+    """Return the 24-hour replacement for each prefix such as ``下午1:``."""
     return {
         f"{part}{space}{written}:": f"{to_24_hour(part, hour) % 24}:"
         for part in PARTS_OF_DAY
@@ -234,19 +233,19 @@ def parse_times(
     has_date_column: bool = False,
     unit_s: float | None = None,
 ) -> ParsedTimes | None:
-    """Read a column of dates, times or both.
+    """Parse a column of dates, times of day or timestamps.
 
     Parameters
     ----------
-    column : texts or numbers, or times of any kind as a Parquet file has them.
-    order : order of day, month and year where the year does not stand first.
-    zone : time zone of the branch; times that name another are converted.
-    has_date_column : whether another column holds the date, so that 900 means nine o'clock.
-    unit_s : seconds in the unit in which numbers count from midnight, where that is known.
+    column : text, numbers, or any temporal type from a Parquet file.
+    order : order of day, month and year for dates that do not start with the year.
+    zone : time zone of the branch. Times in another zone are converted.
+    has_date_column : whether another column holds the date, so that 900 means 9:00.
+    unit_s : seconds per unit, if the numbers are known to count from midnight.
 
     Returns
     -------
-    None where the column holds nothing that is a time.
+    None if the column contains no times.
     """
     if isinstance(column.dtype, pl.Datetime):
         column_zone = column.dtype.time_zone
@@ -281,7 +280,7 @@ def parse_times(
 
 
 def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> ParsedTimes | None:
-    """Read texts; those of other forms than the first are read as well where they are of its kind."""
+    """Parse a text column of times, accepting mixed formats of the same kind as the first."""
     values = pl.repeat(None, len(text), dtype=pl.Datetime("us"), eager=True)
     tried: dict[_TimeFormat, str] = {}
     while (unparsed := values.is_null() & text.is_not_null()).any():
@@ -310,12 +309,12 @@ def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> Pa
 
 
 def _find_untried_format(texts: pl.Series, tried: Collection[_TimeFormat]) -> tuple[_TimeFormat, str] | None:
-    """A form that was not tried yet, of the same kind as those, with the text that has it."""
+    """Return an untried format of the same kind as those already tried, with an example text."""
     kinds = {form.kind for form in tried}
     for some in (
         texts.head(_SAMPLE_SIZE),
         texts,
-    ):  # mostly the first ones tell, and those are quickly looked at
+    ):  # try the first values first, which is faster and usually enough
         for text in some.unique(maintain_order=True).head(_SAMPLE_SIZE):
             form = _detect_format(text)
             if form is not None and form not in tried and kinds <= {form.kind}:
@@ -324,7 +323,7 @@ def _find_untried_format(texts: pl.Series, tried: Collection[_TimeFormat]) -> tu
 
 
 def _parse_with_format(text: pl.Series, form: _TimeFormat, order: DateOrder) -> pl.Series:
-    """What texts of one form mean; null where they have another."""
+    """Parse texts with one format, giving null for those that do not match."""
     plain, pattern = text.str.replace(_ZONE, "") if form.has_zone else text, form.to_strftime(order)
     if form.kind == "clock":
         plain, pattern = "1970-01-01 " + plain, f"%Y-%m-%d {pattern}"
@@ -332,7 +331,7 @@ def _parse_with_format(text: pl.Series, form: _TimeFormat, order: DateOrder) -> 
 
 
 def _parse_utc_offset(zone: str) -> int:
-    """Seconds by which a text such as ``+01:00`` says that a clock is ahead of UTC."""
+    """Return the UTC offset in a text such as ``+01:00``, in seconds."""
     match = re.search(r"([-+])(\d{2}):?(\d{2})?", zone)
     if match is None:
         return 0
@@ -342,7 +341,7 @@ def _parse_utc_offset(zone: str) -> int:
 def _build_zoned_times(
     local: pl.Series, utc: pl.Series, written: str, zone: str | None, form: str
 ) -> ParsedTimes:
-    """Times that tell their distance from UTC."""
+    """Return parsed times with their UTC offsets and a note on the time zone."""
     utc_offsets = (local - utc.dt.replace_time_zone(None)).dt.total_seconds()
     if zone is not None:
         origin = lazy_format("in {}, converted to {}", written, zone)
@@ -362,7 +361,7 @@ def _build_zoned_times(
 def _parse_numeric_times(
     text: pl.Series, order: DateOrder, zone: str | None, *, has_date_column: bool
 ) -> ParsedTimes | None:
-    """Read numbers that stand for times, told apart by their size."""
+    """Parse numbers as dates or times, choosing the representation by their magnitude."""
     values = text.cast(pl.Float64, strict=False)
     known = values.drop_nulls()
     median, is_integer = float(known.median() or 0), bool((known == known.round()).all())  # type: ignore[arg-type]
@@ -398,7 +397,7 @@ def _parse_numeric_times(
 
 
 def _parse_digit_dates(text: pl.Series, order: DateOrder) -> ParsedTimes:
-    """Read dates of eight digits."""
+    """Parse eight-digit dates such as 20270104."""
     year_first = bool(text.drop_nulls().str.contains(r"^(19|20)\d{2}(0[1-9]|1[0-2])").all())
     order = "ymd" if year_first else order
     pattern = {"dmy": "%d%m%Y", "mdy": "%m%d%Y", "ymd": "%Y%m%d"}[order]
@@ -411,7 +410,7 @@ def _describe_format(text: pl.Series, order: DateOrder) -> str:
 
 
 def _parse_numeric_clocks(values: pl.Series, *, is_integer: bool) -> ParsedTimes | None:
-    """Read times of day that are numbers: 900 or 90058 by their digits, else seconds, or parts of a day."""
+    """Parse numeric times of day: digits such as 900 or 90058, seconds, or fractions of a day."""
     if not is_integer and (values.max() or 0) > 2:  # type: ignore[operator]
         return None
     if not is_integer:
@@ -429,21 +428,21 @@ def _parse_numeric_clocks(values: pl.Series, *, is_integer: bool) -> ParsedTimes
 
 
 def _to_datetime(seconds: pl.Series) -> pl.Series:
-    """Moments from seconds since 1970, or times of day from seconds after midnight."""
+    """Convert seconds since 1970, or seconds after midnight, to datetimes."""
     return (seconds * 1e6).cast(pl.Int64, strict=False).cast(pl.Datetime("us"))
 
 
 def _clear_placeholder_years(values: pl.Series) -> pl.Series:
-    """Moments without those that machines write for "none"."""
+    """Replace timestamps in placeholder years, such as 1900 or 9999, with null."""
     year = values.dt.year()
     is_placeholder = ((year < _VALID_YEARS[0]) | (year > _VALID_YEARS[1])).fill_null(value=False)
     return values.set(is_placeholder, None) if is_placeholder.any() else values
 
 
 def compute_utc_offsets(local: pl.Series, zone: str) -> pl.Series | None:
-    """Seconds by which a zone's clocks are ahead of UTC at local times; None where that never changes.
+    """Return a zone's UTC offset in seconds at each local time, or None if the offset is constant.
 
-    Of an hour that comes twice the first is taken.
+    When the clocks go back, an ambiguous time is taken to be the earlier one.
     """
     utc = local.dt.replace_time_zone(zone, ambiguous="earliest", non_existent="null").dt.convert_time_zone(
         "UTC"
@@ -453,12 +452,12 @@ def compute_utc_offsets(local: pl.Series, zone: str) -> pl.Series | None:
 
 
 def parse_date_order(text: str | None) -> DateOrder | None:
-    """An order of day, month and year.
+    """Validate a date order (``dmy``, ``mdy`` or ``ymd``) given by the user.
 
     Raises
     ------
     InputError
-        It is none.
+        If the text is not a valid order.
     """
     orders = get_args(DateOrder)
     if text is not None and text not in orders:
@@ -467,7 +466,7 @@ def parse_date_order(text: str | None) -> DateOrder | None:
 
 
 DURATION_UNITS = {"min": 60.0, "s": 1.0, "ms": 0.001}
-"""Units that a column may have without saying so."""
+"""The units to consider for a duration column that does not state its unit, in seconds."""
 _CLOCK = r"^(?:0 days )?(?:(\d+):)?(\d+):(\d\d(?:\.\d+)?)$"
 _DURATION_WITH_UNITS = (
     r"(?i)^(?:PT)?(?:(\d+) ?(?:h[a-z]*|小?时)[.,]? ?)?(?:(\d+(?:\.\d+)?) ?(?:m[a-z]*|分钟?)[.,]? ?)?"
@@ -475,11 +474,11 @@ _DURATION_WITH_UNITS = (
 )
 _MIN_PARSED_SHARE = 0.75
 _UTILISATION_RANGE = (0.02, 1.5)
-"""Share of their time for which servers are busy: the least and most that a unit of lengths may lead to."""
+"""The range of server utilisation that an inferred duration unit must produce."""
 
 
 def is_clock_format(column: pl.Series) -> bool:
-    """Whether lengths are written as 03:20, which may be minutes or hours."""
+    """Return whether durations are written like 03:20, which can be minutes or hours."""
     if column.dtype != pl.String:
         return False
     values = _sample_distinct(column)
@@ -487,7 +486,7 @@ def is_clock_format(column: pl.Series) -> bool:
 
 
 def _sample_distinct(column: pl.Series) -> pl.Series:
-    """Return the first distinct texts of a column, without dashes and words such as n/a."""
+    """Return the first distinct texts of a column, excluding dashes and markers such as n/a."""
     values = (
         column.drop_nulls().head(_SAMPLE_SIZE * _SAMPLE_SIZE).unique(maintain_order=True).head(_SAMPLE_SIZE)
     )
@@ -495,14 +494,15 @@ def _sample_distinct(column: pl.Series) -> pl.Series:
 
 
 def parse_durations(column: pl.Series) -> tuple[pl.Series, float | None]:
-    """A column of lengths, and the seconds in its unit where it tells them."""
+    """Parse a duration column and return its values with the seconds per unit, or None if unknown."""
     if isinstance(column.dtype, pl.Duration):
         return column.dt.total_milliseconds() / 1000, 1.0
     if is_clock_format(column):
         parts = column.str.extract_groups(_CLOCK).struct
         hours, minutes, rest = (parts.field(str(at)).cast(pl.Float64) for at in (1, 2, 3))
         if minutes.is_null().all() and (times := parse_times(column)) is not None:
-            return times.local.dt.epoch("ms") / 1000, 1.0  # a spreadsheet's 12:02:23 AM
+            # a duration that a spreadsheet shows as 12:02:23 AM
+            return times.local.dt.epoch("ms") / 1000, 1.0
         return hours.fill_null(0) * 3600 + minutes * 60 + rest, 1.0 if hours.is_not_null().any() else None
     if column.dtype == pl.String and (durations := parse_durations_with_units(column)) is not None:
         return durations, 1.0
@@ -510,7 +510,7 @@ def parse_durations(column: pl.Series) -> tuple[pl.Series, float | None]:
 
 
 def parse_durations_with_units(column: pl.Series) -> pl.Series | None:
-    """Seconds in texts such as 3 min 20 s or PT3M20S; None unless nearly all different texts are such."""
+    """Parse texts such as 3 min 20 s or PT3M20S as seconds, or return None unless most values match."""
     values = _sample_distinct(column)
     values = values.filter(values != "0")
     if values.is_empty() or _parse_seconds(values).count() < _MIN_PARSED_SHARE * len(values):
@@ -527,23 +527,23 @@ def _parse_seconds(column: pl.Series) -> pl.Series:
 
 
 def seconds_between(start: pl.Series, end: pl.Series) -> pl.Series:
-    """Seconds from one moment to another."""
+    """Return the seconds from each start timestamp to the matching end timestamp."""
     return (end - start).dt.total_milliseconds() / 1000
 
 
 def to_duration(seconds: pl.Series) -> pl.Series:
-    """Lengths of time, to be added to moments."""
+    """Convert seconds to durations that can be added to timestamps."""
     return (seconds * 1e6).cast(pl.Int64, strict=False).cast(pl.Duration("us"))
 
 
 def median_distance(durations: pl.Series, others: pl.Series | float) -> float:
-    """Median distance of two columns of seconds; endless where nothing can be compared."""
+    """Return the median absolute difference of two columns, or infinity if no rows are comparable."""
     distance = (durations - others).abs().median()
     return float("inf") if distance is None else float(distance)  # type: ignore[arg-type]
 
 
 def infer_unit_from_gaps(durations: pl.Series, timestamps: Iterable[pl.Series]) -> float | None:
-    """Seconds in the unit in which lengths are the time between two moments; None where nothing tells."""
+    """Return the unit, in seconds, at which durations best match the gap between two timestamps."""
     gaps = [seconds_between(*pair) for pair in combinations(timestamps, 2)]
     if durations.null_count() == len(durations) or not gaps:
         return None
@@ -553,11 +553,11 @@ def infer_unit_from_gaps(durations: pl.Series, timestamps: Iterable[pl.Series]) 
 
 
 def infer_unit_from_utilisation(services: pl.Series, at: pl.Series, server: pl.Series) -> float | None:
-    """Seconds in the unit in which servers are busy for a part of their time, and for no more than all.
+    """Return the unit, in seconds, at which service times imply a plausible server utilisation.
 
     Returns
     -------
-    None where no unit, or each, would do.
+    None unless exactly one unit is plausible.
     """
     frame = pl.DataFrame({"at": at, "services": services, "server": server}).drop_nulls()
     present_s = (pl.col("at").max() - pl.col("at").min()).dt.total_seconds()
@@ -574,12 +574,12 @@ def infer_unit_from_utilisation(services: pl.Series, at: pl.Series, server: pl.S
 
 
 def parse_numbers(column: pl.Series) -> pl.Series:
-    """Column as finite floats; null where it holds none.
+    """Convert a column to finite floats, with null for any other value.
 
     Raises
     ------
-    DataFault
-        The column of a Parquet file holds something that is no number.
+    DataFileError
+        If a column of a Parquet file has a type that is neither numeric nor text.
     """
     if column.dtype != pl.String and not column.dtype.is_numeric():
         raise DataFileError(column.name, "a column of numbers is required", str(column.dtype))

@@ -1,4 +1,4 @@
-"""Read the tables of a web page or an XML workbook."""
+"""Reading of the tables in a web page or an XML workbook."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ _ROW_TAGS, _CELL_TAGS = ("tr", "row"), ("td", "th", "cell")
 
 
 def parse_html_tables(text: str, budget: CellBudget) -> dict[str, list[list[str | None]]]:
-    """Cells of a web page's tables by name, or else by number; all rows of one are of the same length.
+    """Return the tables of an HTML page by name or number, with rows padded to equal length.
 
-    Workbooks in XML are read alike. Many machines export both with the name of an Excel file.
+    XML workbooks are read in the same way. Many systems export both formats with an Excel file extension.
     """
     budget.check(sum(1 for _ in islice(_CELL_TAG.finditer(text), budget.limit + 1)))
     reader = _HtmlTableParser()
@@ -49,7 +49,7 @@ class _HtmlTableParser(HTMLParser):
             self._rows.append([])
         elif tag in _CELL_TAGS and self._rows:
             row = self._rows[-1]
-            # Workbooks leave empty cells out, and say where the next one stands.
+            # XML workbooks omit empty cells and give the index of the next filled cell.
             place = values.get("index", "")
             if re.fullmatch(r"[0-9]{1,4}", place):
                 row += [""] * (int(place) - 1 - len(row))

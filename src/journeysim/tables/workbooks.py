@@ -1,7 +1,7 @@
-"""Load the sheets of a workbook within the size limits, without the cells that are struck out.
+"""Loading of workbook sheets within the size limits, ignoring struck-through cells.
 
-Calamine allocates the whole rectangle around a sheet's filled cells and aborts the process if that fails,
-so the sheets are measured first.
+Calamine allocates a sheet's whole used range and aborts the process if that fails, so the sheets are measured
+first.
 """
 
 from __future__ import annotations
@@ -41,17 +41,19 @@ RawRows = Sequence[Sequence[object]]
 def read_workbook(
     path: Path, budget: CellBudget, wanted: str | None = None, max_rows: int | None = None
 ) -> dict[str, RawRows]:
-    """Return the cells of a workbook by sheet. A hidden sheet is only named, unless it is the one wanted.
+    """Return the cells of a workbook by sheet name.
+
+    Hidden sheets are listed but not read, unless requested by name.
 
     Parameters
     ----------
-    wanted : the only sheet to read; None: all of them.
-    max_rows : rows to return of each sheet; None: all of them.
+    wanted : the only sheet to read; by default, all sheets are read.
+    max_rows : maximum number of rows per sheet; by default, all rows are read.
 
     Raises
     ------
-    DataFault
-        The workbook cannot be read, is too large, or has no such sheet.
+    DataFileError
+        If the workbook cannot be read, is too large, or does not have the requested sheet.
     """
     from python_calamine import CalamineError, CalamineWorkbook, SheetVisibleEnum
 
@@ -84,20 +86,23 @@ def read_workbook(
 
 
 def _is_zip(path: Path) -> bool:
-    """Whether a workbook is a zip file; `zipfile.is_zipfile` also accepts an .xls with a packed theme."""
+    """Return whether a workbook is a zip file.
+
+    `zipfile.is_zipfile` is not suitable, because it also accepts an .xls file with an embedded zipped theme.
+    """
     with path.open("rb") as stream:
         return stream.read(2) == b"PK"
 
 
 def _check_xls(path: Path) -> None:
-    """Check all sheets of an .xls file, as Calamine loads even those that are hidden or not wanted."""
+    """Check the size of every sheet in an .xls file, because Calamine loads even unwanted sheets."""
     budget = CellBudget(MAX_WORKBOOK_CELLS)
     for rows, columns in measure_xls(path.read_bytes()):
         budget.add_sheet(rows, columns)
 
 
 class _WorkbookArchive:
-    """The packed parts of a workbook; raises `DataFileError` where they exceed a limit."""
+    """A zipped workbook whose parts are checked against the size limits before loading."""
 
     def __init__(self, archive: ZipFile, budget: CellBudget) -> None:
         self._zip, self._budget = archive, budget
@@ -109,7 +114,7 @@ class _WorkbookArchive:
         self._struck_styles = self._read_struck_styles() if _STYLES in self._names else set()
 
     def inspect_sheet(self, name: str) -> set[str]:
-        """Check the size of an xlsx or xlsb sheet, and return its struck-out cells, such as ``B2``."""
+        """Check the size of an .xlsx or .xlsb sheet and return its struck-through cells, such as ``B2``."""
         part = self._parts.get(name)
         if part is None or part not in self._names:
             return set()
@@ -124,14 +129,14 @@ class _WorkbookArchive:
             self._measure_xlsx(
                 part, lambda chunk: (_COLUMN_REFERENCE.findall(chunk), _ROW_REFERENCE.findall(chunk))
             )
-        except DataFileError:  # the quick search also finds empty cells that only have a format
+        except DataFileError:  # the fast search also finds empty cells that are only formatted
             self._measure_xlsx(part, lambda chunk: [*zip(*_FILLED_CELL.findall(chunk), strict=True)])
         chunks = self._iter_chunks(part) if self._struck_styles else ()
         styled = (cell for chunk in chunks for cell in _STYLED_CELL.findall(chunk))
         return {cell.decode() for cell, style in styled if int(style) in self._struck_styles}
 
     def _measure_xlsx(self, part: str, find_cells: Callable[[bytes], Sequence[Sequence[bytes]]]) -> None:
-        """Check the rectangle around some cells; ``find_cells`` returns their columns and their rows."""
+        """Check the size of a sheet's used range; ``find_cells`` returns the cells' columns and rows."""
         rows, columns = set[int](), set[int]()
         for chunk in self._iter_chunks(part):
             letters, digits = find_cells(chunk) or ((), ())
@@ -142,7 +147,7 @@ class _WorkbookArchive:
                 self._budget.check_sheet(max(rows) - min(rows) + 1, max(columns) - min(columns) + 1)
 
     def _measure_ods(self) -> None:
-        """Check the sheets of an OpenDocument file, which writes a run of equal rows or cells only once."""
+        """Check the sheet sizes of an OpenDocument file, which run-length encodes rows and cells."""
         budget = CellBudget(self._budget.limit)
         row = column = height = width = 0
         for chunk in self._iter_chunks(_ODS_CONTENT):
@@ -160,7 +165,7 @@ class _WorkbookArchive:
             budget.check_sheet(height, width)
 
     def _iter_chunks(self, part: str) -> Iterator[bytes]:
-        """Yield a part of the archive in pieces that split no tag."""
+        """Yield a part of the archive in chunks that never split an XML tag."""
         rest = b""
         with self._zip.open(part) as stream:
             while read := stream.read(_CHUNK_BYTES):
@@ -221,7 +226,7 @@ def _strip_namespace(name: str) -> str:
 
 
 def _read_unstruck_cells(sheet: CalamineSheet, struck: set[str], max_rows: int | None) -> RawRows:
-    """Return the cells of a sheet, with those that are struck out left empty."""
+    """Return the cells of a sheet, with struck-through cells left empty."""
     rows = sheet.to_python(nrows=max_rows)
     top, left = sheet.start or (0, 0)
     for cell in struck:
