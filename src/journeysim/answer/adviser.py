@@ -35,11 +35,11 @@ _NPV_VERDICTS: Mapping[PayoffVerdict, str] = {
     "pays on average": gettext_noop("pays off on average"),
 }
 _RETENTION_VERDICTS: Mapping[PayoffVerdict, str] = {
-    "pays": gettext_noop("keeps more customers"),
-    "probably pays": gettext_noop("probably keeps more customers"),
-    "may or may not pay": gettext_noop("may or may not keep more customers"),
-    "probably does not pay": gettext_noop("probably does not keep more customers"),
-    "pays on average": gettext_noop("keeps more customers on average"),
+    "pays": gettext_noop("retains more customers"),
+    "probably pays": gettext_noop("probably retains more customers"),
+    "may or may not pay": gettext_noop("may or may not retain more customers"),
+    "probably does not pay": gettext_noop("probably does not retain more customers"),
+    "pays on average": gettext_noop("retains more customers on average"),
 }
 """Verdicts used instead of `_NPV_VERDICTS` when the map has no margins."""
 _MAX_ALTERNATIVES = 2
@@ -77,7 +77,9 @@ class Adviser(OptionDescriber):
         if not self.has_market:
             return self.describe_branch_option(option, reason)
         if self.baseline.replications == 1:
-            return [_("{option}: one run cannot tell what it changes.").format(option=option.name)]
+            return [
+                _("{option}: one simulation is not enough to estimate its effect.").format(option=option.name)
+            ]
         lead = (
             self.describe_verdict(option) if option in self.ranked_options else self._describe_event(option)
         )
@@ -105,8 +107,8 @@ class Adviser(OptionDescriber):
             )
             if remedy is not None:
                 sentence = _(
-                    "{option} includes {event}, and {baseline} does not. If that happens anyway, make it the "
-                    "baseline, with this line in the scenario: {line}"
+                    "{option} includes {event}, but {baseline} does not. If that event will happen anyway, "
+                    "make it the baseline by adding this line to the scenario: {line}"
                 )
                 names = {"option": remedy.name, "event": event.name, "baseline": self.baseline.name}
                 # Quoting keeps the name valid YAML whatever it contains, even if a narrow terminal wraps it.
@@ -137,7 +139,7 @@ class Adviser(OptionDescriber):
 
     def advise_too_few_replications(self) -> Recommendation:
         """Return the answer for a run with too few replications to compare options."""
-        sentence = _("So few runs cannot tell whether a change helps: ask for more replications.")
+        sentence = _("There are too few simulations to tell whether any change helps. Run more replications.")
         return Recommendation(None, (sentence,))
 
     def get_deciding_metric(self, advice: Recommendation) -> str:
@@ -183,7 +185,7 @@ class Adviser(OptionDescriber):
             return Recommendation(None, (lead, *details), best.name)
         if pays is None:
             return Recommendation(None, (lead, *details, *self._suggest_more_simulations(best)), best.name)
-        keep = _("Keep {baseline}: no saving is worth people who leave unserved.")
+        keep = _("Keep {baseline}: the saving comes from leaving more customers unserved.")
         first = keep.format(baseline=self.baseline.name) if pays else self.advise_keeping_baseline()
         return Recommendation(None, (first, lead, *details))
 
@@ -192,7 +194,9 @@ class Adviser(OptionDescriber):
         highest_npv = max(self.ranked_options, key=self._get_mean_gain)
         if highest_npv is best or not self.uses_npv or not self.saves_by_serving_fewer(highest_npv):
             return []
-        sentence = _("{option} has a higher NPV, but is not recommended: more customers leave unserved.")
+        sentence = _(
+            "{option} has a higher NPV, but is not recommended because more customers leave unserved."
+        )
         return [sentence.format(option=highest_npv.name)]
 
     def _describe_negligible_effects(self) -> tuple[str, ...]:
@@ -249,7 +253,7 @@ class Adviser(OptionDescriber):
         summary = self.get_gain_distribution(option)
         count = None if self.has_pending_replications else summary.samples_needed
         if count is None:
-            return [] if summary.is_significant else [_("The average may be random variation.")]
+            return [] if summary.is_significant else [_("The average effect may be due to random variation.")]
         if not summary.is_significant:
             return [self.suggest_replications(count)]
         # These simulations agree, but they may miss rare parameter values that give a large gain.
@@ -263,9 +267,9 @@ class Adviser(OptionDescriber):
     def suggest_replications(self, count: int) -> str:
         """Return a sentence that suggests running ``count`` replications."""
         sentence = (
-            _("More simulations would tell: add --replications {n}.")
+            _("More simulations may settle this: add --replications {n}.")
             if self.reader == "terminal"
-            else _("{n} simulations would tell more.")
+            else _("Running {n} simulations may settle this.")
         )
         return sentence.format(n=count)
 
@@ -298,8 +302,8 @@ class Adviser(OptionDescriber):
         if not summary.pays_off or not self._relies_on_training_preset(option):
             return text
         condition = _(
-            "{advice}, if attentive staff keep customers as service training teaches, which nobody "
-            "has measured"
+            "{advice}, provided that attentive staff retain customers as well as service training claims, "
+            "which has not been measured"
         )
         return condition.format(advice=text)
 
@@ -369,7 +373,7 @@ class Adviser(OptionDescriber):
     def _describe_unpriced_successes(self, option: OptionResult) -> list[str]:
         if not self.has_unpriced_gain(option):
             return []
-        return [_("The extra successes are not counted as money: give each outcome in the map a value.")]
+        return [_("The NPV does not include the extra successes: give each outcome in the map a value.")]
 
     def _describe_other_costs(self, option: OptionResult) -> list[str]:
         """Return sentences on an option's one-off cost and customer acquisition cost."""
@@ -377,7 +381,11 @@ class Adviser(OptionDescriber):
         before, after = self.get_definition_pair(option)
         sentences = []
         if one_off_cost:
-            sentence = _("It costs {cost} once.") if one_off_cost > 0 else _("It brings in {cost} once.")
+            sentence = (
+                _("It has a one-off cost of {cost}.")
+                if one_off_cost > 0
+                else _("It brings a one-off gain of {cost}.")
+            )
             sentences.append(sentence.format(cost=self.format_one_off_amount(option)))
         if acquisition:
             has_own_cost = after.new_customers > before.new_customers and (
@@ -385,8 +393,8 @@ class Adviser(OptionDescriber):
             )
             sentence = (
                 _(
-                    "The model adds {cost} for acquiring the new customers (behaviour.money.acquisition); "
-                    "if the cost that you entered already covers this, it is counted twice."
+                    "The model adds {cost} for acquiring the new customers (behaviour.money.acquisition). "
+                    "If the cost that you entered already covers this, it is counted twice."
                 )
                 if has_own_cost
                 else _("The model adds {cost} for acquiring the new customers (behaviour.money.acquisition).")
@@ -443,25 +451,26 @@ class Adviser(OptionDescriber):
         parameter = get_parameter_guide(self.run.scenario, self.most_influential_parameter)
         if parameter.key:
             sentence = (
-                _("It would help most to know {what}. Enter it: {setting}")
+                _("The most useful thing to find out is {what}. Enter it with {setting}")
                 if self.reader == "terminal"
                 else _(
-                    "It would help most to know {what}. Once you know it, enter it under set in the "
-                    "scenario, as {key}."
+                    "The most useful thing to find out is {what}. Enter the value as {key} under set in the "
+                    "scenario."
                 )
             )
         elif parameter.command:
             sentence = (
-                _("It would help most to know {what}. Measure it with {setting}.")
+                _("The most useful thing to find out is {what}. Measure it with {setting}.")
                 if self.reader == "terminal"
                 else _(
-                    "It would help most to know {what}. "
-                    "The log of your ticket machine or phone system has it."
+                    "The most useful thing to find out is {what}. You can measure it from the log of your "
+                    "ticket machine or phone system."
                 )
             )
         else:
             sentence = _(
-                "Much depends on {what}. No bank can look that up, so try the change at one branch first."
+                "The result depends heavily on {what}. A bank's records do not show this, so pilot the "
+                "change at one branch first."
             )
         texts = {"setting": parameter.setting, "key": parameter.key}
         return [sentence.format(what=_(self.format_key(parameter.description)), **texts)]
@@ -485,7 +494,7 @@ class Adviser(OptionDescriber):
         sentence = (
             _("{other} may be just as good, at no extra staff cost.")
             if free
-            else _("These runs cannot tell whether that or {other} is better.")
+            else _("These simulations cannot tell whether this option or {other} is better.")
         )
         nearest = sorted(free or alternatives, key=self._get_mean_gain, reverse=True)[:_MAX_ALTERNATIVES]
         return [sentence.format(other=join_names([option.name for option in nearest], _("or")))]

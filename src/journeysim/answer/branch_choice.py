@@ -294,7 +294,7 @@ class BranchChooser(Adviser):
         gain, option = min(mixed, key=lambda pair: get_importance_key(pair[0]))
         sentences = (
             *self.describe(option),
-            _("Whether that is better depends on which matters more to you."),
+            _("Whether this trade-off is worthwhile depends on your priorities."),
         )
         return Recommendation(None, sentences, option.name, gain.key.metric, (option.name,))
 
@@ -323,7 +323,7 @@ class BranchChooser(Adviser):
         if savings:
             option = min(savings, key=self.compute_extra_cost)
             effect = self.get_effect(option, SERVICE_LEVEL)
-            warning = _("These simulations cannot rule out that fewer customers are served in time.")
+            warning = _("These simulations cannot rule out a fall in the service level.")
             sentences = [*self.describe(option), warning]
         elif possible_gains:
             effect, option = min(

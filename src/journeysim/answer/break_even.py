@@ -29,7 +29,7 @@ _FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
 """The largest possible effect of each kind of programme."""
 _BREAK_EVEN_TEMPLATES = {
     "churn": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
-    "win_back": gettext_noop("{option} pays off if more than {size} of leavers are won back{range}."),
+    "win_back": gettext_noop("{option} pays off if it wins back more than {size} of lost customers{range}."),
     "referral": gettext_noop(
         "{option} pays off if more than {size} of recommendations win a customer{range}."
     ),
@@ -119,14 +119,19 @@ class BreakEven:
         """Return the break-even in words, followed by the warning that the effect is assumed."""
         first, *others = self.programmes.values()
         if self.is_found:
-            several = _("{option} pays off if its programmes have more than {size} of their effects{range}.")
+            several = _(
+                "{option} pays off if its programmes achieve more than {size} of their assumed "
+                "effects{range}."
+            )
             sentence = several if others else _(_BREAK_EVEN_TEMPLATES[first.effect])
         elif self.status is BreakEvenStatus.ALWAYS:
             sentence = _("{option} needs no minimum effect to pay off.")
         elif self.status is BreakEvenStatus.NEVER:
             sentence = _("{option} does not pay off even with the largest possible effect.")
         else:
-            sentence = _("{option} has no break-even: its effect does not clearly raise the NPV.")
+            sentence = _(
+                "{option} has no break-even point, because its effect does not clearly raise the NPV."
+            )
         size = self._format_fraction(self._fraction) if self.is_found else ""
         assumed = (
             _("These effects are your own assumptions.")

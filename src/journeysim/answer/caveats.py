@@ -56,7 +56,7 @@ _MIN_CHURN_CAUSE_SHARE = 0.1
 _CHURN_CAUSES = {
     "indifferent_staff": gettext_noop("indifferent staff"),
     "waiting": gettext_noop("waiting"),
-    "product": gettext_noop("what went wrong"),
+    "product": gettext_noop("errors and product problems"),
 }
 """The causes of churn that a branch can influence."""
 
@@ -168,8 +168,8 @@ class _CaveatWriter(Adviser):
                 _("{place}: {late} of {visits} cases a day wait longer than {target}")
                 if name in back_office
                 else _(
-                    "{place}: {late} of {visits} customers a day are not served within {target}, "
-                    "and {gone} give up"
+                    "{place}: {late} of {visits} customers a day are not served within {target}; {gone} "
+                    "abandon the queue"
                 )
                 if round(abandoned)
                 else _("{place}: {late} of {visits} customers a day are not served within {target}")
@@ -191,7 +191,7 @@ class _CaveatWriter(Adviser):
         worst = max(causes, key=lambda name: causes[name])
         if not total or causes[worst] / total < _MIN_CHURN_CAUSE_SHARE:
             return []
-        line = _("{share} of the customers who leave do so because of {reason}, by {rules}")
+        line = _("{share} of customer churn is due to {reason}, according to {rules}")
         texts = {"share": f"{causes[worst] / total:.0%}", "reason": _(_CHURN_CAUSES[worst])}
         return [
             line.format(
@@ -204,19 +204,19 @@ class _CaveatWriter(Adviser):
         lines: list[str] = []
         expected, unserved = self.get_expected_visits(option), self.count_extra_unserved(option)
         if unserved:
-            line = _("customers who leave unserved: {n} more {a_day}")
+            line = _("the number of customers who leave unserved rises by {n} {a_day}")
             lines.append(line.format(n=f"{unserved:,}", a_day=self.period_label))
         for line, people in (
-            (_("customers who used to come when it will be closed: {n} a week"), expected.missed),
-            (_("customers who get no appointment: {n} a week"), expected.unbooked),
+            (_("{n} customers a week find the branch closed at their usual time"), expected.missed),
+            (_("{n} customers a week cannot get an appointment"), expected.unbooked),
         ):
             if people.sum() >= MIN_CUSTOMER_CHANGE:
                 lines.append(line.format(n=f"{people.sum():,.0f}"))
         is_single_segment = len(self.baseline.by("segment")) == 1
         line = (
-            _("all customers wait {after} min, not {before}")
+            _("the mean wait of all customers rises from {before} to {after} min")
             if is_single_segment
-            else _("{segment} customers wait {after} min, not {before}")
+            else _("the mean wait of {segment} customers rises from {before} to {after} min")
         )
         lines += [
             line.format(segment=self.format_key(name), before=f"{before:.1f}", after=f"{after:.1f}")
@@ -226,7 +226,7 @@ class _CaveatWriter(Adviser):
         days = self._find_longer_waits("day", option)
         if len(days) < len(self.baseline.by("day")):
             lines += [
-                _("{day}: customers wait {after} min, not {before}").format(
+                _("{day}: the mean wait rises from {before} to {after} min").format(
                     day=format_day_key(name), before=f"{before:.1f}", after=f"{after:.1f}"
                 )
                 for name, before, after in days[:_MAX_LISTED]
@@ -234,7 +234,7 @@ class _CaveatWriter(Adviser):
         lines += self._describe_worse_hours(option)
         places = self._find_longer_waits("touchpoint", option)
         named = [
-            _("{place} ({after} min, not {before})").format(
+            _("{place} (from {before} to {after} min)").format(
                 place=self.format_key(name), before=f"{before:.1f}", after=f"{after:.1f}"
             )
             for name, before, after in places[:_MAX_LISTED]
@@ -242,7 +242,7 @@ class _CaveatWriter(Adviser):
         if len(places) > _MAX_LISTED:
             named.append(_("{n} more").format(n=len(places) - _MAX_LISTED))
         if named:
-            lines.append(_("customers who wait at {places}").format(places=join_names(named, _("and"))))
+            lines.append(_("waits get longer at {places}").format(places=join_names(named, _("and"))))
         return (
             *self._describe_price_rises(option),
             *lines,
@@ -262,7 +262,7 @@ class _CaveatWriter(Adviser):
             (
                 _("all customers pay {rise} more")
                 if len(names) == segment_count
-                else _("{segments} customers pay {rise} more")
+                else _("prices for {segments} customers rise by {rise}")
             ).format(segments=join_names(names, _("and")), rise=rise)
             for rise, names in segments.items()
         ]
@@ -280,7 +280,7 @@ class _CaveatWriter(Adviser):
                 spans.append([])
             service_level = metrics[SERVICE_LEVEL].mean
             spans[-1].append((start, metrics["visits_per_day"].mean, service_level, service_level - decrease))
-        line = _("{start} to {end}: {after} are served within {target}, not {before}")
+        line = _("{start} to {end}: the share served within {target} falls from {before} to {after}")
         texts = []
         for span in spans:
             starts, visits, before, after = (np.array(column) for column in zip(*span, strict=True))
@@ -297,7 +297,7 @@ class _CaveatWriter(Adviser):
 
     def _describe_lower_satisfaction(self, option: OptionResult) -> list[str]:
         """Return lines on the segments with a clearly lower share of satisfied visits."""
-        line = _("{segment} customers are satisfied with {after} of their visits, not {before}")
+        line = _("satisfied visits by {segment} customers fall from {before} to {after}")
         texts = []
         for name, metrics in self.baseline.by("segment").items():
             change = self.get_comparison(option, SATISFIED_VISITS, "segment", name)
@@ -330,9 +330,11 @@ class _CaveatWriter(Adviser):
             else translate_plural("{n} day", "{n} days", count)
         ).format(n=count)
         if self.others and runs == 1 and not self.run.recorded_days:
-            return _("one run of {span}, which cannot tell a change from chance").format(span=span)
+            return _(
+                "1 simulation of {span}, which cannot separate a real change from random variation"
+            ).format(span=span)
         return (
-            _("{runs} simulations of {span}, with varied assumptions")
+            _("{runs} simulations of {span}, each with different plausible assumptions")
             if self.run.worlds.height
             else translate_plural("{runs} simulation of {span}", "{runs} simulations of {span}", runs)
         ).format(runs=runs, span=span)
@@ -342,7 +344,7 @@ class _CaveatWriter(Adviser):
         adds_customers = any(option.new_customers for option in self.run.scenario.options)
         if not self.others or (self.has_equal_demand and not adds_customers):
             return []
-        return [_("options differ in how many customers come")]
+        return [_("the number of arriving customers differs between the options")]
 
     def warn_few_replications(self) -> list[str]:
         """Return a warning if there are too few replications for a reliable comparison."""
@@ -353,9 +355,9 @@ class _CaveatWriter(Adviser):
         ):
             return []
         return [
-            _("so few runs can mislead: ask for more with --replications")
+            _("so few simulations can be misleading: run more with --replications")
             if self.reader == "terminal"
-            else _("so few runs can mislead: ask for more")
+            else _("so few simulations can be misleading: run more replications")
         ]
 
     def describe_sample_size(self) -> list[str]:
@@ -367,9 +369,9 @@ class _CaveatWriter(Adviser):
         lines = [_("; ").join([summary, *demand_note]), *self.warn_few_replications()]
         if len(lines) == 1 and self.run.worlds.height and runs < MIN_SAMPLES_FOR_INFLUENCE:
             more = (
-                _("to find out which number matters most, add {setting}")
+                _("to find out which assumption matters most, add {setting}")
                 if self.reader == "terminal"
-                else _("to find out which number matters most, ask for {n} simulations")
+                else _("to find out which assumption matters most, run {n} simulations")
             )
             lines.append(
                 more.format(
@@ -382,7 +384,7 @@ class _CaveatWriter(Adviser):
         """Return a note if waiting metrics include customers who do not need to queue."""
         if not (self.others and waits_cover_all_visits(self.run.scenario)):
             return ""
-        return _("whoever needs no queue counts as served at once")
+        return _("customers who do not need to queue count as served immediately")
 
     def describe_unmeasured_inputs(self) -> str:
         """Return a line on the map's inputs that are assumed; empty in a market, which samples them."""
@@ -404,9 +406,9 @@ class _CaveatWriter(Adviser):
         if rating is None or self.has_market or SATISFIED_VISITS not in self.baseline.metrics:
             return ""
         line = _(
-            "satisfied: {simulated} of all who came, also of those who gave up, by how long they waited and "
-            "how they were served; {rating} of those who were served and then rated, by the branch's own "
-            "ratings"
+            "simulated satisfaction ({simulated}) is based on waits and service, and covers all customers, "
+            "including those who abandoned the queue; the branch's own rating ({rating}) covers only "
+            "customers who were served and gave a rating"
         )
         return line.format(
             simulated=self.format_share(self.baseline, SATISFIED_VISITS), rating=f"{rating:.0%}"
@@ -419,7 +421,9 @@ class _CaveatWriter(Adviser):
         missing = [name for name in baseline.journey.days if not any(holds(name, day.date) for day in days)]
         if not missing:
             return []
-        line = _("there is no {days} from {first} to {last}: set first_day, or ask for more days")
+        line = _(
+            "the simulated days, {first} to {last}, include no {days}: set first_day, or simulate more days"
+        )
         names = join_names(missing, _("or"))
         return [line.format(days=names, first=days[0].date, last=days[-1].date)]
 
@@ -429,24 +433,24 @@ class _CaveatWriter(Adviser):
         churn, margin = self._format_assumed_churn(), self._format_assumed_margin()
         texts = {"rules": self.format_preset_name(behaviour.behaviour), "leaving": churn, "margin": margin}
         if churn and margin:
-            line = _("assumed: a customer brings {margin} a year, and {leaving} leave")
+            line = _("assumed: an annual margin of {margin} per customer, and annual churn of {leaving}")
         elif churn:
-            line = _("{leaving} of customers leave in a year, by {rules}, not by this bank's records")
+            line = _("annual churn of {leaving} is based on {rules}, not on this bank's records")
         elif margin:
-            line = _("assumed: a customer brings {margin} a year")
+            line = _("assumed: an annual margin of {margin} per customer")
         elif behaviour.behaviour == CALIBRATED_PRESET_LABEL:
-            line = _("{rules} on who stays and what that is worth")
+            line = _("retention and its value are based on {rules}")
         else:
-            line = _("{rules} on who stays and what that is worth, not this bank's records")
+            line = _("retention and its value are based on {rules}, not on this bank's records")
         lines = [line.format(**texts)]
         if churn and self.most_influential_parameter != "leaving":
             parameter = PARAMETER_GUIDES["leaving"]
             hint = (
-                _("if you know what share leaves your bank, such as 5%, add {setting}")
+                _("if you know your annual churn rate, for example 5%, add {setting}")
                 if self.reader == "terminal"
                 else _(
-                    "if you know what share of your customers leave in a year, such as 5%, enter it under "
-                    "set in the scenario, as {key}"
+                    "if you know your annual churn rate, for example 5%, enter it as {key} under set in the "
+                    "scenario"
                 )
             )
             lines.append(hint.format(setting=parameter.setting, key=parameter.key))
@@ -480,16 +484,13 @@ class _CaveatWriter(Adviser):
         log = self.run.scenario.baseline_option.journey.arrivals.recorded
         if log is not None:
             line = (
-                _(
-                    "the customers, the service times and the people on duty of the recorded days, "
-                    "{first} to {last}"
-                )
+                _("the customers, service times and staffing recorded from {first} to {last}")
                 if log.service
-                else _("the customers and the people on duty of the recorded days, {first} to {last}")
+                else _("the customers and staffing recorded from {first} to {last}")
             )
             return line.format(first=log.dates[0], last=log.dates[-1])
         if "recorded" in self.run.scenario.resolved.get("journey", {}):
-            return _("a usual day, because the recorded ones cannot answer this question")
+            return _("a typical day, because the recorded days cannot answer this question")
         return ""
 
     def warn_few_recorded_days(self) -> str:
@@ -501,13 +502,13 @@ class _CaveatWriter(Adviser):
             or len(option.days) >= MIN_JACKKNIFE_DAYS
         ):
             return ""
-        return _("so few days say little about others: even a clear difference may be chance")
+        return _("so few recorded days may not be typical: even a clear difference could be due to chance")
 
     def warn_midnight_reset(self) -> str:
         """Return a warning if an option empties its queues at midnight, which understates waits."""
         if not any(option.journey.empties_at_midnight for option in self.run.scenario.options):
             return ""
-        return _("each day begins with nobody inside: waits after midnight are too short")
+        return _("each day starts with an empty branch, so waits after midnight are understated")
 
     def note_unplanned_paid_hours(self) -> str:
         """Return a note on contracted hours that are paid but not rostered, if options differ in them."""
@@ -521,7 +522,7 @@ class _CaveatWriter(Adviser):
         named = join_names(
             [_("{n} with {option}").format(n=n, option=name) for name, n in hours.items()], _("and")
         )
-        line = _("hours a week that contracts pay though nobody is planned are in no cost here: {hours}")
+        line = _("costs exclude contracted hours that are paid but not rostered (hours a week: {hours})")
         return line.format(hours=named)
 
     def note_extrapolated_months(self) -> str:
@@ -534,8 +535,8 @@ class _CaveatWriter(Adviser):
         }:
             return ""
         line = _(
-            "{months} of {all} months are simulated, and money goes on from them; to simulate all, add "
-            "--set market.months={all}"
+            "the NPV is extrapolated from {months} simulated months; to simulate all {all}, add --set "
+            "market.months={all}"
         )
         return line.format(months=market.months, all=NPV_MONTHS)
 
@@ -545,7 +546,7 @@ class _CaveatWriter(Adviser):
         realised = None if market is None else estimate_realised_effect(option, market.months)
         if market is None or realised is None:
             return ""
-        line = _("after {months} months, about {share} of the effect on satisfaction shows")
+        line = _("after {months} months, satisfaction shows about {share} of the long-run effect")
         return line.format(months=market.months, share=f"{realised:.0%}")
 
 
@@ -563,11 +564,13 @@ def describe_worse_staff_terms(before: Option, after: Option) -> tuple[str, ...]
         fewer = round(hours - hours_after.get(group, 0.0))
         if fewer > 0 and not after.passes:
             line = translate_plural(
-                "the {group} lose {n} paid hour a week", "the {group} lose {n} paid hours a week", fewer
+                "{group}: paid time falls by {n} hour a week",
+                "{group}: paid time falls by {n} hours a week",
+                fewer,
             )
             lines.append(line.format(group=group.replace("_", " "), n=f"{fewer:,}"))
     if lines:
-        lines[-1] = _("{line}; nothing here says who would leave").format(line=lines[-1])
+        lines[-1] = _("{line}; staff turnover is not modelled").format(line=lines[-1])
     return (*lines, *_describe_shorter_breaks(before.journey, after.journey))
 
 
@@ -586,7 +589,7 @@ def _describe_pay_cuts(before: Journey, after: Journey) -> Iterator[str]:
         if pay_cut >= _MIN_PAY_CUT:
             groups.setdefault(f"{pay_cut:.0%}", []).append(name.replace("_", " "))
     for cut, names in groups.items():
-        yield _("{groups}: staff who earn {less} less").format(groups=join_names(names, _("and")), less=cut)
+        yield _("{groups}: hourly pay falls by {less}").format(groups=join_names(names, _("and")), less=cut)
 
 
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
@@ -621,9 +624,9 @@ def _describe_shorter_breaks(before: Journey, after: Journey) -> Iterator[str]:
             if break_min >= previous_break_min or break_min >= get_required_break_min(length - break_min):
                 continue
             line = (
-                _("{group}: staff who have {pause} min of break in {hours} hours, not {was}")
+                _("{group}: the break in a shift of {hours} hours is cut from {was} to {pause} min")
                 if break_min
-                else _("{group}: staff who work {hours} hours without a break")
+                else _("{group}: staff work {hours} hours without a break")
             )
             texts = {
                 "pause": f"{break_min:.0f}",

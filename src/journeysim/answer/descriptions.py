@@ -92,7 +92,7 @@ class OptionDescriber(SideEffectDescriber):
         """
         if not option.metrics["visits_per_day"].mean > 0:
             return [
-                _("{option}: nobody comes any more.").format(option=option.name),
+                _("{option}: no customers come at all.").format(option=option.name),
                 *self.describe_side_effects(option),
             ]
         day = self.find_day_effect(option)
@@ -102,7 +102,7 @@ class OptionDescriber(SideEffectDescriber):
         )
         if day is not None and day.size is EffectSize.CLEAR and is_about_visits:
             overall = overall or self._describe_small_effects(option)
-            more = [_("Over all days, {effects}.").format(effects=overall)] if overall else []
+            more = [_("Averaged over all days, {effects}.").format(effects=overall)] if overall else []
             sentence = self._compose_lead_sentence(
                 option, self._format_day_clause(option, day), is_good=day.gain > 0
             )
@@ -161,7 +161,7 @@ class OptionDescriber(SideEffectDescriber):
             return ""
         opposite = [effect for effect in effects if effect.gain * effects[0].gain < 0]
         clauses = [
-            _("{effect} ({change} points)").format(
+            _("{effect} ({change} percentage points)").format(
                 effect=self.format_effect(effect), change=effect.change_text
             )
             if effect.display.is_share
@@ -200,7 +200,7 @@ class OptionDescriber(SideEffectDescriber):
             else 0
         )
         clause = translate_plural(
-            "{n} more person {a_day} leaves unserved", "{n} more people {a_day} leave unserved", more
+            "{n} more customer {a_day} leaves unserved", "{n} more customers {a_day} leave unserved", more
         )
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
@@ -257,12 +257,14 @@ class OptionDescriber(SideEffectDescriber):
             ),
             (
                 self.compute_one_off_cost(option),
-                _("{amount} once").format(amount=self.format_one_off_amount(option)),
+                _("{amount} up front").format(amount=self.format_one_off_amount(option)),
             ),
         )
         paid, saved = ([text for amount, text in amounts if amount * sign > 0] for sign in (1, -1))
         if paid:
-            effects = _("for {cost}, {effects}").format(cost=join_names(paid, _("and")), effects=effects)
+            effects = _("{effects}, at a cost of {cost}").format(
+                cost=join_names(paid, _("and")), effects=effects
+            )
         if saved and not (paid or is_good or template):
             sentence = _("{option} saves {cost}; {effects}.")
             return sentence.format(option=option.name, cost=join_names(saved, _("and")), effects=effects)
@@ -275,7 +277,7 @@ class OptionDescriber(SideEffectDescriber):
             free = (
                 _("{effects}, at the same staff cost")
                 if is_rostered
-                else _("{effects}; no cost is entered for it")
+                else _("{effects}; no cost has been entered for it")
             )
             effects = free.format(effects=effects)
         return (template or _("{option}: {effects}.")).format(option=option.name, effects=effects)
@@ -298,7 +300,7 @@ class OptionDescriber(SideEffectDescriber):
         if self.short_log is not None and reason is Exclusion.SHORT_LOG:
             return _(
                 "The options are not ranked: the log covers {days} days, but the slowest cases need a "
-                "warm-up of {warm_up} days. Use a longer log, or arrivals per hour in place of the log."
+                "warm-up of {warm_up} days. Use a longer log, or give arrivals per hour instead of the log."
             ).format(days=self.short_log.log_days, warm_up=self.short_log.warm_up_days)
         if reason is Exclusion.UNNAMED_EXIT:
             exits = dict.fromkeys(name for option in options for name in self.find_changed_exits(option))
@@ -310,7 +312,7 @@ class OptionDescriber(SideEffectDescriber):
         sentence = (
             _("{option} is not recommended, because its outcomes are worth less: {effects}.")
             if self.loses_value_only(first)
-            else _("{option} is not recommended, because it loses successes: {effects}.")
+            else _("{option} is not recommended, because fewer cases succeed: {effects}.")
         )
         return sentence.format(option=first.name, effects=_join_contrasting_clauses(lost, []))
 

@@ -52,7 +52,7 @@ class MetricDisplay:
     """The heading, phrase and rounding of a metric in the answer, and the smallest change that matters."""
 
     heading: str  # column heading; can contain a line break, ``{target}`` and ``{unit}``
-    phrase: str = ""  # clause template with ``{after}`` and ``{before}``, or with ``{change}``
+    phrase: str = ""  # clause with ``{changes}``, ``{before}`` and ``{after}``, or with ``{change}``
     direction: int = 1  # 1 if more is better, -1 if less is
     factor: float = 100.0  # multiplies the metric for display; 100 for percentages
     decimals: tuple[int, int] = (0, 1)  # minimum and maximum decimals in the column
@@ -78,62 +78,72 @@ def _build_money_display(heading: str, phrase: str) -> MetricDisplay:
 
 METRIC_DISPLAYS: Mapping[str, MetricDisplay] = {
     SUCCESS_RATE: MetricDisplay(
-        gettext_noop("success\nrate %"), gettext_noop("{after} of cases succeed, not {before}")
+        gettext_noop("success\nrate"), gettext_noop("the success rate {changes} from {before} to {after}")
     ),
     SUCCESSES: _build_count_display(
         gettext_noop("successes\nper day"),
-        gettext_noop("{after} cases a day succeed, not {before}"),
+        gettext_noop("the number of successes a day {changes} from {before} to {after}"),
         1,
         0.01,
         0.01,
     ),
     DAYS_TO_SUCCESS: _build_count_display(
         gettext_noop("days to\nsuccess"),
-        gettext_noop("a success takes {after} days, not {before}"),
+        gettext_noop("the time to success {changes} from {before} to {after} days"),
         -1,
         0.1,
         0.05,
     ),
     OUTCOME_VALUE: _build_money_display(
-        gettext_noop("value a day\n{unit}"), gettext_noop("the value of outcomes changes by {change} a day")
+        gettext_noop("daily value\n{unit}"), gettext_noop("the value of outcomes changes by {change} a day")
     ),
     DAILY_NET_VALUE: _build_money_display(
-        gettext_noop("net a day\n{unit}"), gettext_noop("the result after costs changes by {change} a day")
+        gettext_noop("daily net result\n{unit}"),
+        gettext_noop("the net result after costs changes by {change} a day"),
     ),
     CONTACTS: _build_count_display(
-        gettext_noop("contacts\na case"), gettext_noop("a case takes {after} contacts, not {before}"), -1, 0.1
+        gettext_noop("contacts\nper case"),
+        gettext_noop("the number of contacts per case {changes} from {before} to {after}"),
+        -1,
+        0.1,
     ),
     DAYS_TO_RESOLUTION: _build_count_display(
-        gettext_noop("days\na case"),
-        gettext_noop("cases close after {after} days, not {before}"),
+        gettext_noop("days to\nclose a case"),
+        gettext_noop("the time to close a case {changes} from {before} to {after} days"),
         -1,
         0.1,
         0.05,
     ),
     SERVICE_LEVEL: MetricDisplay(
-        gettext_noop("served in\n{target} %"),
-        gettext_noop("{after} are served within {target}, not {before}"),
+        gettext_noop("served within\n{target}"),
+        gettext_noop("the share of customers served within {target} {changes} from {before} to {after}"),
     ),
     SENT_HOME: MetricDisplay(
-        gettext_noop("sent\nhome %"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
+        gettext_noop("sent\nhome"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
     ),
-    SERVED: MetricDisplay(gettext_noop("served\n%"), gettext_noop("{after} are served at all, not {before}")),
+    SERVED: MetricDisplay(
+        gettext_noop("served\noverall"),
+        gettext_noop("the overall share of customers served {changes} from {before} to {after}"),
+    ),
     ABANDONMENT_RATE: MetricDisplay(
-        gettext_noop("gave\nup %"),
-        gettext_noop("{after} abandon the queue, not {before}"),
+        gettext_noop("abandoned\nthe queue"),
+        gettext_noop("abandonment {changes} from {before} to {after}"),
         -1,
         decimals=(1, 1),
     ),
-    MEAN_WAIT: _build_count_display("", gettext_noop("the mean wait is {after} min, not {before}"), -1, 0.1),
+    MEAN_WAIT: _build_count_display(
+        "", gettext_noop("the mean wait {changes} from {before} to {after} min"), -1, 0.1
+    ),
     P90_WAIT: MetricDisplay(
-        gettext_noop("9 of 10 wait\nat most, min"), direction=-1, factor=1.0, threshold=1.0
+        gettext_noop("90th-percentile\nwait, min"), direction=-1, factor=1.0, threshold=1.0
     ),
     SATISFIED_VISITS: MetricDisplay(
-        gettext_noop("satisfied\nvisits %"), gettext_noop("{after} of visits end satisfied, not {before}")
+        gettext_noop("satisfied\nvisits"),
+        gettext_noop("the share of satisfied visits {changes} from {before} to {after}"),
     ),
     SATISFIED_CUSTOMERS: MetricDisplay(
-        gettext_noop("satisfied\ncustomers %"),
-        gettext_noop("{after} of customers are satisfied, not {before}"),
+        gettext_noop("satisfied\ncustomers"),
+        gettext_noop("the share of satisfied customers {changes} from {before} to {after}"),
     ),
     CUSTOMERS: MetricDisplay(
         gettext_noop("customers\nat the end"),
@@ -197,8 +207,12 @@ class MetricEffect:
         return self.size >= EffectSize.SMALL
 
     def format(self, value: float) -> str:
-        """Format a value of the metric as in the table; empty for NaN."""
+        """Format a value of the metric as a number without its unit; empty for NaN."""
         return "" if math.isnan(value) else f"{value * self.display.factor:,.{self.decimals}f}"
+
+    def format_with_unit(self, value: float) -> str:
+        """Format a value of the metric as in the table, with a percent sign for a share; empty for NaN."""
+        return "" if math.isnan(value) else self.format(value) + "%" * self.display.is_share
 
     @property
     def change_text(self) -> str:
@@ -212,14 +226,14 @@ class MetricEffect:
     def cell_text(self) -> str:
         """The text of the option's cell in the main table."""
         if math.isnan(self.after) or math.isnan(self.before):
-            return self.format(self.after)
+            return self.format_with_unit(self.after)
         if self.size is EffectSize.SAME:
             return _("same")
-        text = self.change_text if self.display.is_shown_as_change else self.format(self.after)
+        text = self.change_text if self.display.is_shown_as_change else self.format_with_unit(self.after)
         return text + UNCERTAIN_MARK * (self.size is EffectSize.UNCERTAIN)
 
     def format_clause(self, target: str, currency: str) -> str:
-        """Return the effect as a clause, such as "89% of customers are served within 10 min (up from 86%)".
+        """Return the effect as a clause, such as "abandonment falls from 9.9% to 6.3%".
 
         Raises
         ------
@@ -227,11 +241,11 @@ class MetricEffect:
             The table shows "same" for this effect.
         """
         if self.size is EffectSize.SAME:
-            raise ValueError(f"{self.key.metric}: an effect that the table calls same cannot be quoted")
-        percent = "%" * self.display.is_share
+            raise ValueError(f"{self.key.metric}: cannot quote an effect that the table shows as 'same'")
         return _(self.display.phrase).format(
-            after=self.format(self.after) + percent,
-            before=self.format(self.before) + percent,
+            changes=_("rises") if self.after > self.before else _("falls"),
+            after=self.format_with_unit(self.after),
+            before=self.format_with_unit(self.before),
             change=f"{self.change_text} {currency}".rstrip(),
             target=target,
         )

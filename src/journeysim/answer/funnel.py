@@ -68,8 +68,8 @@ def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Fun
 def describe_funnel() -> str:
     """Return the sentences that explain a funnel."""
     return _(
-        "Mean cases per open day, and their share of all cases. A case counts once at each step that it "
-        "reaches. A withdrawal is listed at the step after which the customer waited."
+        "The table shows the mean number of cases per open day and their share of all cases. A case counts "
+        "once at each step that it reaches. A withdrawal is listed under the step that preceded the wait."
     )
 
 

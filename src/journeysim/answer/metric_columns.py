@@ -228,7 +228,7 @@ def select_headline_columns(
         return VISIT_COLUMNS
     factor, unit = choose_money_unit(find_largest_amount((NET_VALUE, NPV_COLUMN), options), currency)
     # A three-line heading keeps the column narrow enough for the differences table.
-    heading = _("net value\na year")
+    heading = _("annual\nnet value")
     value = replace(NET_VALUE, heading=f"{heading}\n{unit}".rstrip(), factor=factor)
     npv = replace(NPV_COLUMN, heading=f"{NPV_COLUMN.heading_in()}\n{unit}", factor=factor)
     return (WAIT, SATISFIED_CUSTOMERS, RETAINED, CUSTOMERS_END, value, npv, SCORE)
@@ -285,7 +285,7 @@ def build_money_columns(
     if not any(has_values_to_show(column, rows) for column in _MONEY_COLUMNS):
         return (), ""
     factor, unit = choose_money_unit(find_largest_amount(_MONEY_COLUMNS, options), currency)
-    title = _("Money a year{unit}; the worth over three years is in today's money").format(
+    title = _("Annual amounts{unit}; the 3-year NPV is discounted to today").format(
         unit=_(", {unit}").format(unit=unit) if unit else ""
     )
     return tuple(replace(column, factor=factor) for column in _MONEY_COLUMNS), title
@@ -351,17 +351,17 @@ def join_names(names: Sequence[str], conjunction: str = "and") -> str:
 
 PART_NAMES = (
     gettext_noop("enthusiast"), gettext_noop("active"), gettext_noop("stable"), gettext_noop("indifferent"),
-    gettext_noop("freezing"), gettext_noop("at risk"), gettext_noop("died"), gettext_noop("moved"),
+    gettext_noop("dormant"), gettext_noop("at risk"), gettext_noop("died"), gettext_noop("moved"),
     gettext_noop("other relationships"), gettext_noop("rival"), gettext_noop("product"),
     gettext_noop("indifferent staff"), gettext_noop("waiting"), gettext_noop("price"), gettext_noop("branch"),
     gettext_noop("ours"), gettext_noop("Rival A"), gettext_noop("Rival B"),
 )  # fmt: skip
-"""The built-in names of loyalty tiers, churn reasons and banks."""
+"""The display names of the built-in loyalty tiers, churn reasons and banks."""
 
 
 def format_part_name(name: str) -> str:
     """Return the display name of a loyalty tier, churn reason or bank."""
-    words = name.replace("_", " ")
+    words = "dormant" if name == "freezing" else name.replace("_", " ")
     return _(words) if words in PART_NAMES else name
 
 
@@ -380,7 +380,7 @@ class MetricPhrase:
 
 _BRANCH_PHRASES = (
     MetricPhrase("wait_mean_min", gettext_noop("the mean wait is {} min")),
-    MetricPhrase("wait_p90_min", gettext_noop("one in ten waits longer than {} min")),
+    MetricPhrase("wait_p90_min", gettext_noop("the 90th-percentile wait is {} min")),
     MetricPhrase("served_fraction", gettext_noop("{} of visits are served"), 100),
     MetricPhrase("contacts_per_case", gettext_noop("a case takes {} contacts"), omitted_value=1.0),
     MetricPhrase("good_visits_fraction", gettext_noop("{} of visits leave the customer satisfied"), 100),
@@ -391,9 +391,7 @@ _MARKET_PHRASES = (
     MetricPhrase("wait_mean_min", gettext_noop("the mean wait is {} min")),
     MetricPhrase("contacts_per_case", gettext_noop("a case takes {} contacts"), omitted_value=1.0),
     MetricPhrase("satisfied_fraction", gettext_noop("{} of customers are satisfied at the end"), 100),
-    MetricPhrase(
-        "retained_fraction", gettext_noop("{} of the customers at the start are still there at the end"), 100
-    ),
+    MetricPhrase("retained_fraction", gettext_noop("{} of the initial customers are retained"), 100),
     MetricPhrase("customers_end", gettext_noop("the bank has {} customers at the end")),
 )
 """Main results of a market."""

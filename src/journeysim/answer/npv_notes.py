@@ -27,6 +27,6 @@ def note_long_horizon(scenario: Scenario) -> Iterator[str]:
     names, market = list_long_horizon_options(scenario), scenario.baseline_option.market
     if names and market is not None:
         yield _(
-            "{options}: {all} months were simulated for the NPV only, because events, programmes and slow "
-            "cases cannot be extrapolated; all other results are for months 1 to {months}."
+            "{options}: the NPV is based on {all} simulated months, because events, programmes and slow "
+            "cases cannot be extrapolated. All other results cover months 1 to {months}."
         ).format(options=translate_lazy(join_with_commas(names)), all=NPV_MONTHS, months=market.months)

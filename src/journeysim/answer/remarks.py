@@ -101,10 +101,12 @@ def estimate_realised_fraction(differences: FloatArray) -> float | None:
     return float(shapes[best, -1])
 
 
-SIGNIFICANCE_NOTE = gettext_noop("real: p < .05 after Holm's adjustment for the number of options")
+SIGNIFICANCE_NOTE = gettext_noop(
+    "clear difference: p < 0.05 after Holm's adjustment for the number of options"
+)
 """The footnote for the asterisk on a difference from the baseline."""
 
-UNADJUSTED_NOTE = gettext_noop("p < .05, not adjusted for the number of contrasts")
+UNADJUSTED_NOTE = gettext_noop("p < 0.05, not adjusted for the number of contrasts")
 """The footnote for the asterisk on a difference of differences."""
 
 _MEAN_SATISFACTION = "satisfaction_mean"
@@ -115,9 +117,9 @@ _MONTHS_PER_YEAR = 12
 def describe_sampling(run: ComparedRun) -> str:
     """Return a line with the number and length of the replications and the random seed."""
     count = run.options[0].replications
-    sampled = translate_plural("{n} replication", "{n} replications", count).format(n=count)
+    sampled = translate_plural("{n} simulation", "{n} simulations", count).format(n=count)
     if run.asked > count:
-        template = _("{replications} (the time was not enough for all {asked})")
+        template = _("{replications} (there was not enough time for all {asked})")
         sampled = template.format(replications=sampled, asked=run.asked)
     option = run.scenario.baseline_option
     if option.market is None:
@@ -129,13 +131,13 @@ def describe_sampling(run: ComparedRun) -> str:
         )
     sentence = (
         _(
-            "{replications} of {span}, seed {seed}; each number is a mean ± half its {confidence} "
-            "interval, which comes from how the recorded days differ"
+            "{replications} of {span}, random seed {seed}; values are means ± the half-width of the "
+            "{confidence} confidence interval, based on the variation between the recorded days"
         )
         if run.recorded_days
         else _(
-            "{replications} of {span}, seed {seed}; each number is a mean ± half its {confidence} interval "
-            "over replications"
+            "{replications} of {span}, random seed {seed}; values are means ± the half-width of the "
+            "{confidence} confidence interval"
         )
     )
     return sentence.format(
@@ -160,11 +162,12 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
     if recorded_days:
         return ""
     if replications < 2:
-        return _("One replication has no interval: nothing here can be told from chance")
+        return _("One simulation gives no confidence intervals, so any difference may be random variation")
     if replications < MIN_IDENTICAL_REPLICATIONS:
         return _(
-            "{n} replications are few: with another seed, the intervals could look quite different, and a "
-            "difference that is the same in all of them has no interval, because that may be chance"
+            "Only {n} simulations were run, so another random seed could give quite different confidence "
+            "intervals. A difference that is identical in all of them is shown without an interval, because "
+            "the agreement may be a coincidence"
         ).format(n=replications)
     return ""
 
@@ -190,7 +193,8 @@ def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
     low, high = f"{known[0]:.0%}", f"{known[-1]:.0%}"
     saved = low if low == high else _("{low} to {high}").format(low=low, high=high)
     return _(
-        "Giving all options the same luck removed {share} of the variance of the difference in waits"
+        "Using the same customers in every option removed {share} of the variance of the difference in mean "
+        "wait"
     ).format(share=saved)
 
 
@@ -231,14 +235,14 @@ def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
         realised = estimate_realised_effect(option, months)
         if realised is not None:
             part = (
-                _("{share} of that of {option}")
+                _("{share} for {option}")
                 if parts
-                else _("{share} of the final effect on satisfaction of {option}")
+                else _("{share} of the long-run effect on satisfaction for {option}")
             )
             parts.append(part.format(share=f"{realised:.0%}", option=option.name))
     if not parts:
         return ""
-    return _("A horizon of {n} months shows about {shares}: opinions take months to follow").format(
+    return _("Opinions change slowly, so a horizon of {n} months captures about {shares}").format(
         n=months, shares=_(", ").join(parts)
     )
 
@@ -248,8 +252,8 @@ def describe_annualisation(months: int) -> str:
     if months == _MONTHS_PER_YEAR:
         return ""
     return translate_plural(
-        "Money for a year is that of the one month times {year}/{n}",
-        "Money for a year is that of the {n} months times {year}/{n}",
+        "Annual amounts are the amounts of the simulated month multiplied by {year}/{n}",
+        "Annual amounts are the totals of the {n} simulated months multiplied by {year}/{n}",
         months,
     ).format(n=months, year=_MONTHS_PER_YEAR)
 
@@ -258,8 +262,8 @@ def describe_behaviour(scenario: Scenario) -> str:
     """Return a remark, without its final full stop, that names the behaviour preset and its limits."""
     name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
-        "Behaviour: {name}. Take customers and money as an illustration until you have calibrated them "
-        "with the bank's own records"
+        "Behaviour: {name}. Treat customer numbers and financial results as illustrative until you have "
+        "calibrated the behaviour to the bank's own records"
     ).format(name=_("{behaviour}, with changes").format(behaviour=_(name)) if changed else _(name))
 
 
@@ -283,9 +287,9 @@ def describe_option_costs(scenario: Scenario) -> list[str]:
         elif yearly < 0:
             texts.append((_("Apart from staff, {option} saves {amount} a year"), option.name, -yearly))
         if once > 0:
-            texts.append((_("{option} costs {amount} once"), option.name, once))
+            texts.append((_("{option} has a one-off cost of {amount}"), option.name, once))
         elif once < 0:
-            texts.append((_("{option} brings in {amount} once"), option.name, -once))
+            texts.append((_("{option} brings a one-off gain of {amount}"), option.name, -once))
     return [text.format(option=name, amount=f"{amount:,.0f} {unit}".rstrip()) for text, name, amount in texts]
 
 
@@ -415,28 +419,30 @@ def _describe_measured_gap(comparison: MeasurementComparison) -> str:
         "target": format_duration(measurement.within_min),
     }
     line = {
-        MeasuredQuantity.WAIT: _("{place}: the mean wait was {measured}, but the map gives {found}"),
-        MeasuredQuantity.LATE: _(
-            "{place}: {measured} were served within {target}, but the map gives {found}"
+        MeasuredQuantity.WAIT: _(
+            "{place}: the measured mean wait was {measured}, but the map predicts {found}"
         ),
-        MeasuredQuantity.ABANDONED: _("{place}: {measured} gave up, but the map gives {found}"),
+        MeasuredQuantity.LATE: _(
+            "{place}: {measured} were served within {target}, but the map predicts {found}"
+        ),
+        MeasuredQuantity.ABANDONED: _(
+            "{place}: {measured} abandoned the queue, but the map predicts {found}"
+        ),
     }[measurement.quantity].format(**texts)
     if comparison.is_consistent:
-        return _("{line}, which may be chance").format(line=line)
+        return _("{line}; the gap may be random variation").format(line=line)
     if not comparison.explanations:
-        more = _(
-            "{line}; neither service times, nor customers, nor people on duty explain that by themselves"
-        )
+        more = _("{line}; no single change in service times, arrivals or staffing explains the gap")
         return more.format(line=line)
     reasons = [_format_explanation(comparison, explanation) for explanation in comparison.explanations]
-    more = _("{line}; it would give {measured} {reasons}")
+    more = _("{line}; it would predict {measured} {reasons}")
     return more.format(line=line, reasons=join_names(reasons, _("or")), **texts)
 
 
 def _format_explanation(comparison: MeasurementComparison, explanation: GapExplanation) -> str:
     if explanation.parameter == "service":
         before, after = map(_format_mean_duration, (explanation.before, explanation.after))
-        return _("if a service took {after} instead of {before}").format(after=after, before=before)
+        return _("if the service time were {after} instead of {before}").format(after=after, before=before)
     if explanation.parameter == "customers":
         text = (
             _("if {share} more customers came")

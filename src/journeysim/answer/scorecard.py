@@ -31,11 +31,11 @@ CHANGED_DAYS = "changed_days"
 """Scope of the metrics of the days that an option changes."""
 _ACQUISITION_COST = "acquisition_cost_per_year"
 _ACQUISITION_THRESHOLD = 0.5
-"""Acquisition cost, as a fraction of an option's NPV, from which it is reported for any option."""
+"""The acquisition cost is always reported if it reaches this fraction of an option's NPV."""
 _MIN_AMOUNT_IN_UNIT = 0.1
 """A sentence switches to a smaller unit than the table's for amounts below this value."""
 _DAY_CONCENTRATION_FACTOR = 2.0
-"""How many times its overall effect an option must have on one kind of day for that day to be reported."""
+"""A day type is reported if an option's effect on it is at least this multiple of the overall effect."""
 
 
 class Exclusion(StrEnum):
@@ -50,7 +50,7 @@ class Exclusion(StrEnum):
     def label(self) -> str:
         """A short label for the reason, for use in a table cell."""
         if self is Exclusion.LOSES_SUCCESSES:
-            return _("loses successes")
+            return _("fewer successes")
         return _("no effect") if self is Exclusion.INERT else _("not ranked")
 
 

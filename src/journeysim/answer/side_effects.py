@@ -51,7 +51,9 @@ class SideEffectDescriber(Scorecard):
             if self.turns_customers_away(option) or not fewer >= MIN_CUSTOMER_CHANGE:
                 return booked
             sentence = translate_plural(
-                "But {n} fewer customer comes {a_day}.", "But {n} fewer customers come {a_day}.", round(fewer)
+                "However, {n} fewer customer comes {a_day}.",
+                "However, {n} fewer customers come {a_day}.",
+                round(fewer),
             )
             return [sentence.format(n=f"{fewer:,.0f}", a_day=self.period_label), *booked]
         before, after = self.get_definition_pair(option)
@@ -59,26 +61,26 @@ class SideEffectDescriber(Scorecard):
         is_brief = closed is not None and (closed.last - closed.first).days < _MAX_BRIEF_CLOSURE_DAYS
         if is_brief:
             sentence = _(
-                "From {first} to {last}, {n} customers find it closed. Of these, {moved} come at another "
-                "time and {lost} stay away ({assumption})."
+                "From {first} to {last}, {n} customers find the branch closed. Of these, {moved} come at "
+                "another time and {lost} stay away ({assumption})."
             )
         elif self._closes_a_branch(option):
             sentence = _(
-                "{n} customers a week lose their branch. Of these, {moved} go to the next one, near or "
-                "far, and {lost} stay away (assuming that {share} go)."
+                "{n} customers a week lose their branch. Of these, {moved} go to the nearest other branch, "
+                "whatever the distance, and {lost} stay away (assuming that {share} switch branches)."
             )
         elif share == 0 or missed - lost >= MIN_CUSTOMER_CHANGE:
             sentence = _(
-                "{n} customers a week would find it closed. Of these, {moved} come at another time and "
-                "{lost} stay away ({assumption})."
+                "{n} customers a week would find the branch closed. Of these, {moved} come at another time "
+                "and {lost} stay away ({assumption})."
             )
         else:
-            sentence = _("{n} customers a week stay away, because nobody is left to serve them.")
+            sentence = _("{n} customers a week stay away, because no staff are left to serve them.")
         weeks = len(after.weeks_beside(before)) / 7 if is_brief else 1
         assumption = (
-            _("assuming that {share} come")
+            _("assuming that {share} come back")
             if missed - lost > 0.99 * share * missed
-            else _("assuming that {share} come where it is open within two weeks")
+            else _("assuming that {share} come back if the branch opens within 2 weeks")
         )
         # Round so that the two parts add up to the total.
         n, moved = round(missed * weeks), round((missed - lost) * weeks)
@@ -92,7 +94,7 @@ class SideEffectDescriber(Scorecard):
         new = float(self.get_expected_visits(option).added.sum())
         if new < MIN_CUSTOMER_CHANGE:
             return []
-        sentence = _("The map has {n} new visits a week at times when it is closed today.")
+        sentence = _("The map adds {n} new visits a week at times when the branch is currently closed.")
         return [sentence.format(n=f"{new:,.0f}")]
 
     def _closes_a_branch(self, option: OptionResult) -> bool:
@@ -110,8 +112,8 @@ class SideEffectDescriber(Scorecard):
             return []
         sentence = _(
             "With a market, fewer arrivals (such as arrivals.scale: {factor}) mean that {share} of the "
-            "customers lose their branch, so more of them leave despite shorter queues. If the same "
-            "customers come less often, write arrivals.visit_frequency: {factor} instead."
+            "customers lose their branch, so churn rises despite shorter queues. If you mean that the same "
+            "customers visit less often, write arrivals.visit_frequency: {factor} instead."
         )
         return [sentence.format(share=f"{share:.0%}", factor=f"{1 - share:.2g}")]
 
@@ -127,7 +129,10 @@ class SideEffectDescriber(Scorecard):
             ]
             change = _("{name} ({detail})").format(name=change, detail=format_name_preview(parts))
         sentence = (
-            _("{change}. Nobody has measured the reaction to a rise above {most}, so this is not advice.")
+            _(
+                "{change}. There is no evidence on how customers react to a rise above {most}, so this "
+                "option cannot be recommended."
+            )
             if self.compute_max_price_rise(option) > MAX_MEASURED_PRICE_RISE
             else _("{change}; the model assumes that no rival reacts.")
         )
@@ -155,12 +160,12 @@ class SideEffectDescriber(Scorecard):
             sentence = (
                 _(
                     "Of {n} customers a week who want an appointment, {lacking} find no free slot on these "
-                    "days, and {later} of them come later (assuming that {share} do)."
+                    "days, and {later} of them come later (assuming that {share} come back)."
                 )
                 if later
-                else _("Of {n} customers a week who want an appointment, {lacking} get none.")
+                else _("Of {n} customers a week who want an appointment, {lacking} cannot get one.")
                 if round(booked_now)
-                else _("{n} customers a week want an appointment, and none of them gets one.")
+                else _("{n} customers a week want an appointment, but none of them can get one.")
             )
             texts = {"n": f"{n:,}", "lacking": f"{n - round(booked_now):,}", "later": f"{later:,}"}
             return [sentence.format(**texts, share=f"{share:.0%}")]
@@ -177,13 +182,13 @@ class SideEffectDescriber(Scorecard):
             ]
             sentence = (
                 _(
-                    "Then {taken} of the slots for appointments are taken, not {before}, and the next free "
-                    "one is still {now} away."
+                    "The share of appointment slots booked changes from {before} to {taken}, and the next "
+                    "free slot is still {now} away."
                 )
                 if waits[0] == waits[1]
                 else _(
-                    "Then {taken} of the slots for appointments are taken, not {before}, and the next free "
-                    "one is {now} away, not {usual}."
+                    "The share of appointment slots booked changes from {before} to {taken}, and the next "
+                    "free slot is {now} away instead of {usual}."
                 )
             )
             shares = {
@@ -194,7 +199,10 @@ class SideEffectDescriber(Scorecard):
         fewer = float(expected.booked.sum()) - booked_now
         if after.journey.arrivals.booked is None or fewer < MIN_CUSTOMER_CHANGE:
             return []
-        sentence = _("{n} appointments a week have to move to another day; they are left out here.")
+        sentence = _(
+            "{n} appointments a week would have to move to another day, and are not included in these "
+            "results."
+        )
         return [sentence.format(n=f"{fewer:,.0f}")]
 
     def saves_by_serving_fewer(self, option: OptionResult) -> bool:
@@ -212,7 +220,7 @@ class SideEffectDescriber(Scorecard):
             or self.changes_roster(option)
         ):
             return []
-        return [_("No cost is entered for it.")]
+        return [_("No cost has been entered for it.")]
 
     def describe_word_of_mouth(self, option: OptionResult) -> list[str]:
         """Return a sentence on how much of the change in customers is due to word of mouth, if clear.
@@ -284,15 +292,16 @@ def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
     (line, options), *others = lines.items()
     if not others and len(options) == 1:
         return _(
-            "{option}: nobody is paid for the hours that it closes. If people are paid all the same, "
-            "write {line} into this option."
+            "{option}: the cost assumes that staff are not paid while the branch is closed. If they are "
+            "still paid, add {line} to this option."
         ).format(option=options[0], line=line)
     written = [
-        _("{line} into {options}").format(line=line, options=join_names(options, _("and")))
+        _("{line} to {options}").format(line=line, options=join_names(options, _("and")))
         for line, options in lines.items()
     ]
     return _(
-        "Nobody is paid for hours that an option closes. If people are paid all the same, write {lines}."
+        "The costs assume that staff are not paid while the branch is closed. If they are still paid, add "
+        "{lines}."
     ).format(lines=_("; ").join(written))
 
 

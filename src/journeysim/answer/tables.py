@@ -130,9 +130,9 @@ def build_options_table(
     compared = [option for option in comparer.options if option.name in {option.name for option in options}]
     rows = build_option_rows(compared, run.scenario.baseline if several else "")
     caption = (
-        _("The options side by side: mean ± half its {confidence} interval")
+        _("Results by option: mean ± half-width of the {confidence} confidence interval")
         if several
-        else _("Mean ± half its {confidence} interval")
+        else _("Mean ± half-width of the {confidence} confidence interval")
     )
     caption = caption.format(confidence=f"{CONFIDENCE:.0%}")
     return build_estimates_table(caption, _("option"), rows, columns, order)
@@ -145,7 +145,7 @@ def _adapt_to_cost_period(
     order = get_display_order(columns)
     if comparer.cost_period != "week":
         return columns, order
-    weekly = replace(COST, heading=gettext_noop("staff cost\na week"), factor=comparer.days_per_period)
+    weekly = replace(COST, heading=gettext_noop("weekly\nstaff cost"), factor=comparer.days_per_period)
     by_importance, from_left = (
         [weekly if column == COST else column for column in each] for each in (columns, order)
     )
@@ -165,7 +165,7 @@ def build_differences_table(
         for column in prioritise_difference_columns(columns)
         if has_values_to_show(column, metrics_by_option)
     }
-    caption = _("Difference from {baseline}, ± half its {confidence} interval").format(
+    caption = _("Difference from {baseline} ± half-width of the {confidence} confidence interval").format(
         baseline=run.scenario.baseline, confidence=f"{CONFIDENCE:.0%}"
     )
     stop = _(".")
@@ -176,7 +176,7 @@ def build_differences_table(
     if any(map(comparer.turns_customers_away, others)):
         notes.append(
             _(
-                "Customers who stay away because it is closed, or because no appointment is free, "
+                "Customers who stay away because the branch is closed, or because no appointment is free, "
                 "count as not served."
             )
         )
@@ -197,7 +197,7 @@ def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> 
     for result in run.contrasted:
         of, less = result.contrast.of, result.contrast.less
         notes.append(f"{result.contrast.name}: ({of[0]} - {of[1]}) - ({less[0]} - {less[1]}).")
-    caption = _("Differences of differences, ± half their {confidence} interval").format(
+    caption = _("Differences of differences ± half-width of the {confidence} confidence interval").format(
         confidence=f"{CONFIDENCE:.0%}"
     )
     names = [result.contrast.name for result in run.contrasted]
@@ -233,7 +233,7 @@ def build_observed_table(run: ComparedRun) -> DataTable:
         unit = compared.heading_in().replace("\n", " ")
         head += [f"{unit}\n{_('observed')}", f"{unit}\n{_('simulated')}"]
     notes = (
-        (f"{_SIGNIFICANCE_MARK} {_('further from the simulation than chance explains.')}",)
+        (f"{_SIGNIFICANCE_MARK} {_('differs from the simulation by more than random variation.')}",)
         if is_any_outside
         else ()
     )
@@ -261,7 +261,7 @@ def build_detail_tables(run: ComparedRun) -> list[DataTable]:
     if len(list_visited_parts(baseline, "segment")) > 1:
         tables.append(_build_visits_table(run, _("Visits by segment"), "segment", segment_columns))
     if baseline.by("day"):
-        tables.append(_build_visits_table(run, _("Visits by kind of day"), "day", segment_columns))
+        tables.append(_build_visits_table(run, _("Visits by day type"), "day", segment_columns))
     if baseline.by(CHANGED_DAYS):
         tables.append(
             _build_visits_table(
@@ -337,7 +337,7 @@ def _build_touchpoint_table(baseline: OptionResult) -> DataTable:
     if len(scores) < 2:
         return table
     lowest = min(scores, key=scores.__getitem__)
-    note = _("The lowest point of the emotion curve, the mean score along the journey, is {touchpoint}.")
+    note = _("The lowest point of the emotion curve (the mean score at each touchpoint) is {touchpoint}.")
     return replace(table, notes=(note.format(touchpoint=lowest),))
 
 
@@ -357,8 +357,8 @@ _COMPLAINT_HEADINGS = {
 _MONTH_COLUMNS = (
     _CUSTOMERS_COLUMN, LOST, ACQUIRED,
     MetricColumn("joined", gettext_noop("added by\nthe option"), only_if_seen=True),
-    SATISFIED_CUSTOMERS, build_column("told_good", heading=gettext_noop("told good")),
-    build_column("told_bad", heading=gettext_noop("told bad")),
+    SATISFIED_CUSTOMERS, build_column("told_good", heading=gettext_noop("told of\ngood visits")),
+    build_column("told_bad", heading=gettext_noop("told of\nbad visits")),
 )  # fmt: skip
 
 
@@ -373,12 +373,12 @@ def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
     tables += [
         _build_loyalty_tier_table(run.options),
         _build_churn_reason_table(
-            run.options, _("Customers lost by reason, over {months}").format(months=horizon)
+            run.options, _("Customers lost over {months}, by reason").format(months=horizon)
         ),
         _build_word_of_mouth_table(
-            run.options, _("Complaints and word of mouth, over {months}").format(months=horizon)
+            run.options, _("Complaints and word of mouth over {months}").format(months=horizon)
         ),
-        _build_bank_table(run, _("Banks, over {months}").format(months=horizon)),
+        _build_bank_table(run, _("Banks over {months}").format(months=horizon)),
     ]
     money, caption = build_money_columns(run.options, run.scenario.baseline_option.journey.currency)
     if money:
@@ -406,7 +406,7 @@ def _build_loyalty_tier_table(options: Sequence[OptionResult]) -> DataTable:
         replace(CUSTOMERS_END, metric=name, heading=_format_part_heading(name))
         for name in options[0].by("rung")
     ]
-    caption = _("Customers at the end by rung of loyalty")
+    caption = _("Customers at the end, by loyalty tier")
     return build_estimates_table(caption, _("option"), rows, columns)
 
 
@@ -463,7 +463,7 @@ def _build_monthly_tables(run: ComparedRun, months: int) -> list[DataTable]:
     step = -(-months // MAX_MONTH_ROWS)
     shown = [month for month in range(1, months + 1) if (months - month) % step == 0]
     others = [option for option in run.options if option is not run.baseline]
-    thinned = _(" (each month by itself; one in {n} is shown)").format(n=step) if step > 1 else ""
+    thinned = _(" (monthly values; 1 month in {n} is shown)").format(n=step) if step > 1 else ""
     return [
         build_estimates_table(
             _("By month, {option}").format(option=option.name) + thinned,
@@ -484,5 +484,4 @@ def _format_part_heading(name: str) -> str:
     """Format the name of a loyalty tier, reason or complaint as a heading of at most two lines."""
     if get_language() != "en":
         return format_part_name(name)
-    first_word, _, rest = name.partition("_")
-    return f"{first_word}\n{rest.replace('_', ' ')}" if rest else first_word
+    return format_part_name(name).replace("_", " ").replace(" ", "\n", 1)

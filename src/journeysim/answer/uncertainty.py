@@ -62,32 +62,34 @@ NO_STAFF_PARAMETER = "nobody"
 
 PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
     "leaving": ParameterGuide(
-        gettext_noop("how many customers leave you in a year"), "behaviour.leaving.per_year", "0.05"
+        gettext_noop("how many of your customers leave each year"), "behaviour.leaving.per_year", "0.05"
     ),
     "for_service": ParameterGuide(
-        gettext_noop("how many of those who leave do so because of the service"),
+        gettext_noop("what share of churn is caused by poor service"),
         "behaviour.leaving.for_service",
         "0.4",
     ),
     "waiting": ParameterGuide(
-        gettext_noop("whether it is waits or indifferent staff that drive customers away")
+        gettext_noop("whether long waits or indifferent staff drive more customers away")
     ),
     "margin": ParameterGuide(
-        gettext_noop("what a customer brings in a year"), "segments.{segment}.margin_per_year", "500"
+        gettext_noop("how much margin a customer brings in a year"),
+        "segments.{segment}.margin_per_year",
+        "500",
     ),
     "acquisition": ParameterGuide(
-        gettext_noop("how many times more it costs to win a customer than to keep one for a year"),
+        gettext_noop("how many times more it costs to acquire a customer than to retain one for a year"),
         "behaviour.money.acquisition",
         "6",
     ),
-    "served": ParameterGuide(gettext_noop("what it costs when somebody leaves without being served")),
+    "served": ParameterGuide(gettext_noop("how much harm is done when a customer leaves unserved")),
     "memory": ParameterGuide(gettext_noop("how long customers remember a visit")),
     "perception": ParameterGuide(gettext_noop("how long a wait feels")),
-    "word_of_mouth": ParameterGuide(gettext_noop("how much people listen to each other")),
-    NO_STAFF_PARAMETER: ParameterGuide(gettext_noop("how customers feel about having nobody to talk to")),
+    "word_of_mouth": ParameterGuide(gettext_noop("how strongly word of mouth influences people")),
+    NO_STAFF_PARAMETER: ParameterGuide(gettext_noop("how customers feel about self-service without staff")),
     "satisfaction": ParameterGuide(gettext_noop("how much longer satisfied customers stay")),
-    "recovery": ParameterGuide(gettext_noop("how much it helps to answer a complaint")),
-    "arrivals": ParameterGuide(gettext_noop("how many customers come"), command="journeysim fit"),
+    "recovery": ParameterGuide(gettext_noop("how much it helps to resolve a complaint")),
+    "arrivals": ParameterGuide(gettext_noop("how many customers arrive"), command="journeysim fit"),
     "service": ParameterGuide(gettext_noop("how long a service takes"), command="journeysim fit"),
     "offer": ParameterGuide(gettext_noop("how much prices and distances matter to customers")),
 }

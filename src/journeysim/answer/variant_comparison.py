@@ -14,6 +14,7 @@ import polars as pl
 from journeysim.answer.caveats import list_map_warnings
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.comparison import OUTCOME_VALUE
+from journeysim.answer.effects import METRIC_DISPLAYS
 from journeysim.answer.metric_columns import (
     MISSING_CELL,
     MetricColumn,
@@ -42,6 +43,7 @@ from journeysim.running import (
 )
 from journeysim.scenario import Scenario
 from journeysim.statistics import CONFIDENCE, finite_or_none
+from journeysim.units import format_duration
 
 if TYPE_CHECKING:
     from journeysim.answer.finished_run import Run
@@ -199,9 +201,9 @@ class VariantComparison:
         if len(lines) > 1:
             lines = [_("{}: {}").format(name, size) for name, size in sizes.items()]
         method = (
-            _("Each variant has its own warm-up and baseline, and all use the same seed.")
+            _("Each variant has its own warm-up and baseline, and all use the same random seed.")
             if self._has_market
-            else _("Each variant has its own baseline, and all use the same seed.")
+            else _("Each variant has its own baseline, and all use the same random seed.")
         )
         trust = (f"{line}{_('.')}" for run in self.runs.values() for line in list_map_warnings(run.scenario))
         return [method, *lines, *dict.fromkeys(trust)]
@@ -223,8 +225,8 @@ class VariantComparison:
         if all(len(run.options) == 1 for run in self.runs.values()):
             return DataTable("", head, tuple(rows))
         note = _(
-            "The first row of each variant is its baseline; the others are differences from it, ± half their "
-            "{confidence} confidence interval."
+            "The first row of each variant is its baseline. The other rows are differences from the "
+            "baseline ± the half-width of the {confidence} confidence interval."
         ).format(confidence=f"{CONFIDENCE:.0%}")
         return DataTable("", head, tuple(rows), (note, f"* {_(SIGNIFICANCE_NOTE)}{_('.')}"))
 
@@ -259,7 +261,15 @@ class VariantComparison:
             columns = [*outcomes, build_column(_SATISFIED), net if has_values else staff_cost]
         else:
             columns = [*map(build_column, _BRANCH_METRICS), staff_cost]
-        return [each for each in columns if has_values_to_show(each, rows)]
+        return [self._name_target_wait(each) for each in columns if has_values_to_show(each, rows)]
+
+    def _name_target_wait(self, column: MetricColumn) -> MetricColumn:
+        """Give the service level the heading of the main table, if all variants share a target wait."""
+        target, *other_targets = {run.scenario.target_wait_min for run in self.runs.values()}
+        if column.metric != _SERVICE_LEVEL or other_targets:
+            return column
+        heading = _(METRIC_DISPLAYS[_SERVICE_LEVEL].heading).format(target=format_duration(target))
+        return replace(column, heading=f"{heading} %")
 
     def _stack_tables(self, get_table: Callable[[Run], pl.DataFrame]) -> pl.DataFrame:
         return pl.concat(

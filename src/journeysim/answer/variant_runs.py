@@ -58,7 +58,10 @@ def compare(
         loaded = add_variants(loaded, variants or {})
     if settings.keys() & {"options", "days", "grid"}:
         raise InputError.at(
-            "compare", "options, days and grid belong in the scenario", "", "make one with what_if"
+            "compare",
+            "options, days and grid must be set in the scenario",
+            "",
+            "build the scenario with what_if",
         )
     result = run(loaded, **{"steps": False, **settings})
     assert isinstance(result, VariantComparison)

@@ -75,10 +75,12 @@ def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> 
     has_market : whether options are judged by their NPV.
     """
     if not choices:
-        return "no_choice", _("There is no option to choose; the table shows the results of each variant.")
+        return "no_choice", _(
+            "There are no options to choose between. The table shows the results of each variant."
+        )
     if any(choice.option is None for choice in choices.values()):
         sentence = _(
-            "At least {n} replications are needed to tell whether the best option depends on the variant."
+            "At least {n} simulations are needed to tell whether the best option depends on the variant."
         )
         return "unclear", sentence.format(n=_MIN_REPLICATIONS)
     decided = [choice for choice in choices.values() if choice.is_decided]

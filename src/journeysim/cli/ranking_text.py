@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from journeysim.answer import amount, format_currency, format_signed
 from journeysim.cli.month_text import describe_limitations, describe_trust_levels
+from journeysim.cli.printed_answer import compute_label_indent
 from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _, gettext_noop, join_messages, join_with_and, lazy_format, translate_lazy
 from journeysim.search import BranchRanking, Offer, Spread
@@ -24,8 +25,8 @@ def format_ranking(ranking: BranchRanking, changed: Sequence[str]) -> str:
     ]
     if ranking.option not in ranking.moves:
         answer = [*_describe_best_branch(ranking, target), *answer]
-    title = _("More customers a day served within {target}").format(target=target)
-    head = ["", _("served in\ntime, %"), *ranking.branches[0].gains]
+    title = _("Additional customers a day served within {target}").format(target=target)
+    head = ["", _("service level\ntoday, %"), *ranking.branches[0].gains]
     rows = [
         [branch.branch, f"{100 * branch.today:.0f}", *map(_format_gain, branch.gains.values())]
         for branch in ranking.branches
@@ -40,26 +41,28 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
     if best_gain.low <= 0:
         yield _("{option} does not clearly help in any branch.").format(option=ranking.option)
         return
-    yield _("{option} does most in {branch}: {n} more customers a day are served within {target}.").format(
+    yield _("{option} helps most in {branch}: {n} more customers a day are served within {target}.").format(
         option=ranking.option, branch=best.branch, n=f"{best_gain.mean:.0f}", target=target
     )
     if ranking.as_good:
         branches = translate_lazy(join_with_and(ranking.as_good))
-        yield _("It may do just as much in {branches}.").format(branches=branches)
+        yield _("It may help just as much in {branches}.").format(branches=branches)
 
 
 def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
     """Yield sentences on an option that names specific branches: the total gain, then each branch's."""
     total = ranking.together(option)
-    sentence = _("{option}: in all, {n} more customers a day ({low} to {high}) are served within {target}.")
+    sentence = _("{option}: in total, {n} more customers a day ({low} to {high}) are served within {target}.")
     ends = [total.low, total.high]
     if total.high < 0:
         sentence = _(
-            "{option}: in all, {n} fewer customers a day ({low} to {high}) are served within {target}."
+            "{option}: in total, {n} fewer customers a day ({low} to {high}) are served within {target}."
         )
         ends = [-total.high, -total.low]
     elif total.low <= 0:
-        sentence = _("{option} does not clearly help: in all, as many are served within {target} as today.")
+        sentence = _(
+            "{option} makes no clear difference to the total number of customers served within {target}."
+        )
     low, high = (f"{end:.0f}" for end in ends)
     yield sentence.format(option=option, n=f"{abs(total.mean):.0f}", low=low, high=high, target=target)
     gains = {branch.branch: branch.gains[option].mean for branch in ranking.branches}
@@ -94,12 +97,12 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
     )
     sentences = [answer]
     if allocation.as_good:
-        as_good = _("The last part of it may bring as much in {branches}.")
+        as_good = _("The last part of the budget may achieve just as much in {branches}.")
         sentences.append(as_good.format(branches=translate_lazy(join_with_and(allocation.as_good))))
     head = [
-        _("In this order"),
-        _("cost\na year") + (f"\n{money}" if money else ""),
-        _("more served\nin time a day"),
+        _("In order of priority"),
+        _("annual\ncost") + (f"\n{money}" if money else ""),
+        _("more customers a day\nserved within target"),
     ]
     rows = [
         [_format_offer(offer), amount(offer.cost), _format_gain(offer.gain)] for offer in allocation.bought
@@ -109,10 +112,9 @@ def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Seque
 
 def _describe_unspent_budget(allocation: Spread, money: str) -> str:
     if allocation.cheapest is None:
-        return _("Keep the money: nothing that was tried clearly helps in any branch.")
+        return _("Do not spend the budget: none of the changes tested clearly helps in any branch.")
     return _(
-        "No change that helps costs {budget} a year or less. The cheapest one that helps: "
-        "{change}, {cost} a year."
+        "Every change that helps costs more than {budget} a year. The cheapest is {change}, at {cost} a year."
     ).format(
         budget=f"{amount(allocation.budget)} {money}".rstrip(),
         change=_format_offer(allocation.cheapest),
@@ -132,16 +134,19 @@ def _format_page(
     trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]
     trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
     omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]
+    label, parts = (
+        _("Recommendation"),
+        {_("Based on"): trust, _("What changed"): changed, _("Left out"): omitted},
+    )
+    indent = compute_label_indent(label, *parts)
     return "\n".join(
         [
             *wrap_text(ranking.question, ""),
             "",
-            *format_labelled(_("Answer"), answer),
+            *format_labelled(label, answer, indent),
             *(["", *table.format_lines()] if table else []),
             *([""] if trust or changed or omitted else []),
-            *format_labelled(_("Rests on"), trust),
-            *format_labelled(_("What changed"), changed),
-            *format_labelled(_("Left out"), omitted),
+            *(line for heading, texts in parts.items() for line in format_labelled(heading, texts, indent)),
         ]
     )
 

@@ -5,11 +5,14 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from rich.cells import cell_len
-
 from journeysim.answer import VariantComparison
 from journeysim.cli.guard import format_command, format_report_hint
-from journeysim.cli.printed_answer import format_answer, format_run_tables
+from journeysim.cli.printed_answer import (
+    capitalise_lines,
+    compute_label_indent,
+    format_answer,
+    format_run_tables,
+)
 from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _
 
@@ -17,12 +20,13 @@ from journeysim.language import _
 def format_comparison(comparison: VariantComparison, width: int, *, details: bool) -> str:
     """Format the conclusion and table of a variant comparison, after each variant's tables if ``details``."""
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
-    more = [] if details else [_("the answer and all tables of each variant: add --details")]
+    more = [] if details else [_("full results of each variant: add --details")]
     if comparison.folder is not None:
         more.append(format_report_hint(comparison.folder))
-        more.append(_("one variant alone: {command}").format(command=format_command("run", Path(folders[0]))))
-    answer, notes, basis, commands = _("Answer"), _("Notes"), _("Based on"), _("More")
-    indent = max(map(cell_len, (answer, notes, basis, commands))) + 3
+        more.append(_("a single variant: {command}").format(command=format_command("run", Path(folders[0]))))
+    answer = _("Answer") if comparison.verdict == "no_choice" else _("Recommendation")
+    notes, basis, commands = _("Notes"), _("Based on"), _("Next steps")
+    indent = compute_label_indent(answer, notes, basis, commands)
     table = comparison.format_table()
     blocks = [
         [comparison.name, *wrap_text(" ".join(comparison.description.split()), "", width)],
@@ -35,7 +39,7 @@ def format_comparison(comparison: VariantComparison, width: int, *, details: boo
             *format_labelled(notes, comparison.write_notes(), indent, width),
             *format_labelled(basis, comparison.write_basis(), indent, width),
             # Commands are not wrapped, so that users can copy them.
-            *format_labelled(commands, more, indent, sys.maxsize),
+            *format_labelled(commands, capitalise_lines(more), indent, sys.maxsize),
         ],
     ]
     if details:

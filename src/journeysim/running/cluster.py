@@ -84,15 +84,15 @@ class Cluster:
         except (OSError, RuntimeError):
             present = None
         if present is None:
-            raise WorkersLostError(lazy_format("the scheduler at {} was lost", self._address))
+            raise WorkersLostError(
+                lazy_format("the connection to the scheduler at {} was lost", self._address)
+            )
         gone = [worker for worker in self._workers if worker not in present]
         if gone:
             lost = lazy_format("worker {} was", gone[0])
             if len(gone) > 1:
                 lost = lazy_format("workers {} were", ", ".join(gone))
-            raise WorkersLostError(
-                lazy_format("{} lost (killed, out of memory, or its machine is gone)", lost)
-            )
+            raise WorkersLostError(lazy_format("{} lost (killed, out of memory or disconnected)", lost))
         self._last_checked = time.monotonic()
         if not stalled:
             self._stalled_since = None
@@ -160,8 +160,10 @@ def _connect_client(address: str) -> Client:
             "the address of a Dask scheduler is required", address, "such as tcp://HOST:8786"
         )
     if address.startswith("tls:") and _find_tls_context() is None:
-        hint = "name them in Dask's configuration, under distributed.comm.tls"
-        raise _make_cluster_error("this address needs certificates, and none are configured", address, hint)
+        hint = "set them under distributed.comm.tls in Dask's configuration"
+        raise _make_cluster_error(
+            "a tls:// address needs certificates, but none are configured", address, hint
+        )
     clients: list[Client] = []
     late = threading.Event()
 
@@ -184,8 +186,10 @@ def _connect_client(address: str) -> Client:
         finally:
             late.set()
     if not clients:
-        hint = "start it with: dask scheduler; the address is what it says under 'Scheduler at'"
-        raise _make_cluster_error("no Dask scheduler answered at this address", address, hint)
+        hint = (
+            "start a scheduler with: dask scheduler; then use the address that it prints after 'Scheduler at'"
+        )
+        raise _make_cluster_error("no Dask scheduler responded at this address", address, hint)
     return clients[0]
 
 
@@ -250,9 +254,9 @@ def _check_versions(client: Client) -> None:
         more = [lazy_format("and {} more", rest)] if rest > 0 else []
         raise InputError(
             _make_cluster_problem(
-                "the same versions are required on all machines",
+                "all machines must have the same package versions",
                 text,
-                "install the same there, and start it again",
+                "install matching versions there, then restart the worker or scheduler",
             )
             for text in [*differences[:_MAX_LISTED_WORKERS], *more]
         )

@@ -181,7 +181,7 @@ class RunData:
             The run did not record its steps.
         """
         if self._steps is None:
-            raise JourneySimError("steps: the run did not keep them, hint: run(..., steps=True)")
+            raise JourneySimError("steps: the run did not record its steps, hint: run(..., steps=True)")
         return self._add_node_ids(cast_names_to_text(self._steps()).lazy()).collect()
 
     def _add_node_ids(self, steps: pl.LazyFrame) -> pl.LazyFrame:
@@ -290,8 +290,8 @@ def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[
     visits = len(scenario.baseline_option.days) * min(filter(None, visits_per_day), default=math.inf)
     if visits < FEW_VISITS_THRESHOLD:
         yield lazy_format(
-            "with {:.0f} visits in a replication, the 95% intervals of waits contain the truth about 9 "
-            "times in 10, not 19 in 20: put more days into each replication, such as days: {}",
+            "with only {:.0f} visits per replication, the 95% confidence intervals of waits contain the "
+            "true value only about 90% of the time; simulate more days per replication, such as days: {}",
             visits,
             math.ceil(len(scenario.baseline_option.days) * RECOMMENDED_VISITS / max(visits, 1)),
         )

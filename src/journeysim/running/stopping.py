@@ -43,7 +43,7 @@ class MetricPrecision:
         """Return the metric's half-width and its target as text."""
         if math.isinf(self.half_width):
             return _("{metric} has no value in {option}").format(metric=self.metric, option=self.option)
-        return _("{metric} ±{half_width} (asked {asked})").format(
+        return _("{metric} ±{half_width} (target {asked})").format(
             metric=self.metric,
             half_width=_format_half_width(self.half_width, self.asked),
             asked=f"{self.asked:g}",
@@ -68,16 +68,23 @@ class StopResult:
         count = count.format(n=self.replications)
         shown = self.precisions if self.reason == "reached" else wide
         sentence = {
-            "reached": _("Stopped at {replications}: {widths}"),
-            "ceiling": _("Stopped at the limit of {replications}, with wider intervals than asked: {widths}"),
-            "time": _("Time ran out at {replications}, with wider intervals than asked: {widths}")
+            "reached": _("Stopped after {replications}: {widths}"),
+            "ceiling": _(
+                "Stopped at the limit of {replications}, with confidence intervals wider than the target: "
+                "{widths}"
+            ),
+            "time": _(
+                "Time ran out after {replications}, with confidence intervals wider than the target: {widths}"
+            )
             if wide
-            else _("Time ran out at {replications}"),
-            "days": _("Stopped at {replications}: {widths}; only more recorded days would help"),
-            "unobserved": _("Stopped at {replications}: {widths}; more replications would not help"),
+            else _("Time ran out after {replications}"),
+            "days": _("Stopped after {replications}: {widths}; only more recorded days would help"),
+            "unobserved": _("Stopped after {replications}: {widths}; more replications would not help"),
         }[self.reason]
         widths = _("; ").join(precision.text() for precision in shown)
-        gap = _("{metric} has no value in {missing} of {replications} of {option}; they do not count")
+        gap = _(
+            "{metric} has no value in {missing} of {replications} of {option}; these replications are ignored"
+        )
         return [
             sentence.format(replications=count, widths=widths),
             *(

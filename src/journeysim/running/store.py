@@ -62,8 +62,8 @@ from journeysim.scenario import (
     format_saved_scenario,
 )
 
-_DAMAGED_MESSAGE = gettext_noop("a damaged file of a run")
-RESUME_ADVICE = gettext_noop("repeat the command that began the run, with --resume")
+_DAMAGED_MESSAGE = gettext_noop("this file of the run is damaged")
+RESUME_ADVICE = gettext_noop("repeat the command that started the run, adding --resume")
 SELECTION_FILE = "files/selection.txt"
 """The file that marks a run as started by `select`, which means that `run` cannot resume it."""
 FORMAT = 3
@@ -176,13 +176,14 @@ class RunFolder:
             lock.acquire()
         except Timeout:
             problem, hint = (
-                "another process is running in this folder",
-                "wait for it, or choose another --out",
+                "another process is using this folder",
+                "wait for it to finish, or choose another --out",
             )
             if isinstance(lock, SoftFileLock):
                 # With a soft lock the file itself is the lock, even a stale one copied from another drive.
                 hint = lazy_format(
-                    "this drive knows no locks: if nothing is running, delete {}", self.path / "lock"
+                    "this drive does not support file locks; if no run is in progress, delete {}",
+                    self.path / "lock",
                 )
             raise self.refusal(problem, hint) from None
         except OSError as error:
@@ -207,7 +208,10 @@ class RunFolder:
         """
         link = next((path for path in self.path.rglob("*") if path.is_symlink()), None)
         if link is not None:
-            problem, hint = "a link within the folder of a run", "put the files themselves in its place"
+            problem, hint = (
+                "a run's folder must not contain symbolic links",
+                "replace the link with the actual files",
+            )
             raise InputError.at(str(link), problem, "", hint)
 
     def read_header(self) -> RunHeader | None:
@@ -231,11 +235,11 @@ class RunFolder:
         except ValueError as error:
             raise DamagedRunError.at(str(path), _DAMAGED_MESSAGE, str(error), RESUME_ADVICE) from None
         except (OSError, TypeError) as error:
-            raise InputError.at(str(path), "this is no run of journeysim", str(error)) from None
+            raise InputError.at(str(path), "this is not a journeysim run", str(error)) from None
         for name, number, ours in (("format", header.format, FORMAT), ("RESULTS", header.results, RESULTS)):
             if number > ours:
-                problem = "a newer version of journeysim made this run"
-                numbers = lazy_format("{} {}, this version reads up to {}", name, number, ours)
+                problem = "this run was saved by a newer version of journeysim"
+                numbers = lazy_format("{} {}, but this version supports only up to {}", name, number, ours)
                 raise InputError.at(str(path), problem, numbers, "update journeysim")
         return header
 
@@ -311,7 +315,9 @@ class RunFolder:
                 try:
                     read_chunk(path)
                 except DamagedRunError:
-                    notes.append(lazy_format("{} cannot be read: its replications are simulated again", path))
+                    notes.append(
+                        lazy_format("{} cannot be read, so its replications are simulated again", path)
+                    )
                     # The metrics file is the commit mark. `drop_uncommitted` removes the steps later.
                     delete_file(self.chunks / f"metrics-{chunk.label}.parquet")
                     break
@@ -378,7 +384,7 @@ class RunFolder:
         return content
 
     def _make_result_error(self, found: str) -> DamagedRunError:
-        problem = "this is no result of journeysim"
+        problem = "this is not a journeysim result file"
         return DamagedRunError.at(str(self.result_path), problem, found, RESUME_ADVICE)
 
     def _list_chunks(self, kind: str) -> list[Chunk]:
@@ -499,7 +505,7 @@ def open_run_folder(
                     folder.reopen()
             if not folder.result_path.exists() and not resume:
                 raise folder.refusal(
-                    "there is an unfinished run of this scenario here", "add --resume to continue it"
+                    "this folder contains an unfinished run of this scenario", "add --resume to continue it"
                 )
             damaged = folder.drop_damaged(steps=existing.steps) if resume else []
             notes = (*_describe_version_changes(existing, header), *damaged)
@@ -515,8 +521,8 @@ def _locate_run_folder(out: Path, name: str, identity: str) -> Path:
 
 
 EARLIER_VERSION_NOTE = gettext_noop(
-    "an earlier version began this run in {}. Its results cannot be continued, so everything is simulated "
-    "again; {} shows them"
+    "the run in {} was started by an earlier version and cannot be resumed, so everything is simulated "
+    "again; to see its results, use {}"
 )
 
 
@@ -585,7 +591,7 @@ def _add_folder_to_errors(folder: RunFolder) -> Iterator[None]:
             reason = lazy_format(error.args[0])
         else:
             raise
-        message = lazy_format("{}; what had finished is kept in {}", reason, folder.path)
+        message = lazy_format("{}; the finished replications are saved in {}", reason, folder.path)
         raise StoppedEarly(message, folder.path) from error
 
 
@@ -635,36 +641,40 @@ def _check_same_run(folder: RunFolder, existing: RunHeader, requested: RunHeader
     if existing.results != requested.results:
         numbers = lazy_format("RESULTS {}, now {}", existing.results, requested.results)
         problem = lazy_format(
-            "another version made these numbers, so nothing can be added to them: {}", numbers
+            "this run was saved by another version of journeysim and cannot be extended ({})", numbers
         )
         shown = format_shell_command(["journeysim", "run", str(folder.path)])
         raise folder.refusal(
             problem,
-            lazy_format("{} shows what is there; with another --out, everything is simulated again", shown),
+            lazy_format(
+                "view the saved results with {}, or choose another --out to simulate everything again", shown
+            ),
         )
     if existing.id != requested.id:
         document = _read_saved_scenario(folder)
         texts = [
-            lazy_format("{}: {} there, {} here", path, _format_value(before), _format_value(now))
+            lazy_format("{} (saved: {}, now: {})", path, _format_value(before), _format_value(now))
             for path, before, now in (_find_scenario_differences(document, scenario) if document else ())
         ]
         rest = len(texts) - _MAX_LISTED_DIFFERENCES
         more = [lazy_format("and {} more", rest)] if rest > 0 else []
         if not texts and folder.data_files() == scenario.files:
             # The requested scenario was read from this folder, so the folder's files must have changed.
-            raise folder.refusal("files of this run were changed or damaged since it began", RESUME_ADVICE)
+            raise folder.refusal(
+                "files of this run have been changed or damaged since it started", RESUME_ADVICE
+            )
         difference = join_messages(
             [*texts[:_MAX_LISTED_DIFFERENCES], *more] or [lazy_format("the content of a data file")]
         )
-        problem = lazy_format("there is another run here, which differs in {}", difference)
+        problem = lazy_format("this folder contains another run, which differs in {}", difference)
         raise folder.refusal(problem, "choose another --out")
     if existing.engine != requested.engine:
-        problem = lazy_format("the run was begun with engine {}, now {}", existing.engine, requested.engine)
+        problem = lazy_format(
+            "the run was started with engine {}, but the engine is now {}", existing.engine, requested.engine
+        )
         raise folder.refusal(problem, "choose another --out")
     if requested.steps and not existing.steps:
-        raise folder.refusal(
-            "the run was begun without --steps", "leave --steps out, or choose another --out"
-        )
+        raise folder.refusal("the run was started without --steps", "omit --steps, or choose another --out")
 
 
 def _describe_version_changes(existing: RunHeader, requested: RunHeader) -> tuple[str, ...]:
@@ -677,7 +687,9 @@ def _describe_version_changes(existing: RunHeader, requested: RunHeader) -> tupl
     ]
     if not changed:
         return ()
-    note = gettext_noop("the run was begun with other versions: {}; numbers agree to about 1e-9")
+    note = gettext_noop(
+        "the run was started with different package versions: {}; results agree to about 1e-9"
+    )
     return (lazy_format(note, join_messages(changed)),)
 
 
@@ -694,4 +706,4 @@ def get_package_versions(engine: str) -> Mapping[str, str]:
 
 
 def _format_value(value: object) -> str:
-    return lazy_format("nothing") if value is None else preview_value(value)
+    return lazy_format("not set") if value is None else preview_value(value)

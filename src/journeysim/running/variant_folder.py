@@ -73,14 +73,14 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
     try:
         content = json.loads(path.read_text(encoding="utf-8"))
         if isinstance(content, dict) and content.get("format", _FORMAT) != _FORMAT:
-            problem = "a newer version of journeysim made this run"
+            problem = "this run was saved by a newer version of journeysim"
             raise InputError.at(str(path), problem, "", "update journeysim")
         index = TypeAdapter(VariantIndex).validate_python(content)
     except (OSError, ValueError):
         index = None
     names = [] if index is None else [variant.folder for variant in index.variants.values()]
     if not names or any(name in ("", "..") or Path(name).name != name for name in names):
-        raise DamagedRunError.at(str(path), "a damaged file of a run", "", RESUME_ADVICE)
+        raise DamagedRunError.at(str(path), "this file of the run is damaged", "", RESUME_ADVICE)
     return index
 
 
@@ -97,7 +97,7 @@ def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
     folders = {name: folder / variant.folder for name, variant in index.variants.items()}
     if not all(RunFolder(path).result_path.exists() for path in folders.values()):
         command = format_shell_command(["journeysim", "run", str(folder), "--resume"])
-        raise saved.refusal("the run is unfinished", lazy_format("{} continues it", command))
+        raise saved.refusal("the run is unfinished", lazy_format("resume it with {}", command))
     return folders
 
 
@@ -149,7 +149,7 @@ def open_variant_folder(
         with contextlib.suppress(*([DamagedRunError] if resume else [])):
             before = read_variant_index(saved.path)
         if before is not None and before.id != identity:
-            raise saved.refusal("there is another run with variants here", "choose another --out")
+            raise saved.refusal("this folder contains another run with variants", "choose another --out")
         index = _make_index(scenario, identity, extra_files)
         saved_replications = before.replications if before is not None and saved.result_path.exists() else 0
         if scenario.replications >= saved_replications:

@@ -35,7 +35,7 @@ _BOOTSTRAP_CODE = """
 import pickle, sys
 try:
     sys.path[:] = pickle.load(sys.stdin.buffer)
-except EOFError:  # whoever started it has ended meanwhile
+except EOFError:  # the parent has already exited
     sys.exit()
 from journeysim.running.workers import begin_worker
 begin_worker({parent})
@@ -53,7 +53,7 @@ class SerialExecutor(Executor):
         future.set_running_or_notify_cancel()
         try:
             future.set_result(fn(*args, **kwargs))
-        except Exception as error:  # noqa: BLE001 -- handed to whoever asks for the result
+        except Exception as error:  # noqa: BLE001 -- re-raised by Future.result
             future.set_exception(error)
         return future
 
@@ -124,7 +124,7 @@ class WorkerExecutor(Executor):
                 except (OSError, EOFError, pickle.UnpicklingError):
                     self._is_broken = True
                     result, error = None, BrokenExecutor("a worker process was lost")
-                except Exception as unreadable:  # noqa: BLE001 -- handed to whoever asks for the result
+                except Exception as unreadable:  # noqa: BLE001 -- re-raised by Future.result
                     result, error = None, unreadable
                 if error is None:
                     future.set_result(result)
@@ -208,9 +208,9 @@ def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> 
         except EOFError:
             return
         try:
-            function, args, kwargs = pickle.loads(packed)  # noqa: S301 -- likewise
+            function, args, kwargs = pickle.loads(packed)  # noqa: S301 -- from our parent
             response = cloudpickle.dumps((function(*args, **kwargs), None))
-        except Exception as error:  # noqa: BLE001 -- handed to whoever asks for the result
+        except Exception as error:  # noqa: BLE001 -- re-raised by Future.result
             error.add_note(f"In a worker process:\n{traceback.format_exc()}")
             response = cloudpickle.dumps((None, error))
         _send(responses, response)
