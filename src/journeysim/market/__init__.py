@@ -1,7 +1,14 @@
-"""The market of all banks' customers: word of mouth, complaints, loyalty, choice between banks, and value.
+"""The market model: satisfaction, word of mouth, churn, choice of bank and customer value.
 
-Rules are pure functions over arrays; only the month-by-month projection knows a calendar.
-Take its functions from their modules: a map alone needs none, so that this package stays quick to import.
+- ``settings``: the ``market`` section of a scenario, its banks and branches, and the calendar of months.
+- ``parameters``: the behaviour parameters, their presets and the sampling of uncertain values.
+- ``customers``: the state of each person, and the effect of visits on satisfaction and loyalty.
+- ``network``: the social network, generated or read from files.
+- ``word_of_mouth``: the models of how stories spread and change reputations.
+- ``dynamics``: the steps of a month, from visits to churn and choice of bank.
+- ``projection``: the monthly loop of a replication, and its metrics and NPV.
+
+The behavioural rules are functions of arrays. Only the month-by-month projection uses a calendar.
 """
 
 from __future__ import annotations

@@ -1,10 +1,14 @@
-"""Effects of visits on people: satisfaction, harm remembered, complaints, and the rungs of loyalty.
+"""The effect of visits on customers: satisfaction, remembered harm, complaints and loyalty tiers.
+
+Harm is the dissatisfaction that a visit causes, recorded separately for each cause.
 
 References
 ----------
-Steps of satisfaction towards the score, larger downwards: assumption, after the asymmetry of Mittal, Ross &
-Baldasare (1998). The first visit as the moment of truth, and rungs that only who stayed can climb: what
-service training teaches. Complaint behaviour: TARP (1986).
+Satisfaction moves towards each visit's score, in larger steps downwards than upwards. This is an assumption,
+based on the asymmetry found by Mittal, Ross & Baldasare (1998).
+Service training is the source for the first visit as the moment of truth, and for reserving the upper loyalty
+tiers for established customers.
+Complaint behaviour follows TARP (1986).
 """
 
 from __future__ import annotations
@@ -24,11 +28,11 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 LOYALTY_TIERS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at_risk")
 _BISECTIONS = 30
 _TIME_BITS = 40
-"""Ticks of a day fit into so many bits; above them stands the day."""
+"""Number of low bits of a visit's time that hold the tick within the day. The higher bits hold the day."""
 
 
 class VisitReaction(IntEnum):
-    """Reaction of a visitor to a visit."""
+    """A customer's reaction to a visit."""
 
     CONTENT = 0
     GRUMBLES = 1
@@ -38,32 +42,33 @@ class VisitReaction(IntEnum):
 
 @dataclass(frozen=True)
 class Visits:
-    """Visits of a month by bank, then as they happened; of shape (visits,) unless said otherwise."""
+    """The visits of one month, ordered by bank and then by time.
 
-    # person, bank: who, and where
+    Arrays have shape (visits,) unless stated otherwise.
+    """
+
+    # The visitor, and the bank that they visit.
     person: IntArray
     bank: IntArray
-    score: FloatArray  # of the visit, -1..1
-    harm: (
-        FloatArray  # shape (causes, visits), how far below 0 its worst moment of each of `HARM_CAUSES` scored
-    )
-    served: BoolArray  # whether nobody turned the visitor away and no wait was given up
-    begins: BoolArray  # whether each is the first contact of its case
-    time: IntArray  # whole number by which visits are ordered
-    luck_address: DrawId  # whose luck each visit has
+    score: FloatArray  # experience score of the visit, -1 to 1
+    harm: FloatArray  # shape (causes, visits), depth below 0 of the worst moment for each of `HARM_CAUSES`
+    served: BoolArray  # whether the visitor was never turned away and never abandoned a queue
+    begins: BoolArray  # whether the visit is the first contact of its case
+    time: IntArray  # integer sort key, see `encode_visit_times`
+    luck_address: DrawId  # draw id that identifies the visit's random numbers
 
     @classmethod
     def together(cls, parts: list[Visits]) -> Visits:
-        """The visits of all parts by time, in which each part is already."""
+        """Merge several sets of visits, each sorted by time, into one set sorted by time."""
         if len(parts) == 1:
             return parts[0]
         visits = cls.one_after_another(parts)
-        # Sorting finds the parts in order, and only merges them.
+        # A stable sort detects the sorted runs and only has to merge them.
         return visits[np.argsort(visits.time, kind="stable")]
 
     @classmethod
     def one_after_another(cls, parts: list[Visits]) -> Visits:
-        """The visits of all parts, those of the first one first."""
+        """Concatenate several sets of visits in the order given."""
         columns = {
             f.name: np.concatenate([getattr(part, f.name) for part in parts], axis=-1)
             for f in fields(cls)
@@ -74,7 +79,7 @@ class Visits:
 
     @classmethod
     def none(cls) -> Visits:
-        """No visit at all."""
+        """Return an empty set of visits."""
         no_rows = np.zeros(0, dtype=np.int64)
         no_flags = np.zeros(0, dtype=bool)
         harm = np.zeros((len(HARM_CAUSES), 0))
@@ -84,39 +89,41 @@ class Visits:
 
     def __getitem__(self, rows: IntArray) -> Visits:
         columns = [f.name for f in fields(self) if f.name != "luck_address"]
-        # Twenty times as quick as an index behind a colon.
+        # np.take is 20 times as fast as indexing with [..., rows].
         chosen = {name: np.take(getattr(self, name), rows, axis=-1) for name in columns}
         return Visits(**chosen, luck_address=self.luck_address[rows])
 
 
 def encode_visit_times(day: IntArray, tick: IntArray) -> IntArray:
-    """Whole numbers that order moments of different days."""
+    """Pack day numbers and ticks into integers that sort in chronological order."""
     return (day << _TIME_BITS) | tick
 
 
 def get_residual_harm(rules: ComplaintRules) -> float:
-    """Share of a bad visit's harm that is left after a complaint to the bank."""
+    """Return the share of a bad visit's harm that remains after the customer complains to the bank."""
     left: float = getattr(rules.harm_left, rules.recovery)
     return left
 
 
 def is_resolving_complaints(rules: ComplaintRules) -> bool:
-    """Whether complaints are resolved, and so can teach something."""
+    """Return whether the bank resolves complaints, and can therefore learn from them."""
     return rules.recovery in ("slow", "fast")
 
 
 def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
-    """Score that is learnt from complaints after a month, 0 to ``rules.lessons_most``.
+    """Return the bonus that learning from complaints adds to visit scores after another month.
+
+    The bonus ranges from 0 to ``rules.lessons_most``.
 
     Parameters
     ----------
-    resolved : complaints of the month that were resolved.
-    customers : of the bank.
-    before : what had been learnt by then.
+    resolved : number of complaints resolved this month.
+    customers : number of customers of the bank.
+    before : the bonus at the start of the month.
 
     References
     ----------
-    Assumption, after what service training says: good ideas come from customers' suggestions.
+    Assumption, based on service training: good ideas come from customers' suggestions.
     """
     return min(before + rules.lessons * 100 * resolved / max(customers, 1), rules.lessons_most)
 
@@ -124,15 +131,15 @@ def compute_learning_bonus(resolved: int, customers: int, before: float, rules: 
 def update_satisfaction(
     state: State, visits: Visits, behaviour: Behaviour, residual_harm: FloatArray, streams: RandomStreams
 ) -> IntArray:
-    """Let everybody's visits of a month move what they think and remember; changes ``state``.
+    """Update each visitor's satisfaction and remembered harm in ``state`` from a month's visits.
 
     Parameters
     ----------
-    residual_harm : shape (banks,), share of a visit's harm that a complaint leaves, by bank.
+    residual_harm : shape (banks,), share of a visit's harm that remains after a complaint to each bank.
 
     Returns
     -------
-    Shape (visits,), `VisitReaction` after each visit.
+    Shape (visits,), the `VisitReaction` to each visit.
     """
     rules, complaints, draw_id = behaviour.satisfaction, behaviour.complaints, visits.luck_address
     return market_loops.update_satisfaction(
@@ -164,15 +171,17 @@ def update_satisfaction(
 
 
 def join_bank(state: State, people: IntArray, bank: IntArray, disposition: FloatArray | None = None) -> None:
-    """Make people customers of another bank; changes ``state``.
+    """Make the given people customers of a new bank, modifying ``state`` in place.
 
-    They come with the opinion that they have heard, and remember how satisfied they were where they leave.
+    Their initial satisfaction is their existing opinion of the new bank. Customers who switch also remember
+    their satisfaction with the bank that they leave.
 
     Parameters
     ----------
-    people : shape (joining,), distinct.
-    bank : shape (joining,), where they go.
-    disposition : shape (joining,) of somebody new in the place, who remembers nothing; None for who switches.
+    people : shape (joining,), distinct person numbers.
+    bank : shape (joining,), the bank that each person joins.
+    disposition : shape (joining,), the dispositions of new residents, who have no past experience. None if
+        the people are existing residents who switch banks.
     """
     if disposition is None:
         state.known[state.bank[people], people] = state.satisfaction[people]
@@ -192,15 +201,16 @@ def join_bank(state: State, people: IntArray, bank: IntArray, disposition: Float
 def assign_loyalty_tiers(
     state: State, people: IntArray, mean_gap_months: FloatArray, rules: Behaviour
 ) -> IntArray:
-    """Rung of loyalty of each customer, as a number of `LOYALTY_TIERS`.
+    """Return the loyalty tier of each of the given customers, as an index into `LOYALTY_TIERS`.
 
-    Satisfaction earns it. A newcomer, who leaves more easily whatever they think, stands no higher than
-    stable; who has not come for long is freezing, unless at risk already.
+    The tier depends on satisfaction. Newcomers are capped at "stable", because they churn more readily
+    however satisfied they are. Customers who have not visited for a long time are dormant ("freezing"),
+    unless they are already at risk.
 
     Parameters
     ----------
-    people : shape (chosen,), whom.
-    mean_gap_months : shape (people,), mean time between two visits of everybody.
+    people : shape (chosen,), the customers to classify.
+    mean_gap_months : shape (people,), each person's mean time between visits.
     """
     ladder = rules.ladder
     thresholds = np.array([ladder.indifferent, ladder.stable, ladder.active, ladder.enthusiast])
@@ -211,18 +221,19 @@ def assign_loyalty_tiers(
 
 
 def fit_survey_thresholds(satisfaction: FloatArray, rules: SurveyRules) -> FloatArray:
-    """Satisfaction from which on customers are satisfied, would recommend, and below which advise against.
+    """Return the satisfaction thresholds that define satisfied customers, promoters and detractors.
 
-    Where the bank knows what its survey says, the scale is moved until these customers say the same. Of a
-    promoter score both ends move together.
+    If the bank has entered survey results, the thresholds are fitted so that the simulated customers
+    reproduce them. To match an NPS, the promoter and detractor thresholds are shifted by the same amount.
 
     Parameters
     ----------
-    satisfaction : shape (customers,), of ours on the baseline.
+    satisfaction : shape (customers,), the satisfaction of our customers in the baseline.
 
     Returns
     -------
-    Shape (3,).
+    Shape (3,): the minimum for satisfied customers, the minimum for promoters, and the value below which a
+    customer is a detractor.
     """
     satisfied, shift = SATISFIED_THRESHOLD, 0.0
     if satisfaction.size and rules.satisfied != UNKNOWN:

@@ -1,6 +1,6 @@
-"""The state of a market: one place per person in the network, and who lives there now.
+"""The state of every person in the market, stored as arrays with one entry per network node.
 
-Who dies or moves away is replaced in the same place by someone new, so the number of places never changes.
+A person who dies or moves away is replaced by a new resident at the same node, so the population is constant.
 """
 
 from __future__ import annotations
@@ -13,49 +13,52 @@ import numpy as np
 from journeysim.units import FloatArray, IntArray
 
 OURS = 0
-"""Number of our own bank."""
+"""Index of our own bank."""
 
 
 @dataclass
 class State:
-    """Everybody in the market at a moment; all of shape (people,) unless said otherwise."""
+    """The state of every person in the market at one point in time.
 
-    segment: IntArray  # number of the segment, which whoever comes to live in a place has as well
-    bank: IntArray  # number of the bank whose customer each person is
-    tenure: IntArray  # whole months with it
-    visits: IntArray  # visits to it so far
+    Arrays have shape (people,) unless stated otherwise.
+    """
+
+    segment: IntArray  # segment index; a new resident inherits the segment of the node
+    bank: IntArray  # index of the person's current bank
+    tenure: IntArray  # whole months with the current bank
+    visits: IntArray  # number of visits to the current bank so far
     idle: IntArray  # months since the last visit, or since joining
-    satisfaction: FloatArray  # opinion of it, -1..1
-    # shape (causes, people), harm done by it that is remembered, 0..1, in the order of `CAUSES`
+    satisfaction: FloatArray  # satisfaction with the current bank, -1 to 1
+    # shape (causes, people), remembered harm from the current bank, 0 to 1, in the order of `HARM_CAUSES`
     memory: FloatArray
-    disposition: FloatArray  # what the person adds to every score
-    heard: FloatArray  # shape (banks, people), what circulates about each bank where the person stands, -1..1
-    # shape (banks, people), satisfaction with a bank when it was left; NaN for one never used
+    disposition: FloatArray  # personal offset that is added to the score of every visit
+    heard: FloatArray  # shape (banks, people), each bank's reputation at the person's node, -1 to 1
+    # shape (banks, people), satisfaction with each former bank on leaving it; NaN for a bank never used
     known: FloatArray
-    left_bank: IntArray  # the bank that the place's person last left for another, -1 if never
-    left_month: IntArray  # when, in months; meaningless if never
-    # lasting factor on the voluntary hazard, see `tenure`; None unless the baseline sets a spread
+    left_bank: IntArray  # the bank that the person most recently switched from; -1 if none
+    left_month: IntArray  # the month of that switch; undefined if there was none
+    # permanent factor on the voluntary churn hazard (see `tenure.py`); None unless the baseline sets a spread
     propensity: FloatArray | None = None
 
     @property
     def people(self) -> int:
-        """Number of places."""
+        """Number of people in the market."""
         return len(self.bank)
 
     @property
     def banks(self) -> int:
-        """Number of banks."""
+        """Number of banks in the market."""
         return len(self.heard)
 
     @property
     def heard_of_own(self) -> FloatArray:
-        """Shape (people,), what each person has heard of their own bank."""
+        """The reputation that each person's own bank has with that person, shape (people,)."""
         return self.heard[self.bank, np.arange(self.people)]
 
     def copy(self) -> State:
-        """A state of its own, for an option that goes its own way."""
+        """Return a copy of the state that shares no arrays with the original."""
         return State(**{f.name: copy(getattr(self, f.name)) for f in fields(self)})
 
     def customers(self) -> IntArray:
-        """Shape (banks,), customers of each bank."""
+        """Return the number of customers of each bank, shape (banks,)."""
         return np.bincount(self.bank, minlength=self.banks)

@@ -1,4 +1,4 @@
-"""The counterfactual by which customers are attributed to word of mouth."""
+"""The counterfactual that attributes part of an option's gain in customers to word of mouth."""
 
 from __future__ import annotations
 
@@ -17,17 +17,17 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ReputationSnapshot:
-    """Everything that word of mouth has left with people at the end of a month."""
+    """A copy of the reputations and recent switches that word of mouth acts through, at month end."""
 
-    reputation: FloatArray  # as in `State`
-    left_bank: IntArray  # as in `State`; friends who left are contagious
+    reputation: FloatArray  # as `State.heard`
+    left_bank: IntArray  # as in `State`; needed for churn contagion
     left_month: IntArray
     public_reputation: FloatArray  # as in `OptionState`
-    source: OptionState  # the option of which this is a snapshot
+    source: OptionState  # the option from which the snapshot was taken
 
     @classmethod
     def from_option(cls, option: OptionState) -> ReputationSnapshot:
-        """Take a snapshot of an option."""
+        """Copy the current reputations and recent switches of an option."""
         state = option.state
         return cls(
             state.heard.copy(),
@@ -38,8 +38,8 @@ class ReputationSnapshot:
         )
 
     def matches(self, option: OptionState) -> bool:
-        """Return whether people in an option have heard exactly the same."""
-        # One bank at a time, since the first usually differs already.
+        """Return whether an option has exactly the same reputations and switches as this snapshot."""
+        # Compare one bank at a time, because the first bank usually differs already.
         mine = self.public_reputation, *self.reputation, self.left_bank, self.left_month
         theirs = (
             option.public_reputation,
@@ -58,13 +58,13 @@ def compute_counterfactual_flows(
     streams: RandomStreams,
     memo: DrawCache,
 ) -> CustomerFlows | None:
-    """Return an option's expected moves had people heard what they hear on the baseline.
+    """Return the customer flows that an option would expect with the baseline's word of mouth.
 
-    The first call of a month must be that of the baseline.
+    In each month, the first call must be for the baseline.
 
     Returns
     -------
-    None where people have heard the same anyway.
+    The expected flows, or None if the option's word of mouth is identical to the baseline's.
     """
     baseline: ReputationSnapshot = memo.get_or_compute(
         ("reputation", month), lambda: ReputationSnapshot.from_option(option)

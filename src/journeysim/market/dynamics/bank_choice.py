@@ -1,9 +1,11 @@
-"""Which bank people choose who leave theirs or are new in town.
+"""The choice of bank by customers who switch and by new residents.
 
-Three kinds of chooser: by reputation (what was heard, and what was lived through before), by strength (the
-bank's size) and by convenience (all banks lie equally near). Each takes the bank of the largest utility with
-Gumbel noise, a multinomial logit (McFadden 1974). A constant for each bank and segment stands for what the
-model does not know of a bank: with it every bank keeps its customers on the baseline, and their mix.
+People choose by one of three criteria: reputation (word of mouth and their own past experience), strength
+(the bank's size) or convenience (by default all banks are equally near). Each choice is a multinomial logit
+(McFadden 1974): the bank with the highest utility plus Gumbel noise wins.
+
+An alternative-specific constant for each bank and segment captures everything that the model omits. The
+constants are calibrated so that every bank keeps its number and mix of customers in the baseline.
 """
 
 from __future__ import annotations
@@ -21,49 +23,51 @@ from journeysim.market.parameters.behaviour import BankChoiceRules
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 MIN_STRENGTH_SHARE = 0.01
-"""A bank that has just opened looks as strong as one with this share of the market. Assumption."""
+"""Assumption: a newly opened bank appears as strong as a bank with this market share."""
 _EPSILON = 1e-12
 _MAX_CORRECTION_SHARE = 0.25
-"""Of a month's leavers, by how many more or fewer at most come to bring a bank back to its start."""
+"""Largest monthly correction towards a bank's initial size, as a share of that month's outflow."""
 _MAX_UTILITY = 100.0
-"""In the draw of other banks: beyond it exp runs over."""
+"""Limit on utilities, which keeps the exponential from overflowing."""
 _NEARER, _FURTHER = 1, 2
-"""How an option changes the distance to our bank; as `enum Reach` in customer_moves.c."""
+"""Codes for an option's change in the distance to our bank; they match `enum Reach` in customer_moves.c."""
 _MAX_CONSTANT = 10.0
 _MAX_IMAGE_ITERATIONS = 20
 _IMAGE_TOLERANCE = 1e-12
-"""In the search for images; what is left to go is a small part of it."""
+"""Step size at which `fit_images` stops; the remaining error is a small fraction of this."""
 _MAX_ITERATIONS = 200
 _TOLERANCE = 1e-6
 _ANDERSON_DEPTH = 5
-"""Rounds of the search that the next one takes in."""
+"""Number of earlier iterations that Anderson acceleration uses."""
 
 
 @dataclass(frozen=True)
 class BankChoiceSet:
-    """The banks as choosers know them, beside reputation; all of shape (banks,)."""
+    """The attributes of the banks that affect choice, other than word of mouth.
 
-    # numbers that stand for the names in addresses of luck, so that the banks' order cannot matter
+    Arrays have shape (banks,).
+    """
+
+    # hashes of the banks' names, used in draw ids so that the order of the banks cannot affect results
     tags: tuple[int, ...]
-    strength: FloatArray  # logarithm of the share of the market that each is known for
-    is_open: BoolArray  # whether it takes customers
-    image: FloatArray  # what it is thought of beside what has been heard of its visits and lived through
+    strength: FloatArray  # logarithm of the bank's initial market share
+    is_open: BoolArray  # whether the bank accepts customers
+    image: FloatArray  # brand image, added to the opinion from word of mouth and own experience
 
     @classmethod
     def from_shares(
         cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray
     ) -> BankChoiceSet:
-        """Banks with the given shares of the market at the start."""
+        """Build the choice set from the banks' names and initial market shares."""
         strength = np.log(np.maximum(shares, MIN_STRENGTH_SHARE))
         return cls(tuple(map(hash_name, names)), strength, is_open, image)
 
 
 def compute_opinions(state: State) -> FloatArray:
-    """Opinion of everybody on each bank: what they heard, or the mean of that and what they lived through.
+    """Return each person's opinion of each bank, shape (banks, people).
 
-    Returns
-    -------
-    Shape (banks, people).
+    The opinion is the bank's reputation with that person. For a former customer it is the mean of the
+    reputation and their own past satisfaction.
     """
     return market_loops.compute_opinions(state.heard, state.known)
 
@@ -71,14 +75,14 @@ def compute_opinions(state: State) -> FloatArray:
 def compute_preference_shares(
     state: State, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
-    """Share of all people who think that each bank serves best; the rest are undecided.
+    """Return the share of all people who rate each bank as the best, leaving out the undecided.
 
-    A logit of reputation alone among the banks and nothing, whose utility is 0.
+    The shares come from a logit on reputation alone, with an outside option (undecided) of utility 0.
 
     Parameters
     ----------
-    image : shape (banks,), what each bank is thought of beside what has been heard and lived through.
-    is_open : shape (banks,), banks that are there.
+    image : shape (banks,), each bank's brand image, which is added to people's opinions.
+    is_open : shape (banks,), whether each bank is open.
 
     Returns
     -------
@@ -90,21 +94,21 @@ def compute_preference_shares(
 def fit_images(
     state: State, target: FloatArray, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
-    """Images with which people prefer the banks as their named reputations say.
+    """Fit each bank's brand image so that preferences match the reputations given in the scenario.
 
-    As a mere starting value of what is heard, a named reputation would fade within two years.
+    A permanent image is needed because an initial value of word of mouth would fade within two years.
 
     Parameters
     ----------
-    target : shape (banks,), reputations that were named, -1..1; NaN for a bank without one.
-    image : shape (banks,), where the search begins.
-    is_open : shape (banks,), banks that are open already.
+    target : shape (banks,), the given reputations, -1 to 1; NaN for a bank without one.
+    image : shape (banks,), starting values for the iteration.
+    is_open : shape (banks,), whether each bank is already open.
 
     Returns
     -------
-    Shape (banks,). Where all open banks are named, each is preferred as if everybody thought of it
-    what is named; where some are not, the mean of what people think of each named bank is what is named, and
-    the others have no image.
+    Shape (banks,). If every open bank has a target, each bank's preference share is what it would be if all
+    people held the target opinion. Otherwise the mean opinion of each bank with a target equals that target,
+    and the other banks have an image of 0.
     """
     has_target = ~np.isnan(target) & is_open
     image = np.where(has_target, image, 0.0)
@@ -118,7 +122,7 @@ def fit_images(
         target_opinions, np.zeros(has_target.size), has_target, rules.reputation
     )
     for _ in range(_MAX_IMAGE_ITERATIONS):
-        # Odds against nobody: where all people think alike, one round is enough.
+        # Match the odds against being undecided. If all people hold the same opinions, one step is exact.
         ratio = _odds_against_undecided(target_shares) / _odds_against_undecided(
             market_loops.compute_preference_shares(opinions, image, has_target, rules.reputation)
         )
@@ -130,14 +134,14 @@ def fit_images(
 
 
 def _odds_against_undecided(share: FloatArray) -> FloatArray:
-    """How many times as likely as being undecided each bank is preferred, bounded away from 0."""
+    """Return the odds of preferring each bank rather than being undecided, bounded away from 0."""
     return np.asarray(np.maximum(share, _EPSILON) / max(1 - share.sum(), _EPSILON))
 
 
 def build_attraction(
     state: State, banks: BankChoiceSet, rules: BankChoiceRules
 ) -> market_loops.BankAttraction:
-    """What draws people to each bank: the utility of those who choose by reputation."""
+    """Collect the inputs to each bank's reputation-based utility for the compiled code."""
     return market_loops.BankAttraction(
         reputation=state.heard,
         image=banks.image,
@@ -158,19 +162,20 @@ def build_choice_inputs(
     *,
     has_closed: bool = False,
 ) -> market_loops.ChoiceInputs:
-    """Collect what decides the choice of bank, beside `build_attraction`, for the compiled code.
+    """Collect the inputs to the choice of bank, other than reputation, for the compiled code.
 
-    A leaver who has no other bank to go to stays.
+    See `build_attraction` for reputation. A customer who has no other bank to switch to stays.
 
     Parameters
     ----------
     constants : shape (banks, segments), added to the utilities.
-    distance : shape (people,), positive where an option makes our bank less convenient, and negative where it
-        makes it the most convenient. Those who choose by convenience then avoid it or take it.
+    distance : shape (people,), positive if an option makes our bank less convenient for the person, and
+        negative if it makes our bank the most convenient. People who choose by convenience then avoid or
+        choose our bank, respectively.
     has_closed : whether all our branches are closed, so that everybody at a positive distance avoids us.
     """
     available = _build_choice_sets(tuple(banks.is_open.tolist()), has_closed=has_closed)
-    factor = np.exp(constants.T.clip(-_MAX_UTILITY, _MAX_UTILITY))  # a price can be extreme
+    factor = np.exp(constants.T.clip(-_MAX_UTILITY, _MAX_UTILITY))  # an extreme price could overflow
     by_reputation, by_strength, by_convenience = available[:, :, :, None] * factor
     by_strength = by_strength * np.exp(banks.strength)
     otherwise = rules.by_strength * by_strength / by_strength.sum(axis=-1, keepdims=True)
@@ -187,9 +192,9 @@ def build_choice_inputs(
 
 @cache
 def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
-    """Return the banks that people consider, shape (kinds of chooser, distances, 1 + banks, banks).
+    """Return which banks people consider, shape (choice criteria, distances, 1 + banks, banks).
 
-    The third axis is the bank that the chooser leaves, with newcomers first.
+    The third axis is the bank that the person leaves; index 0 is for new residents.
     """
     banks = len(is_open)
     own, ours = np.eye(1 + banks, banks, -1, dtype=bool), np.arange(banks) == OURS
@@ -203,17 +208,17 @@ def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolAr
 
 @dataclass(frozen=True)
 class BankChoosers:
-    """Who may choose a bank at a month's end, by segment; of shape (choosers,) unless said otherwise.
+    """The people who might choose a bank at the end of a month, sorted by segment.
 
-    Each person stands for the part of them that chooses by reputation. By strength and by convenience all
-    customers of a bank and segment choose alike, so they count as one.
+    Arrays have shape (choosers,) unless stated otherwise. Each person has one entry, weighted by the share
+    who choose by reputation. All customers of a bank and segment behave identically when they choose by
+    strength or by convenience, so they are pooled into one entry for each of these criteria.
     """
 
     weight: FloatArray  # shape (banks, choosers), exp(utility) of each bank, without constants
-    segment_offsets: IntArray  # shape (segments + 1,), first chooser of each segment, and the number of all
-    bank: IntArray  # their bank
-    # leaves, goes: how many of them are expected to leave for another bank, and to be replaced by
-    # newcomers
+    segment_offsets: IntArray  # shape (segments + 1,), start of each segment, followed by the total
+    bank: IntArray  # the chooser's current bank
+    # Expected numbers who switch banks, and who die or move away and are replaced by new residents.
     voluntary: FloatArray
     involuntary: FloatArray
 
@@ -226,7 +231,7 @@ class BankChoosers:
         segments: int,
         rules: BankChoiceRules,
     ) -> BankChoosers:
-        """Everybody, as the month's end finds them."""
+        """Build the choosers from everybody's opinions and churn probabilities at the end of a month."""
         cells = state.banks * segments
         cell = state.bank * segments + state.segment
         others = rules.by_strength, rules.by_convenience
@@ -251,7 +256,10 @@ class BankChoosers:
         )
 
     def predict_inflow(self, constants: FloatArray) -> FloatArray:
-        """How many are expected to come to each bank, by its constants; both of shape (banks, segments)."""
+        """Return each bank's expected inflow of customers for the given choice constants.
+
+        The constants and the result have shape (banks, segments).
+        """
         people = self.bank, self.voluntary, self.involuntary
         return market_loops.compute_expected_choices(
             self.weight, np.exp(constants), self.segment_offsets, people
@@ -267,18 +275,19 @@ def calibrate_choice_constants(
     rules: BankChoiceRules,
     recruited: FloatArray | None = None,
 ) -> tuple[FloatArray, FloatArray]:
-    """Constants with which banks keep their customers: for this month, and for good.
+    """Calibrate the choice constants so that every bank's inflow of customers balances its outflow.
 
     Parameters
     ----------
-    initial_bank : shape (people,), bank of each place at the start.
-    constants : shape (banks, segments), where the search begins.
-    recruited : shape (people,), probability that a programme brings each to us, in addition to ``churn``.
+    initial_bank : shape (people,), the bank of each network node at the start.
+    constants : shape (banks, segments), starting values for the iteration.
+    recruited : shape (people,), probability that a programme recruits each person to our bank, in addition to
+        ``churn``.
 
     Returns
     -------
-    Two arrays of shape (banks, segments). With the first each bank is expected to come back towards its
-    customers at the start; with the second it would keep those that it has.
+    Two arrays of shape (banks, segments). The first, for this month only, also moves each bank back towards
+    its initial number of customers. The second, for the steady state, keeps each bank at its current size.
     """
     segments = constants.shape[1]
 
@@ -292,7 +301,7 @@ def calibrate_choice_constants(
     max_correction = _MAX_CORRECTION_SHARE * outflow
     missing = np.clip(sum_by_cell(initial_bank) - sum_by_cell(state.bank), -max_correction, max_correction)
     if recruited is not None:
-        # Rivals must replace these customers too, and we need that many fewer by choice.
+        # Rivals must also replace the customers whom we recruit, and we need that many fewer to choose us.
         taken = sum_by_cell(state.bank, recruited)
         outflow += taken
         outflow[OURS] -= taken.sum(axis=0)
@@ -304,24 +313,24 @@ def calibrate_choice_constants(
 def solve_choice_constants(
     choosers: BankChoosers, target_inflow: FloatArray, is_open: BoolArray, constants: FloatArray
 ) -> FloatArray:
-    """Constants with which as many people are expected to come to each bank as are wanted there.
+    """Solve for the choice constants that give each bank its target inflow of customers.
 
     Parameters
     ----------
-    target_inflow : shape (banks, segments), people who should come.
-    is_open : shape (banks,), banks that take customers.
-    constants : shape (banks, segments), where the search begins.
+    target_inflow : shape (banks, segments), the required expected number of joiners.
+    is_open : shape (banks,), whether each bank accepts customers.
+    constants : shape (banks, segments), starting values for the iteration.
 
     Returns
     -------
-    Shape (banks, segments). Their mean is 0 over those who are wanted, so that a new bank, whose constant is
-    0, is like the one that the mean customer comes to. Where the others lose too few, as beside a bank with
-    most of the people, the constants end at bounds.
+    Shape (banks, segments). The constants average 0 when weighted by the target inflow, so a new bank, whose
+    constant is 0, resembles the bank that the average joiner chooses. The constants stop at their bounds if a
+    target cannot be met, as when a dominant bank's rivals lose too few customers.
 
     References
     ----------
-    Anderson (1965), Iterative procedures for nonlinear integral equations: each step also takes in how the
-    last ones changed, which needs a third of the rounds.
+    Anderson (1965), Iterative procedures for nonlinear integral equations. Anderson acceleration cuts the
+    number of iterations to about one third.
     """
     target_inflow = np.where(is_open[:, None], np.maximum(target_inflow, 1e-6), 0.0)
     constants = np.where(is_open[:, None], constants, 0.0)

@@ -1,4 +1,4 @@
-"""Banks as a projection uses them: what their customers go through in a month."""
+"""The sources of a month's visits: simulated branches, and banks whose visit scores are sampled."""
 
 from __future__ import annotations
 
@@ -55,9 +55,10 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 class DisplacedCustomers(NamedTuple):
-    """People whose own branch is closed, and who of them does not come to another one, shape (people,).
+    """The customers of a closed branch, who are redirected to another branch.
 
-    With ``must_discover`` its doors are open, and they go there once to find nobody who serves them.
+    ``absent``, shape (people,), marks those who do not go to the other branch. With ``must_discover``, the
+    closed branch is still open but unstaffed, and customers learn this only by visiting it once.
     """
 
     catchment: Catchment
@@ -67,64 +68,75 @@ class DisplacedCustomers(NamedTuple):
 
 @dataclass
 class SimulatedBranch:
-    """A branch of a bank, simulated day by day."""
+    """A branch of a bank whose visits are simulated day by day."""
 
-    bank: int  # number of its bank
-    branch: MarketBranch  # its maps
-    catchment: Catchment  # the people of its part of town
-    behaviour: Behaviour  # how its visitors judge
-    timeline: Timeline  # all months
-    target_wait_min: float  # minutes within which a customer should be served
-    # keep, keep_steps: whether to sum up what happens in the branch, and to keep every step
+    bank: int  # index of the branch's bank
+    branch: MarketBranch  # the branch's journey maps
+    catchment: Catchment  # the people who live near the branch
+    behaviour: Behaviour  # parameters by which visitors score their visits
+    timeline: Timeline  # all months, including the warm-up
+    target_wait_min: float  # service-level threshold, in minutes
+    # Whether to accumulate the branch's totals, and whether to record every step of every visit.
     collects_totals: bool = False
     keep_steps: bool = False
-    custom_rules: OwnRules | None = None  # an analyst's own, in place of the map's where they answer
-    engine: str = "auto"  # what simulates its days
-    baseline: SimulatedBranch | None = None  # the branch as it is on the baseline; None for that itself
-    retained_share: FloatArray | float = (
-        1.0  # shape (segments,), share of its customers who still come in an option
-    )
-    absent: BoolArray | bool = False  # shape (people,), who of its part of town no longer comes
-    displaced: tuple[
-        DisplacedCustomers, ...
-    ] = ()  # people near branches that an option has closed, who come here instead
-    # score that complaints have taught it to add to every visit's, and to take off its harm
+    custom_rules: OwnRules | None = None  # override the map's rules wherever they return a result
+    engine: str = "auto"  # name of the simulation engine
+    baseline: SimulatedBranch | None = None  # the same branch in the baseline; None for the baseline itself
+    # shape (segments,), share of the branch's customers who still visit under the option
+    retained_share: FloatArray | float = 1.0
+    absent: BoolArray | bool = False  # shape (people,), nearby residents who no longer visit
+    # customers redirected here from branches that the option has closed
+    displaced: tuple[DisplacedCustomers, ...] = ()
+    # improvement learnt from complaints, added to every visit's score and subtracted from its harm
     learning_bonus: float = 0.0
-    # sums, tables: what has been summed up and kept
+    # The accumulated totals and the recorded steps.
     sums: TotalsByDayKind = field(default_factory=TotalsByDayKind)
     step_tables: list[pl.DataFrame] = field(default_factory=list)
-    # of each month that has been summed up, by its number
+    # staff cost by month number, for the months in which totals are collected
     staff_cost: dict[int, float] = field(default_factory=dict)
-    cases: dict[int, CaseTotals] = field(default_factory=dict)  # likewise
-    withdrawal_count: int = 0  # withdrawals among the visits of the latest month
+    cases: dict[int, CaseTotals] = field(default_factory=dict)  # case totals by month number
+    withdrawal_count: int = 0  # number of withdrawals among the latest month's visits
     _withdrawals: PendingWithdrawals = field(default_factory=PendingWithdrawals)
     _pending: PendingContacts | None = None
-    _valued_needs_cache: dict[int, BoolArray] = field(
-        default_factory=dict
-    )  # by the id of a map, see `_valued_needs`
+    # by the id of a map, see `_get_valued_needs`
+    _valued_needs_cache: dict[int, BoolArray] = field(default_factory=dict)
     _plans: dict[int, tuple[Journey, BranchPlan, ExperiencePlan]] = field(default_factory=dict)
 
     def copy_for_option(
         self, branch: MarketBranch, behaviour: Behaviour, keep_steps: bool
     ) -> SimulatedBranch:
-        """The branch in an option, from here on: with other maps, other rules and sums of its own."""
+        """Return a copy of the branch with an option's maps and behaviour, and with empty totals."""
         other = replace(
-            self, branch=branch, behaviour=behaviour, collects_totals=True, keep_steps=keep_steps, baseline=self,
-            sums=TotalsByDayKind(), step_tables=[], staff_cost={}, cases={}, _pending=None, _plans={}, _valued_needs_cache={},
-        )  # fmt: skip
+            self,
+            branch=branch,
+            behaviour=behaviour,
+            collects_totals=True,
+            keep_steps=keep_steps,
+            baseline=self,
+            sums=TotalsByDayKind(),
+            step_tables=[],
+            staff_cost={},
+            cases={},
+            _pending=None,
+            _plans={},
+            _valued_needs_cache={},
+        )
         if self._pending is not None:
             other._pending = self._pending.carry_over(list(chain.from_iterable(other.open_days)))
         return other
 
     @cached_property
     def open_days(self) -> tuple[tuple[OpenDay, ...], ...]:
-        """Days on which the branch is open, by month."""
+        """The days on which the branch is open, grouped by month."""
         months = range(len(self.timeline.months))
         return tuple(self.timeline.open_days(self.branch, month) for month in months)
 
     @cached_property
     def demand(self) -> BranchDemand:
-        """Whom an option's map expects; on the baseline nobody is compared with anybody."""
+        """The branch's expected visits under the option, compared with the baseline.
+
+        For the baseline itself, the comparison covers no months.
+        """
         horizon = () if self.baseline is None else self.timeline.months[self.timeline.horizon :]
         months = [month for month in horizon if month.days]
         baseline = self.branch if self.baseline is None else self.baseline.branch
@@ -132,21 +144,21 @@ class SimulatedBranch:
 
     @property
     def has_pending_contacts(self) -> bool:
-        """Whether a case is still to go on."""
+        """Whether any open case has a follow-up contact still to come."""
         return self._pending is not None and self._pending.has_pending()
 
     def drop_pending(self, is_gone: BoolArray) -> None:
-        """Drop the contacts still to come of people in whose places somebody new lives."""
+        """Cancel the pending contacts and withdrawals of people who have died or moved away."""
         if self._pending is not None:
             self._pending.drop_people(is_gone)
         self._withdrawals = self._withdrawals.drop_people(is_gone)
 
     def build_steps_table(self, *, with_branch_name: bool) -> pl.DataFrame | None:
-        """Every step so far, in order of day, arrival and step; None unless they are kept.
+        """Return all recorded steps, sorted by day, arrival and step, or None if none were recorded.
 
         Parameters
         ----------
-        with_branch_name : whether a last column says which branch it is.
+        with_branch_name : whether to append a column with the branch's name.
         """
         if not self.step_tables:
             return None
@@ -155,7 +167,7 @@ class SimulatedBranch:
         return table.with_columns(pl.lit(self.branch.name).alias("branch")) if with_branch_name else table
 
     def simulate_visits(self, state: State, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
-        """Simulate the days of a month for the people who are customers now, and add their withdrawals."""
+        """Simulate a month of visits by the bank's current customers, including their withdrawals."""
         visits = [
             self._score_batch(batch, experience, self._get_valued_needs(journey), state, streams)
             for journey, days in self._group_days_by_map(month, streams)
@@ -169,7 +181,10 @@ class SimulatedBranch:
         return Visits.together(visits) if visits else Visits.none()
 
     def _group_days_by_map(self, month: int, streams: RandomStreams) -> list[tuple[Journey, list[OpenDay]]]:
-        """The month's days in runs on which one map holds; in order, as contacts follow on earlier days."""
+        """Split a month's open days into consecutive groups that use the same journey map.
+
+        The groups stay in date order, because follow-up contacts depend on earlier days.
+        """
         baseline = self.branch.journey
         if self.branch.period is None and baseline.arrivals.recorded is None:
             return [(baseline, list(self.open_days[month]))] if self.open_days[month] else []
@@ -197,13 +212,13 @@ class SimulatedBranch:
         plan, experience = self._get_plans(journey)
         ours, catchment, bookers = state.bank == self.bank, self.catchment, self.catchment
         is_here, surprised = ours & np.logical_not(self.absent), None
-        # People learn that nobody serves them when they come.
+        # Customers learn that nobody serves them only by visiting.
         expected = self.demand.changed_visits
         is_aware = state.idle <= month - (self.demand.first_unserved_month or self.timeline.horizon)
         if month in expected:
             frequency = self.demand.rescheduled_visits[month].crowding(self.retained_share)
             catchment = replace(catchment, members_per_customer=catchment.members_per_customer * frequency)
-            # Who still comes takes the appointments that there are.
+            # The customers who still visit fill the available appointments.
             bookers = replace(
                 bookers,
                 members_per_customer=bookers.members_per_customer
@@ -232,7 +247,7 @@ class SimulatedBranch:
             yield batch, experience
 
     def get_potential_visits(self, month: int, streams: RandomStreams, memo: DrawCache) -> CandidateArrivals:
-        """Everything that may become a visit in a month, to this bank or another."""
+        """Return a month's candidate arrivals, each of which can become a visit to any bank."""
         points: CandidateArrivals = memo.get_or_compute(
             (month, id(self)), lambda: self._sample_potential_visits(month, streams, memo)
         )
@@ -241,7 +256,7 @@ class SimulatedBranch:
     def _sample_potential_visits(
         self, month: int, streams: RandomStreams, memo: DrawCache
     ) -> CandidateArrivals:
-        """Draw them, in the order of time."""
+        """Sample a month's candidate arrivals, sorted by time."""
         parts = [
             self.catchment.draw_candidates(plan, batch, streams, memo)
             for journey, days in self._group_days_by_map(month, streams)
@@ -264,7 +279,7 @@ class SimulatedBranch:
         return plan, experience
 
     def _get_valued_needs(self, journey: Journey) -> BoolArray:
-        """Return which needs of a map earn the value of an outcome, and so no share of the margin.
+        """Return which needs of a map earn an outcome value instead of a share of the margin.
 
         The baseline decides for the needs that it has, because served cases are compared with its own.
         """
@@ -321,34 +336,36 @@ class SimulatedBranch:
 
 @dataclass(frozen=True)
 class ScoreSample:
-    """Scores and harm that a bank's simulated visits had, by segment and rising score."""
+    """The scores and harm of a bank's simulated visits, sorted by segment and then by score."""
 
-    score: FloatArray  # shape (visits,), without what the person's disposition added
+    score: FloatArray  # shape (visits,), excluding the visitor's disposition
     harm: FloatArray  # shape (causes, visits)
-    segment: IntArray  # shape (visits,), the visitors'
+    segment: IntArray  # shape (visits,), the visitor's segment
 
     @classmethod
     def from_visits(cls, visits: Visits, disposition: FloatArray, segment: IntArray) -> ScoreSample:
-        """Take the scores of visits; ``disposition`` and ``segment`` are each visitor's."""
+        """Build a score sample from visits, given each visitor's ``disposition`` and ``segment``."""
         score = visits.score - disposition
         order = np.lexsort((score, segment))
         return cls(score[order], visits.harm[:, order], segment[order])
 
     def sample_rows(self, u: FloatArray, segment: IntArray) -> IntArray:
-        """Visits that are drawn for visitors of the same segment, by rising ``u`` from bad to good.
+        """Return the row of a sampled visit from each visitor's own segment, by inverse transform.
+
+        A larger ``u`` selects a better visit. A segment without any visits draws from the whole sample.
 
         Parameters
         ----------
-        u, segment : shape (visitors,). A segment that had no visits draws from all.
+        u, segment : shape (visitors,), a uniform random number and the segment of each visitor.
         """
         begin = np.searchsorted(self.segment, np.arange(segment.max(initial=0) + 2))
         first, size = begin[segment], np.diff(begin)[segment]
         return np.where(size > 0, first + u * size, u * self.score.size).astype(np.int64)
 
     def estimate_harm(self, score: FloatArray) -> FloatArray:
-        """Harm of visits of which only the score is known, shape (causes, visits).
+        """Estimate the harm of visits from their scores alone, shape (causes, visits).
 
-        As far as it lies below 0, it is put down to the causes in the parts that these visits have.
+        The negative part of each score is split among the causes in the same proportions as in this sample.
         """
         by_cause = self.harm.sum(axis=1)
         total = by_cause.sum()
@@ -358,7 +375,7 @@ class ScoreSample:
 
 @dataclass(frozen=True)
 class _SampledVisits:
-    """The columns of `Visits` that all scored banks and options share."""
+    """The columns of `Visits` that are shared by all scored banks and all options."""
 
     person: IntArray
     score: FloatArray  # without the visitor's disposition
@@ -373,21 +390,24 @@ class _SampledVisits:
 
 @dataclass
 class ScoredBank:
-    """A bank whose visits have scores from a distribution; people come as often as they do to us."""
+    """A bank whose visit scores are drawn from a distribution instead of being simulated.
 
-    bank: int  # its number
-    distribution: ScoreDistribution | None  # its scores; None: those of ``sample``
-    sample: ScoreSample  # visits to us on the baseline, or to a bank that is simulated
-    disposition_sd: float  # of people
-    # our branches on the baseline, whose arrival points also say when people go to this bank
+    Its customers visit as often as ours do.
+    """
+
+    bank: int  # index of the bank
+    distribution: ScoreDistribution | None  # distribution of the scores; None to resample ``sample``
+    sample: ScoreSample  # visits to our bank in the baseline, or to another simulated bank
+    disposition_sd: float  # standard deviation of people's dispositions
+    # our branches in the baseline, whose candidate arrivals also determine the visits to this bank
     arrival_sources: Sequence[SimulatedBranch]
 
     def with_scores(self, distribution: ScoreDistribution | None) -> ScoredBank:
-        """The bank in an option, in which its visits may score otherwise."""
+        """Return a copy of the bank with another distribution of visit scores."""
         return replace(self, distribution=distribution)
 
     def simulate_visits(self, state: State, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
-        """Score the visits of a month."""
+        """Sample a month of visits by the bank's customers, with their scores."""
         return Visits.together(
             [self._simulate_catchment(branch, state, month, streams, memo) for branch in self.arrival_sources]
         )
@@ -409,12 +429,12 @@ class ScoredBank:
     def score_visits(
         self, person: IntArray, state: State, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> Visits:
-        """Visits of people, scored; by rising luck from bad to good.
+        """Sample the scores of the given people's visits; a larger random number gives a better score.
 
         Parameters
         ----------
-        person, time : shape (visits,), as those of `Visits`.
-        draw_id : whose luck each visit has.
+        person, time : shape (visits,), as in `Visits`.
+        draw_id : identifies each visit's random numbers.
         """
         return self._add_dispositions(
             self._sample_scores(person, state.segment, draw_id, time, streams), state
@@ -423,16 +443,16 @@ class ScoredBank:
     def _sample_scores(
         self, person: IntArray, segment: IntArray, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> _SampledVisits:
-        """Visits with the scores of people who add nothing to them.
+        """Sample visit scores that do not yet include the visitors' dispositions.
 
-        All options share these, and all banks whose visits score alike.
+        The result is shared by all options, and by all banks with the same score distribution.
         """
         u = streams.uniforms("rival/score", draw_id)
         if self.distribution is None:
             row = self.sample.sample_rows(u, segment.take(person))
             score, harm = self.sample.score.take(row), np.take(self.sample.harm, row, axis=1)
         else:
-            # The named spread is that of all visits, dispositions included.
+            # The given standard deviation is that of all visits, so it includes the dispositions.
             residual_sd = float(
                 np.sqrt(self.distribution.sd**2 - self._limit_disposition_sd(self.distribution) ** 2)
             )
@@ -441,7 +461,7 @@ class ScoredBank:
         return _SampledVisits(person, score, harm, time, draw_id)
 
     def _add_dispositions(self, sampled: _SampledVisits, state: State) -> Visits:
-        """The same as visits to this bank, with what the visitors' dispositions add."""
+        """Add the visitors' dispositions to sampled scores, and return them as visits to this bank."""
         added, harm = state.disposition.take(sampled.person), sampled.harm
         if self.distribution is None:
             score = np.clip(sampled.score + added, -1.0, 1.0)
@@ -454,9 +474,9 @@ class ScoredBank:
         return Visits(sampled.person, bank, score, harm, always, always, sampled.time, sampled.draw_id)
 
     def _limit_disposition_sd(self, distribution: ScoreDistribution) -> float:
-        """Part of the scores' spread that dispositions make."""
+        """Return the standard deviation of dispositions, capped at that of the bank's scores."""
         return min(self.disposition_sd, distribution.sd)
 
 
 VisitSource = SimulatedBranch | ScoredBank
-"""A bank at work, or one of its branches."""
+"""A source of visits: one simulated branch, or a whole bank with sampled scores."""

@@ -1,15 +1,18 @@
-"""Who leaves, and why: competing hazards by reason, settled at the end of a month.
+"""Churn as competing risks, with one hazard for each reason, evaluated at the end of every month.
 
-Reasons follow what happened. Harm by the product, by indifferent staff and by waiting makes customers leave
-as far as they remember it, so where nothing goes wrong nobody leaves for it. Other relationships and rivals
-take some customers of any bank, a rival more of them the better it is heard of. Satisfaction and heard praise
-keep people; friends who left draw them away; newcomers leave more easily. Death and moving spare nobody.
+The reasons follow from customers' experiences. The hazards for the product, indifferent staff and waiting are
+proportional to the harm that a customer remembers, so they are 0 if nothing goes wrong. Every bank also loses
+customers to other relationships and to rivals, and a rival with a better reputation takes more.
+
+Satisfaction and a good reputation lower the hazards. Friends who have left raise them, and newcomers churn
+more readily. Death and moving away affect everybody equally.
 
 References
 ----------
-Competing risks with constant hazards: Kalbfleisch & Prentice (2002), chapter 8. Satisfied customers
-stay longer: Bolton (1998). Contagion: Nitzan & Libai (2011). A better rival takes most from who is used to
-good service: Buell, Campbell & Frei (2016).
+Kalbfleisch & Prentice (2002), chapter 8: competing risks with constant hazards.
+Bolton (1998): satisfied customers stay longer.
+Nitzan & Libai (2011): churn contagion.
+Buell, Campbell & Frei (2016): a better rival mostly takes customers who are used to good service.
 """
 
 from __future__ import annotations
@@ -32,36 +35,35 @@ ChurnReason = Literal[
 ]
 BASE_REASONS: tuple[str, ...] = get_args(ChurnReason)
 OPTION_REASONS = ("price", "branch")
-"""Reasons that only an option gives: it costs more, or no branch is open where people need it."""
+"""Churn reasons that only an option can cause: a higher price, or the loss of a convenient branch."""
 ALL_REASONS = (*BASE_REASONS, *OPTION_REASONS)
 FIRST_VOLUNTARY = 2
-"""Reasons before it take people away from every bank; those from it on take them to another."""
+"""Index of the first reason for switching banks. The earlier reasons remove people from the market."""
 IS_SERVICE_REASON = np.isin(BASE_REASONS, ("indifferent_staff", "waiting"))
-"""Which reasons `ChurnRules.for_service` counts."""
+"""Mask of the reasons that count towards `ChurnRules.for_service`."""
 
 DEFAULT_ANNUAL_CHURN = 0.15
-"""Share of a bank's customers who leave within a year, where nothing else is known: industry surveys."""
+"""Annual churn rate that is used when none is given, from industry surveys."""
 _MAX_LOG_FACTOR = 5.0
-"""Of a factor on a hazard: beyond it everybody leaves anyway."""
+"""Limit on the logarithm of a hazard factor; beyond it, virtually every customer leaves."""
 _NEWTON_STEPS = 6
 _TENURE_BANDS = np.array([4, 12, 24, 48, 96])
-"""Tenures, in months, at which `ChurnCalibration.by_tenure` changes."""
+"""Boundaries of the tenure bands of `ChurnCalibration.by_tenure`, in months."""
 _MIN_CONTAGION_WEIGHT = 0.01
-"""A leaving that counts less than this is no longer felt."""
+"""Weight below which a friend's earlier switch is ignored in churn contagion."""
 
 
 @dataclass(frozen=True)
 class ChurnCalibration:
-    """Usual values on the baseline, from which an option may differ."""
+    """The reference values and factors that calibrate the churn hazards to the baseline."""
 
-    # shape (banks,), how much the other banks draw the customers of each, from `choosing.pull`
+    # shape (banks,), mean attraction of the other banks for each bank's customers
     mean_pull: FloatArray
-    # shape (banks, segments), factor on the voluntary hazards of each bank's customers. It is 1 for us,
-    # or what makes us lose as many as `ChurnRules.per_year` says; a rival loses the same share as we
-    # do.
+    # shape (banks, segments), factor on the voluntary hazards of each bank's customers. Ours is 1, or is
+    # fitted to `ChurnRules.per_year`. Each rival's is fitted so that its churn rate equals ours.
     scale: FloatArray
-    # shape (reasons,), factor on the hazard of each reason, whatever the bank. It is 1, or what makes
-    # us lose the share for the service that `ChurnRules.for_service` says.
+    # shape (reasons,), factor on each reason's hazard at all banks. It is 1, or is fitted so that service
+    # accounts for the share of our churn given by `ChurnRules.for_service`.
     by_reason: FloatArray = field(default_factory=lambda: np.ones(len(BASE_REASONS)))
     # shape (tenure bands,), factor on the voluntary hazards; used only where customers have propensities
     by_tenure: FloatArray = field(default_factory=lambda: np.ones(_TENURE_BANDS.size + 1))
@@ -69,14 +71,14 @@ class ChurnCalibration:
 
 @dataclass(frozen=True)
 class ChurnProbabilities:
-    """Customers whom the banks are expected to lose at a month's end; both of shape (people,)."""
+    """Each person's probabilities of voluntary and involuntary churn in a month, shape (people,)."""
 
-    voluntary: FloatArray  # probability that each leaves for another bank
-    involuntary: FloatArray  # that each dies or moves away
+    voluntary: FloatArray  # probability of switching to another bank
+    involuntary: FloatArray  # probability of dying or moving away
 
     @classmethod
     def from_hazards(cls, hazard: FloatArray) -> ChurnProbabilities:
-        """Those that hazards mean, which are of shape (reasons, people)."""
+        """Convert competing monthly hazards, shape (reasons, people), to churn probabilities."""
         total, involuntary = hazard.sum(axis=0), hazard[:FIRST_VOLUNTARY].sum(axis=0)
         p_any = -np.expm1(-total)
         p_involuntary = p_any * np.divide(involuntary, total, out=np.zeros_like(total), where=total > 0)
@@ -84,18 +86,18 @@ class ChurnProbabilities:
 
 
 def compute_annual_hazard(rules: ChurnRules) -> float:
-    """The yearly hazard at which customers leave, roughly, for all reasons together."""
+    """Return the approximate annual churn hazard for all reasons together."""
     return float(-np.log1p(-(DEFAULT_ANNUAL_CHURN if rules.per_year == UNKNOWN else float(rules.per_year))))
 
 
 def compute_contagion(state: State, network: Network, month: int, rules: ChurnRules) -> FloatArray:
-    """Leavings that each person feels: tied people who left the person's own bank lately, by their age.
+    """Return the rise in each person's log churn hazard due to friends who recently left their bank.
 
-    One of last month counts 1, older ones exp(-months / time constant).
+    A switch in the previous month has weight 1, and an older one exp(-months / time constant).
 
     Returns
     -------
-    Shape (people,), what they add to the log hazard, >= 0.
+    Shape (people,), non-negative.
     """
     if rules.contagion == 0:
         return np.zeros(state.people)
@@ -112,7 +114,7 @@ def compute_contagion(state: State, network: Network, month: int, rules: ChurnRu
 
 
 def _compute_tie_weights(network: Network, ratio: float) -> FloatArray:
-    """Return the weights of a weak and a strong tie, which have this ratio and average 1 over all ties."""
+    """Return the weights of a weak and a strong tie, in the given ratio and with a mean of 1."""
     if ratio == 1:
         return np.ones(2)
     strong = np.count_nonzero(network.strong) / max(network.strong.size, 1)
@@ -126,12 +128,13 @@ def compute_hazards(
     calibration: ChurnCalibration,
     rules: ChurnRules,
 ) -> FloatArray:
-    """Hazard of each reason within a month.
+    """Return each person's monthly churn hazard for each reason.
 
     Parameters
     ----------
     contagion : shape (people,), from `compute_contagion`.
-    attraction : of the other banks, from `choosing.attraction`; whom none of them would take stays.
+    attraction : the banks' attraction, from `build_attraction`. A customer with no other bank to go to does
+        not switch.
 
     Returns
     -------
@@ -143,7 +146,7 @@ def compute_hazards(
 def build_hazard_inputs(
     state: State, contagion: FloatArray, calibration: ChurnCalibration, rules: ChurnRules
 ) -> market_loops.HazardInputs:
-    """Collect the inputs of the hazards for the compiled code; see `compute_hazards`."""
+    """Collect the inputs to the churn hazards for the compiled code (see `compute_hazards`)."""
     propensity = state.propensity
     if propensity is not None:
         propensity = propensity * calibration.by_tenure[_find_tenure_band(state.tenure)]
@@ -179,13 +182,15 @@ def calibrate_churn(
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
 ) -> ChurnCalibration:
-    """Usual values if this month is as usual; see `compute_hazards` and `ChurnCalibration`.
+    """Calibrate the churn hazards on the assumption that the current month is typical.
 
-    ``curves`` gives the churn of some segments, by number, in place of `ChurnRules.per_year`.
+    ``curves`` gives the churn of some segments, by segment index, and overrides `ChurnRules.per_year` for
+    them. See also `compute_hazards` and `ChurnCalibration`.
     """
     pull = _compute_mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
     unscaled = ChurnCalibration(pull, np.ones((state.banks, segments)))
-    # The propensities average far below 1 among those who have stayed, which is no sign of good service.
+    # Leave out the propensities: they average far below 1 among remaining customers, however good the
+    # service.
     hazard = compute_hazards(replace(state, propensity=None), contagion, attraction, unscaled, rules)
     is_ours = state.bank == OURS
     by_reason = _fit_reason_factors(
@@ -216,7 +221,7 @@ def calibrate_churn(
 def _compute_target_hazard(
     state: State, rules: ChurnRules, curves: Mapping[int, TenureCurve]
 ) -> float | None:
-    """Return the monthly hazard at which the baseline should lose customers; None if that is not given."""
+    """Return the baseline's target monthly churn hazard, or None if no churn rate is given."""
     if not curves:
         return None if rules.per_year == UNKNOWN else compute_annual_hazard(rules) / 12
     size = np.bincount(state.segment[state.bank == OURS])
@@ -230,14 +235,14 @@ def _compute_target_hazard(
 def _fit_tenure_curves(
     state: State, voluntary: FloatArray, calibration: ChurnCalibration, curves: Mapping[int, TenureCurve]
 ) -> ChurnCalibration:
-    """Return ``calibration`` with the scale and the factors by tenure at which churn follows the curves.
+    """Return ``calibration`` with its factors fitted so that churn follows the tenure curves.
 
-    A cohort table already contains the effects of experience, such as that newcomers have no bad visit to
+    A cohort table already includes the effects of experience; for example, newcomers have no bad visits to
     remember yet. The factors by tenure keep these effects from being counted twice.
 
     Parameters
     ----------
-    voluntary : shape (people,), the monthly hazards before any scale or propensity.
+    voluntary : shape (people,), the monthly voluntary hazards before any scale or propensity is applied.
     """
     assert state.propensity is not None
     target_hazard, group = np.empty(state.people), np.empty(len(curves), dtype=np.int64)
@@ -266,7 +271,7 @@ def _fit_tenure_curves(
 def _solve_group_factors(
     hazard: FloatArray, target_hazard: FloatArray, group: IntArray, groups: int
 ) -> FloatArray:
-    """Return the factor on each group's hazards with which it loses as many people as at ``target_hazard``."""
+    """Return the factor on each group's hazards that gives the same churn as ``target_hazard``."""
     target, factor = np.bincount(group, -np.expm1(-target_hazard), groups), np.ones(groups)
     for _ in range(_NEWTON_STEPS):
         lost = np.bincount(group, -np.expm1(-factor[group] * hazard), groups)
@@ -275,12 +280,15 @@ def _solve_group_factors(
 
 
 def _find_tenure_band(tenure: IntArray) -> IntArray:
-    """Return the index of each tenure in `ChurnCalibration.by_tenure`."""
+    """Return the tenure band of each tenure, as an index into `ChurnCalibration.by_tenure`."""
     return np.searchsorted(_TENURE_BANDS, tenure, side="right")
 
 
 def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
-    """Mean of what draws the customers of each bank, shape (banks,); for a bank without any that of ours."""
+    """Return the mean attraction of rivals for each bank's customers, shape (banks,).
+
+    A bank without customers gets the value of our bank.
+    """
     customers = state.customers()
     total = np.bincount(state.bank, np.where(np.isneginf(pull), 0.0, pull), state.banks)
     mean = total / np.maximum(customers, 1)
@@ -288,12 +296,14 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """`ChurnCalibration.by_reason`, with which as many leave for another bank as before.
+    """Fit the factor on each reason's hazard to the share of churn that is due to service.
+
+    The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 
     Parameters
     ----------
-    hazard : shape (reasons,), mean of our customers within a month.
-    total : the monthly hazard to which all reasons together will be scaled, if any.
+    hazard : shape (reasons,), the mean monthly hazards of our customers.
+    total : the monthly hazard to which the sum of all reasons will be scaled, if any.
     """
     factor = np.ones(len(BASE_REASONS))
     involuntary, voluntary = hazard[:FIRST_VOLUNTARY].sum(), hazard[FIRST_VOLUNTARY:].sum()
@@ -301,7 +311,7 @@ def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | No
     if rules.for_service == UNKNOWN or not 0 < for_service < voluntary:
         return factor
     total = involuntary + voluntary if total is None else total
-    # The share is of all who leave; death and moving take theirs whatever the service.
+    # The given share refers to all churn, including death and moving away, which service cannot affect.
     share = min(rules.for_service * total / max(total - involuntary, 1e-12), 1.0)
     factor[FIRST_VOLUNTARY:] = (1 - share) * voluntary / (voluntary - for_service)
     factor[IS_SERVICE_REASON] = share * voluntary / for_service
@@ -309,7 +319,7 @@ def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | No
 
 
 def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatArray:
-    """`ChurnCalibration.scale` with which every bank loses the share of each segment that we do."""
+    """Return the hazard factors that give every bank the same churn rate as ours in each segment."""
     voluntary = hazard[FIRST_VOLUNTARY:].sum(axis=0)
     cell = state.bank * segments + state.segment
     size = np.maximum(np.bincount(cell, minlength=state.banks * segments), 1)
@@ -318,10 +328,10 @@ def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatA
 
 
 def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
-    """Factor with which as many of some people leave as if each had the hazard that is wanted.
+    """Return the factor on a group's hazards that gives the same churn as a uniform target hazard.
 
-    Where hazards differ, fewer leave than their mean says. Newton's steps come from below, as the share who
-    stay is convex.
+    When hazards vary between people, churn is lower than their mean implies. Newton's method converges from
+    below, because the retained share is convex in the factor.
     """
     factor = target_hazard / max(float(hazard.mean()) if hazard.size else 1.0, 1e-12)
     for _ in range(_NEWTON_STEPS):
@@ -334,6 +344,6 @@ def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
 
 
 def record_churn(state: State, churned: IntArray, month: int) -> None:
-    """Note who leaves which bank for another, for their friends to feel; changes ``state``."""
+    """Record in ``state`` which bank each switching customer left and when, for churn contagion."""
     state.left_bank[churned] = state.bank[churned]
     state.left_month[churned] = month

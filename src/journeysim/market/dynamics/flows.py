@@ -23,25 +23,25 @@ from journeysim.market.customers.state import OURS, State
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 RETAINED_COHORT = -1
-"""Index of the cohort that has been with our bank since the horizon began."""
+"""Index of the cohort that has been with our bank since the start of the horizon."""
 
 
 def count_cells(
     state: State, is_retained: BoolArray, segments: int, people: IntArray | slice = slice(None)
 ) -> FloatArray:
-    """Count people, by default everybody, by cohort and segment."""
+    """Count the given people (by default everybody) by cohort and segment."""
     counts = np.zeros((state.banks + 1, segments))
     np.add.at(counts, find_cells(state, is_retained, people), 1.0)
     return counts
 
 
 def find_cells(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
-    """Return the cohort and the segment of some people."""
+    """Return the cohort index and the segment index of each of the given people."""
     return np.where(is_retained[people], RETAINED_COHORT, state.bank[people]), state.segment[people]
 
 
 def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
-    """Merge our two cohorts, so that the first axis is the bank."""
+    """Merge our retained and newly acquired cohorts, so that the array is indexed by bank."""
     merged = by_cohort[:RETAINED_COHORT].copy()
     merged[OURS] += by_cohort[RETAINED_COHORT]
     return merged
@@ -49,43 +49,43 @@ def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
 
 @dataclass(frozen=True)
 class CustomerFlows:
-    """The moves at the end of a month, sampled or expected, by the cohort and segment that people leave."""
+    """The sampled or expected customer moves of one month, by cohort and segment of origin."""
 
     before: FloatArray  # shape (cohorts, segments), customers before the moves
-    by_reason: FloatArray  # shape (cohorts, segments, reasons), by `ALL_REASONS`; our leavers only
-    to_bank: FloatArray  # shape (cohorts, segments, banks), all leavers, or those who replace them
+    by_reason: FloatArray  # shape (cohorts, segments, reasons), our lost customers by `ALL_REASONS`
+    to_bank: FloatArray  # shape (cohorts, segments, banks), moves by the bank that is chosen next
 
     @property
     def after(self) -> FloatArray:
-        """Customers after the moves, shape (cohorts, segments)."""
+        """Number of customers after the month's moves, shape (cohorts, segments)."""
         after = np.maximum(self.before - self.to_bank.sum(axis=2), 0.0)
         after[:RETAINED_COHORT] += self.to_bank.sum(axis=0).T
         return np.asarray(after)
 
     @property
     def customers(self) -> FloatArray:
-        """Our customers after the moves, shape (segments,)."""
+        """Number of our customers after the month's moves, shape (segments,)."""
         return np.asarray(merge_our_cohorts(self.after)[OURS])
 
     @property
     def lost(self) -> FloatArray:
-        """Customers whom we lose, shape (segments,)."""
+        """Number of customers that our bank loses in the month, shape (segments,)."""
         return np.asarray(merge_our_cohorts(self.to_bank)[OURS].sum(axis=1))
 
     @property
     def acquired(self) -> FloatArray:
-        """Customers whom we gain, shape (segments,)."""
+        """Number of customers that our bank gains in the month, shape (segments,)."""
         return np.asarray(self.to_bank[:, :, OURS].sum(axis=0))
 
     @property
     def between_banks(self) -> FloatArray:
-        """Moves from one bank (row) to another (column), shape (banks, banks)."""
+        """Number of moves from each bank (row) to each bank (column), shape (banks, banks)."""
         return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
 
     def rescale(self, customers: FloatArray) -> CustomerFlows:
-        """Apply the same transition probabilities to other counts, shape (cohorts, segments).
+        """Apply this month's transition probabilities to other customer counts, shape (cohorts, segments).
 
-        A cell without simulated people takes the probabilities of all customers of its bank.
+        A cell without simulated people uses the probabilities of all customers of its bank.
         """
         size = self.before[:, :, None]
 
@@ -104,7 +104,10 @@ class CustomerFlows:
 
 
 def transfer_to_us(customers: FloatArray, joining: FloatArray) -> FloatArray:
-    """Return the counts after customers of rivals have joined our bank; all of shape (cohorts, segments)."""
+    """Return the customer counts after ``joining`` customers of rivals have moved to our bank.
+
+    All arrays have shape (cohorts, segments).
+    """
     joining = np.minimum(joining, customers)
     after = customers - joining
     after[OURS] += joining.sum(axis=0)

@@ -1,9 +1,9 @@
 """Churn and choice of bank at the end of a month.
 
-`build_churn_choice_model` collects everything that decides who moves, and compiled/customer_moves.c turns it into probabilities. The
-sampled moves are drawn from these and the expected moves are their sums, so an effect that is added here
-enters both. An effect applied anywhere else would be missing from the reported counts, which follow the
-expected moves (see `flows`).
+`build_churn_choice_model` collects every input that determines who moves, and compiled/customer_moves.c
+turns the inputs into probabilities. The sampled moves are drawn from these probabilities and the expected
+moves are their sums, so an effect that is added here enters both. An effect applied anywhere else would be
+missing from the reported counts, which follow the expected moves (see `flows`).
 """
 
 from __future__ import annotations
@@ -37,46 +37,46 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 @dataclass(frozen=True)
 class BankMoves:
-    """The people who leave their bank at the end of a month; all of shape (movers,)."""
+    """The people who leave their bank at the end of a month, as arrays of shape (movers,)."""
 
     person: IntArray
     reason: IntArray  # index into `ALL_REASONS`
     origin: IntArray  # the bank that they leave
-    destination: IntArray  # the bank that they choose, or that the newcomer in their place chooses
+    destination: IntArray  # the bank chosen by the person, or by the new resident who replaces them
 
     @property
     def is_voluntary(self) -> BoolArray:
-        """Whether each switches banks, rather than dying or moving away."""
+        """Whether each mover switches banks, as opposed to dying or moving away."""
         return self.reason >= FIRST_VOLUNTARY
 
 
 @dataclass(frozen=True)
 class MoveProbabilities:
-    """Some people's probabilities of leaving their bank at the end of a month, and of choosing each bank."""
+    """Each person's probabilities of churning at the end of a month and of choosing each bank."""
 
     person: IntArray  # shape (people,)
     churn: FloatArray  # shape (reasons, people), in the order of `ALL_REASONS`
     switcher_choice: FloatArray  # shape (banks, people), choice of bank after leaving voluntarily
-    newcomer_choice: (
-        FloatArray  # shape (banks, people), choice of whoever replaces a person who dies or moves
-    )
+    # shape (banks, people), choice of the new resident after a death or a move away
+    newcomer_choice: FloatArray
 
 
 @dataclass(frozen=True)
 class MonthEndMoves:
-    """The moves at the end of a month, before anybody has moved."""
+    """A month's sampled and expected customer moves, before they are applied to the state."""
 
-    moves: BankMoves  # as sampled
-    sampled: CustomerFlows  # the same moves, counted
-    expected: CustomerFlows  # their expected values for the simulated people
+    moves: BankMoves  # the individual sampled moves
+    sampled: CustomerFlows  # the sampled moves, aggregated
+    expected: CustomerFlows  # the expected moves of the simulated people
 
 
 @dataclass(frozen=True)
 class ChurnChoiceModel:
-    """Everything that decides who moves where at the end of a month."""
+    """The model of one month's churn and choice of bank, with all its inputs."""
 
     state: State
-    is_retained: BoolArray  # shape (people,), who has been our customer since the horizon began
+    # shape (people,), whether each has been our customer since the start of the horizon
+    is_retained: BoolArray
     banks: BankChoiceSet
     hazard_inputs: market_loops.HazardInputs
     attraction: BankAttraction
@@ -84,22 +84,25 @@ class ChurnChoiceModel:
     interventions: market_loops.Interventions
 
     def compute_expected_flows(self) -> CustomerFlows:
-        """Return the expected moves."""
+        """Return the expected customer flows between banks in this month."""
         return self._evaluate(None)[0]
 
     def compute_probabilities(self) -> MoveProbabilities:
-        """Return everybody's probabilities."""
+        """Return every person's probabilities of churning and of choosing each bank."""
         return self._evaluate(np.full(self.state.people, -1.0))[1]
 
     def sample_churn_and_choice(self, month: int, streams: RandomStreams, memo: DrawCache) -> MonthEndMoves:
-        """Draw who leaves, why, and for which bank, with common random numbers, and sum the probabilities."""
+        """Sample which customers churn, their reasons and their next banks, using common random numbers.
+
+        The result also includes the expected flows.
+        """
         state = self.state
         u = memo.get_or_compute(
             ("leaving", month), lambda: _draw_uniforms(streams, "leaving", np.arange(state.people), 0, month)
         )
         expected, movers = self._evaluate(u)
         person = movers.person
-        # Death and moving come first, so that they take the same people in every option.
+        # Death and moving away come first, so that they affect the same people in every option.
         reason = (u[person] >= movers.churn[:-1].cumsum(axis=0)).sum(axis=0)
         choice = np.where(reason >= FIRST_VOLUNTARY, movers.switcher_choice, movers.newcomer_choice)
         # A race of exponential times, drawn by bank name, so that the banks' order is irrelevant.
@@ -117,7 +120,7 @@ class ChurnChoiceModel:
         return MonthEndMoves(moves, sampled, expected)
 
     def _evaluate(self, u: FloatArray | None) -> tuple[CustomerFlows, MoveProbabilities]:
-        """Return the expected moves, and the probabilities of those who move at the random numbers ``u``."""
+        """Return the expected flows, and the probabilities of the people who churn at the uniforms ``u``."""
         banks, reasons, capacity = self.state.banks, len(ALL_REASONS), 0 if u is None else u.size
         cells = banks + 1, self.hazard_inputs.segments
         out = market_loops.MoveOutputs(
@@ -139,9 +142,10 @@ class ChurnChoiceModel:
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
-        """Return the expected number of people whom each programme pays for, once moves have been sampled.
+        """Return the expected number of people for whom each programme incurs a cost this month.
 
-        The simulated people are scaled to ``customers``, shape (cohorts, segments), as their moves are.
+        Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
+        people to ``customers``, shape (cohorts, segments).
         """
         simulated = count_cells(self.state, self.is_retained, customers.shape[1])
         weight = (customers / np.maximum(simulated, 1))[find_cells(self.state, self.is_retained, slice(None))]
@@ -172,14 +176,14 @@ def build_churn_choice_model(
     month: int,
     streams: RandomStreams,
 ) -> ChurnChoiceModel:
-    """Collect everything that decides churn and the choice of bank in a month; changes nothing.
+    """Build the model of a month's churn and choice of bank, without modifying the option.
 
     Parameters
     ----------
-    state, banks : the option's own, or the same with the baseline's word of mouth. A public rating is part of
+    state, banks : the option's own, or copies with the baseline's word of mouth. A public rating is part of
         the banks' image.
     constants : shape (banks, segments), added to the utilities of the banks.
-    effects : what our programmes do this month.
+    effects : the effects of our programmes this month.
     """
     behaviour, penalties = option.behaviour, option.compute_churn_penalties()
     attraction = build_attraction(state, banks, behaviour.choosing)
@@ -210,7 +214,7 @@ def build_interventions(
     penalties: FloatArray | None = None,
     effects: ProgrammeEffects | None = None,
 ) -> market_loops.Interventions:
-    """Collect a factor on the voluntary hazards, an option's burdens and our programmes for the C code."""
+    """Collect hazard factors, an option's churn penalties and programme effects for the C code."""
     return market_loops.Interventions(
         factor=factor,
         burdens=penalties,
@@ -229,7 +233,10 @@ def find_custom_hazard_factor(
     month: int,
     streams: RandomStreams,
 ) -> FloatArray | None:
-    """Return the factor that turns the built-in voluntary hazards into an analyst's own; None without any."""
+    """Return the factor that turns the built-in voluntary hazards into the custom churn hazard.
+
+    Returns None if the custom rules do not define ``churn_hazard``.
+    """
     if not has_market_rule(option.spec.rules, "churn_hazard"):
         return None
     built_in = compute_hazards(
@@ -239,7 +246,7 @@ def find_custom_hazard_factor(
 
 
 def apply_bank_choices(option: OptionState, moves: BankMoves, month: int, streams: RandomStreams) -> None:
-    """Make leavers and newcomers customers of the banks that they chose; changes ``option``."""
+    """Move switching customers and new residents to their chosen banks, modifying ``option``."""
     state, voluntary = option.state, moves.is_voluntary
     switchers, newcomers = moves.person[voluntary], moves.person[~voluntary]
     record_churn(state, switchers, month)

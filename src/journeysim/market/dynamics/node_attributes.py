@@ -1,4 +1,4 @@
-"""Give the people of a market the ids, banks and segments that the user's network names."""
+"""The ids, banks and segments that a user's network file assigns to the people of a market."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ NOT_GIVEN = -1
 
 
 def list_person_ids(network: Network) -> pl.Series:
-    """Return the id of each person in results: the user's node id, or else the person's number.
+    """Return the id under which each person appears in results: the node id or the person's number.
 
-    People whom the user's network does not list get ids that it does not use: their numbers if the nodes are
-    numbered as people are, else negative integers, or ``#`` and a number beside text ids.
+    People who are not in the user's network get ids that the network does not use. These are their person
+    numbers if the node ids are person numbers, negative integers for other integer ids, and ``#`` followed by
+    a number for text ids.
     """
     nodes, everybody = network.nodes, np.arange(network.people)
     if nodes is None:
@@ -34,7 +35,10 @@ def list_person_ids(network: Network) -> pl.Series:
 
 
 def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
-    """Return each person's segment and bank number, `NOT_GIVEN` where not given; None without attributes."""
+    """Return each person's segment and bank index from the user's network, if it specifies any.
+
+    Missing values are `NOT_GIVEN`. Returns None if the nodes have neither attribute.
+    """
     nodes = market.network.nodes if isinstance(market.network, Network) else None
     if nodes is None or not (nodes.segments or nodes.banks):
         return None
@@ -51,10 +55,10 @@ def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
 
 
 def restore_initial_banks(market: Market, state: State, initial_bank: IntArray) -> None:
-    """Undo a warm-up month's switches if the network names banks, so that they hold when the horizon begins.
+    """Undo a warm-up month's switches if the user's network specifies each person's bank.
 
-    A customer who left is replaced by a new customer of the same bank. Tenure and satisfaction therefore
-    settle as they do in any other market.
+    The specified banks then still apply at the start of the horizon. A customer who left is replaced by a new
+    customer of the same bank, so tenure and satisfaction settle as they do in any other market.
     """
     nodes = market.network.nodes if isinstance(market.network, Network) else None
     if nodes is not None and nodes.banks:

@@ -32,21 +32,21 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class MarketCalibration:
-    """Constants that are found on the baseline and then frozen."""
+    """The constants that are calibrated during the baseline's warm-up and then held fixed."""
 
-    choice_constants: FloatArray  # shape (banks, segments), with which every bank keeps its customers
-    churn: ChurnCalibration  # pull of the other banks, and the scale of leaving
+    choice_constants: FloatArray  # shape (banks, segments), keep every bank at a steady size
+    churn: ChurnCalibration  # reference values and factors of the churn hazards
     survey_thresholds: FloatArray  # shape (3,), see `fit_survey_thresholds`
 
     @classmethod
     def create_neutral(cls, banks: int, segments: int) -> MarketCalibration:
-        """Constants that change nothing."""
+        """Return a neutral calibration, with choice constants of 0 and hazard factors of 1."""
         churn = ChurnCalibration(np.zeros(banks), np.ones((banks, segments)))
         return cls(np.zeros((banks, segments)), churn, fit_survey_thresholds(np.zeros(0), SurveyRules()))
 
     @classmethod
     def average(cls, monthly: Sequence[MarketCalibration]) -> MarketCalibration:
-        """The mean of those of several months."""
+        """Return the mean of several monthly calibrations."""
         return cls(
             np.mean([calibration.choice_constants for calibration in monthly], axis=0),
             ChurnCalibration(
@@ -61,72 +61,72 @@ class MarketCalibration:
 
 @dataclass
 class OptionState:
-    """One option of one replication at a moment."""
+    """The mutable state of one option in one replication."""
 
-    spec: MarketOption  # the option
-    # places, network: of the replication
+    spec: MarketOption  # the option's definition
+    # The population and its social network, shared by all options of the replication.
     layout: PopulationLayout
     network: Network
-    # the banks at work: a list of branches, or one scored bank, by bank
+    # for each bank, its simulated branches or a single scored bank
     visit_sources: list[Sequence[VisitSource]]
-    residual_harm: FloatArray  # shape (banks,), share of the harm that a complaint leaves
-    image: FloatArray  # shape (banks,), what each bank is thought of beside what has been heard of its visits
-    calibration: MarketCalibration  # frozen, or those of the last month of the burn-in
-    mean_gap_months: FloatArray  # shape (people,), mean time between two visits
-    state: State  # everybody
-    is_retained: BoolArray  # shape (people,), who has been our customer since the horizon began
-    initial_customers: IntArray  # shape (segments,), how many these were
-    # shape (cohorts, segments), expected customers, which the results report; see `flows`
+    residual_harm: FloatArray  # shape (banks,), share of a visit's harm that remains after a complaint
+    image: FloatArray  # shape (banks,), each bank's brand image, in addition to word of mouth
+    calibration: MarketCalibration  # fixed in the horizon; during the warm-up, that of the latest month
+    mean_gap_months: FloatArray  # shape (people,), mean time between visits
+    state: State  # the state of every person
+    # shape (people,), whether each has been our customer since the start of the horizon
+    is_retained: BoolArray
+    initial_customers: IntArray  # shape (segments,), our customers at the start of the horizon
+    # shape (cohorts, segments), the expected customer counts that the results report; see `flows`
     customers: FloatArray
-    new_customers: (
-        IntArray  # shape (months of the horizon, segments), who became ours because the option says so
-    )
-    # shape (people,), how much further an option puts us from whoever lives in each place: 1 where our
-    # branches or their hours no longer suit, -1 where they newly do
+    # shape (horizon months, segments), customers added by the option's ``new_customers``
+    new_customers: IntArray
+    # shape (people,), change in each person's distance to our bank under the option: 1 if our branches or
+    # hours are no longer convenient, -1 if they have become convenient
     distance: FloatArray
-    # shape (segments,), logarithm of what customers pay this month for what they pay 1 for on the baseline
+    # shape (segments,), logarithm of this month's price relative to the baseline
     log_price_ratio: FloatArray
-    # whether we learn from complaints what the baseline does not: complaints are resolved here, and not
-    # there. What a baseline that resolves them learns makes up for what it forgets.
+    # whether the option resolves complaints and the baseline does not, so that service improves. A baseline
+    # that resolves complaints is taken to forget as much as it learns.
     learns_from_complaints: bool = False
-    baseline_market: Market | None = None  # the market of the baseline; None for itself
-    has_closed: bool = False  # whether an option has closed all our branches for good
-    threads: int = 1  # in which branches are simulated
-    # how many of our customers are there because people have heard something else than on the baseline;
-    # below 0 where customers are missing for it
+    baseline_market: Market | None = None  # the baseline's market; None for the baseline itself
+    has_closed: bool = False  # whether the option has permanently closed all our branches
+    threads: int = 1  # number of threads that simulate branches
+    # number of our customers that are due to word of mouth differing from the baseline's; negative if word
+    # of mouth has cost us customers
     word_of_mouth_customers: float = 0.0
-    memory: dict[str, Any] = field(default_factory=dict)  # of the propagation models and events
-    public_reputation: FloatArray | float = (
-        0.0  # shape (banks,), reputation that everybody sees, such as a rating
-    )
-    treated_counts: dict[str, float] = field(
-        default_factory=dict
-    )  # by programme, what is paid for this month
+    memory: dict[str, Any] = field(default_factory=dict)  # state of the word-of-mouth models and events
+    # shape (banks,), reputation that is visible to everybody, such as a star rating
+    public_reputation: FloatArray | float = 0.0
+    # by programme, the number of people or reviews paid for this month
+    treated_counts: dict[str, float] = field(default_factory=dict)
     trace: ReplayTrace | None = None
-    tenure_curves: dict[int, TenureCurve] = field(
-        default_factory=dict
-    )  # the baseline's, see `solve_tenure_curves`
+    # the baseline's curves, see `solve_tenure_curves`
+    tenure_curves: dict[int, TenureCurve] = field(default_factory=dict)
 
     @property
     def market(self) -> Market:
-        """The market of the option."""
+        """The market as this option defines it."""
         return self.spec.market
 
     @property
     def behaviour(self) -> Behaviour:
-        """How its people behave."""
+        """The customer behaviour parameters of this option."""
         return self.spec.behaviour
 
     def get_our_branches(self) -> list[SimulatedBranch]:
-        """Our branches."""
+        """Return the simulated branches of our bank."""
         return [branch for branch in self.visit_sources[OURS] if isinstance(branch, SimulatedBranch)]
 
     def count_people(self, people: IntArray | slice = slice(None)) -> FloatArray:
-        """Count simulated people, by default everybody, by cohort and segment."""
+        """Count the given simulated people (by default everybody) by cohort and segment."""
         return count_cells(self.state, self.is_retained, len(self.market.segments), people)
 
     def compute_churn_penalties(self) -> FloatArray | None:
-        """Return what the option adds to our customers' log hazard, shape (`OPTION_REASONS`, people), if any."""
+        """Return the rise in our customers' log churn hazard due to an option's prices and closures.
+
+        The shape is (`OPTION_REASONS`, people). Returns None if the option changes neither.
+        """
         rules, state = self.behaviour.leaving, self.state
         if not self.log_price_ratio.any() and self.distance.min() == self.distance.max() == 0:
             return None
@@ -135,7 +135,7 @@ class OptionState:
         return np.asarray(added * (state.bank == OURS))
 
     def fork(self, spec: MarketOption, keep_steps: bool = False) -> OptionState:
-        """The same people under an option, from here on."""
+        """Return a copy of this state that continues under another option."""
         banks = zip(spec.market.banks, self.visit_sources, strict=True)
         visit_sources: list[Sequence[VisitSource]] = [
             [
@@ -163,7 +163,10 @@ class OptionState:
 
 
 def build_choice_set(option: OptionState, month: int) -> BankChoiceSet:
-    """The banks as choosers know them in a month of the horizon; months before it are negative."""
+    """Return the banks that people can choose from in a month of the horizon.
+
+    ``month`` is counted from 0 and is negative during the warm-up.
+    """
     banks = option.market.banks
     is_open = [bank.share > 0 or (bank.opens is not None and bank.opens <= month) for bank in banks]
     return BankChoiceSet.from_shares(

@@ -1,4 +1,4 @@
-"""Fixed properties of the people of a market: everybody's segment, part of town and first bank."""
+"""The fixed attributes of the people in a market: segment, nearest branch and initial bank."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class PopulationLayout:
-    """Fixed properties of the places of a network; all of shape (people,)."""
+    """The segment, nearest branch and initial bank of each person, as arrays of shape (people,)."""
 
-    segment: IntArray  # number of the segment
-    nearest_branch: IntArray  # number of our branch that is nearest
-    bank: IntArray  # bank at the start
-    # shape (segments,), the mix of customers that the maps' arrivals assume; None: that of ``segment``
+    segment: IntArray  # segment index
+    nearest_branch: IntArray  # index of our nearest branch
+    bank: IntArray  # index of the initial bank
+    # shape (segments,), the customer mix that the maps' arrivals assume; None for the mix of ``segment``
     assumed_share: FloatArray | None = None
 
     def build_catchment(self, bank: Bank, number: int, branch: int, segments: int) -> Catchment:
-        """The people from whom a branch's visitors come.
+        """Return the catchment of a branch: the people from whom its visitors are drawn.
 
         Parameters
         ----------
-        number : of the bank. Ours draws on who lives near the branch, a rival on everybody.
-        branch : number of the branch within the bank.
+        number : index of the bank. Our branches draw on nearby residents, and a rival's on everybody.
+        branch : index of the branch within the bank.
         """
         lives_near = (
             self.nearest_branch == branch if number == OURS else np.ones(self.nearest_branch.size, dtype=bool)
@@ -49,15 +49,16 @@ class PopulationLayout:
 
 
 def get_branch_name(bank: Bank, branch: int) -> str:
-    """Name of a branch; empty for a bank with none."""
+    """Return the name of a bank's branch, or an empty string if the bank has no branches."""
     return bank.branches[branch].name if bank.branches else ""
 
 
 def assign_population(market: Market, streams: RandomStreams) -> PopulationLayout:
-    """Give everybody a segment, a part of town and a bank: exact shares, in an order by luck.
+    """Randomly assign each person a segment, a nearest branch and a bank, in exact proportions.
 
-    Banks and parts of town have every segment in the same share. The order in which banks are named does not
-    matter. Segments and banks that the user's network names are kept, and the rest fill up the shares.
+    Every bank and catchment has the same segment mix. The order in which the banks are listed does not
+    matter. Segments and banks that the user's network specifies are preserved, and the remaining people are
+    assigned to make up the shares.
     """
     by_name = sorted(range(len(market.banks)), key=lambda number: market.banks[number].name)
     people = market.people
@@ -72,7 +73,7 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
     if (given := find_node_attributes(market)) is not None:
         segment, bank = given
         _fill_missing(segment, order, market.segment_share)
-        # Customers of each bank, and of each part of town, are spread evenly over the segments.
+        # Spread the customers of each bank and each catchment evenly over the segments.
         order = order[np.argsort(segment[order], kind="stable")]
         _fill_missing(bank, order, np.array([each.share for each in market.banks]))
         for number in np.unique(bank):
@@ -95,7 +96,7 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
-    """Fill in the unknown values, along ``order``, so that all values come close to ``shares``."""
+    """Fill in the missing values, following ``order``, so that the overall mix is close to ``shares``."""
     unassigned = order[values[order] == NOT_GIVEN]
     if unassigned.size:
         given = np.bincount(values[values != NOT_GIVEN], minlength=shares.size)
@@ -104,13 +105,13 @@ def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None
 
 
 def _interleave(counts: IntArray) -> IntArray:
-    """Return each number from 0 as often as ``counts`` says, evenly mixed."""
+    """Return a sequence in which each index ``i`` appears ``counts[i]`` times, evenly interleaved."""
     position = np.concatenate([(np.arange(count) + 0.5) / max(count, 1) for count in counts])
     return np.repeat(np.arange(counts.size), counts)[np.argsort(position, kind="stable")]
 
 
 def apportion(total: int, shares: Sequence[float] | FloatArray) -> IntArray:
-    """Whole numbers in the ratio of ``shares`` that sum to ``total``, by largest remainder."""
+    """Split ``total`` into integers proportional to ``shares``, by the largest remainder method."""
     weights = np.asarray(shares, dtype=np.float64)
     exact = total * weights / weights.sum()
     counts = np.floor(exact).astype(np.int64)
@@ -120,5 +121,5 @@ def apportion(total: int, shares: Sequence[float] | FloatArray) -> IntArray:
 
 
 def sample_dispositions(behaviour: Behaviour, draw_id: DrawId, streams: RandomStreams) -> FloatArray:
-    """Amount that each person adds to every score of a visit, shape (people,)."""
+    """Sample each person's disposition, an offset added to all their visit scores, shape (people,)."""
     return normal_quantile(streams.uniforms("disposition", draw_id), 0.0, behaviour.visits.disposition_sd)

@@ -1,4 +1,4 @@
-"""Our programmes: their effects on churn, switching and reviews in a month, and whom they are paid for.
+"""Our retention and marketing programmes: their monthly effects on churn, switching and reviews.
 
 References
 ----------
@@ -24,30 +24,30 @@ if TYPE_CHECKING:
     from journeysim.market.dynamics.option_state import OptionState
 
 # Keys of `OptionState.memory`; both are arrays of shape (people,).
-_REFERRED_CHURN = "referred_churn"  # factor on the hazard of the customers whom a referral has won
-_TENURE_AT_CHURN = "tenure_at_leaving"  # months with the bank that each person left last
+_REFERRED_CHURN = "referred_churn"  # factor on the churn hazard of customers won by a referral
+_TENURE_AT_CHURN = "tenure_at_leaving"  # each person's tenure at the bank that they last left
 
 
 @dataclass(frozen=True)
 class ProgrammeEffects:
-    """What our programmes do to each person in a month; arrays of shape (people,)."""
+    """The effects of our programmes on each person in one month, as arrays of shape (people,)."""
 
-    hazard_factor: FloatArray  # on the voluntary hazard
-    save_probability: FloatArray  # probability that a customer who would switch banks is kept
-    recruit_probability: FloatArray  # probability of coming to us from another bank
-    contacted: dict[str, BoolArray]  # by programme: is contacted when about to leave
-    referred: dict[str, BoolArray]  # by programme: earns a reward by joining
-    covered: dict[str, BoolArray] = field(default_factory=dict)  # by programme: is paid for in any case
-    referral_probability: dict[str, FloatArray] = field(
-        default_factory=dict
-    )  # by referral: its part of `switches`
+    hazard_factor: FloatArray  # factor on the voluntary churn hazard
+    save_probability: FloatArray  # probability that a customer who would switch banks is retained
+    recruit_probability: FloatArray  # probability of being recruited from another bank
+    contacted: dict[str, BoolArray]  # by programme, whether the person is contacted when about to leave
+    referred: dict[str, BoolArray]  # by programme, whether the person earns a reward by joining
+    covered: dict[str, BoolArray] = field(default_factory=dict)  # by programme, whether a cost is always due
+    # by referral programme, its contribution to `recruit_probability`
+    referral_probability: dict[str, FloatArray] = field(default_factory=dict)
 
 
 def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
-    """Return whether a programme runs in a month of the horizon, from 0, or of the warm-up (negative).
+    """Return whether a programme is running in a given month.
 
-    A programme that is already running on the first day counts as established: it runs throughout the
-    warm-up, so that the baseline is calibrated with it.
+    ``elapsed`` counts months from 0 at the start of the horizon, and is negative during the warm-up. A
+    programme that is already running on the first day counts as established: it runs throughout the warm-up,
+    so that the baseline is calibrated with it.
     """
     start, end, first_day = programme.from_, programme.until, market.first_day
     has_begun = start is None or start < first_day or count_whole_months(first_day, start) <= elapsed
@@ -55,7 +55,7 @@ def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
 
 
 def count_win_back_warm_up_months(market: Market) -> int:
-    """Return the months of warm-up after which the baseline's delayed win-back has settled; 0 without any."""
+    """Return the warm-up months that the baseline's delayed win-back programmes need, or 0 if none."""
     delays = [each.after_months for each in market.programmes.values() if is_active(each, market, -1)]
     return max(delays) + CALIBRATION_MONTHS if any(delays) else 0
 
@@ -63,12 +63,12 @@ def count_win_back_warm_up_months(market: Market) -> int:
 def compute_programme_effects(
     option: OptionState, recommendations: tuple[IntArray, IntArray], month: int, elapsed: int
 ) -> ProgrammeEffects | None:
-    """Return the effects of this month's programmes and of earlier referrals, or None without any.
+    """Return the effects of this month's programmes and of earlier referrals, or None if there are none.
 
     Parameters
     ----------
     recommendations : (sender, recipient) of first-hand recommendations of our bank.
-    month, elapsed : the month, from 0 at the start of the warm-up and at the start of the horizon.
+    month, elapsed : the month, counted from 0 at the start of the warm-up and of the horizon, respectively.
     """
     if not option.market.programmes and _REFERRED_CHURN not in option.memory:
         return None
@@ -99,7 +99,7 @@ def compute_programme_effects(
 
 
 def record_movers(option: OptionState, person: IntArray) -> None:
-    """Note the tenure of the people who are about to move, and end what a referral did for them."""
+    """Record the tenure of people who are about to leave their bank, and end their referral effect."""
     if _TENURE_AT_CHURN not in option.memory:
         option.memory[_TENURE_AT_CHURN] = np.zeros(option.state.people, dtype=np.int16)
     option.memory[_TENURE_AT_CHURN][person] = np.minimum(option.state.tenure[person], np.iinfo(np.int16).max)
@@ -115,14 +115,14 @@ def mark_referred(
     month: int,
     streams: RandomStreams,
 ) -> None:
-    """Lower the churn of the joiners whom a referral programme has won; changes ``option``.
+    """Lower the churn hazard of the new customers won by a referral programme, modifying ``option``.
 
-    Somebody who would have joined anyway earns the reward, but churns like any other customer.
+    A customer who would have joined anyway earns the reward, but churns like any other customer.
 
     Parameters
     ----------
-    joiners : the people who have switched to us this month.
-    join_probability : shape (people,), each person's probability of doing so, for any reason.
+    joiners : the people who have switched to our bank this month.
+    join_probability : shape (people,), each person's probability of switching to our bank for any reason.
     """
     if not effects.referral_probability or not joiners.size:
         return
@@ -139,7 +139,10 @@ def mark_referred(
 def edit_reviews(
     option: OptionState, elapsed: int, person: IntArray, bank: IntArray, stars: FloatArray
 ) -> FloatArray:
-    """Return the stars of new reviews after our programmes; counts the reviews in ``option.treated``."""
+    """Return the star ratings of new reviews after applying our review programmes.
+
+    The number of reviews that each programme affects is stored in ``option.treated_counts``.
+    """
     for name, programme, effect in _iter_active_programmes(option, "stars", elapsed):
         is_covered = _apply_filters(option, programme, option.state.tenure)[person]
         chosen = (bank == OURS) & (stars <= programme.up_to_stars) & is_covered
@@ -151,14 +154,14 @@ def edit_reviews(
 def _iter_active_programmes(
     option: OptionState, effect: str, elapsed: int
 ) -> Iterator[tuple[str, Programme, float]]:
-    """Yield the name, the programme and the effect's size for each running programme with this effect."""
+    """Yield (name, programme, effect size) for each running programme with the given kind of effect."""
     for name, programme in option.market.programmes.items():
         if programme.effect == effect and is_active(programme, option.market, elapsed):
             yield name, programme, programme.size
 
 
 def _apply_filters(option: OptionState, programme: Programme, tenure: IntArray) -> BoolArray:
-    """Return who passes a programme's filters by segment and tenure."""
+    """Return a mask of the people who match a programme's segment and tenure filters."""
     state, passes = option.state, np.ones(option.state.people, dtype=bool)
     if programme.segments:
         passes &= np.isin(state.segment, [option.market.segments.index(name) for name in programme.segments])

@@ -1,4 +1,4 @@
-"""The word-of-mouth step of a month: runs the scenario's models and the analyst's rules on one option."""
+"""The monthly word-of-mouth step, which runs the scenario's models and any custom rules on one option."""
 
 from __future__ import annotations
 
@@ -43,19 +43,28 @@ if TYPE_CHECKING:
 
 
 def spread_word_of_mouth(
-    option: OptionState, stories: VisitStories, visits: Visits, reactions: IntArray, month: int, elapsed: int, streams: RandomStreams,
+    option: OptionState,
+    stories: VisitStories,
+    visits: Visits,
+    reactions: IntArray,
+    month: int,
+    elapsed: int,
+    streams: RandomStreams,
     cache: list[Any],
-) -> tuple[CombinedExposures, tuple[IntArray, IntArray]]:  # fmt: skip
-    """Spread a month's stories, events and public complaints; updates ``option.public`` and ``option.memory``.
+) -> tuple[CombinedExposures, tuple[IntArray, IntArray]]:
+    """Spread a month's stories, events and public complaints through the market.
+
+    Updates ``option.public_reputation`` and ``option.memory``.
 
     Parameters
     ----------
-    month, elapsed : the month, from 0 at the start of the warm-up and at the start of the horizon.
-    cache : a cache that the options of this month have in common.
+    month, elapsed : the month, counted from 0 at the start of the warm-up and of the horizon, respectively.
+    cache : a cache that all options share in this month.
 
     Returns
     -------
-    All exposures, and (sender, recipient) of first-hand recommendations of our bank if it has programmes.
+    All exposures, and (sender, recipient) of the first-hand recommendations of our bank. The recommendations
+    are empty unless our bank has programmes.
     """
     market, state, rules = option.market, option.state, option.spec.rules
     traced = None if option.trace is None else option.trace.stories
@@ -99,14 +108,17 @@ def spread_word_of_mouth(
 
 
 def _clear_initial_reputations(option: OptionState, month: int, elapsed: int) -> None:
-    """Start banks without a reputation from visits: no story would renew it, so the baseline would drift."""
+    """Reset the banks' initial reputations to 0 in a market without word of mouth.
+
+    No stories would renew these reputations, so they would fade and the baseline would drift.
+    """
     for number, bank in enumerate(option.market.banks):
         if month == 0 or (bank.share == 0 and bank.opens == elapsed and bank.heard is None):
             option.state.heard[number] = 0.0
 
 
 def _select_model(form: WordOfMouthForm) -> PropagationModel:
-    """Return the person-to-person model that a scenario names."""
+    """Return the person-to-person word-of-mouth model that a scenario selects."""
     if form.threshold is not None:
         return ThresholdModel(form.threshold)
     return _MODELS[form.model]
@@ -122,7 +134,7 @@ _NO_RECOMMENDATIONS = np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int64)
 
 
 def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArray, IntArray]:
-    """Return (sender, recipient) of good stories about us that the sender experienced and told in person."""
+    """Return (sender, recipient) of the good first-hand stories about our bank."""
     chosen = ((stories.bank == OURS) & (stories.sign > 0) & (stories.depth == 0))[exposures.story]
     if exposures.hops is not None:
         chosen &= exposures.hops == 1
@@ -134,17 +146,17 @@ def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[In
 def compute_custom_hazard_factor(
     option: OptionState, state: State, voluntary: FloatArray, month: int, streams: RandomStreams
 ) -> FloatArray:
-    """Return the factor on everybody's voluntary hazards that gives our customers the analyst's hazard.
+    """Return the factor on each person's voluntary hazards that implements a custom churn hazard.
 
     Parameters
     ----------
-    voluntary : shape (people,), the calibrated monthly hazard of leaving for another bank.
-    month : from 0 at the start of the warm-up.
+    voluntary : shape (people,), the calibrated monthly hazard of switching to another bank.
+    month : the month, counted from 0 at the start of the warm-up.
 
     Raises
     ------
     RuleError
-        The rule's result is invalid, or it makes somebody leave who has no reason or no bank to go to.
+        If the rule's result is invalid, or gives a positive hazard to a customer whose built-in hazard is 0.
     """
     rules, factor = option.spec.rules, np.ones(state.people)
     if not isinstance(rules, MarketRules):
@@ -180,10 +192,10 @@ def compute_custom_hazard_factor(
 def _fit_rival_factors(
     option: OptionState, customers: Customers, segment: IntArray, built_in: FloatArray, custom: FloatArray
 ) -> FloatArray:
-    """Return the factor, by segment, with which rivals lose the same share of customers as our baseline.
+    """Return the hazard factor, by segment, that gives rivals the same churn rate as our baseline.
 
-    Without it, too few people would look for a bank to replace our leavers, and the baseline would shrink. It
-    is calibrated during the warm-up, so an option never changes it.
+    Without this factor, too few people would switch banks to replace the customers that we lose, and the
+    baseline would shrink. The factor is calibrated during the warm-up, so an option never changes it.
     """
     segments, by_month = len(option.market.segments), option.memory.setdefault("rival_factors", {})
     if customers.horizon_month <= 0:

@@ -25,12 +25,15 @@ from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray, IntArray
 
 LIFETIME_MONTHS = 60 * MONTHS_PER_YEAR
-"""Assumption: the bank has won equally many customers in each of this many past months."""
+"""Assumption: the bank acquired the same number of customers in each of this many past months."""
 
 SPREAD_WARM_UP_MONTHS = 48
-"""Shortest warm-up with a spread. Customers with bad experiences also leave first, and that selection must
-have run its course before churn by tenure is calibrated. Where customers visit once a year, 12 months leave
-churn at tenures of 1 to 8 years about a quarter too low."""
+"""Minimum warm-up when churn propensities vary between customers (``leaving.spread``).
+
+Customers with bad experiences also leave first, and this selection must be complete before churn by tenure is
+calibrated. If customers visit once a year, a 12-month warm-up underestimates churn at tenures of 1 to 8 years
+by about 25%.
+"""
 
 _LOG_LEVEL_BOUNDS = (-20.0, 20.0)
 _BISECTIONS = 40
@@ -40,17 +43,17 @@ _MIN_PROPENSITY = 1e-200
 
 @dataclass(frozen=True)
 class TenureCurve:
-    """The survival of a cohort by tenure, and the churn of a customer base that consists of such cohorts."""
+    """The survival curve of a customer cohort, and the churn of a customer base made of such cohorts."""
 
     level: float  # annual voluntary hazard of a customer with propensity 1 who is no longer a newcomer
-    variance: float  # of the propensity among those who join; the square of `ChurnRules.spread`
+    variance: float  # variance of the propensity among new customers; the square of `ChurnRules.spread`
     newcomer: float  # factor on the voluntary hazard in the first ``newcomer_months``
     newcomer_months: int
     involuntary: float  # annual hazard of death and moving away
 
     @classmethod
     def from_rules(cls, rules: ChurnRules) -> TenureCurve:
-        """Return the curve with the shape that the rules describe, at a level of 1."""
+        """Return the survival curve with the shape given by the churn parameters and a level of 1."""
         variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
 
@@ -72,17 +75,20 @@ class TenureCurve:
         return np.concatenate([[0.0], np.cumsum(survival)])
 
     def retained_share(self, months: int | IntArray) -> FloatArray:
-        """Return the share of today's customers, of all tenures, who are left after some months."""
+        """Return the share of today's customers, across all tenures, who remain after ``months``."""
         total = self._cumulative_survival
         return np.asarray((total[LIFETIME_MONTHS + months] - total[months]) / total[LIFETIME_MONTHS])
 
     @property
     def annual_churn(self) -> float:
-        """The monthly churn of all customers, compounded over a year, as in `ChurnRules.per_year`."""
+        """The annual churn rate of the whole customer base, compounded from its monthly rate.
+
+        This is the quantity that `ChurnRules.per_year` specifies.
+        """
         return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
     def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
-        """Return the curve of this shape for which a measure of churn has the target value."""
+        """Return this curve with its level solved so that ``churn(curve)`` equals ``target``."""
         low, high = _LOG_LEVEL_BOUNDS
         for _ in range(_BISECTIONS):
             middle = (low + high) / 2
@@ -106,7 +112,10 @@ class TenureCurve:
 
 
 def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCurve]:
-    """Return the baseline's curves by segment number, for the segments that have a churn rate or a spread."""
+    """Return the baseline's tenure curve for each segment that has a churn rate or a spread.
+
+    The keys are segment indices.
+    """
     shape, curves = TenureCurve.from_rules(rules), {}
     if UNKNOWN not in (rules.spread, rules.per_year):
         overall = shape.solve_level(lambda curve: curve.annual_churn, float(rules.per_year))
@@ -121,7 +130,7 @@ def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCu
 def sample_initial_tenures(
     state: State, curves: dict[int, TenureCurve], rules: ChurnRules, streams: RandomStreams
 ) -> None:
-    """Give the segments that have a curve their steady-state tenures and propensities; changes ``state``."""
+    """Sample steady-state tenures and churn propensities into ``state`` for segments with a curve."""
     if rules.spread != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():
@@ -136,7 +145,7 @@ def sample_initial_tenures(
 def sample_propensities(
     state: State, curves: dict[int, TenureCurve], month: int, streams: RandomStreams
 ) -> None:
-    """Draw the propensities of everybody who has just joined a bank; changes ``state``."""
+    """Sample churn propensities into ``state`` for everybody who has just joined a bank."""
     if state.propensity is None:
         return
     joiners = np.flatnonzero(state.tenure == 0)

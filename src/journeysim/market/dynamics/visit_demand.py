@@ -1,4 +1,4 @@
-"""Who comes to a branch in an option, month by month, beside the baseline."""
+"""The expected monthly visits to a branch under an option, compared with the baseline."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ _MIN_MISSED_SHARE = 1e-6
 
 @dataclass(frozen=True)
 class BranchDemand:
-    """What the maps of a branch say of its visitors, by number of the month."""
+    """The expected visits to a branch under an option and in the baseline, by month number."""
 
-    baseline: MarketBranch  # on the baseline
-    branch: MarketBranch  # in the option
-    months: Sequence[TimelineMonth]  # of the horizon, but for those without days
-    reschedule_share: float  # share who come at another time when theirs is closed, 0..1
+    baseline: MarketBranch  # the branch in the baseline
+    branch: MarketBranch  # the branch under the option
+    months: Sequence[TimelineMonth]  # the months of the horizon that have at least one day
+    reschedule_share: float  # share of customers who reschedule if their usual time is closed, 0 to 1
 
     @cached_property
     def is_unchanged(self) -> bool:
-        """Whether it is plain that the same people come: only staff differ, and all are still served."""
+        """Whether demand is clearly unchanged, because only staffing differs and everybody is served."""
         baseline, option = self.baseline.journey, self.branch.journey
         appointments = option.arrivals.appointments
         if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
@@ -46,33 +46,33 @@ class BranchDemand:
 
     @property
     def changed_visits(self) -> dict[int, ExpectedVisits]:
-        """Expected visits by the month in which they would usually be; none where they are `is_unchanged`."""
+        """Expected visits by the month in which they would normally occur; empty if `is_unchanged`."""
         return {} if self.is_unchanged else self.visits_by_month
 
     @property
     def visits_by_month(self) -> dict[int, ExpectedVisits]:
-        """The same, computed even where the visits are `is_unchanged`."""
+        """Expected visits by the month in which they would normally occur, even if `is_unchanged`."""
         return self._monthly_visits[0]
 
     @property
     def rescheduled_visits(self) -> dict[int, ExpectedVisits]:
-        """The same by the month in which people come in place of a time that is closed."""
+        """Expected visits by the month in which they occur after rescheduling around closures."""
         return self._monthly_visits[1]
 
     @cached_property
     def total_visits(self) -> ExpectedVisits | None:
-        """Expected visits of all months; None where there are none."""
+        """Expected visits summed over all months, or None if there are no months."""
         return ExpectedVisits.together([*self._monthly_visits[0].values()]) if self.months else None
 
     @cached_property
     def varies_by_month(self) -> bool:
-        """Whether the option changes the branch, or closes it, in some months alone."""
+        """Whether the option changes or closes the branch in only some of the months."""
         if self.is_unchanged:
             return False
         period, days = self.branch.period, (day for month in self.months for _, day in month.days)
         if period is not None and any(day not in period for day in days):
             return True
-        # Sums of shares leave a rest where nobody misses anything.
+        # Sums of shares leave a rounding error even when no visit is missed.
         closes = [
             visits.missed.sum() > _MIN_MISSED_SHARE * visits.usual.sum()
             for visits in self._visits_if_permanent
@@ -81,14 +81,17 @@ class BranchDemand:
 
     @cached_property
     def closing_month(self) -> int | None:
-        """Month from which on the option keeps it closed; None where it is open again within a year."""
+        """The month in which the option closes the branch permanently, or None.
+
+        A branch that reopens within a year of the end of the horizon does not count as closed.
+        """
         open_in = [month for month, visits in self.changed_visits.items() if not visits.is_closed]
         closed = [month for month in self.changed_visits if month > max(open_in, default=-1)]
         return None if not closed or self._will_reopen else min(closed)
 
     @property
     def _will_reopen(self) -> bool:
-        """Whether customers come again within a year after the horizon, in which they do not at its end."""
+        """Whether a branch that is closed at the end of the horizon reopens within the following year."""
         dates = (day for month in self.months for _, day in month.days)
         last = self.baseline.last_open(dates)
         if last is None:
@@ -104,13 +107,13 @@ class BranchDemand:
 
     @cached_property
     def first_unserved_month(self) -> int | None:
-        """First month in which people find nobody who serves them; None where they never do."""
+        """The first month in which some visitors find no staff to serve them, or None if there is none."""
         return min(
             (month for month, visits in self.changed_visits.items() if visits.unserved.any()), default=None
         )
 
     def has_closed(self, month: int) -> bool:
-        """Whether it is closed for good by a month."""
+        """Return whether the branch is permanently closed in the given month."""
         return self.closing_month is not None and month >= self.closing_month
 
     @cached_property
@@ -142,7 +145,7 @@ class BranchDemand:
 def compute_visit_frequency(
     branches: Sequence[BranchDemand], months: Sequence[TimelineMonth]
 ) -> FloatArray | float:
-    """Return the factor by which ``visit_frequency`` changes the visits of a customer of these branches.
+    """Return the factor by which ``visit_frequency`` changes the visits per customer at these branches.
 
     Returns
     -------
@@ -168,7 +171,10 @@ def _compare_month(
     *,
     is_temporary: bool,
 ) -> ExpectedVisits:
-    """Compare the maps of a branch, which may hold on some days only; see `ExpectedVisits.between`."""
+    """Return a month's expected visits under an option's maps, compared with the baseline's.
+
+    Each map can apply to only some of the days. See `ExpectedVisits.between`.
+    """
     days_by_maps: dict[IdentityKey, list[date]] = {}
     for _, day in month.days:
         days_by_maps.setdefault(IdentityKey(baseline.on(day), branch.on(day)), []).append(day)

@@ -1,4 +1,4 @@
-"""Calibration during the warm-up: the constants with which every bank keeps its customers."""
+"""Calibration during the warm-up, which keeps every bank's customer base at a steady state."""
 
 from __future__ import annotations
 
@@ -22,22 +22,23 @@ from journeysim.market.settings import Market
 from journeysim.units import FloatArray
 
 _MIN_CHURN_FACTOR = 0.01
-"""Calibration takes a programme to leave at least this much churn, since none could not be scaled up."""
+"""Lower limit on a programme's churn factor during calibration, because zero churn cannot be scaled up."""
 
 
 def calibrate_to_steady_state(
     option: OptionState, effects: ProgrammeEffects | None, month: int, elapsed: int, streams: RandomStreams
 ) -> FloatArray:
-    """Fit the banks' images and ``option.constants`` to a month of the warm-up; changes ``option``.
+    """Fit the banks' images and ``option.calibration`` to one month of the warm-up.
 
     Parameters
     ----------
-    effects : what the baseline's programmes do. Today's churn and market share include their effects.
-    month, elapsed : its number from the start of the warm-up, and from the start of the horizon (negative).
+    effects : the effects of the baseline's programmes, which today's churn and market share already include.
+    month, elapsed : the month, counted from the start of the warm-up and of the horizon (negative),
+        respectively.
 
     Returns
     -------
-    Shape (banks, segments), the choice constants for this month alone. They also pull each bank back towards
+    Shape (banks, segments), the choice constants for this month only. They also pull each bank back towards
     its initial number of customers.
     """
     state, behaviour, market = option.state, option.behaviour, option.market
@@ -72,14 +73,14 @@ def calibrate_to_steady_state(
 
 
 def _compute_log_churn_factor(effects: ProgrammeEffects) -> FloatArray:
-    """Return what programmes add to each person's log hazard; keeping leavers counts as lowering it."""
+    """Return the change in each person's log churn hazard due to programmes, including win-back."""
     return np.asarray(
         np.log(np.maximum(effects.hazard_factor * (1 - effects.save_probability), _MIN_CHURN_FACTOR))
     )
 
 
 def _apply_programmes(hazard: FloatArray, effects: ProgrammeEffects) -> tuple[ChurnProbabilities, FloatArray]:
-    """Return the losses that remain under programmes, and each person's probability of being recruited."""
+    """Return the churn probabilities under programmes, and each person's probability of recruitment."""
     hazard[FIRST_VOLUNTARY:] *= effects.hazard_factor
     churn = ChurnProbabilities.from_hazards(hazard)
     voluntary = churn.voluntary * (1 - effects.save_probability) * (1 - effects.recruit_probability)
@@ -89,7 +90,7 @@ def _apply_programmes(hazard: FloatArray, effects: ProgrammeEffects) -> tuple[Ch
 
 
 def _get_initial_reputations(market: Market) -> FloatArray:
-    """Shape (banks,), what the scenario says people think of each bank at the start; NaN where nothing."""
+    """Return each bank's initial reputation from the scenario, or NaN if not given, shape (banks,)."""
     return np.array(
         [np.nan if bank.heard is None or bank.share == 0 else bank.heard for bank in market.banks]
     )

@@ -1,4 +1,4 @@
-"""Withdrawals from a case, as bad experiences that customers remember and tell."""
+"""Withdrawals from a case, which customers remember and talk about as bad experiences."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from journeysim.units import BoolArray
 
 @dataclass(frozen=True)
 class PendingWithdrawals:
-    """The withdrawals that are still to come.
+    """The withdrawals from cases that have been decided but have not yet taken place.
 
     A withdrawal is decided at the contact before the delay, but experienced when the customer's patience
     ends. It then counts like a visit that was abandoned after waiting.
@@ -25,7 +25,7 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return these withdrawals and those that follow the visits of some days, with a ``score``."""
+        """Return a copy that includes the withdrawals decided in a batch of days, each with ``score``."""
         if batch.endings is None or not (rows := np.flatnonzero(batch.withdrawn)).size:
             return self
         origin = batch.arrivals.draw_id[rows]
@@ -45,7 +45,10 @@ class PendingWithdrawals:
         return PendingWithdrawals((*self.pending, added))
 
     def split(self, last_day: int, is_customer: BoolArray) -> tuple[Visits, PendingWithdrawals]:
-        """Return the withdrawals up to a day, in order, and the later ones; of customers only."""
+        """Split the withdrawals into those due by ``last_day``, sorted by time, and those due later.
+
+        Withdrawals of people who are no longer customers are dropped.
+        """
         pending = Visits.one_after_another([Visits.none(), *self.pending])
         pending = pending[np.argsort(pending.time, kind="stable")]
         is_due, is_kept = pending.luck_address.day_number <= last_day, is_customer[pending.person]
@@ -55,5 +58,5 @@ class PendingWithdrawals:
         )
 
     def drop_people(self, is_gone: BoolArray) -> PendingWithdrawals:
-        """Return the withdrawals of everybody else than those who are gone, shape (people,)."""
+        """Return a copy without the withdrawals of the people marked in ``is_gone``, shape (people,)."""
         return PendingWithdrawals(tuple(part[np.flatnonzero(~is_gone[part.person])] for part in self.pending))

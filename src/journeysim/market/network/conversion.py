@@ -22,23 +22,23 @@ from journeysim.tables import to_polars
 _KEY = "market.network"
 _ATTRIBUTES = ("bank", "segment")
 _WEIGHTS = ("weight", "strength", "strong")
-"""Edge attributes or columns that give the strength of a tie; the first one present is used."""
+"""Edge attributes or columns that give the strength of a tie. The first one present is used."""
 
 
 def attach_networks(settings: Any, attached: dict[str, bytes], key: str = "") -> Any:
-    """Replace every network given as a Python object by the names of data files.
+    """Replace every network that is given as a Python object with references to data files.
 
     Parameters
     ----------
     settings : part of a scenario, or changes by path. A network is the value of a key ``network`` or
         ``market.network``: a graph, a DataFrame, or a mapping with one of these under ``graph``.
     attached : receives the content of the files by name, for `Document.attached`.
-    key : the key or path that ``settings`` is the value of.
+    key : the key or path whose value is ``settings``.
 
     Raises
     ------
     InputError
-        The graph or the table cannot be used as a network.
+        If the graph or the table cannot be used as a network.
     """
     if key in ("network", _KEY):
         if _is_graph(settings) or _is_table(settings):
@@ -59,7 +59,10 @@ def _is_table(value: Any) -> bool:
 
 
 def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
-    """Return the network as a scenario file would name it; other keys, such as ``strong_from``, are kept."""
+    """Attach a graph or table as data files, and return the ``network`` entry that refers to them.
+
+    Other keys, such as ``strong_from``, are preserved.
+    """
     form = dict(network)
     graph = form.pop("graph")
     names = {key: form.pop(key, None) for key in ("from", "to", "strength")}
@@ -83,7 +86,10 @@ def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str,
 
 
 def _add_file(stem: str, table: pl.DataFrame, attached: dict[str, bytes]) -> str:
-    """Attach a table as Parquet, named after its content so that two networks never collide."""
+    """Attach a table as a Parquet file and return its name, which includes a hash of the content.
+
+    The hash keeps the files of two different networks from colliding.
+    """
     stream = io.BytesIO()
     table.rechunk().write_parquet(stream)
     content = stream.getvalue()
@@ -93,7 +99,10 @@ def _add_file(stem: str, table: pl.DataFrame, attached: dict[str, bytes]) -> str
 
 
 def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataFrame]:
-    """Return a graph's ties and nodes. As in networkx, an edge without a weight has weight 1."""
+    """Convert a networkx graph to a table of ties and a table of nodes.
+
+    As in networkx, an edge without a weight has weight 1.
+    """
     ids = _convert_ids(graph.nodes)
     if ids.n_unique() < ids.len():
         twice = ids.filter(ids.is_duplicated())[0]
@@ -116,7 +125,10 @@ def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataF
 
 
 def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[pl.DataFrame, pl.DataFrame]:
-    """Return an edge list's ties and nodes. The ends are source/target, from/to, or the first two columns."""
+    """Convert an edge-list DataFrame to a table of ties and a table of nodes.
+
+    The endpoints are in the columns source and target, from and to, or otherwise the first two columns.
+    """
     columns = table.columns
     for key, name in names.items():
         if name is not None and name not in columns:
@@ -137,7 +149,7 @@ def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[
 
 
 def _add_nodes(nodes: pl.DataFrame, table: pl.DataFrame) -> pl.DataFrame:
-    """Return the nodes of a table, with its attributes, and the other known nodes without attributes."""
+    """Merge a user's table of node attributes with the nodes that are known from the ties."""
     others = [name for name in table.columns if name not in _ATTRIBUTES]
     if not others:
         problem, hint = "a table of nodes needs the column id", "if the ids are the index, name it id"
@@ -150,7 +162,7 @@ def _add_nodes(nodes: pl.DataFrame, table: pl.DataFrame) -> pl.DataFrame:
 
 
 def _read_column(table: pl.DataFrame, name: str) -> list[Any]:
-    """Return the values of a column that must have no gaps."""
+    """Return the values of a column, raising `InputError` if any value is missing."""
     column = table[name].fill_nan(None) if table[name].dtype.is_float() else table[name]
     if column.null_count():
         row = column.is_null().arg_true()[0] + 1
@@ -161,7 +173,7 @@ def _read_column(table: pl.DataFrame, name: str) -> list[Any]:
 
 
 def _convert_ids(values: Iterable[Any]) -> pl.Series:
-    """Return ids as integers if all of them are whole numbers, else as text."""
+    """Return node ids as integers if all of them are whole numbers, and otherwise as text."""
     ids = list(values)
     if all(_is_integer(value) for value in set(ids)):
         return pl.Series([int(value) for value in ids], dtype=pl.Int64)
@@ -174,13 +186,13 @@ def _is_integer(value: Any) -> bool:
 
 
 def _convert_names(values: Iterable[Any]) -> pl.Series:
-    """Return the values of a node attribute as text; None and NaN become null."""
+    """Return the values of a node attribute as text, with None and NaN as null."""
     names = pl.Series([None if value is None else str(value) for value in values], dtype=pl.String)
     return names.replace("nan", None)
 
 
 def _convert_strengths(values: Sequence[Any]) -> pl.Series:
-    """Return tie strengths as the words strong and weak (also for True and False), or as weights."""
+    """Return tie strengths as "strong" and "weak" (converting True and False), or as numeric weights."""
     plain = [value.item() if hasattr(value, "item") else value for value in values]
     if all(isinstance(value, bool) for value in plain):
         plain = ["strong" if value else "weak" for value in plain]
@@ -193,7 +205,7 @@ def _convert_strengths(values: Sequence[Any]) -> pl.Series:
 
 
 def _merge_ties(ties: pl.DataFrame) -> pl.DataFrame:
-    """Drop self-loops and merge parallel edges: weights add up, and strong beats weak."""
+    """Drop self-loops and merge parallel edges, summing weights and preferring strong to weak."""
     ties = ties.filter(pl.col("from") != pl.col("to"))
     if ties.is_empty():
         raise InputError.at(_KEY, "the network has no ties", hint="for no network at all, write none")
@@ -203,5 +215,5 @@ def _merge_ties(ties: pl.DataFrame) -> pl.DataFrame:
     if ties["strength"].dtype == pl.String:
         ties = ties.with_columns(pl.min_horizontal(ends).alias("from"), pl.max_horizontal(ends).alias("to"))
         return ties.group_by(ends).agg(strength.min()).sort(ends)
-    # Sorted, because a sum of floats depends on their order.
+    # Sort first, because a floating-point sum depends on the order of its terms.
     return ties.group_by(ends).agg(strength.sort().cum_sum().last()).sort(ends)

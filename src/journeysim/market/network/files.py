@@ -25,10 +25,10 @@ STRENGTHS = ["strong", "weak"]
 
 @dataclass(frozen=True, eq=False)
 class EdgeList:
-    """A user's network before it is placed in a market. Nodes are numbered in order of their ids."""
+    """A user's network before it is placed in a market, with nodes numbered in order of their ids."""
 
     ids: pl.Series  # the user's id of each node: integers or text
-    numbers: IntArray | None  # the ids as integers, if all of them are
+    numbers: IntArray | None  # the ids as integers, if all of them are integers
     source: IntArray  # shape (ties,), the lower node of each tie; sorted by source, then target
     target: IntArray  # shape (ties,), the higher node
     strong: BoolArray  # shape (ties,)
@@ -38,11 +38,11 @@ class EdgeList:
 
     @property
     def size(self) -> int:
-        """Number of nodes."""
+        """Number of nodes in the network."""
         return self.ids.len()
 
     def to_network(self, people: int) -> Network:
-        """Place the nodes in a market of at least `size` people; everybody else has no ties.
+        """Place the nodes in a market of at least `size` people, in which the other people have no ties.
 
         Integer ids from 0 to ``people - 1`` are used as person numbers. Otherwise the nodes are the first
         people of the market.
@@ -60,16 +60,16 @@ class EdgeList:
 
 
 def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[EdgeList | None, list[Problem]]:
-    """Read the network files that a scenario names.
+    """Read the files of ties and nodes that a scenario's network refers to.
 
     Parameters
     ----------
-    form : a network with a ``file``.
-    document, loc : the scenario, and the location of the network in it.
+    form : network settings that include a ``file``.
+    document, loc : the scenario, and the location of the network settings in it.
 
     Returns
     -------
-    The network and no problems, or None and all problems.
+    The network and an empty list, or None and all the problems found.
     """
     nodes = None
     problems: list[Problem] = []
@@ -88,7 +88,7 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
 def read_network(
     form: NetworkForm, document: Document, loc: Loc, people: int
 ) -> tuple[Network | None, list[Problem]]:
-    """Read a network as `read_edge_list` does, and place it in a market of ``people`` people."""
+    """Read a network with `read_edge_list` and place it in a market of the given size."""
     edges, problems = read_edge_list(form, document, loc)
     if edges is None:
         return None, problems
@@ -112,7 +112,7 @@ def _open_file(document: Document, name: str) -> Iterator[DataFile]:
 
 
 def _read_nodes(form: NodesForm, document: Document) -> tuple[pl.DataFrame | None, list[Problem]]:
-    """Read the column ``id``, and ``bank`` and ``segment`` if named; an empty attribute is null."""
+    """Read the table of nodes: ``id`` and, if specified, ``bank`` and ``segment`` (null where empty)."""
     with _open_file(document, form.file) as file:
         rows = RowReader(
             file, {"id": form.id, "bank": form.bank, "segment": form.segment}, max_rows=MAX_NETWORK_ROWS
@@ -143,7 +143,7 @@ def _read_ties(
         raise DataFileError(
             "strong_from", "strong_from needs numeric weights", hint="name them under strength"
         )
-    # Only Parquet can tell the text "7" from the number 7.
+    # Only Parquet distinguishes the text "7" from the number 7.
     is_text = file.path.suffix.lower() == ".parquet" and ends[0].dtype == pl.String
     listed = [] if nodes is None else [nodes["id"]]
     ids, as_numbers, (person, other, *listed_nodes) = _number_nodes([*ends, *listed])
@@ -156,7 +156,7 @@ def _read_ties(
         # A tie that is listed from both ends takes the larger weight.
         by_row, weight = weight, np.zeros(first_rows.size)
         np.maximum.at(weight, tie, by_row)
-        # The mean of equal weights can exceed them by a rounding error.
+        # The mean of equal weights can exceed them because of rounding.
         mean = min(weight.mean(), weight.max())
         strong = weight >= (mean if form.strong_from is None else form.strong_from)
     groups = {
@@ -178,7 +178,7 @@ def _read_ids(rows: RowReader, key: str) -> pl.Series:
     elif column.dtype.is_float():
         raise DataFileError(key, "a column of whole numbers or text is required", str(column.dtype))
     else:
-        # Other programs write 7 as 7.0. Of a number such as 1.2E+11 most digits are lost.
+        # Some programs write 7 as 7.0. An id written as 1.2E+11 has lost most of its digits.
         column = rows.read_text(key).str.replace(r"^(\d+)\.0+$", "$1")
         lost = column.str.contains(r"^\d(?:[.,]\d+)?[eE]\+\d+$")
         missing = (column.str.to_lowercase().is_in(BLANK_MARKERS) | lost).fill_null(value=True)
@@ -187,7 +187,7 @@ def _read_ids(rows: RowReader, key: str) -> pl.Series:
 
 
 def _read_weights(rows: RowReader) -> FloatArray | None:
-    """Read the strength column as numbers; return None if there is none, or if it holds mostly words."""
+    """Read the strength column as numeric weights, or return None if it is absent or mostly text."""
     if not rows.has_column("strength"):
         return None
     column = rows.get_raw("strength")
@@ -199,10 +199,14 @@ def _read_weights(rows: RowReader) -> FloatArray | None:
 
 
 def _number_nodes(columns: list[pl.Series]) -> tuple[pl.Series, IntArray | None, list[IntArray]]:
-    """Return the distinct ids in ascending order, the same as integers, and each column as node numbers."""
+    """Number the nodes that appear in some columns of ids.
+
+    Returns the distinct ids in ascending order, their integer values (None for text ids), and each column
+    converted to node numbers.
+    """
     names = pl.concat([column.cast(pl.String).alias("id") for column in columns])
     integers = names.cast(pl.Int64, strict=False)
-    # Text such as 007 is no number: it would be the same person as 7.
+    # Treat ids such as 007 as text, which would otherwise be merged with 7.
     if integers.null_count() == 0 and (integers.cast(pl.String) == names).all():
         distinct, ranks = np.unique(integers.to_numpy(), return_inverse=True)
         ids, as_numbers = pl.Series(distinct), distinct
@@ -213,7 +217,7 @@ def _number_nodes(columns: list[pl.Series]) -> tuple[pl.Series, IntArray | None,
 
 
 def _group_nodes(names: pl.Series, node: IntArray) -> dict[str, IntArray]:
-    """Group node numbers by the value of an attribute; nodes without it are left out."""
+    """Group node numbers by the value of an attribute, leaving out nodes without a value."""
     groups = pl.DataFrame({"name": names, "node": node}).drop_nulls().partition_by("name", as_dict=True)
     return {str(name): group["node"].to_numpy() for (name,), group in groups.items()}
 
@@ -221,7 +225,7 @@ def _group_nodes(names: pl.Series, node: IntArray) -> dict[str, IntArray]:
 def _find_distinct_ties(
     rows: RowReader, person: IntArray, other: IntArray, strong: BoolArray, nodes: int
 ) -> tuple[IntArray, IntArray]:
-    """Return the first row of each tie and the tie of each row; refuse self-loops and repeated rows."""
+    """Return the first row of each tie and the tie of each row, rejecting self-loops and duplicates."""
     pair = np.minimum(person, other) * nodes + np.maximum(person, other)
     _refuse(rows, "to", person == other, "a tie to somebody else is required")
     directed = 2 * pair + (person > other)
@@ -239,7 +243,7 @@ def _refuse(rows: RowReader, key: str, bad: BoolArray, problem: str) -> None:
 
 
 def _mark_first_occurrences(values: IntArray) -> BoolArray:
-    """Whether no earlier place holds the same value."""
+    """Return a mask of the first occurrence of each value in an array."""
     first = np.zeros(values.size, dtype=np.bool_)
     first[np.unique(values, return_index=True)[1]] = True
     return first

@@ -1,12 +1,12 @@
-"""Who knows whom: an undirected network of strong and weak ties in compact arrays.
+"""The social network: an undirected graph of strong and weak ties, and its random generators.
 
-The neighbours of person ``i`` are ``tie[first[i]:first[i + 1]]``, in ascending order; every tie stands twice,
-once for each of its ends (a *half-tie*). A million people with 16 ties each take 88 MB.
+The graph is stored in compressed sparse row form. The neighbours of person ``i`` are ``tie[first[i]:first[i +
+1]]``, in ascending order. Every tie is stored twice, once for each end (a *half-tie*). A million people with
+16 ties each take 88 MB.
 
-Networks made by luck: small worlds, scale-free networks, blocks by segment, and those of the textbooks.
-
-Each is a function of its size and of `RandomStreams` alone, in whole numbers, so it is the same on every machine. Luck
-is addressed by (person, number of the tie, try).
+The generators produce small-world, scale-free and block networks. Each uses only integer arithmetic and
+depends only on its parameters and `RandomStreams`, so the result is the same on every machine. Draws are
+keyed by (person, tie number, attempt).
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ from journeysim.compiled import PersonArray, market_loops
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 MAX_NETWORK_SIZE = 2**30
-"""People in the largest network: a person's number and a flag fit into 32 bits."""
+"""Maximum number of people in a network, so that a person's number and a flag fit into 32 bits."""
 
 
 @dataclass(frozen=True)
 class DegreeStatistics:
-    """Expected properties of a network that is not made yet; see those of `Network`."""
+    """The expected degree statistics of a network that has not been generated yet (see `Network`)."""
 
     mean_ties: float
     onward_ties: float
@@ -34,7 +34,7 @@ class DegreeStatistics:
 
 @dataclass(frozen=True, eq=False)
 class Nodes:
-    """The people whom a user's network lists."""
+    """The people listed in a user's network, with their ids, banks and segments."""
 
     person: IntArray  # shape (nodes,), each node's number in the market, ascending
     ids: IntArray | tuple[str, ...]  # the user's id of each node
@@ -44,9 +44,9 @@ class Nodes:
 
 @dataclass(frozen=True, eq=False)
 class Network:
-    """An undirected network without self ties or double ties."""
+    """An undirected social network without self-loops or parallel ties."""
 
-    first: IntArray  # shape (people + 1,), where each person's half-ties begin
+    first: IntArray  # shape (people + 1,), offset of each person's half-ties
     tie: PersonArray  # shape (2 * ties,), the neighbour at each half-tie; ascending for each person
     strong: BoolArray  # shape (2 * ties,), whether the tie is strong; the same at both of its ends
     nodes: Nodes | None = None  # None for a generated network
@@ -54,33 +54,35 @@ class Network:
 
     @classmethod
     def without_ties(cls, people: int) -> Network:
-        """Network of people who know nobody."""
+        """Return a network of the given size that has no ties."""
         check_network_size(people)
         nobody = np.empty(0, dtype=np.int32)
         return build_network_from_pairs(people, nobody, nobody, np.empty(0, dtype=np.bool_))
 
     @property
     def people(self) -> int:
-        """How many people there are."""
+        """Number of people in the network."""
         return self.first.size - 1
 
     @property
     def ties(self) -> IntArray:
-        """Ties of each person, shape (people,)."""
+        """Number of ties (the degree) of each person, shape (people,)."""
         return np.diff(self.first)
 
     @property
     def mean_ties(self) -> float:
-        """Mean number of ties a person."""
+        """Mean number of ties per person (the mean degree)."""
         return self.tie.size / self.people
 
     @property
     def onward_ties(self) -> float:
-        """Mean number of further ties that the person at the end of a tie has; 0 where there are no ties.
+        """Mean number of further ties of the person at the end of a random tie (the mean excess degree).
+
+        The value is 0 for a network without ties.
 
         References
         ----------
-        Newman (2003), The structure and function of complex networks: the mean excess degree.
+        Newman (2003), The structure and function of complex networks.
         """
         if self.tie.size == 0:
             return 0.0
@@ -88,12 +90,12 @@ class Network:
         return float((ties * (ties - 1)).sum() / ties.sum())
 
     def of(self, person: int) -> PersonArray:
-        """The people tied to a person, ascending."""
+        """Return the neighbours of a person, in ascending order."""
         return self.tie[self.first[person] : self.first[person + 1]]
 
 
 def check_network_size(people: int) -> None:
-    """Raise a ValueError unless a network can have so many people."""
+    """Raise ValueError if the number of people is outside the range that a network supports."""
     if not 1 <= people <= MAX_NETWORK_SIZE:
         raise ValueError(f"a network has 1 to {MAX_NETWORK_SIZE} people, not {people}")
 
@@ -101,7 +103,10 @@ def check_network_size(people: int) -> None:
 def build_network_from_pairs(
     people: int, person: PersonArray, other: PersonArray, strong: BoolArray
 ) -> Network:
-    """Network of pairs that are known to be proper ones; pairs whose ``other`` is negative are left out."""
+    """Build a network from pairs of people that have already been validated.
+
+    Pairs whose ``other`` is negative are skipped.
+    """
     return Network(*market_loops.list_neighbours(people, person, other, strong))
 
 
@@ -114,19 +119,20 @@ def small_world(
     weak_share: float = 0.0,
     rewired_are_weak: bool = False,
 ) -> Network:
-    """Small world: a ring of neighbours, some of whose ties lead to anybody.
+    """Generate a Watts-Strogatz small-world network: a ring lattice with randomly rewired ties.
 
     Parameters
     ----------
-    people : more than ``ties``.
-    ties : of each person on the ring, even; the mean number stays so.
-    rewire : share of ties whose far end is drawn anew, 0..1.
-    weak_share : share of ties that are weak, 0..1.
-    rewired_are_weak : the rewired ties are weak as well, since they are the long ones.
+    people : number of people; must exceed ``ties``.
+    ties : number of ties per person on the ring; must be even. Rewiring preserves the mean.
+    rewire : share of ties whose far end is redrawn at random, 0 to 1.
+    weak_share : share of ties that are weak, 0 to 1.
+    rewired_are_weak : whether the rewired ties, which are the long-range ones, are also weak.
 
     References
     ----------
-    Watts & Strogatz (1998), Collective dynamics of small-world networks. The order of rewiring is theirs.
+    Watts & Strogatz (1998), Collective dynamics of small-world networks. Ties are rewired in the same order
+    as in the paper.
     """
     _check_arguments(people, ties, rewire=rewire, weak_share=weak_share)
     everybody = np.arange(people, dtype=np.int32)
@@ -136,15 +142,17 @@ def small_world(
 
 
 def scale_free(people: int, ties: int, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
-    """Scale-free network: newcomers tie to people in proportion to the ties that these have.
+    """Generate a Barabási-Albert scale-free network by preferential attachment.
 
-    Starts from ``ties / 2 + 1`` people who all know each other; everybody later makes ``ties / 2`` ties.
+    The network starts as a complete graph of ``ties / 2 + 1`` people. Each later person adds ``ties / 2``
+    ties.
 
     Parameters
     ----------
-    people : more than ``ties``.
-    ties : mean number a person, even (lower by about ``ties**2 / (4 * people)``).
-    weak_share : share of ties that are weak, 0..1.
+    people : number of people; must exceed ``ties``.
+    ties : mean number of ties per person; must be even. The actual mean is lower by about ``ties**2 / (4 *
+        people)``.
+    weak_share : share of ties that are weak, 0 to 1.
 
     References
     ----------
@@ -160,20 +168,20 @@ def scale_free(people: int, ties: int, luck: RandomStreams, *, weak_share: float
 def generate_block_network(
     segment: IntArray, ties: int, within: float, streams: RandomStreams, *, weak_share: float = 0.0
 ) -> Network:
-    """Block model: a share of ties is made within one's own segment, the rest with anybody.
+    """Generate a stochastic block network, in which people prefer ties within their own segment.
 
     Parameters
     ----------
-    segment : shape (people,), each person's segment, from 0.
-    ties : mean number a person in every segment, even, less than the people.
-    within : share of ties made within the segment, 0..1. Some of the rest meet their own kind by chance:
-        ``within + (1 - within) * s`` of the ties of a segment with a share ``s`` of the people lie in it.
-    weak_share : share of ties that are weak, 0..1.
+    segment : shape (people,), each person's segment index.
+    ties : mean number of ties per person in every segment; must be even and less than the number of people.
+    within : share of ties that are drawn within the segment, 0 to 1. The rest are drawn from everybody, so a
+        segment with a share ``s`` of the people has ``within + (1 - within) * s`` of its ties inside it.
+    weak_share : share of ties that are weak, 0 to 1.
 
     References
     ----------
     Holland, Laskey & Leinhardt (1983), Stochastic blockmodels. ``within`` is Coleman's (1958) index of
-    inbreeding homophily: unlike the plain share of ties within, one value of it fits segments of all sizes.
+    inbreeding homophily. Unlike the plain share of internal ties, a single value suits segments of all sizes.
     """
     segment = np.asarray(segment, dtype=np.int64)
     people = segment.size
@@ -189,7 +197,7 @@ def generate_block_network(
 
 
 def _check_arguments(people: int, ties: int, **shares: float) -> None:
-    """Raise a ValueError for what no network can be."""
+    """Raise ValueError if the size, the number of ties or a share is invalid for a network generator."""
     check_network_size(people)
     if ties < 2 or ties % 2:
         raise ValueError(f"an even number of ties is required, not {ties}")
@@ -201,14 +209,14 @@ def _check_arguments(people: int, ties: int, **shares: float) -> None:
 
 
 def _to_word_threshold(share: float) -> int:
-    """A 32-bit word below this is drawn with probability ``share``."""
+    """Return the threshold below which a random 32-bit word falls with probability ``share``."""
     return round(share * 2**32)
 
 
 def _build_from_rows(
     rows: PersonArray, streams: RandomStreams, weak_share: float, weak: BoolArray | None = None
 ) -> Network:
-    """Network of everybody's row of people tied to; -1 is nobody."""
+    """Build a network from an array with one row of neighbours per person, where -1 means no tie."""
     people, ties = rows.shape
     person, other = np.repeat(np.arange(people, dtype=np.int32), ties), rows.ravel()
     strong = sample_tie_strengths(person, other, streams, weak_share)
@@ -220,7 +228,7 @@ def _build_from_rows(
 def sample_tie_strengths(
     person: PersonArray, other: PersonArray, streams: RandomStreams, weak_share: float
 ) -> BoolArray:
-    """Whether each tie is strong: the luck of its two ends, whoever drew it."""
+    """Sample whether each tie is strong, with a draw that depends only on the pair of people."""
     if weak_share == 0:
         return np.ones(person.size, dtype=np.bool_)
     draw_id = DrawId.of(

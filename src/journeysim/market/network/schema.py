@@ -1,4 +1,4 @@
-"""Networks as a scenario writes them under ``market.network``, and the network that each stands for."""
+"""The schema of a scenario's ``market.network`` section, and the generation of the network from it."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ from journeysim.market.network.graph import (
 from journeysim.units import IntArray
 
 MAX_MEAN_TIES = 1000
-"""Mean ties that a scenario may give a person: several times what people keep up (Dunbar 1992: about 150)."""
+"""Maximum mean number of ties per person: several times what people maintain (Dunbar 1992: about 150)."""
 
 _WEAK_SHARE = Field(0.0, description="Share of ties that are weak, drawn at random.", examples=[0.25])
 
 
 class GeneratedNetworkForm(StrictModel):
-    """A network made by luck."""
+    """The settings that all randomly generated networks share."""
 
     ties: Annotated[PositiveCount, Field(le=MAX_MEAN_TIES)] = Field(
         description="Mean number of ties a person, even.", examples=[16]
@@ -50,7 +50,7 @@ class GeneratedNetworkForm(StrictModel):
 
 
 class SmallWorldForm(GeneratedNetworkForm):
-    """Neighbours who know each other, and some ties that lead anywhere (Watts & Strogatz 1998)."""
+    """A small-world network: tight local clusters plus some random ties (Watts & Strogatz 1998)."""
 
     rewire: Share = Field(
         description="Share of ties that lead to anybody in place of a neighbour.", examples=[0.25]
@@ -62,13 +62,13 @@ class SmallWorldForm(GeneratedNetworkForm):
 
 
 class ScaleFreeForm(GeneratedNetworkForm):
-    """Few people know very many: newcomers tie to whom many know (Barabási & Albert 1999)."""
+    """A scale-free network, in which a few people have very many ties (Barabási & Albert 1999)."""
 
     weak_share: Share = _WEAK_SHARE
 
 
 class BlocksForm(GeneratedNetworkForm):
-    """People know mostly others of their segment."""
+    """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
         description="Share of ties within people's own segment; the rest are made with anybody.",
@@ -98,7 +98,7 @@ class NodesForm(StrictModel):
 
 
 class NetworkForm(StrictModel):
-    """Who knows whom: exactly one of a kind of network and a file of ties."""
+    """The social network: either one type of generated network or a file of ties."""
 
     small_world: SmallWorldForm | None = Field(
         None,
@@ -164,17 +164,17 @@ class NetworkForm(StrictModel):
 
     @property
     def family(self) -> str:
-        """Name of the one key that is set, such as ``small_world`` or ``file``."""
+        """The name of the network key that is set, such as ``small_world`` or ``file``."""
         return next(name for name in NETWORK_FAMILIES if getattr(self, name) is not None)
 
     @property
     def columns(self) -> dict[str, str | None]:
-        """Names of the file's columns by the keys under which a scenario names them."""
+        """The column names in the file of ties, by scenario key (``from``, ``to`` and ``strength``)."""
         return {"from": self.from_ or "from", "to": self.to or "to", "strength": self.strength}
 
     @property
     def fewest_people(self) -> int:
-        """People whom the smallest market must have that this network fits."""
+        """The minimum number of people that a market needs for this network."""
         network = self.small_world or self.scale_free or self.blocks
         return network.ties + 1 if network else 1
 
@@ -188,25 +188,27 @@ NetworkChoice = Annotated[
         "none or a network is required", "{small_world: {ties: 16, rewire: 0.25}}", words=frozenset({"none"})
     ),
 ]
-"""Forms of ``market.network``."""
+"""The accepted forms of ``market.network``."""
 
 
 def generate_network(
     choice: NetworkForm | Literal["none"], people: int, segment: IntArray, streams: RandomStreams
 ) -> Network:
-    """The network that a scenario asks for, for those that luck makes; a file is read by `read_edge_list`.
+    """Generate the random network that a scenario specifies.
+
+    A network from a file is read by `read_edge_list` instead.
 
     Parameters
     ----------
-    choice : not of a file.
-    people : in the market, at least ``choice.fewest_people``.
-    segment : shape (people,), each person's segment, from 0.
-    streams : the same network for every option and month of a replication.
+    choice : the network settings, which must not refer to a file.
+    people : number of people in the market, at least ``choice.fewest_people``.
+    segment : shape (people,), each person's segment index.
+    streams : the replication's random streams, so that all its options and months share one network.
 
     Raises
     ------
     ValueError
-        The market is too small for it, or it is one of a file.
+        If the market is too small for the network, or the settings refer to a file.
     """
     if isinstance(choice, str):
         return Network.without_ties(people)
@@ -231,12 +233,12 @@ def generate_network(
 
 
 def estimate_degree_statistics(choice: NetworkForm | Literal["none"], people: int) -> DegreeStatistics:
-    """Ties of the network that `generate_network` would make, without making it.
+    """Estimate the degree statistics of a generated network without generating it.
 
     References
     ----------
-    Everybody makes half of their ties and is chosen for the others, whose number varies. In a scale-free
-    network the mean square of people's ties grows with the logarithm of its size (Barabási & Albert 1999).
+    Each person initiates half of their ties and receives a random number of others. In a scale-free network,
+    the mean squared degree grows with the logarithm of the network's size (Barabási & Albert 1999).
     """
     if isinstance(choice, str):
         return DegreeStatistics(0.0, 0.0)

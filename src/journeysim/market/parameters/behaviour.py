@@ -1,7 +1,8 @@
-"""The constants of the whole model of behaviour, as frozen models, and what they must fulfil together.
+"""The schema of the customer behaviour parameters, and the checks that involve several parameters.
 
-Values and sources stand in presets/. Scores, satisfaction and what was heard run from -1 to 1. A preset has
-every constant, and what another behaviour lacks is taken from one; defaults here do nothing.
+The values and their sources are in presets/. Scores, satisfaction and reputation range from -1 to 1. A preset
+defines every parameter, and other behaviours take missing parameters from a preset, so the defaults in this
+module are not used.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ ShareIfKnown = Annotated[
 
 
 def _refuse_nps_scale(value: object) -> object:
-    """Refuse an NPS on its usual scale of -100 to 100, with the value to write instead."""
+    """Reject an NPS given on the scale of -100 to 100, with a hint that shows the value to enter."""
     if isinstance(value, int | float) and 1 < abs(value) <= 100:
         hint = lazy_format("for an NPS of {:g}, write {:g}", value, value / 100)
         raise make_value_error("a number from -1 to 1 or unknown is required", hint)
@@ -78,7 +79,7 @@ _RANGE = re.compile(r"\s*(-?[0-9]*\.?[0-9]+)\s*(?:to|–|-)\s*(-?[0-9]*\.?[0-9]+
 
 
 def _parse_range(value: object) -> tuple[float, float]:
-    """Both ends of ``0.03 to 0.2``."""
+    """Parse a range such as ``0.03 to 0.2`` into its two ends."""
     match = _RANGE.fullmatch(value) if isinstance(value, str) else None
     if match is None:
         raise make_value_error("a range is required", "for example 0.03 to 0.2")
@@ -90,9 +91,9 @@ Range = Annotated[
     BeforeValidator(_parse_range),
     WithJsonSchema({"type": "string", "pattern": "^.+ to .+$"}),
 ]
-"""Two numbers between which something plausibly lies; written ``0.03 to 0.2``."""
+"""The plausible range of an uncertain parameter, written as ``0.03 to 0.2``."""
 MAP_FACTOR_PATHS = ("map.arrivals", "map.service", "map.margin_per_year")
-"""Numbers of the map that worlds multiply by a factor."""
+"""Paths of the journey map's values that each replication multiplies by a sampled factor."""
 MODEL_PATH_PREFIX = "market.word_of_mouth."
 """Prefix of the ranges for parameters of the word-of-mouth models."""
 _SAMPLED_MODEL_KEYS = (
@@ -103,11 +104,11 @@ _SAMPLED_MODEL_KEYS = (
     "reviews.per_star",
 )
 MAX_UNCERTAIN_PARAMETERS = 16
-"""Numbers of which worlds can be spread evenly."""
+"""Maximum number of uncertain parameters, which is the number of columns of the Latin hypercube."""
 
 
 class SatisfactionRules(StrictModel):
-    """How a visit's score moves the visitor's satisfaction."""
+    """Parameters for how the score of a visit changes the customer's satisfaction."""
 
     first_visit: Share = Field(
         description="Part of the way that satisfaction moves to the score of the first visit to a bank."
@@ -121,7 +122,7 @@ class SatisfactionRules(StrictModel):
 
 
 class LoyaltyTierRules(StrictModel):
-    """The rungs of loyalty: satisfaction from which on each is reached."""
+    """The satisfaction thresholds of the loyalty tiers, and the time until a customer is dormant."""
 
     enthusiast: Score = Field(description="Lowest satisfaction of enthusiasts.")
     active: Score = Field(description="Lowest satisfaction of active customers.")
@@ -135,7 +136,7 @@ class LoyaltyTierRules(StrictModel):
 
 
 class StoryRules(StrictModel):
-    """Who tells how many people."""
+    """Parameters for which visits customers talk about, and how many people they tell."""
 
     good_above: Score = Field(description="A visit that scores more than this is good.")
     bad_below: Score = Field(description="A visit that scores less than this is bad.")
@@ -158,7 +159,7 @@ class StoryRules(StrictModel):
 
 
 class ReputationRules(StrictModel):
-    """Effect of a story on those who hear it."""
+    """Parameters for how a story changes a bank's reputation with the people who hear it."""
 
     strong: Share = Field(description="Weight of one story from a strong tie.")
     weak: Share = Field(description="Weight of one story from an acquaintance or the media.")
@@ -166,7 +167,7 @@ class ReputationRules(StrictModel):
 
 
 class ResidualHarm(StrictModel):
-    """Share of a bad visit's harm that is left after the bank's answer to the complaint."""
+    """The share of a bad visit's harm (dissatisfaction) that remains after each kind of recovery."""
 
     none: Share = Field(description="No answer.")
     unresolved: Share = Field(description="An answer that resolves nothing.")
@@ -175,7 +176,7 @@ class ResidualHarm(StrictModel):
 
 
 class ComplaintRules(StrictModel):
-    """Consequences of a bad visit."""
+    """Parameters for complaints after a bad visit, and for the bank's service recovery."""
 
     grumble: Share = Field(description="Share who only grumble to friends and family.")
     complain: Share = Field(description="Share who complain to the bank.")
@@ -193,7 +194,7 @@ class ComplaintRules(StrictModel):
 
 
 class ChurnRules(StrictModel):
-    """Who leaves when: yearly hazards by reason."""
+    """Churn parameters: the annual hazard of each reason for leaving, and the effects that modify it."""
 
     per_year: ShareIfKnown = Field(
         description="Share of the customers who leave in a year on the baseline. If given, all hazards "
@@ -260,7 +261,7 @@ class ChurnRules(StrictModel):
 
 
 class BankChoiceRules(StrictModel):
-    """How people choose who look for a bank."""
+    """Parameters for how people choose a new bank."""
 
     by_reputation: Share = Field(description="Share who choose the bank of which they have heard the best.")
     by_strength: Share = Field(description="Share who choose a bank for its size.")
@@ -277,7 +278,7 @@ class BankChoiceRules(StrictModel):
 
 
 class SurveyRules(StrictModel):
-    """Results of the bank's own survey on the baseline, to which the scale of satisfaction is then read."""
+    """The results of the bank's own customer survey, to which the baseline's satisfaction is scaled."""
 
     satisfied: ShareIfKnown = Field(
         UNKNOWN, description="Share of the customers who are satisfied, on the baseline."
@@ -288,7 +289,7 @@ class SurveyRules(StrictModel):
 
 
 class MoneyRules(StrictModel):
-    """Cost and worth of customers."""
+    """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
     acquisition: NonNegative = Field(description="Cost of winning a customer ÷ yearly cost of keeping one.")
     retention_share: Share = Field(description="Yearly cost of keeping a customer ÷ their margin.")
@@ -299,7 +300,7 @@ class MoneyRules(StrictModel):
 
 
 class Behaviour(ExperienceRules):
-    """How people judge, tell, hear, complain, leave and choose."""
+    """The parameters of customer behaviour, from scoring visits to churn and choice of bank."""
 
     behaviour: Text = Field(description="Name of the set of constants.")
     description: Text = Field("", description="What it rests on.")
@@ -333,7 +334,7 @@ _SUM_TO_ONE_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("complaints",), ("grumble", "complain", "media")),
     (("choosing",), ("by_reputation", "by_strength", "by_convenience")),
 )
-"""Shares that sum to 1: where they stand and what they are called."""
+"""The section and keys of each group of shares that must sum to 1."""
 
 _ASCENDING_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("encounters", "attentive"), ("low", "high")),
@@ -344,23 +345,24 @@ _ASCENDING_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
     (("ladder",), ("indifferent", "stable", "active", "enthusiast")),
     (("telling",), ("bad_below", "good_above")),
 )
-"""Numbers of which each is at most the next."""
+"""The section and keys of each group of parameters that must be in non-decreasing order."""
 
 _BELOW_ONE_KEYS: tuple[Loc, ...] = (("hearing", "strong"), ("hearing", "weak"), ("leaving", "per_year"))
-"""Shares whose logarithm of the rest is taken."""
+"""Shares that must be below 1, because the model uses log(1 - share)."""
 
 
 def check_behaviour(document: Document, invalid: frozenset[Loc]) -> list[Problem]:
-    """Find what is wrong among the constants of a behaviour, each of which may be right alone.
+    """Check the constraints between behaviour parameters, such as shares that must sum to 1.
 
     Parameters
     ----------
-    document : the behaviour as plain data with places.
-    invalid : locations that are wrong already; whatever depends on them is not spoken of.
+    document : the behaviour as plain data with file positions.
+    invalid : locations that already have an error. Checks that depend on them are skipped.
 
     Returns
     -------
-    All problems. One about several constants points at the first of them that was changed, if any was.
+    All problems found. A problem that involves several parameters points at the first one that was
+    overridden, if any.
     """
     checks = _check_sums, _check_order, _check_below_one, _check_ranges
     return [problem for check in checks for problem in check(document, invalid)]
@@ -403,7 +405,7 @@ def _check_below_one(document: Document, invalid: frozenset[Loc]) -> Iterator[Pr
 
 
 def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem]:
-    """Refuse ranges of what is no constant, and ends that a constant cannot have."""
+    """Yield a problem for each uncertainty range with an unknown parameter or an invalid endpoint."""
     uncertain = document.data.get("worlds", {})
     for name, ranges in uncertain.items() if isinstance(uncertain, dict) else ():
         for path, text in ranges.items() if isinstance(ranges, dict) else ():
@@ -429,7 +431,7 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
 
 
 def _find_validator(path: str) -> TypeAdapter[Any] | None:
-    """What a number of the behaviour or the map may be; None where nothing has that path."""
+    """Return a validator for the behaviour or map parameter at a path, or None if there is none."""
     if path in MAP_FACTOR_PATHS:
         return TypeAdapter(Positive)
     model: Any = Behaviour
@@ -445,7 +447,7 @@ def _find_validator(path: str) -> TypeAdapter[Any] | None:
 
 
 def _build_validator(field: FieldInfo) -> TypeAdapter[Any]:
-    """Return a validator for the values of a field."""
+    """Return a validator for the values of a pydantic field."""
     allowed: Any = Annotated[(field.annotation, *field.metadata)] if field.metadata else field.annotation
     return TypeAdapter(allowed)
 
@@ -453,7 +455,7 @@ def _build_validator(field: FieldInfo) -> TypeAdapter[Any]:
 def _get_numbers(
     document: Document, loc: Loc, names: tuple[str, ...], invalid: frozenset[Loc]
 ) -> list[float] | None:
-    """Values of several keys, None if one of them is missing or wrong in itself."""
+    """Return the numeric values of several keys, or None if any of them is missing or invalid."""
     values = []
     for name in names:
         value = get_nested(document.data, (*loc, name))
@@ -466,7 +468,10 @@ def _get_numbers(
 
 
 def _locate_error(document: Document, loc: Loc, names: tuple[str, ...], default: str = "") -> Loc:
-    """Return where to point: at the first of the values that was changed from outside the file, if any."""
+    """Return the location at which to report an error that involves several keys.
+
+    This is the first key that was overridden from outside the file, if any.
+    """
     for name in names:
         if document.where_key((*loc, name)).file != document.file:
             return (*loc, name)

@@ -1,8 +1,11 @@
-"""What presets held in earlier versions, so that behaviours written then are read today.
+"""The preset values of earlier versions, which are needed to read behaviours written for them.
 
-A constant that an older behaviour lacks is the preset's. One that is gone is left out where it was the
-preset's, and refused, with what replaced it, where somebody chose it. In a scenario that a run kept, which
-spells all constants out, those of the preset of its time are today's in a new run.
+A parameter that an older behaviour lacks is taken from the preset. A parameter that has since been removed is
+dropped if it had the preset's value. If the user chose its value, it is rejected with a hint that names its
+replacement.
+
+A saved run's scenario lists every parameter. When that scenario is used for a new run, the values that came
+from the old preset are replaced by the current preset's.
 """
 
 from __future__ import annotations
@@ -19,28 +22,31 @@ from journeysim.journey import Document, Loc, format_loc, get_nested, split_path
 from journeysim.market.parameters.behaviour import MAX_UNCERTAIN_PARAMETERS, Behaviour
 
 METADATA_KEYS = frozenset({"behaviour", "description", "preset", "known"})
-"""Keys that say what a behaviour is rather than hold a constant of it."""
+"""Keys that describe a behaviour instead of holding its parameters."""
 
 Value = float | str
 _CURRENT_VERSION = 2**31
-"""Stands above every `RESULTS`."""
+"""A version number that is higher than any real `RESULTS`."""
 
 
 @dataclass(frozen=True)
 class FormerParameter:
-    """A constant, or the range of an unknown one, as earlier presets had it."""
+    """The history of a parameter or an uncertainty range in earlier versions of the presets."""
 
-    # by the last RESULTS with it: the value in the first preset, and in the second if it had another
+    # by the last RESULTS version that had it: the first preset's value, then the second's if it differed
     values_by_version: Mapping[int, tuple[Value, ...]]
-    replacement: str = ""  # what does its work now; empty for a constant that is still there
+    replacement: str = ""  # the parameter that replaces it; empty if it still exists
 
     @property
     def values(self) -> tuple[Value, ...]:
-        """Of all presets that shipped; whoever has another one chose it."""
+        """All values that the parameter has had in earlier presets; any other value is the user's own."""
         return tuple(chain.from_iterable(self.values_by_version.values()))
 
     def get_value(self, results: int, preset: int) -> Value | None:
-        """What a preset, given by its number, had at some `RESULTS`; None: what it has today."""
+        """Return the value that a preset had at a `RESULTS` version, or None if it is today's value.
+
+        ``preset`` is an index into `PRESETS`.
+        """
         values = next(
             (values for last, values in sorted(self.values_by_version.items()) if results <= last), None
         )
@@ -83,7 +89,7 @@ FORMER_PARAMETERS: Mapping[str, FormerParameter] = {
     'worlds.margin."map.margin_per_year"': FormerParameter({12: ("0.5 to 1.5",)}),
     'worlds.word_of_mouth."leaving.heard"': FormerParameter({12: ("0 to 1.8",)}),
 }
-"""By path. Whoever changes or removes a constant or a range of a preset adds what it was."""
+"""Former values by parameter path. Add an entry whenever a preset's value or range is changed or removed."""
 
 ADDED_EFFECTS: tuple[Loc, ...] = (
     ("telling", "intensity"),
@@ -94,12 +100,15 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 
 
 def locate_effect_range(effect: Loc) -> Loc:
-    """Return where a behaviour has the uncertainty range of one of the `ADDED_EFFECTS`."""
+    """Return the location of the uncertainty range of one of the `ADDED_EFFECTS` in a behaviour."""
     return "worlds", "word_of_mouth", format_loc(effect)
 
 
 def with_added_effects(behaviour: Document, preset: Document) -> Document:
-    """Give a whole behaviour the `ADDED_EFFECTS` that it lacks, with the values and ranges of ``preset``."""
+    """Return a complete behaviour with any missing `ADDED_EFFECTS` copied from ``preset``.
+
+    Both the values and their uncertainty ranges are copied.
+    """
     data, marks = deepcopy(behaviour.data), dict(behaviour.marks)
     for effect in ADDED_EFFECTS:
         if get_nested(data, effect) is not None:
@@ -112,7 +121,7 @@ def with_added_effects(behaviour: Document, preset: Document) -> Document:
 
 
 def find_replacement(path: str) -> str:
-    """What does the work of a constant that is gone; empty for any other path."""
+    """Return the replacement for a removed parameter, or an empty string for any other path."""
     former = FORMER_PARAMETERS.get(path)
     return "" if former is None else former.replacement
 
@@ -120,13 +129,13 @@ def find_replacement(path: str) -> str:
 def find_outdated_defaults(
     behaviour: Mapping[str, Any], preset: Mapping[str, Any], number: int, results: int | None
 ) -> frozenset[Loc]:
-    """What a behaviour has from its preset, and the preset has otherwise today.
+    """Return the locations of a saved behaviour's preset values that have since changed in the preset.
 
     Parameters
     ----------
-    behaviour : as a run kept it, with every constant.
-    preset, number : the preset that it names, as it is today, and its place among the presets.
-    results : RESULTS of the version that kept it; None: those whose preset is most like it.
+    behaviour : the behaviour of a saved run, with every parameter.
+    preset, number : the current version of the behaviour's preset, and its index in `PRESETS`.
+    results : the RESULTS version that saved the run. If None, the version whose preset matches best is used.
     """
     known = behaviour.get("known")
     present: dict[Loc, FormerParameter] = {
@@ -154,7 +163,7 @@ def find_outdated_defaults(
 
 
 def has_all_sections(behaviour: object) -> bool:
-    """Whether a behaviour has every section, as the scenarios that runs keep."""
+    """Return whether a behaviour has every required section, as it does in a saved run's scenario."""
     sections = {
         name
         for name, field in Behaviour.model_fields.items()
@@ -166,13 +175,14 @@ def has_all_sections(behaviour: object) -> bool:
 
 
 def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, tuple[str, ...]]:
-    """A behaviour with what it lacks as its preset has it, and the paths of what it lacked."""
+    """Fill in a behaviour's missing parameters from its preset, and also return their paths."""
     missing = tuple(_find_missing_keys(behaviour.data, preset.data, ()))
     if not missing:
         return behaviour, ()
     data = _merge_with_preset(behaviour.data, preset.data)
     if isinstance(own := behaviour.data.get("worlds"), dict):
-        # Somebody's own unknowns go before new ones of the preset, but each is drawn by its place there.
+        # The user's uncertain parameters take priority over new ones from the preset. The preset's order is
+        # preserved, because a parameter's position determines its sampled value.
         uncertain = dict(islice(data["worlds"].items(), max(MAX_UNCERTAIN_PARAMETERS, len(own))))
         data["worlds"] = {
             name: uncertain[name] for name in preset.data["worlds"] if name in uncertain
@@ -182,7 +192,7 @@ def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, t
 
 
 def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> Iterator[Loc]:
-    """Locations of the constants of a preset that a behaviour does not have."""
+    """Yield the location of each parameter that the preset has and the behaviour lacks."""
     for key, value in preset.items():
         if not loc and key in METADATA_KEYS:
             continue
@@ -194,7 +204,7 @@ def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> I
 
 
 def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) -> dict[str, Any]:
-    """The behaviour's own values in its own order, then the preset's."""
+    """Merge a behaviour with its preset, with the behaviour's own values first and in their order."""
     combined = {
         key: _merge_with_preset(value, preset[key])
         if isinstance(value, dict) and isinstance(preset.get(key), dict)
@@ -207,7 +217,7 @@ def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) 
 
 
 def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
-    """A behaviour without some of its constants, and without sections that held nothing else."""
+    """Return a behaviour without the given parameters, and without the sections that this empties."""
 
     def prune(data: Any, loc: Loc) -> Any:
         if not isinstance(data, dict):
@@ -219,7 +229,7 @@ def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
 
 
 def find_unknown_keys(data: Any, model: type[BaseModel], loc: Loc = ()) -> Iterator[Loc]:
-    """Locations of the single values in a behaviour that its format does not know."""
+    """Yield the location of each value in a behaviour whose key is not in the schema."""
     for key, value in data.items() if isinstance(data, dict) else ():
         field = model.model_fields.get(key)
         inner = None if field is None else field.annotation

@@ -1,10 +1,10 @@
-"""Behaviours as input: a preset, a file or a mapping, read strictly and checked for what it means together.
+"""Loading and validation of behaviour parameters from a preset, a file or a mapping.
 
-What stands under ``behaviour:`` of a scenario is the name of a preset, the file of a behaviour, a mapping
-that names either and what to set in it, or a whole behaviour written out.
+A scenario's ``behaviour:`` can be the name of a preset, a behaviour file, a mapping that names one of these
+and overrides some values, or a complete behaviour written inline.
 
-Every constant of a behaviour as a list: its path, its value, what it means, and where it comes from. Sources
-are comments: a key beside every value would make the files three times as long.
+This module also lists the parameters of a behaviour with their path, value, meaning and source. Sources are
+read from YAML comments, because a separate key for each value would make the files three times as long.
 """
 
 from __future__ import annotations
@@ -55,16 +55,16 @@ from journeysim.market.parameters.former_presets import (
 
 DEFAULT_PRESET = "rules-of-thumb"
 PRESETS = (DEFAULT_PRESET, "evidence")
-"""Names of the behaviours that ship."""
+"""Names of the built-in behaviours."""
 CALIBRATED_PRESET_LABEL = gettext_noop("Rules of thumb, with the bank's own counts")
-"""What the default is called once a bank's own counts are in it."""
+"""Name of a behaviour that combines the default preset with a bank's own customer counts."""
 
 BEHAVIOUR_KEY = "behaviour"
-"""Key of a scenario under which a behaviour stands, and first word of the paths of patches to it."""
+"""The scenario key that holds the behaviour, which also begins the path of every patch to it."""
 
 _REMOVED_MESSAGE = gettext_noop("this constant no longer exists")
 _MAX_LISTED_PATHS = 3
-"""Constants that a warning names before it counts the rest."""
+"""Number of parameters that a warning lists by name before it gives a count of the rest."""
 _CHOICE_KEYS = ("preset", "file", "set")
 _BEHAVIOUR_KEYS = frozenset(Behaviour.model_fields)
 _FILE_SUFFIXES = (".yaml", ".yml")
@@ -72,51 +72,52 @@ _FILE_SUFFIXES = (".yaml", ".yml")
 
 @dataclass(frozen=True)
 class LoadedBehaviour:
-    """A behaviour, read and checked."""
+    """A validated behaviour, with the documents that it was loaded from."""
 
-    behaviour: Behaviour  # its constants
-    document: Document  # the same as plain data with places, changes made
-    base: Document  # the preset or file before any change; equal to ``document`` where nothing was changed
-    # of the preset or file, for the comments in it; empty where a scenario holds the behaviour itself
+    behaviour: Behaviour  # the validated parameters
+    document: Document  # the parameters as plain data with file positions, after all changes
+    base: Document  # the preset or file before any change; equal to ``document`` if nothing was changed
+    # text of the preset or file, for its source comments; empty for a behaviour that is inline in a scenario
     text: str = ""
-    preset: str = ""  # from which comes what the behaviour itself does not say; empty for a preset
-    warnings: tuple[Problem, ...] = ()  # about constants that it lacks or that are gone
+    preset: str = ""  # the preset that supplies missing parameters; empty for a preset itself
+    warnings: tuple[Problem, ...] = ()  # about missing or removed parameters
 
     @property
     def data(self) -> dict[str, Any]:
-        """Every constant as plain data that reads back as the same behaviour."""
+        """All parameters as plain data, from which the same behaviour can be loaded again."""
         data: dict[str, Any] = self.document.data
         return data
 
 
 @dataclass(frozen=True)
 class BehaviourSource:
-    """A behaviour as it was found, before it is checked."""
+    """A behaviour that has been read but not yet validated."""
 
-    base: Document  # as the preset, the file or the scenario has it
-    patches: tuple[Patch, ...] = ()  # what the mapping that names it sets, in order
+    base: Document  # as written in the preset, the file or the scenario
+    patches: tuple[Patch, ...] = ()  # the overrides under ``set``, in order
     text: str = ""  # see `LoadedBehaviour`
-    is_inline: bool = False  # it stands in the scenario itself
-    # preset, warnings: see `LoadedBehaviour`
+    is_inline: bool = False  # whether the behaviour is written in the scenario itself
+    # For ``preset`` and ``warnings``, see `LoadedBehaviour`.
     preset: str = ""
-    known: frozenset[str] = frozenset()  # constants that somebody entered or measured
+    known: frozenset[str] = frozenset()  # parameters that the user entered or measured
     warnings: tuple[Problem, ...] = ()
-    problems: tuple[Problem, ...] = ()  # what was wrong on the way; the rest can be checked all the same
+    problems: tuple[Problem, ...] = ()  # errors found while reading; the rest can still be validated
 
 
 def load_behaviour(value: Any = None, folder: str | Path | None = None) -> LoadedBehaviour:
-    """Read and check what stands under ``behaviour:`` of a scenario.
+    """Load and validate a behaviour, given in any form that a scenario's ``behaviour:`` accepts.
 
     Parameters
     ----------
-    value : a preset's name, a file ending in .yaml or .yml, a mapping ``{preset: NAME}`` or ``{file: PATH}``
-        with ``set: {path: value}`` beside it, or a whole behaviour as a mapping; None is the default preset.
-    folder : where a file is looked for; by default the working folder.
+    value : a preset name, a file name ending in .yaml or .yml, a mapping ``{preset: NAME}`` or ``{file:
+        PATH}`` with an optional ``set: {path: value}``, or a complete behaviour as a mapping. None selects
+        the default preset.
+    folder : the folder in which to look for a file; by default the working directory.
 
     Raises
     ------
     InputError
-        Something is wrong with it; all problems at once.
+        If the behaviour is invalid. All problems are reported together.
     """
     data = {} if value is None else {BEHAVIOUR_KEY: value}
     source, problems = find_behaviour(
@@ -130,55 +131,55 @@ def load_behaviour(value: Any = None, folder: str | Path | None = None) -> Loade
 def load_behaviour_document(
     document: Document, path: str | Path, problems: Iterable[Problem] = ()
 ) -> LoadedBehaviour:
-    """Check the file of a behaviour that was read.
+    """Validate a behaviour file that has already been parsed.
 
     Parameters
     ----------
-    document : its content.
-    path : the file, for the comments in it.
-    problems : what reading it found wrong; reported together with the rest.
+    document : the parsed content.
+    path : the file, which is read again for its source comments.
+    problems : errors found while parsing, which are reported together with any others.
 
     Raises
     ------
     InputError
-        Something is wrong with it; all problems at once.
+        If the behaviour is invalid. All problems are reported together.
     """
     return resolve_behaviour(_build_source(document, text=_read_text(path)), problems=problems)
 
 
 def is_behaviour(document: Document) -> bool:
-    """Whether a document is a behaviour rather than a scenario or a journey map."""
+    """Return whether a document is a behaviour rather than a scenario or a journey map."""
     data = document.data
     return isinstance(data, dict) and BEHAVIOUR_KEY in data and not {"scenario", "journey"} & data.keys()
 
 
 @functools.cache
 def load_preset(name: str) -> LoadedBehaviour:
-    """Return a behaviour that ships; ``name`` is one of `PRESETS`."""
+    """Load a built-in behaviour by its name, which must be one of `PRESETS`."""
     return resolve_behaviour(_read_preset(name))
 
 
 def default_behaviour() -> Behaviour:
-    """Return the behaviour of a scenario that names none."""
+    """Return the default behaviour, which applies when a scenario does not specify one."""
     return load_preset(DEFAULT_PRESET).behaviour
 
 
 def is_file_name(text: str) -> bool:
-    """Whether a text under ``behaviour:`` names a file rather than a preset."""
+    """Return whether the value of ``behaviour:`` is a file name rather than a preset name."""
     return text.lower().endswith(_FILE_SUFFIXES)
 
 
 def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Find the behaviour that a scenario names or holds, the default preset where it does neither.
+    """Read the behaviour that a scenario refers to or contains, or the default preset if it has none.
 
     Returns
     -------
-    the behaviour, None if there is none to be read; and what is wrong so far.
+    The behaviour (None if it cannot be read), and the problems found so far.
     """
     loc: Loc = (BEHAVIOUR_KEY,)
     value = get_nested(scenario.data, loc)
     if loc in scenario.refused:
-        # Reading the file has said what is wrong with it.
+        # The parser has already reported the problem.
         return None, []
     if value is None:
         return _read_preset(DEFAULT_PRESET), []
@@ -200,10 +201,10 @@ def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Pro
 
 
 def update_preset_values(scenario: Document) -> Document:
-    """A scenario that a run kept, without those constants of its preset that are others today.
+    """Remove outdated preset values from a saved run's scenario, so that the current ones apply.
 
-    It gets today's from the preset, as all that a behaviour lacks. What somebody chose stays, as does any
-    other scenario.
+    The removed parameters are filled in from the preset later, like any missing parameter. Values that the
+    user chose are preserved, and other scenarios are returned unchanged.
     """
     behaviour = scenario.part((BEHAVIOUR_KEY,))
     if not has_all_sections(behaviour.data):
@@ -222,18 +223,18 @@ def update_preset_values(scenario: Document) -> Document:
 def resolve_behaviour(
     source: BehaviourSource, patches: Iterable[Patch] = (), problems: Iterable[Problem] = ()
 ) -> LoadedBehaviour:
-    """Make changes to a behaviour that was found, and check it.
+    """Apply patches to a behaviour that has been read, and validate the result.
 
     Parameters
     ----------
-    source : see `find_behaviour`.
-    patches : changes after those that the source has itself, their paths as in a file of a behaviour.
-    problems : what was found wrong already; reported together with the rest.
+    source : the result of `find_behaviour`.
+    patches : changes to apply after the source's own, with paths relative to the behaviour.
+    problems : errors found earlier, which are reported together with any others.
 
     Raises
     ------
     InputError
-        A change leads nowhere or the behaviour is wrong; all problems at once.
+        If a patch has an unknown path or the behaviour is invalid. All problems are reported together.
     """
     mistakes = [*problems, *_prefix_paths(source.problems, source)]
     patches = (*source.patches, *patches)
@@ -257,7 +258,7 @@ def resolve_behaviour(
     else:
         wrong = frozenset()
     more = [*format_problems, *check_behaviour(document, wrong | document.refused)]
-    # With a change missing, the rest may be wrong where nobody made a mistake.
+    # If a patch failed, the rest of the file can look invalid even though the user made no mistake there.
     mistakes += _prefix_paths(
         (problem for problem in more if not failed or problem.file != source.base.file), source
     )
@@ -268,7 +269,7 @@ def resolve_behaviour(
 
 
 def _mark_known_parameters(document: Document, source: BehaviourSource, patches: Iterable[Patch]) -> Document:
-    """A behaviour with the constants that somebody entered, among those of which it has ranges."""
+    """Return a behaviour whose ``known`` key lists the uncertain parameters that the user has set."""
     uncertain = document.data.get("worlds")
     set_here = tuple(patch.path for patch in patches)
     ranges = uncertain.values() if isinstance(uncertain, dict) else ()
@@ -283,7 +284,7 @@ def _mark_known_parameters(document: Document, source: BehaviourSource, patches:
 
 
 def _with_replacement(problem: Problem, path: str) -> Problem:
-    """Say what does the work of a constant that a change still names."""
+    """Reword the error for a patch to a removed parameter so that it names the replacement."""
     replacement = find_replacement(path)
     return (
         replace(problem, problem=_REMOVED_MESSAGE, found="", hint=lazy_format("now {}", replacement))
@@ -293,7 +294,7 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
 
 
 def _describe_preset_value(loc: Loc) -> str:
-    """Say what the default preset has where a key is missing."""
+    """Return a hint for a missing key that gives its value in the default preset."""
     value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
         return lazy_format("a preset with `set` beside it needs only what differs")
@@ -307,7 +308,10 @@ def _read_preset(name: str) -> BehaviourSource:
 
 
 def _build_source(document: Document, text: str = "", *, is_inline: bool = False) -> BehaviourSource:
-    """A behaviour that somebody wrote, perhaps for an earlier version: a preset has what it does not say."""
+    """Prepare a user's behaviour for validation, filling in missing parameters from its preset.
+
+    The behaviour can have been written for an earlier version, so removed parameters are handled here too.
+    """
     data = document.data
     if not isinstance(data, dict):
         return BehaviourSource(document, text=text, is_inline=is_inline)
@@ -342,12 +346,12 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
     base = _read_preset(preset).base
     entered |= _find_entered_effects(data, base)
     if has_all_sections(data):
-        # A behaviour that is written in full keeps its meaning: effects that it lacks stay switched off, and
-        # none gets a range that it does not have.
+        # A complete behaviour keeps its meaning: effects that it lacks stay switched off, and they are not
+        # given uncertainty ranges.
         base = remove_parameters(base, frozenset(map(locate_effect_range, ADDED_EFFECTS)))
         document = with_added_effects(document, _read_preset(DEFAULT_PRESET).base)
     complete, missing = fill_from_preset(remove_parameters(document, frozenset(removed)), base)
-    # Older behaviours were used without the models that these ranges belong to.
+    # Older behaviours predate the models that these ranges belong to, so no warning is needed.
     missing = tuple(path for path in missing if MODEL_PATH_PREFIX not in path)
     if missing and "preset" not in data:
         problem = lazy_format("taken from today's preset {}: {}", preset, _format_paths(missing))
@@ -356,7 +360,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
-    """Return the `ADDED_EFFECTS` that the user has entered, even with the value of the other preset."""
+    """Return the paths of the `ADDED_EFFECTS` that the user has set, even to the other preset's value."""
     return frozenset(
         format_loc(loc)
         for loc in ADDED_EFFECTS
@@ -366,7 +370,10 @@ def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozense
 
 
 def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
-    """Constants of a behaviour that no preset has or had: a copied preset is no knowledge."""
+    """Return the paths of the parameters whose values differ from every current and former preset.
+
+    A value that was copied from a preset does not count as known.
+    """
     presets = [_read_preset(name).base.data for name in PRESETS]
 
     def find_entered(section: Mapping[str, Any], loc: Loc) -> Iterator[str]:
@@ -383,14 +390,14 @@ def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
 
 
 def _format_paths(paths: Sequence[str]) -> str:
-    """The first of some constants, and how many more there are."""
+    """Format the first few parameter paths as a list, followed by a count of the rest."""
     more = len(paths) - _MAX_LISTED_PATHS
     listed = ", ".join(paths[:_MAX_LISTED_PATHS])
     return lazy_format("{} and {} more", listed, more) if more > 0 else listed
 
 
 def _find_preset_by_title(name: object) -> str:
-    """The preset that a behaviour was made from, by its name; the default where none has that name."""
+    """Return the name of the preset with the given title, or the default preset if none matches."""
     return next(
         (preset for preset in PRESETS if _read_preset(preset).base.data[BEHAVIOUR_KEY] == name),
         DEFAULT_PRESET,
@@ -400,7 +407,7 @@ def _find_preset_by_title(name: object) -> str:
 def _read_behaviour_choice(
     scenario: Document, loc: Loc, value: dict[str, Any]
 ) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Find what a mapping ``{preset | file, set}`` names."""
+    """Read the behaviour that a mapping with ``preset`` or ``file``, and optionally ``set``, selects."""
     problems = [
         make_problem(scenario, (*loc, key), "unknown key", "", suggest_name(key, _CHOICE_KEYS), key=True)
         for key in value
@@ -430,7 +437,7 @@ def _read_behaviour_choice(
 def _read_preset_or_file(
     scenario: Document, loc: Loc, name: str, *, is_file: bool
 ) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Find a preset by its name, or read a file."""
+    """Read a behaviour from a named preset or from a file."""
     if not is_file:
         if name in PRESETS:
             return _read_preset(name), []
@@ -454,7 +461,7 @@ def _read_preset_or_file(
 
 
 def _read_text(path: str | Path) -> str:
-    """Text of a file that was read already; empty if it cannot be read again, as of a pipe."""
+    """Return the text of a file, or an empty string if it cannot be read again (as with a pipe)."""
     try:
         return Path(path).read_text(encoding="utf-8-sig", errors="replace")
     except OSError:
@@ -462,7 +469,7 @@ def _read_text(path: str | Path) -> str:
 
 
 def _prefix_paths(problems: Iterable[Problem], source: BehaviourSource) -> list[Problem]:
-    """Name paths as the scenario does, where a problem lies in the scenario and not in a behaviour's file."""
+    """Prefix ``behaviour.`` to the paths of problems that are in the scenario, not a behaviour file."""
     return [
         replace(problem, path=f"{BEHAVIOUR_KEY}.{problem.path}" if problem.path else BEHAVIOUR_KEY)
         if source.is_inline or problem.file != source.base.file
@@ -473,7 +480,7 @@ def _prefix_paths(problems: Iterable[Problem], source: BehaviourSource) -> list[
 
 NO_SOURCE = "no source given"
 OVERRIDE_SOURCE = gettext_noop("set here; {} in the preset {}")
-"""Source of a value that a scenario holds itself and that is not the preset's."""
+"""Source text for an inline value that differs from the preset's."""
 
 _QUOTED_PATTERN = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')""")
 _COMMENT_PATTERN = re.compile(r"(?:^|\s)#\s*(.*?)\s*$")
@@ -481,28 +488,28 @@ _COMMENT_PATTERN = re.compile(r"(?:^|\s)#\s*(.*?)\s*$")
 
 @dataclass(frozen=True)
 class BehaviourParameter:
-    """One constant of a behaviour."""
+    """One behaviour parameter, with its value, meaning and source."""
 
     path: str  # such as ``telling.told_bad``
-    value: float | str  # as a file of a behaviour writes it: a number, a word, or a duration with its unit
-    meaning: str  # what the format says of it
+    value: float | str  # as written in a behaviour file: a number, a word, or a duration with its unit
+    meaning: str  # the description from the schema
     source: str = ""  # comment on its line in the preset or file; see `parse_source_comments`
 
     @property
     def text(self) -> str:
-        """The value as a table shows it."""
+        """The parameter's value, formatted for a table."""
         return preview_value(self.value)
 
 
 def list_parameters(
     behaviour: Behaviour, sources: Mapping[str, str] | None = None
 ) -> tuple[BehaviourParameter, ...]:
-    """Return every constant of a behaviour, in the order of the format.
+    """Return every parameter of a behaviour, in the order of the schema.
 
     Parameters
     ----------
-    behaviour : any.
-    sources : where constants come from, by path; one that is missing says that no source was given.
+    behaviour : the behaviour to list.
+    sources : the source of each parameter, by path. Parameters without an entry get `NO_SOURCE`.
     """
     sources = sources or {}
     return tuple(
@@ -512,10 +519,11 @@ def list_parameters(
 
 
 def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
-    """Return where each constant of a behaviour comes from, before changes, by path.
+    """Return the source of each parameter of a behaviour, by path, ignoring any patches.
 
-    For a behaviour that a scenario holds itself, as a resolved scenario does, the comments are gone; what it
-    has in common with the preset of its name keeps that preset's source, and the rest says what that has.
+    An inline behaviour, such as that of a resolved scenario, has no source comments. If it has a preset's
+    name, values that match the preset get the preset's source, and the others are reported with the preset's
+    value.
     """
     preset_sources = find_parameter_sources(load_preset(loaded.preset)) if loaded.preset else {}
     if loaded.text:
@@ -524,7 +532,7 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
             for path in preset_sources
             if loaded.base.where(tuple(path.split("."))).file != loaded.base.file
         }
-        default = load_preset(DEFAULT_PRESET)  # where switched-off effects come from
+        default = load_preset(DEFAULT_PRESET)  # the source of the effects that are switched off
         preset_sources |= {
             format_loc(loc): find_parameter_sources(default)[format_loc(loc)]
             for loc in ADDED_EFFECTS
@@ -543,7 +551,7 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
 
 
 def is_modified_preset(loaded: LoadedBehaviour) -> bool:
-    """Whether a behaviour by the name of a preset differs from what that preset has, or once had."""
+    """Return whether a behaviour has a preset's name but values that the preset has never had."""
     preset = load_preset(_find_preset_by_title(loaded.behaviour.behaviour)).behaviour
     return preset.behaviour == loaded.behaviour.behaviour and any(
         parameter.value != shipped.value
@@ -556,7 +564,7 @@ def is_modified_preset(loaded: LoadedBehaviour) -> bool:
 
 
 def _describe_source(parameter: BehaviourParameter, value: float | str, preset: str) -> str:
-    """Source of a value that stands in a scenario, beside the constant that the preset has."""
+    """Return the source text for an inline value, by comparing it with the preset's parameter."""
     if value == parameter.value:
         return parameter.source
     former = FORMER_PARAMETERS.get(parameter.path)
@@ -566,16 +574,16 @@ def _describe_source(parameter: BehaviourParameter, value: float | str, preset: 
 
 
 def parse_source_comments(document: Document, text: str) -> dict[str, str]:
-    """Read where constants come from out of the comments at the ends of their lines.
+    """Read each parameter's source from the comment at the end of its line in a behaviour file.
 
     Parameters
     ----------
-    document : the behaviour, with places.
-    text : what it was read from.
+    document : the parsed behaviour, with file positions.
+    text : the text from which the document was parsed.
 
     Returns
     -------
-    the comment of each value by path; a value without one has that of the key it stands under, if any.
+    The comment of each value, by path. A value without a comment inherits that of its parent key, if any.
     """
     lines = text.splitlines()
     comments: dict[str, str] = {}
@@ -605,7 +613,7 @@ def _is_duration(field: FieldInfo) -> bool:
 
 
 def _read_comment(document: Document, loc: Loc, lines: list[str]) -> str:
-    """Return the comment at the end of the line that a value, or the key of a block, stands in."""
+    """Return the comment at the end of the line that contains a value or the key of a block."""
     place = document.where(loc)
     if not loc or place.file != document.file or not 0 < place.line <= len(lines):
         return ""

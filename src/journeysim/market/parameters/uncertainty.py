@@ -1,8 +1,8 @@
-"""Plausible worlds: in a market each replication draws its own values of what nobody knows.
+"""Parameter uncertainty: each replication of a market samples its own values of the uncertain parameters.
 
-Which numbers those are, and between what they lie, stands in the preset under ``worlds``. What somebody has
-entered or measured is known and stays. All options of a replication live in the same world, so that their
-differences hold luck and ignorance.
+The preset lists these parameters and their ranges under ``worlds``. A value that the user has entered or
+measured counts as known and is not sampled. All options in a replication share one parameter sample, so the
+spread of their differences reflects both Monte Carlo noise and parameter uncertainty.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ if TYPE_CHECKING:
     from journeysim.market.settings import MarketOption
 
 SamplingMethod = Literal["spread", "random", "none"]
-"""How worlds are drawn: spread evenly over what is plausible, each for itself, or not at all."""
+"""The sampling method: a Latin hypercube (``spread``), independent draws (``random``) or no sampling."""
 
 HYPERCUBE_SIZE = 16
-"""Worlds that together are spread evenly."""
+"""Number of replications that make up one Latin hypercube."""
 _LOG_SCALE_RATIO = 3.0
-"""Ranges whose ends differ by more than this factor are drawn evenly in their logarithm."""
+"""A range whose ends differ by more than this factor is sampled log-uniformly."""
 _MAP_PREFIX = "map."
 _ARRIVALS, _SERVICE, _MARGIN = "arrivals", "service", "margin_per_year"
 
@@ -38,11 +38,11 @@ _HYPERCUBE_RANKS = (
     "a8b8ebf107276404", "5e596f758690d0fb", "d70eb34619f528a1", "449f32829d54fc43",
     "ecf50754236c8ddc", "1f6490c3d2a83a75", "962019d77feeb650", "20a3ca00ba7b45c7",
 )  # fmt: skip
-"""The place of each of 16 numbers in its range, in sixteenths: a world in each row.
+"""The Latin hypercube: one row per replication, with the rank (0 to 15) of each parameter as a hex digit.
 
-A Latin hypercube on a Hadamard matrix: every place is taken once, and no two numbers go together
-(correlations below .04; the last one, which only somebody's own unknown needs, .29 at most with the others).
-Sixteen Sobol points in so many dimensions have correlations up to .95.
+The design is based on a Hadamard matrix. Each rank occurs once in each column, and the columns are nearly
+uncorrelated (below 0.04). The last column, which is needed only for a user's own uncertain parameter, has
+correlations of up to 0.29. By comparison, 16 Sobol points in 16 dimensions have correlations of up to 0.95.
 """
 
 Model = TypeVar("Model", bound=BaseModel)
@@ -50,13 +50,15 @@ Model = TypeVar("Model", bound=BaseModel)
 
 @dataclass(frozen=True)
 class UncertainParameter:
-    """A number that nobody knows, or several that go together.
+    """An uncertain parameter, or a group of parameters that are sampled at the same quantile.
 
     Attributes
     ----------
-    name : as the preset calls it.
-    number : its place among those of the preset, so that entering one leaves the others as they were.
-    ranges : both ends, by path of a constant, or of a factor on the map's numbers below ``map``.
+    name : the name under ``worlds`` in the preset.
+    number : the position in the preset's list, so that fixing one parameter does not change the others'
+        samples.
+    ranges : the two ends of each range, by parameter path. Paths under ``map`` are factors on the journey
+        map's values.
     """
 
     name: str
@@ -64,7 +66,7 @@ class UncertainParameter:
     ranges: Mapping[str, tuple[float, float]]
 
     def compute_values(self, quantile: float) -> dict[str, float]:
-        """Values by path at a place between the ends, 0 to 1."""
+        """Return each parameter's value, by path, at a quantile (0 to 1) of its range."""
         return {
             path: (_interpolate_factor if path.startswith(_MAP_PREFIX) else _interpolate)(*ends, quantile)
             for path, ends in self.ranges.items()
@@ -72,7 +74,7 @@ class UncertainParameter:
 
 
 def list_uncertain_parameters(option: MarketOption) -> tuple[UncertainParameter, ...]:
-    """What nobody knows of an option, its own settings left out."""
+    """Return the uncertain parameters of an option, excluding those that the user has set."""
     behaviour, form = option.behaviour, option.market.word_of_mouth
     known = {*behaviour.known, *(f"{_MAP_PREFIX}{name}" for name in _find_known_map_values(option))}
     known |= {
@@ -94,7 +96,7 @@ def list_uncertain_parameters(option: MarketOption) -> tuple[UncertainParameter,
 
 
 def is_in_use(path: str, form: WordOfMouthForm) -> bool:
-    """Return False for a parameter of a word-of-mouth model that the scenario does not use."""
+    """Return whether a parameter is in use, which is false only for unused word-of-mouth models."""
     return (
         not path.startswith(MODEL_PATH_PREFIX)
         or path.removeprefix(MODEL_PATH_PREFIX).partition(".")[0] in form.sections
@@ -104,7 +106,10 @@ def is_in_use(path: str, form: WordOfMouthForm) -> bool:
 def apply_parameter_sample(
     options: Sequence[MarketOption], baseline: int, seed: int, replication: int, method: SamplingMethod
 ) -> tuple[tuple[MarketOption, ...], dict[str, float]]:
-    """All options as they are in the world of a replication, and what was drawn for the baseline, by name."""
+    """Sample the uncertain parameters for one replication and apply them to all options.
+
+    Returns the modified options, and the baseline's sampled values by name.
+    """
     if method == "none":
         return tuple(options), {}
     quantiles = _sample_quantiles(seed, replication, method)
@@ -148,7 +153,7 @@ def apply_parameter_sample(
             banks=(replace(ours, branches=branches), *rivals),
             word_of_mouth=_replace_values(form.model_copy(update=form.sections), model_changes),
         )
-        vars(market)["timeline"] = option.market.timeline  # the days are the same
+        vars(market)["timeline"] = option.market.timeline  # sampling does not change the calendar
         return replace(option, market=market, behaviour=_replace_values(option.behaviour, changes))
 
     return tuple(map(apply_sample, options)), sample
@@ -161,10 +166,10 @@ def _interpolate(low: float, high: float, quantile: float) -> float:
 
 
 def _interpolate_factor(low: float, high: float, quantile: float) -> float:
-    """A factor on a number of the map, which is what it is in the mean of all worlds.
+    """Return the factor on a journey map value at a quantile, skewed so that its mean is 1.
 
-    The mean of ``place ** n`` is 1 / (n + 1); with ends as far below 1 as above it, n is 1, an even range. A
-    range without 1 says that the map's number is too low or too high.
+    The mean of ``quantile ** n`` is 1 / (n + 1). If the ends are equally far from 1, then n is 1 and the
+    distribution is uniform. A range that excludes 1 means that the map's value is biased, and is not skewed.
     """
     if (low - 1) * (high - 1) >= 0:
         return _interpolate(low, high, quantile)
@@ -172,10 +177,11 @@ def _interpolate_factor(low: float, high: float, quantile: float) -> float:
 
 
 def _sample_quantiles(seed: int, replication: int, method: SamplingMethod) -> list[float]:
-    """Where each number lies in its range in a replication, 0 to 1.
+    """Return the quantile (0 to 1) of each uncertain parameter in one replication.
 
-    Another seed has other worlds, spread as evenly: its own order of the rows, and of the columns. The next
-    sixteen mirror the first, so that 32 have none of the mean's odd errors.
+    Each seed permutes the rows and columns of the Latin hypercube, which gives different but equally well
+    stratified samples. Every second block of 16 replications is antithetic to the block before, so odd-order
+    errors in the mean cancel over 32 replications.
     """
     draw_id = DrawId.of(np.arange(len(_HYPERCUBE_RANKS)), 0, np.zeros(len(_HYPERCUBE_RANKS), dtype=np.int64))
     if method == "random":
@@ -190,7 +196,7 @@ def _sample_quantiles(seed: int, replication: int, method: SamplingMethod) -> li
 
 
 def _find_known_map_values(option: MarketOption) -> Iterator[str]:
-    """Numbers of the map that were entered or measured."""
+    """Yield the names of the journey map values that were entered or measured rather than assumed."""
     branches = option.market.banks[0].branches
     journeys = [branch.journey for branch in branches]
     for name in (_ARRIVALS, _SERVICE, _MARGIN):
@@ -199,7 +205,10 @@ def _find_known_map_values(option: MarketOption) -> Iterator[str]:
 
 
 def _scale_map(journey: Journey, factors: Mapping[str, float], maps: dict[int, Journey]) -> Journey:
-    """A map with its numbers multiplied; the same map comes back for the same one, as options share luck."""
+    """Return a journey map with its arrivals, service times and margins multiplied by sampled factors.
+
+    Results are cached in ``maps``, so options that share a map also share the scaled map and its draws.
+    """
     if not factors:
         return journey
     if id(journey) not in maps:
@@ -227,14 +236,14 @@ def _scale_map(journey: Journey, factors: Mapping[str, float], maps: dict[int, J
 
 
 def _scale_durations(distribution: Distribution, data: dict[str, Any], factor: float) -> Distribution:
-    """A distribution with its durations multiplied; observed ones are as they were."""
+    """Return a distribution with its durations scaled by a factor, unless it uses empirical data."""
     if factor == 1 or any(part.empirical is not None for _, part in distribution.walk()):
         return distribution
     return Distribution.model_validate(scale_distribution(distribution, data, factor))
 
 
 def _replace_values(model: Model, changes: Mapping[str, float]) -> Model:
-    """A model with other values at some paths."""
+    """Return a copy of a pydantic model with new values at the given dotted paths."""
     own: dict[str, Any] = {}
     deeper: dict[str, dict[str, float]] = {}
     for path, value in changes.items():

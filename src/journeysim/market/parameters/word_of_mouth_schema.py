@@ -1,4 +1,4 @@
-"""Scenario keys ``market.word_of_mouth``, ``market.events`` and ``market.programmes``."""
+"""The schema of the scenario keys ``market.word_of_mouth``, ``market.events`` and ``market.programmes``."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _MAX_MONTHS = 600
 
 
 class ThresholdForm(StrictModel):
-    """Complex contagion: people believe a story only when several different people have said the same."""
+    """Settings of the threshold model, in which people believe a story only from several senders."""
 
     contacts: PositiveCount = Field(
         2,
@@ -83,7 +83,7 @@ class ReviewsForm(StrictModel):
 
 
 class WordOfMouthForm(StrictModel):
-    """How stories about banks spread."""
+    """Settings for word of mouth: the model of how stories spread, and optional online reviews."""
 
     model: Literal["cascade", "threshold", "well_mixed", "none"] = Field(
         "cascade",
@@ -115,7 +115,7 @@ class WordOfMouthForm(StrictModel):
 
     @property
     def sections(self) -> dict[str, ThresholdForm | ReviewsForm]:
-        """Parameters of the models in use, by key."""
+        """The settings of the word-of-mouth models that are in use, by scenario key."""
         threshold = (self.threshold or ThresholdForm.model_construct()) if self.model == "threshold" else None
         sections = {"threshold": threshold, "reviews": self.reviews}
         return {key: form for key, form in sections.items() if form is not None}
@@ -150,7 +150,7 @@ _DEFAULT_REFERRED_CHURN = 0.82
 
 
 class Programme(StrictModel):
-    """A retention or marketing programme of our bank alone. It has exactly one effect."""
+    """A retention or marketing programme of our bank, with exactly one effect."""
 
     churn: NonNegative | None = Field(
         None,
@@ -225,5 +225,5 @@ class Programme(StrictModel):
 
     @property
     def size(self) -> float:
-        """The value of that key."""
+        """The size of the programme's effect, such as the value of ``win_back``."""
         return float(getattr(self, self.effect))

@@ -1,1 +1,1 @@
-"""A replication of the market over its horizon: the monthly loop, its records, money and metrics."""
+"""One replication of the market over its horizon: the monthly loop, its records, cash flows and metrics."""

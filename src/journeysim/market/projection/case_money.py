@@ -1,4 +1,4 @@
-"""The value of outcomes and the cost of steps in a market, and the months that slow cases need."""
+"""The cash flow from case outcomes and step costs in a market, and the warm-up that slow cases need."""
 
 from __future__ import annotations
 
@@ -20,29 +20,30 @@ _DAYS_PER_MONTH = 365.25 / MONTHS_PER_YEAR
 
 @dataclass(frozen=True)
 class CaseCashFlow:
-    """Outcome values less step costs in each simulated month; both of shape (months,)."""
+    """The value of case outcomes minus the cost of steps in each simulated month, shape (months,)."""
 
-    realised: FloatArray  # of the outcomes reached and the steps taken in the month
-    # what the cases that are open will still bring. By Little's law, this is the daily flow of money times
-    # the age of the case that it belongs to.
+    realised: FloatArray  # from the outcomes reached and the steps taken in the month
+    # the future cash flow of the cases that are still open. By Little's law, this is the daily cash flow
+    # times the age of the case that it belongs to.
     pending: FloatArray
 
     @classmethod
     def from_totals(cls, months: Sequence[CaseTotals]) -> CaseCashFlow:
-        """Take the money from the sums of each month's cases."""
+        """Build the cash flow from each month's case totals."""
         return cls(
             np.array([month.value - month.step_cost for month in months]),
             np.array([month.value_days - month.step_cost_days for month in months]) / _DAYS_PER_MONTH,
         )
 
     def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
-        """Return the cash of each of `NPV_MONTHS` months; the last includes the cases that are still open.
+        """Return the monthly cash flow over `NPV_MONTHS` months, with open cases added to the last month.
 
-        Without these, a faster decision would seem to create sales, although it only brings them forward.
+        Without the open cases, a faster decision would seem to create sales when it only brings them forward.
 
         Parameters
         ----------
-        in_force : shape (`NPV_MONTHS`,), how far the option's changes hold in each month, from 0 to 1.
+        in_force : shape (`NPV_MONTHS`,), the extent to which the option's changes apply in each month, 0 to
+            1.
         """
         if len(self.realised) >= NPV_MONTHS:
             cash, still_open = (
@@ -59,17 +60,17 @@ class CaseCashFlow:
 
 
 def count_case_warm_up_months(market: Market) -> int:
-    """Return the months that the slowest need of any bank takes to reach its steady state."""
+    """Return the number of months that the slowest type of case at any bank takes to reach steady state."""
     maps = (journey for bank in range(len(market.banks)) for journey in _iter_maps(market, bank))
     days = max(map(count_warm_up_days, maps), default=0)
     return ceil(days / _DAYS_PER_MONTH)
 
 
 def has_unsettled_cases(option: Market, baseline: Market) -> bool:
-    """Return whether the money of an option's cases cannot be extrapolated from its last simulated months.
+    """Return whether an option's case cash flow has not settled enough to be extrapolated.
 
-    After a change, the cases that began before it still end for a while. A shorter delay, for example, brings
-    a single wave of successes, which must not be carried forward as a monthly gain.
+    After a change, cases that began earlier keep closing for a while. A shorter delay, for example, causes a
+    single wave of successes, which must not be carried forward as a monthly gain.
     """
     maps = (*_iter_maps(option, OURS), *_iter_maps(baseline, OURS))
     if option is baseline or not any(has_outcome_values(each) or _has_step_costs(each) for each in maps):

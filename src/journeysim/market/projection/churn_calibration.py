@@ -22,13 +22,13 @@ from journeysim.market.settings import MONTHS_PER_YEAR, Market
 
 _MAX_PILOT_RUNS = 3
 _RETENTION_TOLERANCE = 0.015
-"""Error in the retained share below which the correction needs no further pilot run to confirm it."""
+"""Error in the retained share below which a correction needs no further pilot run."""
 _MAX_FACTOR = 3.0
-"""Limit of one correction, for segments whose churn hardly responds, as under a custom hazard."""
+"""Limit on a single correction, for segments whose churn barely responds (as under a custom hazard)."""
 
 
 def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> None:
-    """Scale the frozen constants so that the baseline loses what `churn_per_year` says; changes ``baseline``."""
+    """Rescale the baseline's churn hazards in place so that each segment matches `churn_per_year`."""
     market, state = baseline.market, baseline.state
     numbers = [market.segments.index(name) for name in market.churn_per_year]
     segments = [number for number in numbers if baseline.initial_customers[number]]
@@ -60,7 +60,7 @@ def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> No
 
 
 def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> OptionState:
-    """Return a copy of the baseline after some months of the horizon."""
+    """Simulate a copy of the baseline for the first months of the horizon, and return the copy."""
     pilot = baseline.fork(replace(baseline.spec, market=_remove_future_changes(baseline.market)))
     timeline = baseline.market.timeline
     for month in range(timeline.horizon, timeline.horizon + months):
@@ -69,7 +69,10 @@ def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> Op
 
 
 def _remove_future_changes(market: Market) -> Market:
-    """Return the market without events, new rivals and later programmes, which today's churn excludes."""
+    """Return the market without events, new rivals and future programmes.
+
+    Today's churn rate does not include their effects.
+    """
     return replace(
         market,
         events={},

@@ -1,4 +1,4 @@
-"""Whom an option's branches and hours suit no longer, and who joins us in it."""
+"""Changes that an option makes at the start of a month: prices, access to branches and new customers."""
 
 from __future__ import annotations
 
@@ -17,13 +17,14 @@ from journeysim.market.dynamics.visit_demand import compute_visit_frequency
 from journeysim.units import FloatArray, IntArray
 
 OTHER_BRANCH_DISTANCE = 0.4
-"""How far customers of a closed branch have to another one of ours, where 1 is too far: assumption."""
+"""Assumption: the distance from a closed branch to another of our branches, where 1 is too far to go."""
 
 
 def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -> None:
-    """Make people of other banks our customers as a month of the horizon begins, each as likely as any other.
+    """Move an option's ``new_customers`` from rivals to our bank at the start of a horizon month.
 
-    Everybody has the same luck in all options: where more people join, those of the others are among them.
+    Every rival customer within reach is equally likely to be chosen. Because of common random numbers, an
+    option with more new customers includes the people who join in an option with fewer.
     """
     state, count = option.state, option.spec.joiners_by_month[month]
     if count == 0:
@@ -38,18 +39,18 @@ def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -
         option.trace.moves.append(
             {"month": month, "left": joining[:0], "reason": joining[:0], "joined": joining}
         )
-    # Options have the array in common until somebody joins.
+    # Options share this array until somebody joins, so copy it before writing.
     option.new_customers = option.new_customers.copy()
     option.new_customers[month] = np.bincount(state.segment[joining], minlength=len(option.market.segments))
 
 
 def update_prices_and_access(option: OptionState, streams: RandomStreams, month: int, elapsed: int) -> None:
-    """Set what customers pay in a month, and let those stay away whom it does not suit; changes ``option``.
+    """Update ``option`` with a month's prices and with which customers can still use our branches.
 
     Parameters
     ----------
-    month : its number, from the start of the burn-in.
-    elapsed : months since options began.
+    month : the month, counted from the start of the warm-up.
+    elapsed : the month, counted from the start of the horizon.
     """
     if option.baseline_market is not None:
         option.log_price_ratio = np.log(option.market.prices_beside(option.baseline_market, elapsed))
@@ -61,11 +62,13 @@ def update_prices_and_access(option: OptionState, streams: RandomStreams, month:
 
 
 def _update_distances(option: OptionState, streams: RandomStreams, month: int, *, is_permanent: bool) -> None:
-    """Find whom an option's branches and hours suit no longer, or newly; the first no longer come.
+    """Mark the people for whom an option's branches and hours become more or less convenient.
+
+    Customers for whom they are no longer convenient stop visiting.
 
     Parameters
     ----------
-    is_permanent : whether this is so in all months.
+    is_permanent : whether the change applies to all months.
     """
     branches, state, segments = option.get_our_branches(), option.state, len(option.market.segments)
     reschedule_share = option.behaviour.choosing.another_time
@@ -80,12 +83,12 @@ def _update_distances(option: OptionState, streams: RandomStreams, month: int, *
             if closed[number] and not option.has_closed:
                 visits = visits.beside_another_branch(reschedule_share)
             retained_share[number] = np.minimum(visits.ratio, 1.0)
-            # Others come in place of those whom the new hours do not suit.
+            # Added visits first replace those of the customers whom the new hours do not suit.
             new = np.maximum(visits.added - visits.lost, 0.0)
             more = np.divide(new, visits.usual, out=np.zeros(segments), where=visits.usual > 0)
             added[number] = (1 - reschedule_share) * more
     if np.count_nonzero(build_choice_set(option, 0).is_open) < 2:
-        retained_share[:], added[:] = 1.0, 0.0  # there is nowhere else to go
+        retained_share[:], added[:] = 1.0, 0.0  # there is no other bank to go to
     if (retained_share == 1).all() and not added.any() and not closed.any():
         if option.distance.any():
             option.distance = np.zeros_like(option.distance)
@@ -107,7 +110,7 @@ def _update_distances(option: OptionState, streams: RandomStreams, month: int, *
 
 
 def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None:
-    """Let customers of branches that close come to the next that stays open, in the order of the file."""
+    """Redirect the customers of each closing branch to the next open branch, in scenario order."""
     for number, branch in enumerate(branches):
         others = (*branches[number:], *branches[:number])
         still_open = (other for other in others if not other.demand.has_closed(month))
@@ -116,7 +119,7 @@ def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None
 
 
 def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) -> DisplacedCustomers:
-    """Customers of a closed branch as they come to another one."""
+    """Return the customers of a closed branch, with their visit rate rescaled for another branch."""
     closed_visits, other_visits = closed.demand.total_visits, other.demand.total_visits
     assert closed_visits is not None
     assert other_visits is not None
@@ -133,7 +136,10 @@ def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) 
 
 
 def compute_visit_ratio(option: OptionState) -> FloatArray:
-    """How often a customer comes for each time on the baseline, shape (segments,) or (months, segments)."""
+    """Return an option's visits per customer relative to the baseline.
+
+    The shape is (segments,) or (months, segments).
+    """
     baseline_visits, option_visits = np.zeros((2, len(option.market.segments)))
     if all(branch.demand.is_unchanged for branch in option.get_our_branches()):
         return np.ones_like(baseline_visits)
@@ -154,7 +160,7 @@ def compute_visit_ratio(option: OptionState) -> FloatArray:
 
 
 def _rank_within_cells(cell: IntArray, streams: RandomStreams) -> FloatArray:
-    """Place of each person among those of the same cell, from 0 to 1 and in an order by luck."""
+    """Return a random rank for each person among the people in the same cell, scaled from 0 to 1."""
     order = np.lexsort((_draw_uniforms(np.arange(cell.size), "stays away", streams), cell))
     size = np.bincount(cell)
     before = np.cumsum(size) - size

@@ -20,15 +20,16 @@ from journeysim.units import FloatArray
 def compute_lifetime_values(
     projection: Projection, ledger: CustomerLedger, perceived: FloatArray
 ) -> FloatArray:
-    """Return the lifetime value of a customer who is there at the start, shape (segments,).
+    """Return the lifetime value of one of today's customers in each segment, shape (segments,).
 
     After the simulated months, churn is that of the baseline's last year plus the option's recent difference,
-    as far as the option is still in force. Margins after the third year are those of the third year.
+    to the extent that the option still applies. Margins after the third year are those of the third year.
 
     Parameters
     ----------
     ledger : the option's customers and margins over `NPV_MONTHS` months.
-    perceived : shape (`NPV_MONTHS`,), how far customers act on the option's changes in each month, 0 to 1.
+    perceived : shape (`NPV_MONTHS`,), the extent to which customers respond to the option's changes in each
+        month, 0 to 1.
     """
     baseline = projection.baseline or projection
     rules, churn = projection.option_state.behaviour.money, _compute_monthly_churn(projection)
@@ -47,7 +48,7 @@ def compute_lifetime_values(
 
 
 def _compute_monthly_churn(projection: Projection) -> FloatArray:
-    """Return the churn of the initial customers, shape (simulated months, segments)."""
+    """Return the monthly churn rate of the initial customers, shape (simulated months, segments)."""
     segments = projection.option_state.market.segments
     after = np.array(
         [[month.values["segment", name, "retained"] for name in segments] for month in projection.months]
@@ -57,7 +58,7 @@ def _compute_monthly_churn(projection: Projection) -> FloatArray:
 
 
 def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
-    """Return 1 for each of `NPV_MONTHS` months in which other programmes run than on the baseline."""
+    """Return 1 for each of `NPV_MONTHS` months whose programmes differ from the baseline's, otherwise 0."""
     if market.programmes == baseline.programmes:
         return np.zeros(NPV_MONTHS)
     option_active, baseline_active = (
@@ -73,13 +74,16 @@ def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
 
 
 def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
-    """Continue monthly values to `LIFETIME_MONTHS` months with the mean of their last year."""
+    """Extend a monthly series to `LIFETIME_MONTHS` months with the mean of its last year."""
     shape = (LIFETIME_MONTHS - len(monthly), *monthly.shape[1:])
     return np.concatenate([monthly, np.broadcast_to(monthly[-MONTHS_PER_YEAR:].mean(axis=0), shape)])
 
 
 def _compute_ageing_factor(baseline: Projection) -> FloatArray:
-    """Return the factor by which a spread lowers churn after the horizon, shape (later months, segments)."""
+    """Return the factor by which churn falls after the horizon as high-risk customers leave first.
+
+    The shape is (later months, segments).
+    """
     option, simulated = baseline.option_state, len(baseline.months)
     factor = np.ones((LIFETIME_MONTHS - simulated, len(option.market.segments)))
     if option.state.propensity is not None:

@@ -1,9 +1,9 @@
 """The NPV of events, programmes and slow cases, from a second simulation of all 36 months.
 
-The NPV of other options is extrapolated from their last simulated months (`money.rates_ahead`). That does not
-work for a story that is still spreading or already fading, nor for a programme with dates or delays: from 12
-months it missed the NPV of a viral story by about 30%. So these options and the baseline are simulated again
-over `NPV_MONTHS` months, and only the NPV is taken from that simulation.
+The NPV of other options is extrapolated from their last simulated months (`money.extrapolate_rates`). That
+does not work for a story that is still spreading or already fading, or for a programme with dates or delays:
+extrapolating from 12 months misses the NPV of a viral story by about 30%. These options and the baseline are
+therefore simulated again over `NPV_MONTHS` months, and only the NPV is taken from that simulation.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ from journeysim.market.settings import MONTHS_PER_YEAR, Market, MarketOption
 
 
 def needs_long_horizon(option: Market, baseline: Market) -> bool:
-    """Return whether an option's NPV is taken from a simulation that is longer than its horizon."""
+    """Return whether an option's NPV needs a simulation that is longer than the scenario's horizon."""
     has_interventions = _has_interventions(option) or _has_interventions(baseline)
     return option.months < NPV_MONTHS and (has_interventions or has_unsettled_cases(option, baseline))
 
 
 def _has_interventions(market: Market) -> bool:
-    """Return whether an event or a programme falls within the months of the NPV."""
+    """Return whether any event or programme falls within the 36 months that the NPV covers."""
     return any(1 <= event.horizon_month <= NPV_MONTHS for event in market.scheduled_events) or any(
         is_active(programme, market, month)
         for programme in market.programmes.values()
@@ -39,9 +39,9 @@ def _has_interventions(market: Market) -> bool:
 
 
 def extend_horizon(options: Sequence[MarketOption], baseline: int) -> tuple[MarketOption, ...]:
-    """Return the options with a horizon of `NPV_MONTHS` months.
+    """Return copies of the options with the horizon extended to `NPV_MONTHS` months.
 
-    Where the baseline's rosters end with the scenario's horizon, its last year is repeated.
+    If the baseline's rosters end with the scenario's horizon, their last year is repeated.
     """
     baseline_market = options[baseline].market
     by_branch = [
@@ -59,15 +59,17 @@ def compute_metrics_with_long_npv(
     numbers: Sequence[int],
     project_long: Callable[[Sequence[int]], Sequence[Projection]],
 ) -> list[list[Metric]]:
-    """Return the metrics of some options of a replication, with the NPV from 36 months where it is needed.
+    """Return the options' metrics for one replication, taking the NPV from a 36-month run if needed.
 
-    An option's difference from the baseline is that of the long simulation. The baseline's own NPV changes
-    only if it has events or programmes itself, so no option's numbers depend on which others there are.
+    An option's difference from the baseline comes from the long simulation. The baseline's own NPV changes
+    only if the baseline has events or programmes itself, so an option's results never depend on the other
+    options.
 
     Parameters
     ----------
-    projections, numbers : the results over the scenario's horizon, and the numbers of their options.
-    project_long : simulates the `extend_horizon`-ed options with the given numbers, in the same replication.
+    projections, numbers : the results over the scenario's horizon, and the indices of their options.
+    project_long : simulates the options with the given indices over the extended horizon (see
+        `extend_horizon`), in the same replication.
     """
     metrics = [compute_projection_metrics(each) for each in projections]
     baseline = projections[0].baseline or projections[0]
@@ -96,7 +98,10 @@ def compute_metrics_with_long_npv(
 
 
 def _report_programme_cost(projection: Projection) -> list[Metric]:
-    """Return the mean annual cost of an option's programmes over the months of the NPV, if it has any."""
+    """Return the metric for the mean annual cost of an option's programmes, if it has any.
+
+    The mean is taken over the `NPV_MONTHS` months.
+    """
     if not projection.option_state.market.programmes:
         return []
     cost = sum_metric(projection.months[:NPV_MONTHS], "programme_cost")

@@ -1,10 +1,12 @@
-"""The results of a projection as metrics, by the names that reports and files use.
+"""The metrics of a market projection, under the names that reports and files use.
 
-Customers are ours. Of a segment, rung, reason, bank or kind of complaint, metrics say what their name says of
-that part alone; a value of a month is that at the month's end, or the sum over the month.
+"Customers" means the customers of our bank. A metric for a segment, loyalty tier, churn reason, bank or type
+of complaint covers only that group. A monthly value is either the value at the end of the month or the
+month's total.
 
-`reproduction` says whether word of mouth feeds itself. Below 1 every wave dies; near 1 it dies so slowly that
-twelve months do not show its end, and small changes of a constant move results far. From 1 on it runs away.
+`reproduction` measures whether word of mouth is self-sustaining. Below 1, every wave dies out. Near 1, waves
+outlast a 12-month horizon and the results are very sensitive to the parameters. At 1 or above, the spread
+never stops.
 """
 
 from __future__ import annotations
@@ -40,11 +42,11 @@ from journeysim.units import FloatArray
 _SATISFACTION_METRICS = ("satisfied_fraction", "net_promoter_score", "satisfaction_mean")
 _SUMMED_METRICS = ("lost", "acquired")
 _SHARED_SCOPES = ("half_hour", "day", "changed_days", "outcome", "funnel", "exit")
-"""Scopes that several branches have in common."""
+"""Metric scopes that are pooled over our branches instead of being reported for each branch."""
 
 
 def compute_projection_metrics(projection: Projection) -> list[Metric]:
-    """All metrics of an option in a replication: of the branch, of the market, and of each month."""
+    """Return all branch, market and monthly metrics of one option in one replication."""
     option, months = projection.option_state, projection.months
     values: dict[tuple[str, str, str], float] = {}
     staff_cost = 0.0
@@ -93,10 +95,10 @@ def _index_metrics(metrics: Sequence[Metric]) -> dict[tuple[str, str, str], floa
 
 
 def _compute_pooled_metrics(branches: Sequence[SimulatedBranch]) -> list[Metric]:
-    """Metrics of all visits, and of those of each segment, whatever the branch.
+    """Return the visit metrics pooled over several branches, overall and by segment.
 
-    A day is one on which any of the branches is open; visits and costs a day are those of all together, and
-    the mean length of queues is that of a branch.
+    A day counts if any branch is open. Daily visits and costs are totals over the branches, whereas mean
+    queue lengths are per branch.
     """
     pooled = sum((branch.sums for branch in branches), start=TotalsByDayKind())
     if not pooled.by_kind:
@@ -113,7 +115,7 @@ def _compute_pooled_metrics(branches: Sequence[SimulatedBranch]) -> list[Metric]
 
 
 def _label_with_branch(metric: Metric, branch: str) -> Metric:
-    """A metric under the name of its branch, and of the part of it that it describes."""
+    """Return a metric with the name of its branch added to its label."""
     if metric.scope == "all":
         return Metric("branch", branch, metric.metric, metric.value)
     return Metric(metric.scope, f"{branch}: {metric.name}", metric.metric, metric.value)
@@ -174,7 +176,7 @@ def _iter_segment_metrics(
 def _iter_flow_metrics(
     option: OptionState, months: Sequence[MonthRecord]
 ) -> Iterator[tuple[str, str, str, float]]:
-    """How many people each bank lost to each other one over the horizon."""
+    """Yield the number of customers that each bank lost to each other bank over the horizon."""
     names = [bank.name or OUR_BANK_NAME for bank in option.market.banks]
     flows = np.sum([record.flows for record in months], axis=0)
     for number, name in enumerate(names):
@@ -184,7 +186,7 @@ def _iter_flow_metrics(
 
 
 def _build_ledger(projection: Projection) -> CustomerLedger:
-    """Our customers over the horizon and what they did."""
+    """Build the ledger of our customers, their cases and their margins over the horizon."""
     option = projection.option_state
     segments = option.market.segments
     people = np.bincount(option.state.segment, minlength=len(segments))
@@ -203,7 +205,10 @@ def _build_ledger(projection: Projection) -> CustomerLedger:
 
 
 def _compute_purchase_factor(projection: Projection) -> FloatArray:
-    """What customers buy for each 1 that an unsatisfied one does, shape (months, segments)."""
+    """Return the mean purchases per customer relative to an unsatisfied customer.
+
+    The shape is (months, segments).
+    """
     market = projection.option_state.market
     satisfied = [
         [record.values["segment", name, "satisfied_fraction"] for name in market.segments]
@@ -214,11 +219,11 @@ def _compute_purchase_factor(projection: Projection) -> FloatArray:
 
 
 def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray]:
-    """Return the NPV up to the end of each of `NPV_MONTHS` months, and the lifetime value by segment."""
+    """Return the cumulative NPV for each of `NPV_MONTHS` months, and the lifetime value by segment."""
     option, baseline = projection.option_state, projection.baseline or projection
     rules, spec = option.behaviour.money, option.spec
     outlook = OptionOutlook.from_option(spec, baseline.option_state.spec)
-    # A price or a longer way is felt at once; service is noticed at the next visit, and remembered.
+    # Customers notice a price or a longer trip at once, but a change in service only as they visit.
     is_immediate = (
         option.distance.any() or (option.market.prices_beside(baseline.option_state.market) != 1).any()
     )
@@ -227,7 +232,7 @@ def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray
         if is_immediate
         else smooth_perception(outlook.changed_share, _compute_awareness_rate(baseline))
     )
-    # New customers stay, and make the lines longer as long as they do.
+    # New customers stay, and keep adding to the queues for as long as they do.
     newcomers = option.new_customers.any(axis=1).cumsum() > 0
     load_changed = np.maximum(
         outlook.changed_share, newcomers[np.minimum(np.arange(NPV_MONTHS), newcomers.size - 1)]
@@ -244,7 +249,7 @@ def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray
 
 
 def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
-    """Return the outcome values and step costs of all our branches."""
+    """Return the monthly outcome values minus step costs, summed over our branches."""
     first, branches = (
         projection.option_state.market.burn_in_months,
         projection.option_state.get_our_branches(),
@@ -259,13 +264,16 @@ def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
 
 
 def _get_programme_costs(projection: Projection) -> FloatArray:
-    """Return the cost of our programmes by month; `long_horizon` simulates the months after the horizon."""
+    """Return the monthly cost of our programmes, padded with zeros to `NPV_MONTHS` months.
+
+    `long_horizon` simulates the cost in the months after the horizon.
+    """
     simulated = [month.values.get(("all", "", "programme_cost"), 0.0) for month in projection.months]
     return np.pad(simulated, (0, max(NPV_MONTHS - len(simulated), 0)))
 
 
 def _compute_awareness_rate(baseline: Projection) -> float:
-    """Part of what is new at the branch that its customers have taken in after a month, on average."""
+    """Return the share of a change in service that the average customer notices within a month."""
     visits = _safe_divide(
         sum_metric(baseline.months, "visits"), sum_metric(baseline.months, "customer_months")
     )
@@ -273,7 +281,10 @@ def _compute_awareness_rate(baseline: Projection) -> float:
 
 
 def _project_staff_cost(projection: Projection, baseline: Projection, outlook: OptionOutlook) -> FloatArray:
-    """Cost of staff in each of `NPV_MONTHS` months: later ones as planned, with the overtime of late."""
+    """Return the staff cost in each of `NPV_MONTHS` months.
+
+    After the horizon, this is the rostered cost multiplied by the recent overtime factor.
+    """
     baseline_outlook = OptionOutlook.from_option(baseline.option_state.spec, baseline.option_state.spec)
     option_factor, baseline_factor = (
         _compute_overtime_factor(projection, outlook),
@@ -290,14 +301,14 @@ def _project_staff_cost(projection: Projection, baseline: Projection, outlook: O
 
 
 def _compute_overtime_factor(projection: Projection, outlook: OptionOutlook) -> FloatArray:
-    """Shape (simulated months,), cost for each unit that is planned; above 1 with overtime."""
+    """Return each simulated month's ratio of actual to rostered staff cost, above 1 with overtime."""
     cost = _sum_staff_costs(projection)[:NPV_MONTHS]
     planned = outlook.roster_cost[: cost.size]
     return np.asarray(np.divide(cost, planned, out=np.ones_like(cost), where=planned > 0))
 
 
 def _sum_staff_costs(projection: Projection) -> FloatArray:
-    """Shape (simulated months,)."""
+    """Return the staff cost of all our branches in each simulated month."""
     first, branches = (
         projection.option_state.market.burn_in_months,
         projection.option_state.get_our_branches(),
@@ -307,11 +318,11 @@ def _sum_staff_costs(projection: Projection) -> FloatArray:
 
 
 def _iter_financial_metrics(projection: Projection, staff_cost: float) -> Iterator[tuple[str, float]]:
-    """Money a year: margins of the months, what keeping and winning customers, staff and the option cost.
+    """Yield the financial metrics: annual margin, and retention, acquisition, staff and option costs.
 
-    A unit of margin from who is there already costs what keeping customers costs for each unit of theirs
-    (assumption: so does one more); from who came in the horizon, what winning and keeping them cost for each
-    unit that they brought in it.
+    For existing customers, the cost per unit of margin is their retention cost divided by their margin.
+    Assumption: the marginal cost equals this average. For customers acquired during the horizon, it is their
+    acquisition and retention cost divided by the margin that they earned within the horizon.
     """
     option, months, ledger = projection.option_state, projection.months, _build_ledger(projection)
     rules, option_cost = option.behaviour.money, option.spec.cost_per_year
@@ -350,18 +361,18 @@ def _safe_divide(numerator: float, denominator: float) -> float:
 
 
 NEAR_CRITICAL_THRESHOLD = 0.5
-"""Reproduction from which on each wave is followed by echoes as large, in sum, as itself."""
+"""Reproduction number at which the knock-on effects of an event add up to the size of the event itself."""
 
 
 @dataclass(frozen=True)
 class ReproductionNumbers:
-    """How many further events one event brings about, on average."""
+    """The reproduction numbers of churn and of stories: the mean further cases that each case causes."""
 
-    contagion: float  # leavers of a bank for each leaver of it
-    relay: float  # hearers of a story for each hearer
+    contagion: float  # further customers lost per customer lost
+    relay: float  # further recipients per recipient of a story
 
     def warnings(self) -> list[str]:
-        """Warnings for the user; none where both soon die out."""
+        """Return a warning for each reproduction number that is close to or above 1."""
         warnings = []
         for event, number in (
             (lazy_format("customers who leave because friends left"), self.contagion),
@@ -393,15 +404,15 @@ def reproduction(
     contagion_months: float,
     relay: float,
 ) -> ReproductionNumbers:
-    """How word of mouth and leaving feed themselves on a network.
+    """Return the reproduction numbers of churn contagion and of story relaying on a network.
 
-    Who follows a friend stands, like a hearer, at the end of a tie, and the friend has left already. So
-    contagion is reckoned with ``network.onward_ties``.
+    A customer who follows a friend to another bank was reached through a tie, and that friend has already
+    left. Contagion therefore uses the mean excess degree, ``network.onward_ties``.
 
     Parameters
     ----------
-    network : who knows whom.
-    relay : mean number of people whom a hearer passes a story on to, >= 0.
+    network : the social network, or its degree statistics.
+    relay : mean number of people to whom a recipient passes a story on, >= 0.
     share, hazard_per_month, contagion, contagion_months : see `contagion_reproduction_number`.
     """
     left = contagion_reproduction_number(
@@ -413,47 +424,49 @@ def reproduction(
 def contagion_reproduction_number(
     ties: float, share: float, hazard_per_month: float, contagion: float, contagion_months: float
 ) -> float:
-    """Mean number of customers who leave a bank because one other did.
+    """Return the mean number of customers who leave a bank because one other customer left.
 
     Parameters
     ----------
-    ties : mean number of a leaver.
-    share : of the market that is with the bank, 0..1.
-    hazard_per_month : of leaving it, by all reasons that friends' leaving raises.
-    contagion : each tied leaver adds this to the hazard at first, as a share of it.
-    contagion_months : time constant with which that wears off.
+    ties : mean number of ties of a customer who leaves.
+    share : the bank's market share, 0 to 1.
+    hazard_per_month : monthly churn hazard, summed over the reasons that contagion affects.
+    contagion : initial relative rise in the hazard for each friend who leaves.
+    contagion_months : time constant ``c`` with which that rise decays.
 
     Returns
     -------
-    ``ties * share * hazard * contagion * (1 + exp(-1/c) + exp(-2/c) + …)``. A hazard multiplied by ``(1 +
-    contagion)**c`` rises by less than this for a leaver of some months ago, so it is an upper bound as long
-    as leavers are few.
+    ``ties * share * hazard * contagion * (1 + exp(-1/c) + exp(-2/c) + …)``. The model multiplies the hazard
+    by a decaying power of ``1 + contagion``, which raises it by less than this linear term in later months.
+    The result is therefore an upper bound as long as churn is low.
 
     References
     ----------
-    Nitzan & Libai (2011), Social effects on customer retention, for the rule.
+    Nitzan & Libai (2011), Social effects on customer retention, for the contagion rule.
     """
     months = 1 / -np.expm1(-1 / contagion_months)
     return float(ties * share * hazard_per_month * contagion * months)
 
 
 def relay_reproduction_number(network: Network | DegreeStatistics, relay: float) -> float:
-    """Mean number of people to whom a hearer passes a story on; friends have more ties than people at large.
+    """Return the mean number of people to whom the recipient of a story passes it on.
+
+    Recipients are reached through ties, so they have more ties than the average person.
 
     Parameters
     ----------
-    network : who knows whom.
-    relay : mean number whom a hearer at random passes it on to, >= 0.
+    network : the social network, or its degree statistics.
+    relay : mean number of people to whom a randomly chosen person would pass a story on, >= 0.
 
     Returns
     -------
-    ``p * network.onward_ties`` with ``p = relay / network.mean_ties`` at most 1; an upper bound, since
-    circles of ties lead back to who has heard. The same as ``relay`` where people's numbers of ties are
-    Poisson.
+    ``p * network.onward_ties``, where ``p = relay / network.mean_ties``, capped at 1. This is an upper bound,
+    because cycles lead back to people who have already heard the story. It equals ``relay`` if the degrees
+    are Poisson distributed.
 
     References
     ----------
-    Newman (2002), Spread of epidemic disease on networks: the threshold on a network.
+    Newman (2002), Spread of epidemic disease on networks, for the epidemic threshold.
     """
     if network.mean_ties == 0:
         return 0.0

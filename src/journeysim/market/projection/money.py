@@ -1,6 +1,6 @@
-"""Worth of customers: cash month by month, and its worth over three years.
+"""The monthly cash flow from customers, and its extrapolation and discounting for the 3-year NPV.
 
-Money is in the map's currency. What an option is worth is its difference from the baseline.
+Amounts are in the journey map's currency. The value of an option is its difference from the baseline.
 """
 
 from __future__ import annotations
@@ -16,26 +16,29 @@ from journeysim.market.settings import MONTHS_PER_YEAR
 from journeysim.units import FloatArray, IntArray
 
 NPV_MONTHS = 36
-"""Months over which options are weighed: customers who are kept go on paying after the first year."""
+"""Number of months that the NPV covers. Retained customers keep earning margin after the first year."""
 RECENT_MONTHS = 6
-"""Last simulated months, which say how an option differs from the baseline."""
+"""Number of final simulated months from which an option's difference from the baseline is estimated."""
 _MAX_GROWTH_FACTOR = 4.0
-"""How many times as large as lately such a difference becomes at most, where it has hardly begun."""
+"""Limit on how far that difference is scaled up when a change has barely begun by the end of the horizon."""
 
 
 @dataclass(frozen=True)
 class CustomerLedger:
-    """Customers and what they do; all of shape (months, segments) but ``people``."""
+    """Monthly customer counts and activity by segment, from which margins and costs are computed.
 
-    # money a year that a customer brings as things are on the baseline; of at least `NPV_MONTHS` months
+    Arrays have shape (months, segments), except for ``people``.
+    """
+
+    # annual margin per customer at the baseline's level of activity; covers at least `NPV_MONTHS` months
     margin: FloatArray
     customers: FloatArray  # at the end of each month
-    # lost, acquired: within the month
+    # Customers lost and acquired during each month.
     lost: FloatArray
     acquired: FloatArray
-    cases: FloatArray  # served in the month, per case that as many customers usually have
-    new_customers: IntArray  # of those who came, who did so because the option says so
-    # what a customer buys for each 1 on the baseline, as more or fewer of them are satisfied
+    cases: FloatArray  # served cases, relative to the baseline's for the same number of customers
+    new_customers: IntArray  # customers added by the option's ``new_customers``
+    # purchases per customer relative to the baseline, which depend on the share of satisfied customers
     purchase_factor: FloatArray
     people: IntArray  # shape (segments,), customers of all banks
 
@@ -50,7 +53,10 @@ class CustomerLedger:
         purchase_factor: FloatArray,
         people: IntArray,
     ) -> CustomerLedger:
-        """Customers and what they did over a horizon; ``baseline_cases`` are served cases of a customer a month."""
+        """Build the ledger from the monthly records of a horizon.
+
+        ``baseline_cases`` is the baseline's number of served cases per customer and month.
+        """
 
         def get_series(metric: str) -> FloatArray:
             return np.array(
@@ -74,28 +80,29 @@ class CustomerLedger:
 
     @property
     def _opening_customers(self) -> FloatArray:
-        """Customers at the beginning of each month."""
+        """Number of our customers at the start of each month."""
         return self.customers + self.lost - self.acquired
 
     @property
     def churn_rate(self) -> FloatArray:
-        """Part of our customers who leave in each month."""
+        """Share of our customers who leave in each month."""
         return _safe_divide(self.lost, self._opening_customers)
 
     @property
     def acquisition_rate(self) -> FloatArray:
-        """Part of the others' customers who come to us in each month."""
+        """Share of the rivals' customers who join our bank in each month."""
         return _safe_divide(self.acquired, self.people - self._opening_customers)
 
     def extrapolate(
         self, baseline: CustomerLedger, changed: FloatArray, perceived: FloatArray
     ) -> CustomerLedger:
-        """The first `NPV_MONTHS` months; those that were not simulated as `extrapolate_rates` has them.
+        """Return the ledger extended or truncated to `NPV_MONTHS` months, using `extrapolate_rates`.
 
         Parameters
         ----------
-        changed, perceived : shape (months ahead,), how far the branch differs from the baseline's in each month,
-            and how far customers go by that when they stay, leave or come.
+        changed : shape (`NPV_MONTHS`,), the extent to which the branch differs from the baseline in each
+            month.
+        perceived : shape (`NPV_MONTHS`,), the extent to which that difference affects churn and acquisition.
         """
         simulated = len(self.customers)
         if simulated >= NPV_MONTHS:
@@ -130,21 +137,25 @@ class CustomerLedger:
         return self.margin[: len(self.customers)]
 
     def compute_margins(self, rules: MoneyRules) -> FloatArray:
-        """Margins of each month, shape (months, segments): part by served cases, the rest by being there."""
+        """Return the margin earned in each month, shape (months, segments).
+
+        The share ``rules.served_share`` depends on served cases, and the rest only on the number of
+        customers.
+        """
         by_cases = 1 - rules.served_share + rules.served_share * self.cases
         return np.asarray(self.customers * by_cases * self.purchase_factor * self._margins / MONTHS_PER_YEAR)
 
     def compute_retention_cost(self, rules: MoneyRules) -> FloatArray:
-        """Cost of keeping customers in each month, shape (months, segments)."""
+        """Return the cost of retaining customers in each month, shape (months, segments)."""
         return np.asarray(self.customers * rules.retention_share * self._margins / MONTHS_PER_YEAR)
 
     def compute_acquisition_cost(self, rules: MoneyRules) -> FloatArray:
-        """Cost of winning new customers in each month, shape (months, segments)."""
+        """Return the cost of acquiring customers in each month, shape (months, segments)."""
         new = self.acquired + self.new_customers
         return np.asarray(new * rules.acquisition * rules.retention_share * self._margins)
 
     def compute_cash_flow(self, rules: MoneyRules) -> FloatArray:
-        """Margins of each month, shape (months,), less what keeping and winning customers costs."""
+        """Return each month's margin minus retention and acquisition costs, shape (months,)."""
         return np.asarray(
             (
                 self.compute_margins(rules)
@@ -155,25 +166,25 @@ class CustomerLedger:
 
 
 def extrapolate_rates(option: FloatArray, baseline: FloatArray, in_force: FloatArray) -> FloatArray:
-    """Monthly rates of an option after the simulated months.
+    """Extrapolate an option's monthly rates beyond the simulated months.
 
-    They are those of the baseline in its last year, and beside them what the option has changed lately, as
-    far as that is still in force.
+    Each rate is the baseline's mean over its last year, plus the option's recent difference from the baseline
+    to the extent that the option still applies.
 
     Parameters
     ----------
-    option, baseline : shape (simulated months, ...), rates of the option and of the baseline.
-    in_force : shape (months ahead,), how far the option's changes hold in each month, 0..1.
+    option, baseline : shape (simulated months, ...), the rates of the option and of the baseline.
+    in_force : shape (all months,), the extent to which the option's changes apply in each month, 0 to 1.
 
     Returns
     -------
-    Shape (months ahead less simulated ones, ...), at least 0.
+    Shape (all months - simulated months, ...), non-negative.
     """
     return np.maximum(extrapolate_amounts(option, baseline, in_force), 0.0)
 
 
 def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: FloatArray) -> FloatArray:
-    """Return `extrapolate_rates` for amounts that may be negative."""
+    """Extrapolate monthly amounts like `extrapolate_rates`, but allow negative results."""
     simulated = len(option)
     recent, later = in_force[max(simulated - RECENT_MONTHS, 0) : simulated].mean(), in_force[simulated:]
     difference = (option - baseline)[-RECENT_MONTHS:].mean(axis=0)
@@ -184,12 +195,14 @@ def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: Floa
 
 
 def smooth_perception(changed: FloatArray, awareness_rate: float) -> FloatArray:
-    """How far customers go by a change in each month: their visits tell them of it, and that it is over.
+    """Return how fully customers perceive a change in each month, by exponential smoothing.
+
+    Customers learn only through their visits that a change has begun or ended.
 
     Parameters
     ----------
-    changed : shape (months,), how far the change holds, 0..1.
-    awareness_rate : part of what is new that people have taken in after a month.
+    changed : shape (months,), the extent to which the change applies, 0 to 1.
+    awareness_rate : share of a change that customers notice within a month.
     """
     perceived, by_month = 0.0, []
     for share in changed.tolist():
@@ -203,6 +216,6 @@ def _safe_divide(numerator: FloatArray, denominator: FloatArray) -> FloatArray:
 
 
 def compute_discount_factors(rules: MoneyRules) -> FloatArray:
-    """Today's worth of 1 in each of `NPV_MONTHS` months."""
+    """Return the discount factor for each of `NPV_MONTHS` months."""
     month = np.arange(1, NPV_MONTHS + 1)
     return np.asarray((1 + rules.discount) ** (-month / MONTHS_PER_YEAR))

@@ -27,19 +27,20 @@ from journeysim.market.word_of_mouth.trace import ReplayTrace
 from journeysim.units import IntArray
 
 REPUTATION_PER_SCORE = 0.5
-"""What is heard of a bank, as a part of the mean score of its visits, where nothing else is known:
-assumption."""
+"""Assumption: a bank's default initial reputation is this fraction of the mean score of its visits."""
 
 
 def simulate_month(
     option: OptionState, timeline: Timeline, month: int, streams: RandomStreams, memo: DrawCache
 ) -> MonthRecord:
-    """Simulate a month of an option and return its record; changes ``option``.
+    """Advance one option by a month: visits, satisfaction, word of mouth, churn and choice of bank.
+
+    Modifies ``option`` and returns the month's record.
 
     Parameters
     ----------
-    month : its number, from the start of the warm-up.
-    memo : shared by the options of this month, of which the baseline is simulated first.
+    month : the month, counted from the start of the warm-up.
+    memo : a cache that all options share in this month. The baseline must be simulated first.
     """
     state, behaviour, elapsed = option.state, option.behaviour, month - timeline.horizon
     _open_new_banks(option, elapsed)
@@ -109,7 +110,10 @@ def _trace_moves(trace: ReplayTrace, moves: BankMoves, elapsed: int) -> None:
 
 
 def simulate_visits(option: OptionState, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
-    """Visits of all banks' customers in a month, by bank: nobody is a customer of two."""
+    """Simulate a month of visits at every bank, and return them grouped by bank.
+
+    Each person is a customer of exactly one bank.
+    """
 
     def simulate(source: VisitSource) -> Visits:
         return source.simulate_visits(option.state, month, streams, memo)
@@ -118,7 +122,7 @@ def simulate_visits(option: OptionState, month: int, streams: RandomStreams, mem
     if option.threads == 1:
         results = iter([simulate(source) for source in sources])
     else:
-        # The C library and NumPy let other threads run meanwhile.
+        # The C library and NumPy release the GIL, so the threads run in parallel.
         with ThreadPoolExecutor(option.threads) as threads:
             results = threads.map(simulate, sources)
     return Visits.one_after_another(
@@ -127,7 +131,7 @@ def simulate_visits(option: OptionState, month: int, streams: RandomStreams, mem
 
 
 def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntArray) -> None:
-    """Let what customers complained of this month make the next months' visits a little better."""
+    """Raise our branches' future visit scores according to this month's resolved complaints."""
     resolved = int(((visits.bank == OURS) & (reactions == VisitReaction.COMPLAINS)).sum())
     customers = int((option.state.bank == OURS).sum())
     for branch in option.get_our_branches():
@@ -137,9 +141,10 @@ def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntAr
 
 
 def _open_new_banks(option: OptionState, month: int) -> None:
-    """Let people hear the campaign of a bank at the beginning of the month in which it opens.
+    """Set the initial reputation of each bank that opens in this month.
 
-    Without one they hear what its visits are worth telling, or the same as of us.
+    The reputation is the bank's ``heard`` value, which represents its launch campaign. By default it follows
+    from the bank's mean visit score or, if it has no scores, equals our bank's mean reputation.
     """
     reputation = option.state.heard
     for number, bank in enumerate(option.market.banks):

@@ -1,7 +1,7 @@
-"""All months that count in money, simulated or not: what rosters cost in them, and whether an option differs.
+"""Roster costs and differences from the baseline in all months of the NPV, whether simulated or not.
 
-A map says both for any date. So what it limits to some dates, or an option to a `Period`, is over when it is
-over, and what comes back every month or year comes back.
+Both can be read from a journey map for any date. A change that is limited to some dates or to an option's
+period therefore ends on time, and a monthly or annual pattern recurs.
 """
 
 from __future__ import annotations
@@ -28,22 +28,22 @@ from journeysim.market.settings import (
 from journeysim.units import FloatArray
 
 _DAILY_SECTIONS = frozenset({"hours", "days", "staff"})
-"""Sections of a map that `DayPlan` holds for each date."""
+"""Sections of a journey map that `DayPlan` resolves for each date."""
 _RATE_KEYS = frozenset({"per_hour", "day_factor", "day_of_week"})
 _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_per_hour"})
-"""Keys of a staff group that say who is there when and for how much, and not how they work."""
+"""Keys of a staff group that define its roster and pay, as opposed to how it works."""
 
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """The first `NPV_MONTHS` months of an option; both of shape (months,)."""
+    """An option's roster cost and share of changed days in each of the first `NPV_MONTHS` months."""
 
-    roster_cost: FloatArray  # what people on the roster cost, without overtime
-    changed_share: FloatArray  # part of each month in which the branches are not as on the baseline, 0..1
+    roster_cost: FloatArray  # cost of the rostered staff, without overtime
+    changed_share: FloatArray  # share of the month in which our branches differ from the baseline, 0 to 1
 
     @classmethod
     def from_option(cls, option: MarketOption, baseline: MarketOption) -> OptionOutlook:
-        """Read them from the maps of our branches."""
+        """Compute an option's monthly roster costs and changed days from the maps of our branches."""
         market = option.market
         pairs = list(zip(market.banks[0].branches, baseline.market.banks[0].branches, strict=True))
         by_branch = [_compute_branch_outlook(branch, baseline, market) for branch, baseline in pairs]
@@ -58,7 +58,10 @@ class OptionOutlook:
 
 
 def _dump_simulated(option: MarketOption) -> dict[str, Any]:
-    """Return an option's behaviour without the keys that only describe it or calibrate the baseline."""
+    """Return the behaviour parameters that an option can affect, as a dict.
+
+    Keys that only describe the behaviour or calibrate the baseline are left out.
+    """
     unused: dict[str, Any] = dict.fromkeys(("behaviour", "description", "preset", "ladder", "survey"), True)
     return option.behaviour.model_dump(
         exclude=unused | {"known": True, "leaving": {"per_year", "for_service", "spread"}}, warnings=False
@@ -66,7 +69,8 @@ def _dump_simulated(option: MarketOption) -> dict[str, Any]:
 
 
 def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market: Market) -> OptionOutlook:
-    # Plausible worlds change numbers of a map, and neither its rosters nor its document.
+    # Parameter sampling changes a map's values but not its rosters or its document, so these form the cache
+    # key.
     parts = [
         part for each in (branch, baseline) for journey in (each.journey, each.usual) if journey is not None
         for part in (journey.document, journey.staff)
@@ -91,14 +95,14 @@ def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market
 
 @lru_cache(maxsize=256)
 def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
-    """Where the months of a branch are kept for the next replication."""
+    """Return the list that caches a branch's `OptionOutlook` across replications."""
     return []
 
 
 def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
-    """Return the calendar month, from 0, that stands for each of `NPV_MONTHS` months.
+    """Return the calendar month, counted from 0, whose dates each of the `NPV_MONTHS` months uses.
 
-    That is the month itself, or the one a year before where the branch is open but has no roster yet.
+    This is the month itself or, if the branch is open but has no roster yet, the same month a year earlier.
     """
     months = list(range(NPV_MONTHS))
     last, year = market.months - 1, min(market.months, MONTHS_PER_YEAR)
@@ -111,14 +115,14 @@ def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
 
 
 def _list_dates(market: Market, month: int) -> list[date]:
-    """Return the dates of a month, from 0, without those on which the scenario closes."""
+    """Return the dates of a horizon month (counted from 0), except the scenario's closed dates."""
     first, after = add_months(market.first_day, month), add_months(market.first_day, month + 1)
     dates = (first + timedelta(days=number) for number in range((after - first).days))
     return [day for day in dates if day not in market.closed]
 
 
 def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
-    """Whether any people are on duty on some dates."""
+    """Return whether a branch has any human staff on duty on any of the given dates."""
     maps = ((branch.on(day), day) for day in dates)
     return any(
         journey.staff[name].kind == "person"
@@ -128,7 +132,10 @@ def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
 
 
 def _compute_changed_share(branch: MarketBranch, baseline: MarketBranch, dates: Sequence[date]) -> float:
-    """Part of the days on which either map is open and they differ in more than pay."""
+    """Return the share of open days on which a branch differs from the baseline in more than pay.
+
+    A day counts as open if either the option or the baseline is open.
+    """
     differs = [
         branch.strength_on(day) * _differs_on_day(branch.on(day), baseline.on(day), day)
         for day in dates
@@ -151,7 +158,7 @@ def _differs_on_day(journey: Journey, other: Journey, day: date) -> bool:
 
 @lru_cache(maxsize=256)
 def _differs_every_day(maps: IdentityKey) -> bool:
-    """Whether two maps differ in what holds on all days."""
+    """Return whether two journey maps differ in a setting that applies to every day."""
     lasting, others = (_drop_daily_sections(journey.document.data) for journey in maps.objects)
     return bool(lasting != others)
 
@@ -162,7 +169,7 @@ def _drop_daily_sections(data: dict[str, Any]) -> dict[str, Any]:
 
 
 def _summarise_day(journey: Journey, day: date) -> object:
-    """Hours and rates of a date, and who works on it and how."""
+    """Return a date's opening hours, arrival rates and staffing in a form that can be compared."""
     plan = plan_day(journey, day)
     if plan is None:
         return None
@@ -183,7 +190,7 @@ def _summarise_day(journey: Journey, day: date) -> object:
 
 
 def _iter_groups_on_duty(journey: Journey, day: date) -> Iterator[tuple[str, ServerSchedule]]:
-    """Names and rosters of the groups that are there at any time of a date."""
+    """Yield the name and roster of each staff group that is on duty at any time on a date."""
     plan = plan_day(journey, day)
     if plan is not None:
         for name, roster in zip(journey.staff, plan.rosters, strict=True):

@@ -1,4 +1,4 @@
-"""Controls for the break-even of programmes: each option once more, with programmes that have no effect.
+"""Control options for the break-even of programmes, in which each added programme has zero effect.
 
 A control pays for its programmes and makes all other changes of its option. Its NPV is therefore the option's
 NPV at zero effect, and the break-even lies where the line between the two crosses zero.
@@ -18,11 +18,11 @@ from journeysim.market.settings import Market, MarketOption
 NPV_WITHOUT_EFFECT = ("programmes", "without_effect", "worth_3_years")
 """Scope, name and metric under which an option reports the NPV of its control."""
 PROGRAMME_COST = ("programmes", "cost", "option_cost_per_year")
-"""The same for the mean annual cost of an option's programmes over the months of the NPV."""
+"""Scope, name and metric under which an option reports the mean annual cost of its programmes."""
 
 
 def find_added_programmes(option: Market, baseline: Market) -> dict[str, Programme]:
-    """Return the programmes that an option adds or changes, and that run within the months of the NPV."""
+    """Return the programmes that an option adds or changes and that run within the NPV's 36 months."""
     return {
         name: programme
         for name, programme in option.programmes.items()
@@ -34,7 +34,10 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Return the options followed by their controls, and each control's number by that of its option."""
+    """Append a zero-effect control for each option that adds programmes.
+
+    Returns the extended options, and a mapping from each such option's index to its control's index.
+    """
     extended, controls = list(options), {}
     for number, option in enumerate(options):
         if added := find_added_programmes(option.market, options[baseline].market):
@@ -49,6 +52,6 @@ def add_controls(
 
 
 def report_control(control: Sequence[Metric]) -> Metric:
-    """Return the row in which an option reports the NPV among its control's metrics."""
+    """Return a control's NPV as a metric of the option that the control belongs to."""
     npv = next(row.value for row in control if (row.scope, row.metric) == ("all", NPV_WITHOUT_EFFECT[2]))
     return Metric(*NPV_WITHOUT_EFFECT, npv)

@@ -1,4 +1,4 @@
-"""The monthly record of our bank: visits, word of mouth, customers and what they think."""
+"""The monthly record of our bank: visits, word of mouth, customer counts and satisfaction."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from journeysim.market.word_of_mouth import CombinedExposures, VisitStories
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 MetricRow = tuple[str, str, str, float]
-"""Scope, name within it, metric and value."""
+"""The scope, the name within the scope, the metric and its value."""
 
 OUR_BANK_NAME = "ours"
-"""Our own bank in tables."""
+"""The name of our own bank in tables."""
 FLOW_ARROW = "→"
-"""Stands between two banks in the name of those who go from one to the other."""
+"""The separator between the two banks in the name of a customer flow."""
 
 _COUNT_METRICS = ("customers", "customer_months", "lost", "acquired", "retained")
 _COMPLAINT_KINDS = {
@@ -41,32 +41,31 @@ _COMPLAINT_KINDS = {
 
 
 def format_flow_name(bank: str, other: str) -> str:
-    """Name of those who go from one bank to another in tables."""
+    """Return the table label for the flow of customers from one bank to another."""
     return f"{bank} {FLOW_ARROW} {other}"
 
 
 @dataclass
 class MonthRecord:
-    """One month of our bank.
+    """The metrics of our bank for one simulated month.
 
-    Numbers of customers are expected values (see `flows`), so they need not be whole. Visits, stories and
+    Customer counts are expected values (see `flows`), so they need not be whole numbers. Visits, stories and
     opinions are those of the simulated people.
     """
 
-    # value by scope, name within it, and metric. Customers are those at the month's end.
+    # values by (scope, name, metric); customer counts are those at the end of the month
     values: dict[tuple[str, str, str], float] = field(default_factory=dict)
-    # shape (banks, banks), people who went from one bank (row) to another (column)
+    # shape (banks, banks), number of people who moved from each bank (row) to each bank (column)
     flows: FloatArray = field(default_factory=lambda: np.zeros((0, 0)))
-    sampled_flows: CustomerFlows | None = (
-        None  # the moves of the simulated people, without variance reduction
-    )
+    # the moves of the simulated people, without variance reduction
+    sampled_flows: CustomerFlows | None = None
 
     def __getitem__(self, metric: str) -> float:
-        """Value of a metric of all customers."""
+        """Return the value of a metric for all our customers."""
         return self.values["all", "", metric]
 
     def iter_rows(self) -> Iterator[MetricRow]:
-        """All values."""
+        """Yield (scope, name, metric, value) for every recorded value."""
         for (scope, name, metric), value in self.values.items():
             yield scope, name, metric, value
 
@@ -82,8 +81,8 @@ class MonthRecord:
         stories: VisitStories,
         exposures: CombinedExposures,
     ) -> MonthRecord:
-        """Start a record with the month's visits, complaints and stories, before anybody moves."""
-        # Tables list the reasons in the order of their first rows.
+        """Start a month's record with its visits, complaints and stories, before any customer churns."""
+        # Tables list the churn reasons in order of first appearance, so fix that order here.
         record = cls({("reason", reason, "lost"): 0.0 for reason in ALL_REASONS})
         state, market = option.state, option.market
         our_visits, customers = (
@@ -91,7 +90,7 @@ class MonthRecord:
             np.flatnonzero(state.bank == OURS),
         )
         ours = slice(our_visits)
-        # A withdrawal is experienced like a visit, but nobody comes.
+        # A withdrawal is experienced like a visit, but does not count as one.
         withdrawn = [
             sum(each.withdrawal_count for each in bank if isinstance(each, SimulatedBranch))
             for bank in option.visit_sources
@@ -132,15 +131,18 @@ class MonthRecord:
     def add_word_of_mouth(
         self, option: OptionState, expected: CustomerFlows, counterfactual: CustomerFlows | None
     ) -> None:
-        """Update and record ``option.by_word_of_mouth``, the customers whom an option owes to word of mouth.
+        """Update and record the number of customers that an option gains through word of mouth.
+
+        The running total is stored in ``option.word_of_mouth_customers``.
 
         Parameters
         ----------
-        counterfactual : the expected moves with the baseline's word of mouth; None if they are the same.
+        counterfactual : the expected flows with the baseline's word of mouth; None if they equal
+            ``expected``.
         """
         if counterfactual is not None or option.word_of_mouth_customers:
             before = merge_our_cohorts(expected.before)[OURS].sum()
-            # A difference in customers decays as they leave, and as others come in any case.
+            # The surplus decays, because some of these customers leave and others would have joined anyway.
             decay = expected.lost.sum() / max(before, 1)
             decay += expected.acquired.sum() / max(option.market.people - before, 1)
             added = 0.0 if counterfactual is None else (expected.customers - counterfactual.customers).sum()
@@ -150,7 +152,7 @@ class MonthRecord:
     def add_customers(
         self, option: OptionState, expected: CustomerFlows, sampled: CustomerFlows, elapsed: int
     ) -> None:
-        """Record who left, who came, and what the customers are like after the moves.
+        """Record the customers lost and acquired in a month, and the satisfaction and loyalty afterwards.
 
         Parameters
         ----------
@@ -192,7 +194,7 @@ class MonthRecord:
         self._set("joined", option.new_customers[elapsed].sum() if elapsed >= 0 else 0.0)
 
     def add_programmes(self, option: OptionState, treated: Mapping[str, float]) -> None:
-        """Record how many people our programmes treated, given by programme, and what that cost."""
+        """Record the number of people that our programmes treated and the cost, from counts by programme."""
         programmes = option.market.programmes
         self._set("programme_treated", sum(treated.values()))
         self._set("programme_cost", sum(programmes[name].cost_each * n for name, n in treated.items()))
@@ -200,7 +202,7 @@ class MonthRecord:
     def _add_group(
         self, satisfaction: FloatArray, thresholds: FloatArray, counts: FloatArray, scope: str, name: str
     ) -> None:
-        """Record the `_COUNT_METRICS` of a group of our customers, and what they think."""
+        """Record the `_COUNT_METRICS`, satisfaction and NPS of a group of our customers."""
         for metric, count in zip(_COUNT_METRICS, counts.tolist(), strict=True):
             self._set(metric, count, scope, name)
         satisfied, promoter, detractor = thresholds.tolist()
@@ -211,7 +213,8 @@ class MonthRecord:
 
     def _add_banks(self, option: OptionState, customers: FloatArray, elapsed: int) -> None:
         state, market = option.state, option.market
-        # Only if a reputation was named: it takes as long as all else at a month's end.
+        # Only when the scenario gives a reputation, because this takes as long as the rest of the month-end
+        # step.
         has_reputations = any(bank.heard is not None for bank in market.banks)
         preferred = None
         if has_reputations:
@@ -229,12 +232,12 @@ class MonthRecord:
 
 
 def sum_metric(records: Sequence[MonthRecord], metric: str, scope: str = "all", name: str = "") -> float:
-    """Sum of a value over months."""
+    """Return the sum of a metric over monthly records."""
     return sum(record.values[scope, name, metric] for record in records)
 
 
 def _count_values(numbers: IntArray, size: int) -> IntArray:
-    """How often each number below ``size`` is there."""
+    """Count the occurrences of each integer from 0 to ``size - 1``."""
     return np.bincount(numbers, minlength=size)
 
 

@@ -1,10 +1,12 @@
-"""One replication of a scenario with a market: all its options together, so that they share its luck.
+"""One replication of a market scenario, in which all options share common random numbers.
 
-It begins with a past. Opinions move with every visit, so people who come once in years would take decades to
-be where their visits bring them. A month of the baseline, under luck of its own, says how visits score and
-how often people come; everybody has lived through some of them. Assumption: the past was like that month.
-Then the baseline burns in and finds the constants that make it stand still. From there each option goes its
-own way.
+A replication has three phases:
+
+1. History. Opinions change only with visits, so infrequent visitors would take decades to reach a steady
+state. Instead, a pilot month of the baseline, with separate random streams, provides visit scores and visit
+rates, from which each person's past visits are sampled. Assumption: the past was like that month.
+2. Warm-up. The baseline is simulated and calibrated to a steady state.
+3. Horizon. Each option continues from its own copy of the warmed-up state.
 """
 
 from __future__ import annotations
@@ -52,26 +54,27 @@ from journeysim.market.word_of_mouth.trace import ReplayTrace
 from journeysim.units import FloatArray, IntArray
 
 _HISTORY_VISITS = 12
-"""Visits of a past. At .3 a visit, a hundredth of what was before is left."""
+"""Number of past visits per person. With a step of 0.3 per visit, about 1% of the initial opinion remains."""
 _CASE_SETTLING_MONTHS = 3
-"""Months after which later contacts of cases come about as often as ever after."""
+"""Number of months after which follow-up contacts have roughly reached their steady-state rate."""
 
 
 @dataclass(frozen=True)
 class Projection:
-    """The results of an option in a replication."""
+    """The results of one option in one replication of a market."""
 
-    option_state: OptionState  # everybody and everything at the end
-    months: tuple[MonthRecord, ...]  # the months of the horizon
-    # shape (segments,) or (months, segments), served cases a month for which a customer brings the whole
-    # margin: those of the baseline, in proportion to how often the same people come
+    option_state: OptionState  # the state at the end of the horizon
+    months: tuple[MonthRecord, ...]  # the record of each month of the horizon
+    # shape (segments,) or (months, segments), served cases per month at which a customer earns the full
+    # margin: the baseline's number, scaled by the option's visits per customer
     baseline_cases: FloatArray
-    baseline: Projection | None = None  # the baseline's results in the same replication; None for itself
+    baseline: Projection | None = None  # the baseline's results in this replication; None for the baseline
 
     def build_steps_table(self) -> pl.DataFrame | None:
-        """The steps table of our branches in the horizon; None unless steps were kept.
+        """Return the table of all visit steps at our branches, or None if steps were not recorded.
 
-        ``day`` counts from the first day of the horizon. With several branches a last column says which.
+        ``day`` counts from the first day of the horizon. With several branches, the last column is the
+        branch.
         """
         ours = self.option_state.get_our_branches()
         tables = [branch.build_steps_table(with_branch_name=len(ours) > 1) for branch in ours]
@@ -93,22 +96,24 @@ def project_options(
     threads: int = 1,
     trace: str = "",
 ) -> list[Projection]:
-    """Project every option from the same people over the same months.
+    """Simulate one replication of every option, starting from the same warmed-up population.
 
     Parameters
     ----------
-    options : the options; their markets differ in maps, scores and openings only.
-    baseline : number of the one that the burn-in follows.
-    seed, replication : whose luck it is.
-    target_wait_min : minutes within which a customer should be served.
-    keep_steps : whether to keep every step of every visit of ours.
-    only : numbers of the options to project; None: all.
-    threads : in which branches are simulated; the results are the same.
-    trace : ``customers`` records who joins and leaves us in ``world.trace``, ``stories`` also who tells whom.
+    options : the options, whose markets differ only in maps, scores and opening dates.
+    baseline : index of the option that is simulated during the warm-up.
+    seed, replication : the random seed and the replication number, which select the random streams.
+    target_wait_min : the service-level threshold, in minutes.
+    keep_steps : whether to record every step of every visit to our bank.
+    only : indices of the options to simulate; None for all.
+    threads : number of threads that simulate branches; it does not affect the results.
+    trace : ``customers`` records who joins and leaves our bank in ``OptionState.trace``; ``stories`` also
+        records every exposure to a story.
 
     Returns
     -------
-    In the order of the options, or of ``only``. An option's numbers do not depend on the others.
+    One projection per option, in the order of ``options`` or ``only``. An option's results do not depend on
+    the other options.
     """
     streams, options = RandomStreams(seed, replication), _lengthen_warm_up(options, baseline)
     timeline = options[baseline].market.timeline
@@ -119,7 +124,7 @@ def project_options(
     baseline_cases = _run_warm_up(option_state, timeline, streams)
     calibrate_segment_churn(option_state, streams)
     chosen = range(len(options)) if only is None else only
-    # The baseline goes first, wanted or not: the others ask what is heard on it.
+    # The baseline always runs first, because the other options compare their word of mouth with it.
     order = [baseline, *(number for number in chosen if number != baseline)]
     option_states = [option_state.fork(options[number], keep_steps) for number in order]
     for option_state in option_states if trace else ():
@@ -143,7 +148,10 @@ def project_options(
 
 
 def _lengthen_warm_up(options: Sequence[MarketOption], baseline: int) -> Sequence[MarketOption]:
-    """Return the options with a warm-up that covers the baseline's slowest need, win-back and spread."""
+    """Return the options with a warm-up that is long enough for the baseline to reach steady state.
+
+    Slow cases, delayed win-back programmes and a spread of churn propensities can each lengthen it.
+    """
     baseline_market = options[baseline].market
     months = max(count_case_warm_up_months(baseline_market), count_win_back_warm_up_months(baseline_market))
     if options[baseline].behaviour.leaving.spread != UNKNOWN:
@@ -156,7 +164,10 @@ def _lengthen_warm_up(options: Sequence[MarketOption], baseline: int) -> Sequenc
 def _calibrate_churn_level(
     baseline: MarketOption, streams: RandomStreams, target_wait_min: float
 ) -> MarketOption:
-    """Return a baseline that has a spread but no churn rate with the rate that it has without the spread."""
+    """Fill in the baseline's churn rate by a pilot run if it has a propensity spread but no rate.
+
+    The rate is the one that the baseline produces without the spread.
+    """
     behaviour, market = baseline.behaviour, baseline.market
     rules, timeline = behaviour.leaving, market.timeline
     segments = [name for name in market.segments if name not in market.churn_per_year]
@@ -178,9 +189,10 @@ def _calibrate_churn_level(
 
 
 def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomStreams) -> FloatArray:
-    """Let the baseline find its constants, and freeze them; returns its `Projection.baseline_cases`.
+    """Simulate the baseline's warm-up, fix its calibration, and return `Projection.baseline_cases`.
 
-    One burn-in for all replications would share its noise among them, and make their intervals too short.
+    Each replication has its own warm-up. A shared one would correlate the replications and make the
+    confidence intervals too narrow.
     """
     memo, records, calibrations = DrawCache(), [], []
     for month in range(timeline.horizon):
@@ -209,12 +221,12 @@ def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomS
 def build_initial_state(
     option: MarketOption, timeline: Timeline, streams: RandomStreams, target_wait_min: float
 ) -> OptionState:
-    """The baseline before its burn-in.
+    """Build the baseline's state at the start of the warm-up, including each person's past visits.
 
     Parameters
     ----------
     option : the baseline.
-    target_wait_min : minutes within which a customer should be served.
+    target_wait_min : the service-level threshold, in minutes.
     """
     market, behaviour = option.market, option.behaviour
     layout = assign_population(market, streams)
@@ -267,7 +279,10 @@ def build_initial_state(
 
 
 def build_network(market: Market, streams: RandomStreams, layout: PopulationLayout | None = None) -> Network:
-    """Return the network of a replication; ``layout`` are its people, if they are known already."""
+    """Return the social network of a replication, generating it unless the user supplied one.
+
+    Pass ``layout`` if the replication's population has already been assigned.
+    """
     if isinstance(market.network, Network):
         return market.network
     return generate_network(
@@ -276,14 +291,14 @@ def build_network(market: Market, streams: RandomStreams, layout: PopulationLayo
 
 
 def _build_draw_ids(people: int, number: int = 0) -> DrawId:
-    """Whose luck everybody has; ``number`` sets several numbers of a person apart."""
+    """Return one draw id per person; ``number`` distinguishes several draws for the same person."""
     return DrawId.of(np.arange(people), 0, np.full(people, number, dtype=np.int64))
 
 
 def _build_blank_population(
     market: Market, layout: PopulationLayout, behaviour: Behaviour, streams: RandomStreams
 ) -> State:
-    """Everybody where they live and bank, before they have lived through anything."""
+    """Return the initial population, with banks, tenures and dispositions but no experiences yet."""
     people, banks = market.people, len(market.banks)
     draw_id = _build_draw_ids(people)
     months = (
@@ -310,7 +325,7 @@ def _build_blank_population(
 def _build_branches(
     option: MarketOption, layout: PopulationLayout, timeline: Timeline, target_wait_min: float
 ) -> list[list[SimulatedBranch]]:
-    """The branches of every bank that has maps, by bank."""
+    """Return the simulated branches of each bank; the list is empty for a bank without journey maps."""
     segments, rules = len(option.market.segments), option.rules
     if isinstance(rules, MarketRules) and not list_overridden_rules(rules):
         rules = None
@@ -335,7 +350,10 @@ def _build_branches(
 def _simulate_pilot_visits(
     branches: list[list[SimulatedBranch]], state: State, timeline: Timeline, streams: RandomStreams
 ) -> list[Visits]:
-    """Visits to each bank in the first month that has any to us; where cases go on, in a later one."""
+    """Simulate a pilot month and return each bank's visits.
+
+    This is the first month with visits to our bank, or a later month if cases have follow-up contacts.
+    """
     memo, first_visits, months_with_visits = DrawCache(), [Visits.none() for _ in branches], 0
     for month in range(len(timeline.months)):
         month_visits = [
@@ -358,7 +376,7 @@ def _simulate_pilot_visits(
 
 
 def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample]:
-    """How the visits of each bank are; those of ours where it has none."""
+    """Return a sample of visit scores for each bank, using ours for a bank without simulated visits."""
     samples = [
         ScoreSample.from_visits(
             bank_visits, state.disposition[bank_visits.person], state.segment[bank_visits.person]
@@ -373,11 +391,15 @@ def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample
 def _estimate_visit_rates(
     person: IntArray, layout: PopulationLayout, state: State, market: Market
 ) -> FloatArray:
-    """How often each person comes, shape (people,): mean of the segment in that part of town, above 0.
+    """Estimate each person's visits per month as the mean of their segment and catchment.
 
     Parameters
     ----------
-    person : shape (visits,), who came to us in a month.
+    person : shape (visits,), the visitors to our bank in one month.
+
+    Returns
+    -------
+    Shape (people,), always positive.
     """
     cell = layout.nearest_branch * len(market.segments) + state.segment
     cells = int(cell.max(initial=0)) + 1
@@ -394,7 +416,7 @@ def _simulate_history(
     residual_harm: FloatArray,
     streams: RandomStreams,
 ) -> None:
-    """Let everybody live through their last visits to their bank; changes ``state``."""
+    """Initialise satisfaction and reputation in ``state`` by sampling each person's past visits."""
     for bank in banks:
         mean = float(bank.sample.score.mean()) if bank.distribution is None else bank.distribution.mean
         state.heard[bank.bank] = REPUTATION_PER_SCORE * mean
@@ -416,5 +438,5 @@ def _simulate_history(
 
 
 def _derive_history_seed(seed: int) -> int:
-    """A seed for streams that are apart from those of every replication."""
+    """Derive the seed for the customers' past visits, independent of every replication's streams."""
     return int.from_bytes(blake2b(f"{seed}\0past".encode(), digest_size=7).digest(), "little")

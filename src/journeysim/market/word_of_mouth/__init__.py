@@ -1,12 +1,13 @@
-"""Word of mouth: who tells whom about a bank, and what that does to the bank's reputation.
+"""Word of mouth: how stories about banks spread between people and change the banks' reputations.
 
-`telling` turns visits into stories, a model decides who hears them, and `hearing` updates reputations. Every
-model implements `interface.Propagation` and has a file of its own: `cascade`, `threshold`, `well_mixed`,
-`silent` and `reviews`. `events` keeps stories alive for several months, and `rules` runs an analyst's own
-model. The scenario keys are in ``market/parameters/word_of_mouth_schema.py``.
+`stories` turns visits into stories, a model decides who hears them, and `reputation` updates the reputations.
+Every model implements `interface.PropagationModel` and has its own module: `cascade`, `threshold`,
+`well_mixed`, `silent` and `reviews`. `events` handles stories that last for several months, `custom_rules`
+runs a user's own model, and `trace` records exposures for replays. The scenario keys are defined in
+``market/parameters/word_of_mouth_schema.py``.
 
-This package works on arrays and knows nothing of options, calendars or money; ``market/dynamics/propagation.py``
-connects it to the market.
+This package works on arrays and does not depend on options, calendars or money.
+``market/dynamics/propagation.py`` connects it to the market.
 """
 
 from __future__ import annotations

@@ -1,12 +1,12 @@
-"""The independent cascade, the default model.
+"""The independent cascade, which is the default word-of-mouth model.
 
-The sender of a story tells some people. Everybody who hears it passes it on, once, along each of their ties
-with probability
+The sender of a story tells some people. Each recipient passes it on once, along each of their ties with
+probability
 
     p = min(1, telling.relay / mean number of ties)
 
 to people who have not heard it yet. The story dies out within its month. `run_reference_cascade` is the whole
-model in plain Python; `CascadeModel` gives exactly the same exposures with the loops of ``compiled/word_of_mouth.c``.
+model in plain Python. `CascadeModel` gives exactly the same exposures using ``compiled/word_of_mouth.c``.
 
 References
 ----------
@@ -39,14 +39,14 @@ from journeysim.market.word_of_mouth.stories import (
 from journeysim.units import BoolArray, IntArray
 
 _RELAY_BITS = 40
-"""Bits of the random number that decides whether a story passes a tie."""
+"""Number of random bits that decide whether a story is passed along a tie."""
 
 
 class CascadeModel:
-    """The independent cascade."""
+    """The independent cascade model, in which stories spread along the ties of the social network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who hears each story, from its sender or passed on."""
+        """Return this month's exposures to stories, both first-hand and relayed."""
         relay = month.behaviour.telling.relay
         if month.trace:
             return _trace_cascade(month.stories, month.network, relay, month.luck)
@@ -56,7 +56,10 @@ class CascadeModel:
 def run_reference_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams
 ) -> Iterator[tuple[int, int, int, bool, int]]:
-    """Yield (story, sender, recipient, strong, hops) for every exposure; slow, and meant to be read."""
+    """Yield (story, sender, recipient, strong, hops) for every exposure in the independent cascade.
+
+    This is the slow, readable reference implementation.
+    """
     threshold = _compute_relay_threshold(network, relay)
     for story, (sender, audience) in enumerate(zip(stories.sender, stories.audience, strict=True)):
         pick = _make_story_stream(stories.key[story : story + 1], streams.key("telling/listeners"))
@@ -74,9 +77,9 @@ def run_reference_cascade(
             hops[person] = 1
             queue.append(person)
             yield story, int(sender), person, strong, 1
-        for person in queue:  # breadth first: the queue grows meanwhile
+        for person in queue:  # breadth-first search: the queue grows during the loop
             for tie in range(network.first[person], network.first[person + 1]):
-                # Sixteen ties share the draw that gives their first 8 bits.
+                # Each group of 16 ties shares one draw, which gives the first 8 bits of each tie's number.
                 number = toss(tie // 16, 0)[tie % 16] << 32 | int.from_bytes(toss(tie, 1)[:4], "little")
                 if number < threshold and (friend := int(network.tie[tie])) not in hops:
                     hops[friend] = hops[person] + 1
@@ -98,12 +101,12 @@ def _make_story_stream(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
 
 
 def _to_integer_below(limit: int, draw: bytes) -> int:
-    """Convert a draw to a whole number from 0 to ``limit - 1``."""
+    """Convert a random draw to an integer from 0 to ``limit - 1``."""
     return int.from_bytes(draw[4:8] + draw[:4], "little") * limit >> 64
 
 
 def _compute_relay_threshold(network: Network, relay: float) -> int:
-    """Return the probability that a story passes a tie, as a whole number of `_RELAY_BITS` bits."""
+    """Return the probability of relaying a story along a tie, scaled to a `_RELAY_BITS`-bit integer."""
     return round(min(relay / network.mean_ties, 1.0) * (1 << _RELAY_BITS)) if network.tie.size else 0
 
 
@@ -116,27 +119,26 @@ def relay_stories(
     key: Key,
     parents: list[PersonArray] | None = None,
 ) -> StoryAudience:
-    """Who hears the stories from those who were told them, from those in turn, and so on until they die out.
+    """Relay stories from their first recipients through the network until they die out.
 
     Parameters
     ----------
-    network : who knows whom.
-    audience : who was told which story; stories ascending.
-    sender : shape (stories,), who told it.
-    relay : mean number of people whom a hearer passes a story on to, >= 0, those who have heard it already
-        included: along each of their ties with probability ``relay / network.mean_ties``, at most 1.
-    draw_id : shape (stories,), whose luck a story has.
-    key : of the stream of this luck (`RandomStreams.key`).
-    parents : if given, receives the source of each new exposure; see `market_loops.pass_on`.
+    network : the social network.
+    audience : the first-hand recipients of each story, sorted by story.
+    sender : shape (stories,), the original sender of each story.
+    relay : mean number of people to whom a recipient passes a story on, >= 0, including those who have
+        already heard it. Each tie is used with probability ``relay / network.mean_ties``, capped at 1.
+    draw_id : shape (stories,), identifies each story's random numbers.
+    key : the key of the random stream (`RandomStreams.key`).
+    parents : if given, receives the source of each new exposure; see `market_loops.relay_stories`.
 
     Returns
     -------
-    the further hearings only.
+    The relayed exposures only.
 
     Notes
     -----
-    A higher probability adds hearings and takes none away: each end of a tie has its own number for each
-    story.
+    A higher probability only adds exposures, because each half-tie has its own random number for each story.
     """
     threshold = _compute_relay_threshold(network, relay)
     if threshold == 0 or audience.recipient.size == 0:
@@ -147,7 +149,7 @@ def relay_stories(
 
 
 def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams: RandomStreams) -> Exposures:
-    """Run the cascade with the exact sender and number of hops of each exposure."""
+    """Run the cascade and record the exact sender and number of hops of each exposure."""
     first = sample_recipients(
         network, stories.sender, stories.audience, stories.key, streams.key("telling/listeners")
     )
@@ -175,14 +177,14 @@ def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams:
 
 @dataclass(frozen=True, eq=False)
 class CascadeCache:
-    """Stories of a month and whom they reached."""
+    """A month's stories and their recipients, cached so that other options can reuse them."""
 
-    stories: market_loops.StoryKeys  # the stories
-    # begin, count: shape (2, stories), place in the lists of the first who heard each, and how many
-    # did: from its teller, then from others
+    stories: market_loops.StoryKeys  # the keys that identify the stories
+    # shape (2, stories), the start and length of each story's entries in ``recipient``: row 0 for first-hand
+    # exposures and row 1 for relayed ones
     offset: IntArray
     count: IntArray
-    # listener, strong: lists of who heard, and whether along a strong tie
+    # The recipient of each exposure, and whether the story came through a strong tie.
     recipient: PersonArray
     strong: BoolArray
 
@@ -190,9 +192,10 @@ class CascadeCache:
 def _run_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams, cache: list[CascadeCache]
 ) -> Exposures:
-    """Run the cascade without senders, and with 2 hops for everything that was passed on.
+    """Run the cascade without tracking senders, reporting every relayed exposure as 2 hops.
 
-    Most stories of a month are the same in all options, so ``cache`` keeps whom the last option's reached.
+    Most of a month's stories are the same in all options, so ``cache`` holds the previous option's
+    recipients.
     """
     key, size = stories.key, stories.sender.size
     story_inputs = market_loops.StoryKeys(
@@ -219,7 +222,7 @@ def _extend_cache(
     relay: float,
     streams: RandomStreams,
 ) -> CascadeCache:
-    """Whom stories reach; only those are followed that are not among the others."""
+    """Return the recipients of each story, simulating only the stories that are not in the cache."""
     position = np.full(stories.stories, -1)
     if cached is not None:
         position = market_loops.match_stories(stories, cached.stories, network.people)
@@ -249,7 +252,7 @@ def simulate_cascade(
     streams: RandomStreams,
     cached: list[CascadeCache] | None = None,
 ) -> CombinedExposures:
-    """Run the cascade and the media on some visits, for programs that have no market around them."""
+    """Spread the stories and public complaints from some visits, without a full market simulation."""
     batch = StoryBatch.of(stories, visits)
     exposures = _run_cascade(
         batch, network, behaviour.telling.relay, streams, [] if cached is None else cached

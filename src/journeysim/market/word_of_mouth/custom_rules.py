@@ -1,4 +1,4 @@
-"""`MarketRules`: an analyst's own word-of-mouth model or churn hazard, and the checks on their results."""
+"""Custom word-of-mouth models and churn hazards (`MarketRules`), and the validation of their results."""
 
 from __future__ import annotations
 
@@ -20,17 +20,19 @@ _MAX_HOPS = 1000
 
 @dataclass(frozen=True)
 class Customers:
-    """Our customers at the end of a month; arrays of shape (customers,).
+    """Our customers at the end of a month, as passed to a custom churn hazard.
+
+    Arrays have shape (customers,).
 
     Attributes
     ----------
-    person : number of each customer among all people of the market.
-    segment : name of the segment.
+    person : each customer's number among all people in the market.
+    segment : name of the customer's segment.
     tenure_months : whole months with our bank.
     idle_months : months since the last visit, or since joining.
-    satisfaction : the customer's own opinion of us, -1 to 1.
-    heard : what the customer has heard of us, -1 to 1.
-    hazard_per_year : the built-in hazard of leaving for another bank, calibrated to the scenario's churn.
+    satisfaction : the customer's satisfaction with our bank, -1 to 1.
+    heard : our bank's reputation with the customer, from word of mouth, -1 to 1.
+    hazard_per_year : the built-in hazard of switching to another bank, calibrated to the scenario's churn.
     horizon_month : the month as in ``run.months``, from 1; 0 or less during the warm-up.
     """
 
@@ -45,25 +47,27 @@ class Customers:
     luck: RandomStreams = field(repr=False)
 
     def uniform(self, stream: str, *, monthly: bool = True) -> FloatArray:
-        """Draw one common random number in (0, 1) for each customer: the same in every option.
+        """Draw one uniform random number in (0, 1) for each customer, the same in every option.
 
         Parameters
         ----------
-        stream : any name for what the numbers decide; different names give independent numbers.
-        monthly : whether the numbers are new each month. If not, each person keeps one, as a lasting trait.
+        stream : any name for the purpose of the numbers; different names give independent numbers.
+        monthly : whether to draw new numbers each month. If false, each person keeps one number as a
+            permanent trait.
         """
         month = np.full(self.person.size, self.horizon_month if monthly else 0)
         return self.luck.uniforms(f"hazard/{stream}", DrawId.of(self.person, int(monthly), month))
 
 
 class MarketRules(OwnRules):
-    """Your own word-of-mouth model or churn hazard. Override what you need and pass an instance as ``rules``.
+    """Base class for a custom word-of-mouth model or churn hazard.
 
-    The rules apply to every option, from the start of the warm-up. A rule that returns None leaves the month
-    to the scenario. The rules of `OwnRules` can be overridden in the same class.
+    Override the methods that you need and pass an instance as ``rules``. The rules apply to every option,
+    from the start of the warm-up. If a rule returns None, the scenario's own model is used for that month.
+    The methods of `OwnRules` can be overridden in the same class.
 
     A result must depend only on the rule's argument, because replications run in several processes. Keep
-    state in ``month.memory``, and draw random numbers with the argument's ``uniform``. Names of your own
+    state in ``month.memory``, and draw random numbers with the argument's ``uniform``. The names of your own
     helper methods must begin with an underscore.
 
     Examples
@@ -80,21 +84,21 @@ class MarketRules(OwnRules):
     _is_for_market = True
 
     def spread(self, month: MarketMonth) -> Exposures | None:  # noqa: ARG002
-        """Return who hears which of this month's stories, in place of ``market.word_of_mouth.model``."""
+        """Return the exposures to this month's stories, overriding ``market.word_of_mouth.model``."""
         return None
 
     def churn_hazard(self, customers: Customers) -> ArrayLike | None:  # noqa: ARG002
-        """Return the yearly hazard with which each of our customers leaves for another bank, or one for all.
+        """Return each customer's annual hazard of switching to another bank, or one value for all.
 
-        A constant hazard h keeps exp(-h) of the customers for a year. The result is not rescaled to
-        ``leaving.per_year``. Death and moving away come on top of it, and an option's prices, closures and
-        programmes multiply it. The rule may be called more than once a month.
+        With a constant hazard h, a share exp(-h) of the customers stays for a year. The result is not
+        rescaled to ``leaving.per_year``. Death and moving away are added to it, and an option's prices,
+        closures and programmes multiply it. The rule can be called more than once a month.
         """
         return None
 
 
 def has_market_rule(rules: OwnRules | None, name: str) -> bool:
-    """Return whether the analyst has written the market rule of this name."""
+    """Return whether the custom rules override the `MarketRules` method with the given name."""
     if not isinstance(rules, MarketRules):
         return False
     method = getattr(rules, name)
@@ -102,12 +106,14 @@ def has_market_rule(rules: OwnRules | None, name: str) -> bool:
 
 
 def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
-    """Call the analyst's model and validate its result, because the C code does not check indices.
+    """Call a custom word-of-mouth model and validate the exposures that it returns.
+
+    Validation is essential because the C code does not check indices.
 
     Raises
     ------
     RuleError
-        The result is neither None nor valid exposures.
+        If the result is neither None nor valid exposures.
     """
     protected = {
         name: _make_read_only(getattr(month, name)) for name in ("stories", "visits", "network", "people")
@@ -152,12 +158,12 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
 
 
 def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | None:
-    """Call the analyst's churn hazard, and return one valid yearly hazard for each customer, or None.
+    """Call a custom churn hazard and return one validated annual hazard per customer, or None.
 
     Raises
     ------
     RuleError
-        The result has another shape, or is negative or not finite.
+        If the result has the wrong shape, or is negative or not finite.
     """
     result = rules.churn_hazard(customers)
     if result is None:
@@ -173,7 +179,7 @@ def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | 
 
 
 def _to_finite_floats(values: ArrayLike) -> FloatArray | None:
-    """Convert to floats; None if any value is not a finite number."""
+    """Convert values to a float array, or return None if any of them is not a finite number."""
     try:
         numbers = np.array(values, dtype=np.float64)
     except (TypeError, ValueError):
@@ -182,7 +188,7 @@ def _to_finite_floats(values: ArrayLike) -> FloatArray | None:
 
 
 def _make_read_only(value: T) -> T:
-    """Return an array, or a dataclass of arrays, as views that cannot be written to."""
+    """Return a read-only view of an array, or of every array in a dataclass."""
     view: Any = value
     if isinstance(view, np.ndarray):
         view = view.view()

@@ -25,9 +25,9 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ScheduledEvent:
-    """An event of a scenario, with its date and bank resolved."""
+    """A publicity event from the scenario, with its date and bank resolved to indices."""
 
-    horizon_month: int  # in which it appears, from 1
+    horizon_month: int  # the month in which the event appears, from 1
     bank: int
     sign: int  # +1 or -1
     reach: int
@@ -42,8 +42,8 @@ def advance_events(
 
     Parameters
     ----------
-    events : in the scenario's order, by which they are numbered.
-    exposures : the model's result for this month.
+    events : the events in the scenario's order, which determines their numbers.
+    exposures : the word-of-mouth model's result for this month.
     """
     broadcasts, retellings = [], []
     if exposures.retells is not None:
@@ -78,12 +78,15 @@ def advance_events(
 
 
 def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
-    """Draw one number for each person and event, whatever the month."""
+    """Draw one uniform random number per person for an event, the same in every month."""
     return month.luck.uniforms(stream, DrawId.of(person, event.tag, np.zeros_like(person)))
 
 
 def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
-    """Return an event as a story without a sender, and its first readers; a larger reach only adds some."""
+    """Return an event as a story without a sender, together with the people who see it first.
+
+    Increasing the event's reach only adds readers.
+    """
     order = np.argsort(
         _draw_uniforms(month, "event/readers", np.arange(month.network.people), event), kind="stable"
     )

@@ -1,7 +1,7 @@
 """The interface of all word-of-mouth models: ``spread(month: MarketMonth) -> Exposures``.
 
-A model keeps no state of its own. What it must remember goes into ``month.memory``, which is copied when the
-options branch off the warm-up, and its random numbers come from ``month.uniform``.
+A model has no state of its own. It stores any state in ``month.memory``, which is copied for each option
+after the warm-up, and it draws random numbers from ``month.uniform``.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ NO_EVENT = -1
 
 @dataclass(frozen=True)
 class StoryBatch(ColumnArrays):
-    """The stories told in a month; arrays of shape (stories,).
+    """The word-of-mouth stories told in one month, as arrays of shape (stories,).
 
     Attributes
     ----------
@@ -53,7 +53,7 @@ class StoryBatch(ColumnArrays):
 
     @classmethod
     def of(cls, stories: VisitStories, visits: Visits) -> StoryBatch:
-        """Return the stories that visitors tell of their own visits."""
+        """Build the batch of first-hand stories that customers tell about their own visits."""
         key, zero = visits.luck_address[stories.visit], np.zeros(stories.sign.size, dtype=np.int64)
         return cls(
             key,
@@ -67,7 +67,7 @@ class StoryBatch(ColumnArrays):
         )
 
     def ids(self, luck: RandomStreams) -> IntArray:
-        """Return an id for each story, which all its retellings share."""
+        """Return an id for each story that is shared by all its retellings."""
         return np.where(self.depth > 0, self.origin, compute_story_ids(self.key, luck))
 
 
@@ -79,21 +79,22 @@ def compute_story_ids(key: DrawId, streams: RandomStreams) -> IntArray:
 
 @dataclass(frozen=True)
 class Exposures:
-    """Who hears which story in a month: the result of a word-of-mouth model.
+    """The result of a word-of-mouth model: the people who hear each story in a month.
 
-    All arrays but ``public`` have shape (exposures,). Each exposure moves the recipient's opinion of the
-    story's bank.
+    All arrays except ``public`` have shape (exposures,). Each exposure changes the recipient's opinion of the
+    bank that the story is about.
 
     Parameters
     ----------
     story : row of the story in ``month.stories``.
-    recipient : the person who hears it, from 0.
-    strong : whether it weighs ``hearing.strong`` rather than ``hearing.weak``; by default weak.
-    sender : the person who passed it to the recipient; by default the story's sender.
-    hops : steps from the story's sender to the recipient; by default 1.
-    retells : whether the recipient tells the story next month; by default nobody does. The retelling of an
-        event is decided by the event's own ``retold``.
-    public : shape (banks,), reputation that is added to each bank's for everybody who chooses a bank.
+    recipient : the person who hears the story, numbered from 0.
+    strong : whether the exposure has the weight ``hearing.strong`` rather than ``hearing.weak``; by default
+        weak.
+    sender : the person who passed the story to the recipient; by default the story's sender.
+    hops : number of steps from the story's sender to the recipient; by default 1.
+    retells : whether the recipient retells the story next month; by default nobody does. For an event, the
+        event's own ``retold`` decides this instead.
+    public : shape (banks,), added to each bank's reputation for everybody who chooses a bank.
 
     Examples
     --------
@@ -111,7 +112,7 @@ class Exposures:
 
     @classmethod
     def none(cls, public: FloatArray | None = None) -> Exposures:
-        """Return the result in which nobody hears anything in person."""
+        """Return a result without person-to-person exposures, optionally with a public reputation."""
         return cls(np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int32), public=public)
 
     def __getitem__(self, rows: Integers | BoolArray | slice) -> Exposures:
@@ -124,7 +125,9 @@ class Exposures:
 
 @dataclass(frozen=True)
 class MarketMonth:
-    """One month of one option, as a word-of-mouth model sees it. People are numbered from 0.
+    """The input to a word-of-mouth model: one month's stories, visits and people under one option.
+
+    People are numbered from 0.
 
     Attributes
     ----------
@@ -132,12 +135,12 @@ class MarketMonth:
     horizon_month : the month as in ``run.months``, from 1; 0 or less during the warm-up.
     stories : this month's stories, with arrays ``sender``, ``bank``, ``sign``, ``audience`` and ``depth``.
     visits : this month's visits to all banks, with arrays ``person``, ``bank`` and ``score``.
-    network : who knows whom: ``network.of(person)`` lists a person's ties, ``network.ties`` counts
-        everybody's, and ``network.people`` is the number of people.
+    network : the social network. ``network.of(person)`` lists a person's neighbours, ``network.ties`` is each
+        person's number of ties, and ``network.people`` is the number of people.
     people : everybody's state, with arrays ``bank``, ``segment``, ``tenure`` (months), ``satisfaction``, and
-        ``heard`` of shape (banks, people).
+        ``heard`` (reputation) of shape (banks, people).
     behaviour : the behaviour parameters of this option and replication.
-    memory : what the model keeps from month to month; each option has its own copy.
+    memory : the model's state from month to month; each option has its own copy.
     """
 
     number: int
@@ -149,17 +152,17 @@ class MarketMonth:
     behaviour: Behaviour
     memory: dict[str, Any]
     luck: RandomStreams = field(repr=False)
-    trace: bool = False  # whether exact senders and hops are wanted
+    trace: bool = False  # whether to record exact senders and hops
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
 
     def uniform(self, stream: str, person: Integers, story: Integers | None = None) -> FloatArray:
-        """Draw common random numbers: the same arguments give the same numbers in every option.
+        """Draw common random numbers, for which the same arguments give the same values in every option.
 
         Parameters
         ----------
-        stream : any name for what the numbers decide; different names give independent numbers.
+        stream : any name for the purpose of the numbers; different names give independent numbers.
         person : the people who need a number.
-        story : rows of `stories`, one for each person. Without it a person has one number a month.
+        story : rows of `stories`, one for each person. If omitted, each person has one number per month.
 
         Returns
         -------
@@ -174,14 +177,14 @@ class MarketMonth:
         return self.luck.uniforms(f"model/{stream}", key)
 
     def first_hand(self) -> Exposures:
-        """Return whom each sender tells: ties in random order, then strangers."""
+        """Return the first-hand exposures, in which each sender tells random neighbours, then strangers."""
         stories, key = self.stories, self.luck.key("telling/listeners")
         audience = sample_recipients(self.network, stories.sender, stories.audience, stories.key, key)
         return Exposures(audience.story, audience.recipient, audience.strong)
 
 
 class PropagationModel(Protocol):
-    """A word-of-mouth model."""
+    """The protocol that every word-of-mouth model implements."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who hears which of this month's stories."""
+        """Return the exposures of people to this month's stories."""

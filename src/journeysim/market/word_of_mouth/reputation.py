@@ -1,4 +1,4 @@
-"""Hearing: how exposures to stories change what people think of each bank.
+"""Reputation: how exposure to stories changes each person's opinion of each bank.
 
 Each exposure of weight w (``hearing.strong`` or ``hearing.weak``) moves a person's reputation R of the bank
 towards the story's sign, R <- (1 - w) R + w sign, and R fades by ``hearing.fading`` a month. The rule is an
@@ -39,7 +39,7 @@ class Broadcast:
 def broadcast_complaints(
     visits: Visits, reactions: IntArray, people: int, reach: int, streams: RandomStreams
 ) -> Broadcast:
-    """Draw the readers of this month's public complaints; everybody is equally likely to read one."""
+    """Sample the readers of this month's public complaints uniformly from the whole market."""
     public = np.flatnonzero(reactions == VisitReaction.GOES_PUBLIC)
     key = visits.luck_address[public]
     low, high = streams.words("media", key)
@@ -51,14 +51,17 @@ def broadcast_complaints(
 
 @dataclass(frozen=True)
 class CombinedExposures:
-    """All exposures of a month, those in person first and the media last; arrays of shape (exposures,)."""
+    """All of a month's exposures to stories, with person-to-person ones first and media ones last.
 
-    # listener, bank, sign: who heard what of which bank
+    Arrays have shape (exposures,).
+    """
+
+    # The recipient of each exposure, and the bank and sign of the story.
     recipient: PersonArray
     bank: PersonArray
     sign: SignArray
-    strong: BoolArray  # whether from a strong tie
-    # told, relayed: number of exposures in person that came from the story's sender, and from somebody else
+    strong: BoolArray  # whether the story came through a strong tie
+    # Numbers of person-to-person exposures that came from the original sender, and that were relayed.
     first_hand_count: int
     relayed_count: int
 
@@ -66,7 +69,7 @@ class CombinedExposures:
     def from_exposures(
         cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]
     ) -> CombinedExposures:
-        """Combine a model's exposures with those through the media."""
+        """Combine a word-of-mouth model's exposures with the exposures through the media."""
         story = exposures.story
         recipient = np.concatenate(
             [exposures.recipient, *(each.readers.ravel() for each in broadcasts)], dtype=np.int32
@@ -86,11 +89,14 @@ class CombinedExposures:
 
 
 def update_reputation(state: State, exposures: CombinedExposures, rules: ReputationRules) -> None:
-    """Let what was heard in a month move what people think of each bank, and fade; changes ``state``.
+    """Update the banks' reputations in ``state`` from a month's exposures, and apply monthly fading.
 
-    With L the sum of -ln(1 - weight) over a person's stories of a bank and S the same sum signed, what was
-    heard goes to (1 - w) · before + w · S/L with w = 1 - exp(-L), whatever the order of the stories.
-    A good story pulls to 1, not to the visit's score: else a mildly good one would lower a good name.
+    Let L be the sum of -ln(1 - weight) over a person's exposures about a bank, and S the same sum with the
+    stories' signs. The reputation becomes (1 - w) · before + w · S/L with w = 1 - exp(-L), regardless of the
+    order of the exposures.
+
+    A good story pulls the reputation towards 1 rather than towards the visit's score. Otherwise a mildly good
+    story would lower an excellent reputation.
     """
     market_loops.update_reputation(
         state.heard,

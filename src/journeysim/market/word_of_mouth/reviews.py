@@ -32,20 +32,20 @@ from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 from journeysim.units import FloatArray, IntArray
 
 ReviewEditor = Callable[[IntArray, IntArray, FloatArray], FloatArray]
-"""Takes (person, bank, stars) of new reviews and returns their stars."""
+"""A function that takes (person, bank, stars) of new reviews and returns their adjusted stars."""
 
 _SCORE_BINS = np.linspace(-1, 1, 201)
 """Bins of the warm-up's histogram of scores."""
 _WHOLE_STARS = np.arange(1.0, 6.0)
 _OFFSET_GRID = np.linspace(-5, 5, 201)
-"""From the offset at which every review has one star to that at which every review has five."""
+"""Candidate offsets, from one that gives every review 1 star to one that gives every review 5 stars."""
 _PRIOR_REVIEWS = 3.0
 """Weight of the starting rating that never fades, so that a bank without reviews has a rating."""
 
 
 @dataclass
 class _StarRatings:
-    """The reviews of all banks; arrays of shape (banks,)."""
+    """The running totals of each bank's reviews, as arrays of shape (banks,)."""
 
     start: FloatArray  # rating at the start of the horizon
     offset: FloatArray  # added to the stars of every review
@@ -55,13 +55,16 @@ class _StarRatings:
 
 @dataclass(frozen=True)
 class ReviewModel:
-    """A star rating for each bank, which ``month.memory["rating"]`` holds during the horizon."""
+    """The online review model, which maintains a public star rating for each bank.
+
+    During the horizon, the ratings are stored in ``month.memory["rating"]``.
+    """
 
     form: ReviewsForm
     edit: ReviewEditor | None = None  # the effect of our programmes
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Add this month's reviews, and return the change of each bank's rating as a public reputation."""
+        """Add this month's reviews, and return the change in each bank's rating as a public reputation."""
         visits, telling, memory = month.visits, month.behaviour.telling, month.memory
         banks = month.people.banks
         notable = np.flatnonzero((visits.score > telling.good_above) | (visits.score < telling.bad_below))
@@ -97,19 +100,20 @@ class ReviewModel:
 
     @property
     def _decay(self) -> float:
-        """Share of a review's weight that is left after a month."""
+        """Share of a review's weight that remains after one month."""
         return float(0.5 ** (1 / self.form.half_life_months))
 
     def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _StarRatings:
-        """Return the steady state for a histogram of good and bad visits a month, shape (banks, scores).
+        """Return the steady-state ratings for a monthly histogram of visit scores, shape (banks, scores).
 
-        ``edits`` are the `_sum_edits` of the baseline's programmes, over ``count`` visits of ours.
+        The histogram counts only good and bad visits. ``edits`` is the result of `_sum_edits` for the
+        baseline's programmes, summed over ``count`` visits to our bank.
         """
         visits = histogram.sum(axis=1)
         shares = histogram / np.where(visits > 0, visits, 1.0)[:, None]
         start, offset = (shares * _expected_stars(_SCORE_BINS, 0.0)).sum(axis=1), np.zeros(visits.size)
         start[OURS] += _sum_added_stars(edits, np.zeros(1))[0] / max(count, 1)
-        # A bank that has not opened yet is taken for an average one.
+        # A bank that has not opened yet starts with the average rating.
         start[visits == 0] = start[visits > 0].mean() if visits.any() else _expected_stars(np.zeros(1), 0.0)
         weight = self.form.posted * visits / (1 - self._decay)
         if self.form.rating is not None:
@@ -133,11 +137,11 @@ def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArra
     """Return the expected sum of the stars that programmes add, for each offset of our reviews."""
     if edits is None:
         return np.zeros(offsets.size)
-    # A review is rounded at random to one of the two whole stars next to its mean.
+    # A review is rounded at random to one of the two whole numbers of stars nearest to its mean.
     distance = np.abs(_expected_stars(_SCORE_BINS, offsets[:, None, None]) - _WHOLE_STARS[:, None])
     return np.asarray((np.maximum(1 - distance, 0.0) * edits).sum(axis=(1, 2)))
 
 
 def _expected_stars(score: FloatArray, offset: FloatArray | float) -> FloatArray:
-    """Return the expected stars of reviews of visits with these scores."""
+    """Return the expected number of stars in a review of a visit with each of the given scores."""
     return np.asarray(np.clip(3 + 3 * score + offset, 1, 5))

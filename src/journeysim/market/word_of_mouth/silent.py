@@ -1,8 +1,8 @@
-"""The model ``none``: nobody learns of anybody else's experience. It is the control for the other models.
+"""The word-of-mouth model ``none``, which is the control for the other models.
 
-Nobody tells a story, public complaints have no readers, and a friend who leaves draws nobody away, so
+Nobody tells a story, public complaints have no readers, and churn is not contagious, so
 ``customers_by_word_of_mouth`` is 0. Reviews and the first readers of an event still count if the scenario
-asks for them.
+includes them.
 """
 
 from __future__ import annotations
@@ -12,15 +12,15 @@ from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
 
 class SilentModel:
-    """No word of mouth."""
+    """A word-of-mouth model in which no stories spread."""
 
     def spread(self, month: MarketMonth) -> Exposures:  # noqa: ARG002
-        """Return no exposures."""
+        """Return an empty set of exposures."""
         return Exposures.none()
 
 
 def disable_word_of_mouth(behaviour: Behaviour) -> Behaviour:
-    """Return a behaviour without telling, readers of complaints and churn contagion."""
+    """Return a behaviour with stories, media coverage of complaints and churn contagion switched off."""
     return behaviour.model_copy(
         update={
             "telling": behaviour.telling.model_copy(update={"probability": 0.0}),

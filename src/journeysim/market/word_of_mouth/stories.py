@@ -1,4 +1,4 @@
-"""Telling: which visits become stories, how many people are told, and who they are.
+"""The sampling of stories: which visits customers talk about, and how many and which people they tell.
 
 A good or bad visit with score s is told with probability
 
@@ -30,32 +30,32 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 _MAX_AUDIENCE = 1_000
 _TYPICAL_SCORE = 0.5
-"""Size of a score that is told with ``telling.probability``, whatever ``telling.intensity`` is."""
+"""Absolute score that is told with exactly ``telling.probability``, regardless of ``telling.intensity``."""
 
 
 @dataclass(frozen=True)
 class VisitStories:
-    """Visits that somebody tells; all of shape (stories,)."""
+    """The visits that customers tell others about in a month, as arrays of shape (stories,)."""
 
-    visit: IntArray  # place of the visit among those of the month
-    # teller, bank: who tells, and of which bank
+    visit: IntArray  # index of the visit among the month's visits
+    # The customer who tells the story, and the bank that it is about.
     sender: PersonArray
     bank: IntArray
     sign: IntArray  # +1 for a good story, -1 for a bad one
-    audience_size: PersonArray  # how many people the teller tells
+    audience_size: PersonArray  # number of people whom the sender tells
 
 
 @lru_cache(maxsize=64)
 def audience_size_cdf(mean: float, dispersion: float) -> FloatArray:
-    """P(N <= k) of the number told, for k from 0: negative binomial, at most `_MAX_AUDIENCE`.
+    """Return the negative binomial CDF of the number of people told, truncated at `_MAX_AUDIENCE`.
 
-    With a larger mean, never fewer are told at the same ``u``.
+    Element k is P(N <= k). For the same random number, a larger mean never gives a smaller audience.
     """
     if mean == 0:
         return np.ones(_MAX_AUDIENCE)
     k = np.arange(_MAX_AUDIENCE - 1)
-    # P(N = k+1) / P(N = k) = (k + dispersion) / (k + 1) · mean / (mean + dispersion); by logarithms, as with
-    # a large mean P(N = 0) is too small for a number.
+    # P(N = k+1) / P(N = k) = (k + dispersion) / (k + 1) · mean / (mean + dispersion). Use logarithms, because
+    # P(N = 0) underflows for a large mean.
     ratio = np.log((k + dispersion) / (k + 1)) - np.log1p(dispersion / mean)
     log_p_zero = -dispersion * np.log1p(mean / dispersion)
     terms = np.exp(np.cumsum(np.concatenate([[log_p_zero], ratio])))
@@ -63,10 +63,10 @@ def audience_size_cdf(mean: float, dispersion: float) -> FloatArray:
 
 
 def sample_stories(visits: Visits, rules: StoryRules, streams: RandomStreams) -> VisitStories:
-    """Which visits are told, and to how many people."""
+    """Sample which visits customers talk about, and how many people they tell."""
     draw_id, score, probability = visits.luck_address, visits.score, rules.probability
     if rules.intensity:
-        # The C loop has one probability for all, so visits that are not told get a score that nobody tells.
+        # The C loop takes a single probability, so give the visits that are not told a neutral score.
         chance = probability * (np.abs(score) / _TYPICAL_SCORE) ** rules.intensity
         score, probability = (
             np.where(streams.uniforms("telling", draw_id) < chance, score, rules.good_above),
@@ -95,43 +95,43 @@ def sample_stories(visits: Visits, rules: StoryRules, streams: RandomStreams) ->
 
 @dataclass(frozen=True, eq=False)
 class StoryAudience:
-    """Who heard which story."""
+    """The recipients of each story in a batch, grouped by story."""
 
-    count: IntArray  # shape (stories,), how many heard each
-    # shape (hearings,), who heard it, by story; nobody hears a story twice, nor their own
+    count: IntArray  # shape (stories,), number of recipients of each story
+    # shape (exposures,), recipients grouped by story; nobody hears a story twice or hears their own
     recipient: PersonArray
-    strong: BoolArray  # shape (hearings,), whether it came along a strong tie
+    strong: BoolArray  # shape (exposures,), whether the story came through a strong tie
 
     @property
     def story(self) -> IntArray:
-        """Shape (hearings,), number of the story."""
+        """The story index of each exposure, shape (exposures,)."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property
     def offsets(self) -> IntArray:
-        """Shape (stories + 1,), place of each story's first hearing, and the number of all."""
+        """The index of each story's first exposure, followed by the total, shape (stories + 1,)."""
         return np.concatenate([[0], np.cumsum(self.count, dtype=np.int64)])
 
 
 def sample_recipients(
     network: Network, sender: PersonArray, audience_size: PersonArray, draw_id: DrawId, key: Key
 ) -> StoryAudience:
-    """Whom each story is told to: people tied to the teller in random order, then anybody.
+    """Sample the recipients of each story: the sender's neighbours in random order, then strangers.
 
-    Of the same story told to more people, the first ones are the same.
+    If the same story is told to more people, its first recipients stay the same.
 
     Parameters
     ----------
-    network : who knows whom.
-    sender : shape (stories,), who tells it.
-    audience_size : shape (stories,), how many people are told, >= 0; at most all others are.
-    draw_id : shape (stories,), whose luck a story has; no two stories share one.
-    key : of the stream of this luck (`RandomStreams.key`).
+    network : the social network.
+    sender : shape (stories,), the sender of each story.
+    audience_size : shape (stories,), number of people told, >= 0; capped at the number of other people.
+    draw_id : shape (stories,), identifies each story's random numbers; must be unique.
+    key : the key of the random stream (`RandomStreams.key`).
 
     Returns
     -------
-    ``audience_size`` hearings a story. Of those told, as many as possible are tied to the teller; the others
-    are random acquaintances, weak.
+    ``audience_size`` exposures per story. As many recipients as possible are neighbours of the sender. The
+    rest are random acquaintances, who count as weak ties.
     """
     nobody = np.empty(0, dtype=np.int32)
     count = np.clip(audience_size, 0, network.people - 1).astype(np.int64)

@@ -24,12 +24,12 @@ from journeysim.market.parameters.word_of_mouth_schema import ThresholdForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 
 _ROUNDING_TOLERANCE = 1e-9
-"""Keeps 0.1 * 30 ties from requiring four senders."""
+"""Keeps the rounding error in 0.1 * 30 ties from requiring 4 senders instead of 3."""
 
 
 @dataclass(frozen=True)
 class ThresholdModel:
-    """Complex contagion: people believe only what several different people say."""
+    """The threshold model, in which people believe a story only after hearing it from several senders."""
 
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
@@ -43,7 +43,7 @@ class ThresholdModel:
         earlier = month.memory.get("threshold", [])
         month.memory["threshold"] = [contacts, *earlier][: form.months - 1]
 
-        # The last bit marks this month, so a repeated contact is sorted behind its earlier one and dropped.
+        # The last bit marks this month, so a repeated contact sorts after the earlier one and is dropped.
         ordered = np.sort(np.concatenate([contacts | 1, *earlier]))
         is_first = np.ones(ordered.size, dtype=np.bool_)
         is_first[1:] = (ordered[1:] ^ ordered[:-1]) > 1

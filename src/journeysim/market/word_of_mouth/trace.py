@@ -14,10 +14,11 @@ from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposu
 
 @dataclass
 class ReplayTrace:
-    """What one option records during a replay."""
+    """The stories and customer moves that one option records while a replication is replayed."""
 
-    stories: list[dict[str, Any]] | None  # `build_story_columns` of each month; None if they are not wanted
-    moves: list[dict[str, Any]] = field(default_factory=list)  # who left and joined us, by month
+    stories: list[dict[str, Any]] | None  # `build_story_columns` of each month; None if not recorded
+    # the people who left and joined our bank, by month
+    moves: list[dict[str, Any]] = field(default_factory=list)
     at_start: dict[str, Any] = field(default_factory=dict)  # our customers at the start of the horizon
 
 
@@ -27,7 +28,10 @@ def build_story_columns(
     broadcasts: Sequence[Broadcast],
     all_exposures: CombinedExposures,
 ) -> dict[str, Any]:
-    """Return one row for each exposure in ``all_exposures``; -1 stands for no event, and for the media as sender."""
+    """Return the columns of a table with one row for each of a month's exposures.
+
+    A value of -1 means no event in ``event``, and the media in ``sender``.
+    """
     stories, story = month.stories, exposures.story
     ids, events = [stories.ids(month.luck)[story]], [stories.event[story]]
     for each in broadcasts:

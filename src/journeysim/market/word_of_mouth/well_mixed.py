@@ -24,14 +24,14 @@ from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
 from journeysim.market.word_of_mouth.stories import sample_recipients
 
 _MAX_RELAY = 0.9
-"""At a relay of 1 the volume would be infinite."""
+"""Upper limit on ``telling.relay``, because at 1 the number of exposures would be infinite."""
 
 
 class WellMixedModel:
-    """Word of mouth without a network."""
+    """The well-mixed word-of-mouth model, which ignores the structure of the social network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return recipients drawn from the whole market."""
+        """Return this month's exposures, with recipients drawn uniformly from the whole market."""
         stories, network = month.stories, month.network
         relay = min(month.behaviour.telling.relay, _MAX_RELAY)
         rounding = month.luck.uniforms("mixed/count", stories.key)
@@ -50,7 +50,7 @@ class WellMixedModel:
         if month.trace:
             sender = np.where(is_relayed, recipient[begin + nth % audience], stories.sender[story])
 
-        # In the cascade, a sender with more listeners than ties tells strangers, and those are weak ties.
+        # In the cascade, a sender with more recipients than ties tells strangers, who count as weak ties.
         strong = is_relayed | (nth < network.mean_ties)
         strong_share = np.count_nonzero(network.strong) / max(network.tie.size, 1)
         if strong_share < 1:
