@@ -1,17 +1,20 @@
-"""The scenario: what is asked. Options of a map or a market, with everything written out.
+"""Scenarios: the options to compare for a journey map or a market, loaded, validated and resolved.
 
-- ``file_format``: the keys of a scenario file; ``scenario``: what ``scenario_loader`` makes of it.
-- ``python_values``: Python objects as a file would hold them; ``revisions``: a scenario loaded again with
-  other changes or settings.
-- ``options``: what each option changes, and ``markets``, where there is one.
-- ``doubts``: what looks doubtful in options.
-- ``effects``: which changes of an option can affect the simulation, by the table in ``key_uses``.
-- ``list_sampled_parameters``: what the replications of a market draw, as a list.
+- ``file_format``: the schema of a scenario file.
+- ``scenario``: the loaded `Scenario` and its options.
+- ``scenario_loader``: loading from a file or from Python.
+- ``python_values``: conversion of Python objects to the plain data of a file.
+- ``revisions``: reloading with other changes or settings.
+- ``options``: each option's changes and the journey map that results.
+- ``markets`` and ``network_market``: options in a market, and fitting the market to a user's network.
+- ``lint``: warnings about questionable options.
+- ``effects``: which of an option's changes can affect the simulation, using the table in ``key_uses``.
+- ``sampled_parameters``: the list of uncertain parameters that a market's replications sample.
 - ``variants``: the same options under other assumptions.
-- ``resolved``: everything written out, and a run's identity.
-- ``written_rosters``: what a search has found, in the file of a map.
+- ``resolved``: the fully expanded scenario, and the run id.
+- ``written_rosters``: writing the rosters that a search has found into a map file.
 
-Must not know how a scenario is run, nor what comes of it.
+This package must not depend on how a scenario is run or on its results.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""Which changes of an option can affect the simulation, and whom they affect.
+"""Detection of the changes in an option that can affect the simulation, and of those that cannot.
 
 The loaded option is compared with the loaded baseline key by key, so it does not matter whether a change was
-written in an option, a grid or Python, or as a part of a larger value. `key_uses` says what each key feeds.
+written in an option, in a grid, in Python or as part of a larger value. `key_uses` lists when each key is
+used. A key or an option that cannot affect the simulation is called *inert*.
 """
 
 from __future__ import annotations
@@ -36,49 +37,49 @@ _OUR_BANK_KEYS = (
     "money", "worlds", "complaints.recovery", "complaints.harm_left", "complaints.lessons",
     "complaints.lessons_most", "leaving.price", "leaving.branch", "choosing.price", "choosing.another_time",
 )  # fmt: skip
-"""Keys of the behaviour that an option changes for our own customers alone."""
+"""Behaviour keys that an option changes for our own customers only, and not for the rivals'."""
 _MAX_LISTED_NAMES = 3
 
 
 @dataclass(frozen=True)
 class InertKey:
-    """A key that an option changes, but that cannot affect the simulation."""
+    """A key that an option changes but that cannot affect the simulation."""
 
     path: Loc
-    requirement: Requirement  # the one that the option does not meet
-    hint: str  # how to ask what was probably meant; pass it to `translate_lazy`
+    requirement: Requirement  # the requirement that the option does not meet
+    hint: str  # suggests the change that was probably intended; pass it to `translate_lazy`
 
     @property
     def reason(self) -> str:
-        """A clause that names the key and says why it is inert; pass it to `translate_lazy`."""
+        """A clause that explains why the key has no effect, to be passed to `translate_lazy`."""
         return lazy_format(self.requirement.reason, key=format_loc(self.path))
 
 
 @dataclass(frozen=True)
 class OptionEffect:
-    """The keys in which an option differs from the baseline, by whether they can affect the simulation."""
+    """The keys that an option changes, split into those that can and cannot affect the simulation."""
 
     effective: tuple[Loc, ...]
     inert: tuple[InertKey, ...]
 
     @property
     def is_inert(self) -> bool:
-        """Whether the option can differ from the baseline in nothing but the costs entered for it."""
+        """Whether the option has no effect on the simulation, apart from the costs entered for it."""
         return not self.effective
 
     @property
     def reason(self) -> str:
-        """A clause on why an inert option has no effect; pass it to `translate_lazy`."""
+        """A clause that explains why the option has no effect, to be passed to `translate_lazy`."""
         return self.inert[0].reason if self.inert else lazy_format("it simulates the same as the baseline")
 
     @property
     def hint(self) -> str:
-        """How to ask what an inert option probably meant; pass it to `translate_lazy`."""
+        """A hint on how to fix an option that has no effect, to be passed to `translate_lazy`."""
         return self.inert[0].hint if self.inert else lazy_format("under set, write what the option changes")
 
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
-    """Return the keys in which an option differs from the baseline, split into effective and inert ones."""
+    """Compare an option with the baseline and return which of its changed keys can have an effect."""
     return _find_effect(IdentityKey(option, baseline))
 
 
@@ -99,7 +100,10 @@ def _find_effect(options: IdentityKey) -> OptionEffect:
 
 
 def allow_custom_spread(scenario: Scenario) -> Scenario:
-    """Return a scenario as it is under a custom ``spread`` rule: stories spread even with ``model: none``."""
+    """Return a scenario that is marked as using a custom ``spread`` rule.
+
+    Stories then spread even with ``model: none``, so the warnings about missing word of mouth are removed.
+    """
     return replace(
         scenario,
         options=tuple(replace(option, has_custom_spread=True) for option in scenario.options),
@@ -113,7 +117,7 @@ def allow_custom_spread(scenario: Scenario) -> Scenario:
 
 
 def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
-    """Yield the innermost keys in which two validated values differ."""
+    """Yield (path, before, after) for each innermost key in which two validated values differ."""
     if before is after:
         return
     if isinstance(before, BaseModel) and type(before) is type(after):
@@ -124,7 +128,7 @@ def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
             yield path, before, after
     elif isinstance(before, Mapping) and isinstance(after, Mapping):
         if [key for key in before if key in after] != [key for key in after if key in before]:
-            yield path, before, after  # the order decides, for example which line of hours holds
+            yield path, before, after  # order matters, for example among the lines of hours
         for key in {**before, **after}:
             yield from _compare(before.get(key), after.get(key), (*path, str(key)))
     elif _are_model_tuples(before, after):
@@ -135,7 +139,7 @@ def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
 
 
 def _list_private_values(model: BaseModel) -> list[Any]:
-    """Return what a model parsed beside its fields, such as the unit of a delay, but no tables."""
+    """Return a pydantic model's private scalar attributes, such as the parsed unit of a delay."""
     return [
         value for value in (model.__pydantic_private__ or {}).values() if isinstance(value, int | float | str)
     ]
@@ -153,7 +157,7 @@ def _compare_options(option: Option, baseline: Option) -> Iterator[_KeyDifferenc
     yield from (each for each in differences if each[0] != ("behaviour", "known"))
     if option.market is None or baseline.market is None:
         return
-    # An entered value is not sampled, so it differs from the sampled one even where it equals the preset's.
+    # An entered value is not sampled, so it counts as a change even if it equals the preset's value.
     for key in sorted({*option.behaviour.known} ^ {*baseline.behaviour.known}):
         yield ("behaviour", *key.split(".")), None, None
     yield from _compare_markets(option.market, baseline.market)
@@ -176,7 +180,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
             (baseline_branch.journey, branch.journey),
         ]
         if _is_outside_horizon(option):
-            # A period does not limit prices.
+            # A period does not apply to prices.
             yield from (each for each in _compare(*maps.pop(), ()) if each[0][-1] in _PRICE_KEYS)
         pairs |= {IdentityKey(*pair): pair for pair in maps}
     for before, after in pairs.values():
@@ -184,7 +188,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
 
 
 def _is_outside_horizon(option: Option) -> bool:
-    """Return whether an option's period misses both the horizon and the months that count for the NPV."""
+    """Return whether an option's period is outside both the horizon and the months of the NPV."""
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
     first = option.market.first_day
@@ -193,7 +197,7 @@ def _is_outside_horizon(option: Option) -> bool:
 
 def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifference]:
     for field in fields(market):
-        # The loader refuses another network, and the shares of the segments come from the map.
+        # The loader rejects a different network, and the segment shares come from the map.
         if field.name not in ("banks", "network", "segment_share"):
             yield from _compare(
                 getattr(baseline, field.name), getattr(market, field.name), ("market", field.name)
@@ -207,12 +211,12 @@ def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifferenc
 def warn_of_inert_changes(
     scenario: Document, options: Sequence[Option], baseline: Option, changes: Mapping[str, Sequence[Patch]]
 ) -> Iterator[Problem]:
-    """Yield a warning for each inert key that an option sets, and for each option that is inert as a whole.
+    """Yield a warning for each option, and each key that an option sets, that has no effect.
 
     Parameters
     ----------
-    scenario : the file, for the places of the warnings.
-    changes : what each option itself sets and removes, by its name.
+    scenario : the scenario file, for the positions of the warnings.
+    changes : the patches that each option itself sets and removes, by option name.
     """
     in_grid: dict[str, Problem] = {}
     useful_in_grid: set[str] = set()
@@ -245,7 +249,8 @@ def warn_of_inert_changes(
                 else lazy_format(_NO_EFFECT_MESSAGE, key.reason)
             )
             yield _build_key_warning(scenario, patch.loc, text, key.hint)
-        # A grid may include today's value for reference; a period outside the horizon has its own warning.
+        # A grid can include today's value for reference, and a period outside the horizon has its own
+        # warning.
         is_intended = (
             is_grid_name(option.name, patches)
             or _is_outside_horizon(option)
@@ -261,7 +266,7 @@ _NO_EFFECT_MESSAGE = gettext_noop("no effect: {}")
 
 
 def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
-    """Return whether an option is a mere cost that may befall the branch, such as a higher rent."""
+    """Return whether an option only models an external cost, such as a higher rent."""
     return option.compare_only and not patches and bool(option.cost_per_year or option.cost_once)
 
 
@@ -297,13 +302,19 @@ def _get_parts(patch: Patch) -> list[str]:
 
 
 def _covers_path(patch: Patch, path: Loc) -> bool:
-    """Return whether a patch sets a key, a section around it or a part of it; it names rules, not numbers."""
+    """Return whether a patch sets the given key, a section that contains it or a part of it.
+
+    Patches refer to rules by name, so an index in the path matches any name.
+    """
     pairs = zip(_get_parts(patch), path, strict=False)
     return all(written == part or isinstance(part, int) for written, part in pairs)
 
 
 def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]:
-    """Yield the inert keys that a patch spells out, except labels inside a section that has an effect."""
+    """Yield the keys without effect that a patch sets explicitly.
+
+    Labels inside a section that does have an effect are skipped.
+    """
     has_effect = any(_covers_path(patch, path) for path in effect.effective)
     for key in effect.inert:
         inside = key.path[len(_get_parts(patch)) :]
@@ -313,11 +324,11 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
 
 
 def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
-    """Yield one note on the options whose changes to the behaviour also apply to rivals, if there are any."""
+    """Yield a note that lists the options whose behaviour changes also apply to rivals' customers."""
     baseline = scenario.baseline_option
     if baseline.market is None or len(baseline.market.banks) == 1:
         return
-    # The rules for scoring a visit only reach rivals that are simulated with a map.
+    # The parameters for scoring a visit affect only those rivals that are simulated with a map.
     has_rival_maps = any(bank.branches for bank in baseline.market.banks[OURS + 1 :])
     ours = (*_OUR_BANK_KEYS, *(() if has_rival_maps else ExperienceRules.model_fields))
     names = [

@@ -1,7 +1,7 @@
-"""Scenario files as frozen pydantic models.
+"""The schema of scenario files, as frozen pydantic models.
 
-The models are the only definition of the format: keys, defaults, descriptions and examples here are what
-`check` enforces and what the JSON Schema offers in an editor.
+These models are the only definition of the format. `check` enforces their keys and defaults, and editors show
+their descriptions and examples through the JSON Schema.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ Patches = dict[PatchPath, Any]
 
 
 class OptionFile(StrictModel):
-    """One alternative: what it changes, and what it costs."""
+    """One option to compare: its changes to the journey map or market, and its costs."""
 
     description: Text = Field(
         "", description="What it means in the branch.", examples=["One more window at noon."]
@@ -131,7 +131,7 @@ class OptionFile(StrictModel):
 
 
 class VariantFile(StrictModel):
-    """Other assumptions under which all options are simulated again, with a warm-up of their own."""
+    """An alternative set of assumptions under which all options are simulated, with its own warm-up."""
 
     description: Text = Field("", description="What it assumes.", examples=["Everybody knows everybody."])
     set: Patches = Field(
@@ -163,7 +163,7 @@ OptionPair = Annotated[tuple[OptionName, ...], Field(min_length=2, max_length=2)
 
 
 class ContrastFile(StrictModel):
-    """A difference of differences: (A - B) - (C - D), paired by replication."""
+    """A difference in differences between four options, (A - B) - (C - D), paired by replication."""
 
     of: OptionPair = Field(description="Options A and B.", examples=[["Bad month", "Today"]])
     less: OptionPair = Field(
@@ -172,7 +172,7 @@ class ContrastFile(StrictModel):
 
 
 class StopRuleForm(StrictModel):
-    """Replicate until the numbers are precise enough."""
+    """A stopping rule that adds replications until the confidence intervals are narrow enough."""
 
     until: Annotated[dict[str, Positive], AfterValidator(_check_has_metric)] = Field(
         description="Half-width that the 95% interval of each metric is to reach, in every option.",
@@ -186,13 +186,16 @@ PresetName = Annotated[str, Strict(), WithJsonSchema({"type": "string", "enum": 
 
 
 def _add_parameter_paths(schema: dict[str, Any]) -> None:
-    """Let editors complete the paths of a behaviour; `check` says which values are allowed."""
+    """Add the behaviour parameter paths to a JSON Schema, so that editors can complete them.
+
+    The values are validated by `check`, not by the schema.
+    """
     parameters = list_parameters(default_behaviour())
     schema["properties"] = {parameter.path: {"description": parameter.meaning} for parameter in parameters}
 
 
 class BehaviourChoice(StrictModel):
-    """A preset or a file of behaviour, with changes."""
+    """A choice of customer behaviour: a preset or a file, with optional changes."""
 
     preset: PresetName | None = Field(
         None, description="One of the behaviours that ship.", examples=["evidence"]
@@ -209,7 +212,7 @@ class BehaviourChoice(StrictModel):
 
 
 BehaviourForm = PresetName | Annotated[Text, Field(pattern=r"\.ya?ml$")] | BehaviourChoice | Behaviour
-"""Forms of a behaviour, for editors; `journeysim.market.parameters.presets` reads it and says what is wrong with it."""
+"""The accepted forms of ``behaviour``, for editors. `journeysim.market.parameters.presets` validates it."""
 
 Replications = Annotated[
     Annotated[PositiveCount, union_tag("number")] | Annotated[StopRuleForm, union_tag("mapping")],
@@ -218,7 +221,7 @@ Replications = Annotated[
 
 
 class ScenarioFile(StrictModel):
-    """A what-if: a journey map, options that change it, and how they are compared."""
+    """A what-if scenario: a journey map, the options that change it, and the simulation settings."""
 
     scenario: Annotated[Text, Field(min_length=1)] = Field(
         description="Name of the what-if.", examples=["Lunch-hour relief"]

@@ -1,7 +1,8 @@
-"""What each key of a map, a behaviour and a market feeds, and therefore when an option can use it.
+"""The conditions under which the simulation uses each key of a map, a behaviour or a market.
 
-`KEY_USES` lists, for every key, the requirements under which the simulation reads an option's value. A key
-that misses one of them is *inert* in that option. A new key needs a line here; a test names those without.
+`KEY_USES` lists, for every key, the requirements under which the simulation reads an option's value. If one
+of them is not met, the key is *inert* in that option. Every new key needs an entry here, and a test reports
+any that are missing.
 """
 
 from __future__ import annotations
@@ -25,16 +26,16 @@ from journeysim.scenario.scenario import Option
 class KeyChange:
     """A key whose value in an option differs from that in the baseline."""
 
-    path: Loc  # as a scenario writes it, without `branches.NAME`
-    before: Any  # the baseline's value; None where it has none
-    after: Any  # the option's value; None where it has none
+    path: Loc  # as written in a scenario, without `branches.NAME`
+    before: Any  # the baseline's value, or None
+    after: Any  # the option's value, or None
     option: Option
     baseline: Option
     is_map_changed: bool = False  # whether the option also has an effective change to a map
 
     @property
     def markets(self) -> list[Market]:
-        """The option's market and the baseline's; empty in a scenario without a market."""
+        """The markets of the option and the baseline, or an empty list if the scenario has no market."""
         return [each.market for each in (self.option, self.baseline) if each.market is not None]
 
     def iter_journeys(self) -> Iterator[Journey]:
@@ -50,8 +51,8 @@ class Requirement:
     """A condition under which the simulation reads a key of an option."""
 
     is_met: Callable[[KeyChange], bool]
-    reason: str  # why the key is inert otherwise; a marked sentence with the placeholder {key}
-    hint: Callable[[KeyChange], str]  # how to ask what was probably meant
+    reason: str  # why the key is otherwise inert; a translatable message with the placeholder {key}
+    hint: Callable[[KeyChange], str]  # suggests the change that was probably intended
 
 
 def _make_hint(text: str) -> Callable[[KeyChange], str]:
@@ -67,12 +68,12 @@ _CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is not rea
 
 
 def _suggest_programme(change: KeyChange) -> str:
-    """Return a hint with the programme that lowers or raises our churn as the option's churn rate would."""
+    """Return a hint that suggests a programme with the same effect as an option's churn rate."""
     before, after = change.baseline.behaviour.leaving, change.option.behaviour.leaving
     involuntary = before.died + before.moved
     voluntary = compute_annual_hazard(before) - involuntary
     factor = max(compute_annual_hazard(after) - involuntary, 0.0) / voluntary if voluntary > 0 else 1.0
-    # A value that restates the preset's gives no direction.
+    # A value that equals the preset's gives no direction, so the example uses 0.8.
     example = f"market.programmes.Retention: {{churn: {0.8 if factor == 1 else round(factor, 2):g}}}"
     hint = lazy_format("to change our churn, write a factor on voluntary churn instead, such as {}", example)
     return hint if change.markets else join_messages([hint, lazy_format(_ADD_MARKET_HINT)])
@@ -104,7 +105,7 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a check that the programme of a change passes a test in the option or in the baseline."""
+    """Return a check that the changed programme passes ``test`` in the option or in the baseline."""
 
     def is_met(change: KeyChange) -> bool:
         name = str(change.path[2])
@@ -114,7 +115,7 @@ def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyC
 
 
 def _count_relevant_months(market: Market) -> int:
-    """Events and programmes after the horizon are still simulated for the NPV."""
+    """Return the number of months in which events and programmes matter, including those of the NPV."""
     return max(market.months, NPV_MONTHS)
 
 
@@ -353,15 +354,15 @@ KEY_USES: dict[tuple[str, ...], tuple[Requirement, ...]] = {
     for requirements, section, keys in _USES
     for key in keys.split()
 }
-"""Requirements by path, where ``*`` stands for any name; a path covers all keys below it."""
+"""Requirements by path, where ``*`` matches any name. A path covers all keys below it."""
 
 SHARED_MARKET_KEYS = tuple(path[1] for path, requirements in KEY_USES.items() if _SHARED in requirements)
-"""Keys under ``market`` that the shared warm-up depends on; an option that changes one is refused."""
+"""Keys under ``market`` that the shared warm-up depends on. An option that changes one is rejected."""
 
 
 @lru_cache(maxsize=4096)
 def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
-    """Return the requirements of the longest entry in `KEY_USES` that covers a path; None if none does."""
+    """Return the requirements of the most specific `KEY_USES` entry that covers a path, or None."""
     covering = [
         pattern
         for pattern in KEY_USES
@@ -372,5 +373,5 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
 
 
 def find_unmet_requirement(change: KeyChange) -> Requirement | None:
-    """Return the first requirement that makes a change inert; None if the change can have an effect."""
+    """Return the first requirement that a change does not meet, or None if it can have an effect."""
     return next((each for each in find_requirements(change.path) or () if not each.is_met(change)), None)

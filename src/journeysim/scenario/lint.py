@@ -1,4 +1,4 @@
-"""What looks doubtful in the options of a scenario, beside what is doubtful in their maps."""
+"""Warnings about questionable options in a scenario, in addition to the warnings about their maps."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ from journeysim.units import WEEKDAYS, format_end_time, format_time
 
 _DOMINANT_SHARE = 0.45
 _MIN_VISITS_PER_YEAR, _MAX_VISITS_PER_YEAR = 1 / 3, 40.0
-"""Visits a year of a customer, beyond which something is wrong with the map or with ``customers``."""
+"""Plausible range of visits per customer and year. Outside it, the map or ``customers`` is probably wrong."""
 _SAMPLE_WEEKS = 4
-"""From the first day on, from which the visits of a year are told."""
+"""Number of weeks, from the first day, from which the annual visits are estimated."""
 
 
 def lint_options(scenario: Document, options: Sequence[Option], baseline: Option) -> Iterator[Problem]:
-    """Yield a warning for each thing that is doubtful in the options of a scenario."""
+    """Yield a warning for each questionable setting in the options of a scenario."""
     for option in options:
         recorded = option.journey.arrivals.recorded
         if option.since is not None and recorded is not None and option.since <= recorded.dates[-1]:
@@ -79,7 +79,7 @@ def _check_missing_network(scenario: Document, market: Market) -> Iterator[Probl
 def _check_demand_change(
     scenario: Document, option: Option, market: Market, baseline: Option
 ) -> Iterator[Problem]:
-    """Warn of an option to which more or fewer come than to the baseline: its customers are the same."""
+    """Warn if an option changes the number of visits although it has the same customers as the baseline."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():
@@ -113,7 +113,7 @@ def _check_demand_change(
 
 
 def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn of word of mouth that feeds itself."""
+    """Warn if churn contagion or the relaying of stories is close to self-sustaining."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
         network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
@@ -127,10 +127,10 @@ def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour
 
 
 def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn of a bank so large that it must shrink: more customers leave it than can come to it.
+    """Warn if a bank is so large that it must shrink, because its outflow exceeds any possible inflow.
 
-    Of L leavers, a part v goes to another bank. A bank with a share s loses ``s L`` and wins at most
-    ``(1 - s) v L + (1 - v) L``.
+    Let L be the total churn, of which a share v is voluntary. A bank with market share s loses ``s L``
+    customers and gains at most ``(1 - s) v L + (1 - v) L``.
     """
     rules = behaviour.leaving
     max_share = 1 / (2 - min((rules.died + rules.moved) / max(compute_annual_hazard(rules), 1e-12), 1.0))
@@ -150,7 +150,7 @@ def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviou
 
 
 def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn of branches whose customers would come nearly every week, or once in years."""
+    """Warn if a branch's customers would visit implausibly often or rarely."""
     for branch in market.banks[OURS].branches:
         days = (market.first_day + timedelta(days=day) for day in range(_SAMPLE_WEEKS * 7))
         visits_per_year = (
@@ -171,10 +171,10 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
 
 
 def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn where a bank opens beside one so large that little can be learned about choosing the others.
+    """Warn if a new bank opens in a market that one bank dominates, which makes the forecast unreliable.
 
-    Nearly all who leave the others come to the large one, whatever they think: what banks are chosen for
-    beside their reputation cannot be found on such a baseline.
+    Nearly everybody who leaves a smaller bank joins the dominant one, regardless of their opinions. Such a
+    baseline cannot identify the choice constants.
     """
     if not any(bank.share == 0 and bank.opens is not None for bank in market.banks):
         return
@@ -198,11 +198,11 @@ def _build_warning(scenario: Document, problem: str, found: str = "", hint: str 
 
 
 _EXAMPLE_RATE = 5
-"""Customers an hour in an example."""
+"""Arrival rate, in customers per hour, that is used in example hints."""
 
 
 def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> Iterator[Problem]:
-    """Warn where an option opens at new times, and its map does not say how many come then."""
+    """Warn if an option adds opening hours for which its journey map gives no arrival rate."""
     branches: dict[tuple[str, str], list[str]] = {}
     maps = [(now.name, before.journey, now.journey) for before, now in option.branches_beside(baseline)]
     for name, before, journey in maps or [("", baseline.journey, option.journey)]:
@@ -224,10 +224,10 @@ def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> It
 def _find_assumed_demand(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> Iterator[tuple[str, str]]:
-    """What is guessed of new days and times, each with how a map says how many come then.
+    """Yield (warning, example fix) for each new opening day or time whose demand has to be assumed.
 
-    A new day has as many customers as others, unless a line of the map is for that day alone. It stays closed
-    where the map has no customers.
+    A new day gets as many customers as other days, unless the map has an entry for that day alone. The day
+    stays closed if the map has no arrivals for it.
     """
     arrivals, holds = journey.arrivals, journey.calendar.holds
     before, now = baseline_map.hours_of(weeks), journey.hours_of(weeks)
@@ -265,9 +265,10 @@ def _find_assumed_demand(
 def _find_assumed_rates(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> dict[int, tuple[str, str]]:
-    """That nobody comes at new times of a usual day, or as many as before, where no rate is for them.
+    """Return (warning, example fix) for each new opening time that has no arrival rate of its own.
 
-    By the minute at which they begin: weekdays are much alike.
+    Such a time gets either no arrivals or the preceding rate. The result is keyed by the start minute, so
+    that a time that recurs on several weekdays is reported once.
     """
     assumed: dict[int, tuple[str, str]] = {}
     for day in weeks:
@@ -297,7 +298,7 @@ def _find_assumed_rates(
 
 
 def _format_rate_example(journey: Journey, day: date, start: int, end: int) -> str:
-    """How a map says how many come from a time on."""
+    """Return an example setting that gives the arrival rate from a given time of day."""
     per_hour, hours = journey.arrivals.per_hour, journey.hours_on(day)
     line = [key for key in get_day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
     written = get_value_for_date(per_hour, journey.calendar, day)

@@ -1,4 +1,4 @@
-"""Match a user's network with the market of a scenario: its size, its banks and its segments."""
+"""Fitting a scenario's market to a user's network: its size, its banks and its segments."""
 
 from __future__ import annotations
 
@@ -25,30 +25,31 @@ from journeysim.units import IntArray
 
 _NETWORK_LOC: Loc = ("market", "network")
 _MIN_COVERAGE = 0.99
-"""Share of the market that a complete network has at least: the market's size is rounded, and an edge list
-omits people without ties."""
+"""Minimum share of the market that a complete network covers. It is below 1 because the market's size is
+rounded and an edge list omits people without ties.
+"""
 _SHARE_TOLERANCE = 0.02
 """Difference in a bank's market share that is too small for a warning."""
 
 
 @dataclass(frozen=True)
 class MarketNetwork:
-    """A user's network, and what it implies for the market around it."""
+    """A user's social network, with the market size and bank shares that follow from it."""
 
     scenario: Document
     edges: EdgeList  # with our bank named "", as in `Bank`
-    customers: int  # ours
-    shares: Mapping[str, float]  # of the rivals, by name
+    customers: int  # number of our customers
+    shares: Mapping[str, float]  # the rivals' market shares, by name
     defines_banks: bool  # whether the customers of all banks are counted from the nodes
 
     @property
     def people(self) -> int:
-        """Customers of all banks."""
+        """Total number of customers of all banks."""
         return round(self.customers / self._our_share)
 
     @cached_property
     def network(self) -> Network:
-        """The network of all people in the market."""
+        """The social network of all people in the market, including those without ties."""
         return self.edges.to_network(self.people)
 
     @property
@@ -60,7 +61,7 @@ class MarketNetwork:
         return 1 - sum(self.shares.values())
 
     def update_rivals(self, rivals: dict[str, RivalFile]) -> dict[str, RivalFile]:
-        """Return the rivals of an option with the shares that they have in the network."""
+        """Return an option's rivals with their market shares counted from the network, if it defines them."""
         if not self.defines_banks:
             return rivals
         counted = {
@@ -72,14 +73,14 @@ class MarketNetwork:
         }
 
     def check_segments(self, journey: Journey) -> Iterator[Problem]:
-        """Yield a problem for each segment of the nodes that has no share in the journey map."""
+        """Yield a problem for each node segment that has no share in the journey map."""
         known = [name for name, segment in journey.segments.items() if segment.share]
         for name in self.edges.segments:
             if name not in known:
                 yield self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
-        """Yield a problem for each bank that is unknown or too small, or else for a market that is."""
+        """Yield a problem if the network has an unknown bank, or too many nodes for a bank or the market."""
         shares = {"": self._our_share} | {name: share for name, share in self.shares.items() if share}
         min_customers = _count_customers(self.edges.size, self._our_share)
         crowded = []
@@ -138,18 +139,18 @@ def load_network(
 ) -> MarketNetwork | None:
     """Read the user's network and fit the market to it.
 
-    Without ``market.customers`` the network is the whole market. If it is the whole market and names the
+    Without ``market.customers``, the network is the whole market. If it is the whole market and gives the
     bank of every node, the banks' shares are counted from the nodes.
 
     Parameters
     ----------
-    market : with the changes for all options.
-    rivals : as written, or the default ones.
-    problems, warnings : receive what is wrong, and what is doubtful.
+    market : the market settings, after the changes that apply to all options.
+    rivals : the scenario's rivals, or the default ones.
+    problems, warnings : receive any errors and warnings.
 
     Returns
     -------
-    None if the network is generated, or if something is wrong.
+    The fitted network, or None if the network is generated or invalid.
     """
     form, shares = market.network, {name: rival.share for name, rival in rivals.items()}
     if not isinstance(form, NetworkForm) or form.file is None:
@@ -176,20 +177,20 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return our customers in the smallest market that has at least so many people."""
+    """Return our number of customers in the smallest market that has at least ``people`` people."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 
 
 def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
-    """Rename our bank, in upper or lower case, to the empty name that it has in a market."""
+    """Rename the bank "ours", in any letter case, to the empty name that our bank has in a `Market`."""
     ours = [nodes for name, nodes in banks.items() if name.lower() == OUR_BANK_NAME]
     rivals = {name: nodes for name, nodes in banks.items() if name.lower() != OUR_BANK_NAME}
     return ({"": np.concatenate(ours)} if ours else {}) | rivals
 
 
 def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: MarketNetwork) -> bool:
-    """Whether the nodes are all the customers of all banks, and not a part of the stated market."""
+    """Return whether the network lists all customers of all banks, rather than part of the market."""
     if market.branches or "" not in counts or len(counts) < 2 or sum(counts.values()) < stated.edges.size:
         return False
     has_new_rivals = not counts.keys() <= {"", *stated.shares}
@@ -199,7 +200,7 @@ def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: Market
 
 
 def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
-    """Warn where the counts from the nodes replace numbers that the scenario states."""
+    """Warn if the counts from the network's nodes override numbers that the scenario states."""
     problem = "the network names the bank of every node, so its counts replace those of the scenario"
     if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
         found = lazy_format("{} nodes, {} customers", counted.customers, market.customers)

@@ -1,4 +1,4 @@
-"""Convert the Python objects of a scenario, such as ranges, arrays and graphs, to what a file would hold."""
+"""Conversion of Python objects in a scenario, such as ranges, arrays and graphs, to plain YAML data."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from journeysim.market import attach_networks
 from journeysim.tables import normalise_text
 
 Changes = Mapping[str, Any] | Iterable[str]
-"""Changes for all options: new values by path, or texts ``PATH=VALUE`` as for ``--set``."""
+"""Changes for all options: new values by path, or ``PATH=VALUE`` strings as for ``--set``."""
 
 
 def convert_value(value: Any) -> Any:
-    """Return a value as a file would hold it; anything else is left for the format's check to refuse.
+    """Convert a Python value to plain YAML data, leaving unsupported types for validation to reject.
 
     Raises
     ------
     InputError
-        An iterable is endless, or longer than any list of a scenario.
+        If an iterable is infinite, or longer than any list that a scenario allows.
     """
     with suppress(ValueError):
         return to_plain_data(value)
@@ -44,14 +44,14 @@ def _list_values(values: Iterable[Any]) -> list[Any]:
         raise InputError.at(type(values).__name__, lazy_format("at most {} values are allowed", MAX_COUNT))
     if not isinstance(values, set | frozenset):
         return listed
-    # The order of a set depends on hashes, and that of the options must not.
+    # Sort sets, because the order of the options must not depend on hash order.
     with suppress(TypeError):
         return sorted(listed)
     return sorted(listed, key=repr)
 
 
 def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
-    """Return the keys of a scenario as plain data; ``attached`` receives the data files of its networks."""
+    """Convert scenario settings to plain data, adding the data files of any networks to ``attached``."""
     if isinstance(grid := settings.get("grid"), Mapping):
         settings = {**settings, "grid": {path: _list_levels(levels) for path, levels in grid.items()}}
     written: dict[str, Any] = convert_value(attach_networks(settings, attached))
@@ -59,13 +59,16 @@ def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) ->
 
 
 def _list_levels(levels: Any) -> Any:
-    """Return the values of one path of a grid as a list, whatever kind of iterable holds them."""
+    """Return the values of one grid path as a list, whatever kind of iterable holds them."""
     is_single = isinstance(levels, str | bytes | Mapping) or getattr(levels, "ndim", None) == 0
     return _list_values(levels) if isinstance(levels, Iterable) and not is_single else levels
 
 
 def build_document(scenario: Mapping[str, Any]) -> Document:
-    """Return a scenario or a map given as a dict; a scenario's ``journey`` may be a loaded map."""
+    """Convert a scenario or a journey map that is given as a dict to a `Document`.
+
+    A scenario's ``journey`` can be a loaded map.
+    """
     attached: dict[str, bytes] = {}
     journey = scenario.get("journey")
     if "scenario" not in scenario and "touchpoints" in scenario:
@@ -80,12 +83,12 @@ def build_document(scenario: Mapping[str, Any]) -> Document:
 
 
 def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | Patch, ...]:
-    """Return changes one by one; ``attached`` receives the data files of their networks.
+    """Convert changes to a tuple of patches or strings, adding any network files to ``attached``.
 
     Raises
     ------
     InputError
-        They are neither a mapping nor texts.
+        If the changes are neither a mapping nor strings.
     """
     if isinstance(changes, Mapping):
         written = convert_settings(changes, attached)

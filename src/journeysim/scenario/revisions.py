@@ -1,4 +1,4 @@
-"""Load a scenario again with other changes, settings or variants."""
+"""Reloading a scenario with other changes, settings or variants."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ def apply_arguments(
     options: Mapping[str, Mapping[str, Any]] | None,
     settings: Mapping[str, Any],
 ) -> Scenario:
-    """Return the scenario that `journeysim.run` is asked for with ``options``, ``days`` or ``grid``.
+    """Return the scenario for a `journeysim.run` call with ``options``, ``days`` or ``grid`` arguments.
 
     Raises
     ------
     InputError
-        An argument does not apply to a scenario, or a value is wrong.
+        If an argument does not apply to a scenario, or a value is invalid.
     """
     if isinstance(given, Journey) or not (isinstance(given, Scenario) or is_scenario(given)):
         return what_if(given, {DEFAULT_OPTION_NAME: {}} if options is None else options, **settings)
@@ -48,12 +48,12 @@ def apply_arguments(
 
 
 def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapping[str, Any]]) -> Scenario:
-    """Return a scenario with variants in place of its own; see `journeysim.compare` for their form.
+    """Return a scenario with its variants replaced by the given ones (see `journeysim.compare`).
 
     Raises
     ------
     InputError
-        A variant is wrong, or there are fewer than two.
+        If a variant is invalid, or there are fewer than two.
     """
     entries: object = variants
     if isinstance(variants, Mapping):
@@ -64,11 +64,11 @@ def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapp
 
 
 def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenario:
-    """Load a scenario again with other values for keys of its file."""
+    """Reload a scenario with new values for some of its top-level keys."""
     source = _get_source(scenario)
     attached, problems = dict(source.document.attached), list[Problem]()
     written = convert_settings(settings, attached)
-    # Problems with these values have no place in the scenario's file.
+    # These values are not in the scenario file, so their errors must not point at it.
     marks = {loc: mark for loc, mark in source.document.marks.items() if not loc or loc[0] not in written}
     marks |= {(key,): NodePosition(FilePosition(key)) for key in written}
     checked = validate_format(Document({"scenario": scenario.name, **written}, ""), problems)
@@ -81,7 +81,7 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
 
 
 def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
-    """See `Scenario.patched`."""
+    """Reload a scenario with further changes for all options, as `Scenario.patched` describes."""
     source = _get_source(scenario)
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached)

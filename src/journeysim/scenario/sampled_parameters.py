@@ -1,4 +1,4 @@
-"""What the replications of a market draw, as a list: between what it lies, and where that comes from."""
+"""The list of uncertain parameters that a market's replications sample, with their ranges and sources."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from journeysim.scenario.scenario import Scenario
 
 @dataclass(frozen=True)
 class SampledParameter:
-    """A number that nobody knows."""
+    """An uncertain parameter, with its range and the source of that range."""
 
-    unknown: str  # its name in the preset; numbers of one name go together
-    path: str  # of a constant of behaviour, or below ``map`` of a factor on the map's numbers
-    # low, high: ends of its range, the lower one first
+    unknown: str  # name of its group in the preset; parameters in a group are sampled together
+    path: str  # a behaviour parameter or, under ``map``, a factor on the journey map's values
+    # The lower and upper ends of the range.
     low: float
     high: float
-    source: str  # comment beside the range in the preset or file
-    entered: bool  # whether the scenario has a value of its own, so that it is not drawn
+    source: str  # the comment on the range's line in the preset or file
+    entered: bool  # whether the scenario sets a value, so that the parameter is not sampled
 
 
 def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[SampledParameter, ...]:
-    """List what nobody knows of a scenario or a behaviour, in the order of the preset."""
+    """Return the uncertain parameters of a scenario or a behaviour, in the order of the preset."""
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     comments = (
         find_parameter_sources(load_preset(loaded.preset)) if loaded.preset else {}
@@ -47,7 +47,7 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
 
 
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
-    """Paths of what the baseline draws; without a market, of what it would."""
+    """Return the paths of the parameters that the baseline samples, or would sample in a market."""
     if isinstance(subject, Scenario) and (market := subject.baseline_option.market) is not None:
         baseline = MarketOption(subject.baseline, market, subject.baseline_option.behaviour)
         return {path for parameter in list_uncertain_parameters(baseline) for path in parameter.ranges}

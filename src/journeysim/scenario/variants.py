@@ -31,19 +31,19 @@ from journeysim.scenario.scenario import Scenario, Variant
 def load_variants(
     base: Scenario, document: Document, map_folder: Path | None, load: Callable[[Sequence[Patch]], Scenario]
 ) -> Scenario:
-    """Return a scenario with the variants that its document names, and with their warnings.
+    """Load every variant that a scenario defines, and return the scenario with them and their warnings.
 
     Parameters
     ----------
     base : the scenario without variants.
-    document : the scenario as it was read, with a valid key ``variants``.
-    map_folder : where the data files of the map are looked for.
-    load : loads the scenario again with further changes for all options.
+    document : the parsed scenario, with a valid key ``variants``.
+    map_folder : the folder that contains the map's data files.
+    load : reloads the scenario with further changes for all options.
 
     Raises
     ------
     InputError
-        With the problems of all variants.
+        If any variant is invalid. The problems of all variants are reported together.
     """
     variants: list[Variant] = []
     problems: dict[str, Sequence[Problem]] = {}
@@ -66,7 +66,7 @@ def load_variants(
 
 
 def _read_patches(document: Document, loc: Loc) -> list[Patch]:
-    """Return the changes of a variant, written like an option's or as a list of ``PATH=VALUE``."""
+    """Return a variant's patches, given as ``set`` and ``remove`` or as a list of ``PATH=VALUE``."""
     entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
         return [*read_patches(document, (*loc, "set")), *read_removals(document, (*loc, "remove"))]
@@ -82,7 +82,7 @@ def _read_patches(document: Document, loc: Loc) -> list[Patch]:
 
 
 def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> list[Problem]:
-    """Return each problem once, with the names of its variants unless all ``count`` of them have it."""
+    """Merge the variants' problems, adding variant names to any problem that not all variants have."""
     names: dict[Problem, list[str]] = {}
     for name, problems in by_variant.items():
         for problem in dict.fromkeys(problems):
@@ -99,9 +99,9 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
 
 
 class _VariantFileCollector(DataFileCollector):
-    """Collects a variant's data files in a folder of their own.
+    """Collector that puts a variant's data files in a separate subfolder.
 
-    The files keep their names there, so the saved scenario gives each variant the same identity again.
+    The files keep their names there, so the saved scenario reproduces each variant's run id.
     """
 
     def __init__(self, folder: Path | None, attached: Mapping[str, bytes], subfolder: str) -> None:
@@ -121,7 +121,7 @@ class _VariantFileCollector(DataFileCollector):
 def _resolve_variant(
     document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
-    """Return a variant's entry in the saved scenario, and the data files that the entry names."""
+    """Return a variant's entry in the saved scenario, and the data files that the entry refers to."""
     map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
     market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
     entry = {
