@@ -1,14 +1,19 @@
-"""Everything that is drawn: figures made from a run or its tables, and the report made of a run.
+"""Figures, journey drawings, HTML reports, Excel workbooks and other exports of a run.
 
-Owns everything that is drawn; the only package that imports matplotlib. Figures that no command draws are for
-analysts in notebooks: docs/figures.md shows what each of them answers.
+This is the only package that imports matplotlib. It takes tables, maps and runs as input and must not depend
+on how their numbers were computed. Figures that no command draws are meant for analysts in notebooks;
+docs/figures.md shows which question each figure answers.
 
-Must not know how a number came about: it takes tables, maps and runs and returns figures.
+- Figures: `day_figures`, `visit_figures`, `option_figures`, `market_figures`, `curve_figures` and
+  `story_figures`, supported by `sheet`, `caller_axes`, `run_inputs` and `town_layout`.
+- The journey diagram: the `drawing` sub-package.
+- HTML: `page`, `first_page`, `page_sections`, `page_figures`, `variant_report` and `notebook`.
+- Other files: `workbook`, `roster`, `exports` and `event_log`.
 
 Examples
 --------
-Every figure takes a run or one of its tables, and returns a matplotlib figure. To show it with pyplot, or
-beside others, pass your own axes:
+Every figure function takes a run or one of its tables and returns a matplotlib figure. To show the figure
+with pyplot, or to combine several figures, pass your own axes:
 
 >>> import journeysim
 >>> from matplotlib.figure import Figure

@@ -1,7 +1,7 @@
-"""Drawing a figure on the caller's axes: the argument ``ax`` of the public figures.
+"""Support for the ``ax`` argument, which draws a figure on axes supplied by the caller.
 
-`sheet` enters `use_target_axes`, and its helpers for panels and legends then use `get_target_axes`. The code of a
-figure is therefore the same for a new figure and for the caller's axes.
+`sheet.open_figure` enters `use_target_axes`, and the helpers for panels and legends then call
+`get_target_axes`. The same plotting code therefore works for a new figure and for the caller's axes.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ _TARGET: ContextVar[TargetAxes | None] = ContextVar("target", default=None)
 
 @dataclass
 class TargetAxes:
-    """The caller's axes while a figure is drawn on them."""
+    """The axes supplied by the caller, together with the caller's matplotlib style."""
 
     axes: list[Axes]
-    style: Any = field(default_factory=mpl.rcParams.copy)  # the caller's, for the panels that are added
+    style: Any = field(default_factory=mpl.rcParams.copy)  # applied to any panels that are added
 
     @property
     def figure(self) -> Figure:
-        """The figure of the axes, also if they lie in a subfigure."""
+        """The top-level figure that contains the axes, even if they are in a subfigure."""
         assert self.axes[0].figure is not None
         figure: Figure = self.axes[0].figure.figure
         return figure
@@ -44,14 +44,14 @@ class TargetAxes:
     def allocate_panels(
         self, count: int, divide: Callable[[SubplotSpec], Sequence[SubplotSpec]]
     ) -> list[Axes]:
-        """Return ``count`` panels: the given axes, or parts of the place of a single one.
+        """Return ``count`` panels, either the caller's axes or subdivisions of a single subplot.
 
-        A single one shrinks to the first of the cells that ``divide`` makes of its place.
+        A single subplot is shrunk to the first of the cells that ``divide`` returns.
 
         Raises
         ------
         ValueError
-            Several axes were given but not ``count``, or the single one is no subplot.
+            If the caller gave several axes but not ``count``, or a single axes that is not a subplot.
         """
         if len(self.axes) == count:
             return self.axes
@@ -72,7 +72,7 @@ class TargetAxes:
         legend.set_in_layout(False)
 
     def apply_title_and_fonts(self, title: str, fonts: list[str]) -> None:
-        """Write the title above the first panel, and use fonts that have the letters of all names."""
+        """Put the title above the first panel and apply the given fonts to all text."""
         first = self.axes[0]
         if len(self.axes) == 1:
             first.set_title(title, loc="center", fontsize=10)
@@ -83,18 +83,18 @@ class TargetAxes:
             axes.tick_params(labelfontfamily=fonts)
             for text in axes.findobj(Text):
                 text.set(fontfamily=fonts)
-                # Dollar signs in a name are no formula, unlike those in the ticks of a logarithmic axis.
+                # Dollar signs in names are literal, unlike those in the tick labels of a log axis.
                 if "$" in text.get_text() and "mathdefault" not in text.get_text():
                     text.set_parse_math(False)
 
 
 def parse_target_axes(ax: AxesLike) -> TargetAxes:
-    """Return the target that the argument ``ax`` means.
+    """Convert the ``ax`` argument of a figure function to `TargetAxes`.
 
     Raises
     ------
     TypeError
-        It holds something other than axes.
+        If ``ax`` contains anything other than matplotlib axes.
     """
     axes = list(np.asarray(ax, dtype=object).ravel())
     if not axes or not all(isinstance(each, Axes) for each in axes):
@@ -104,7 +104,7 @@ def parse_target_axes(ax: AxesLike) -> TargetAxes:
 
 @contextmanager
 def use_target_axes(target: TargetAxes) -> Iterator[None]:
-    """Make a target the `get_target_axes` within the block."""
+    """Make `get_target_axes` return ``target`` within the ``with`` block."""
     token = _TARGET.set(target)
     try:
         yield
@@ -113,5 +113,5 @@ def use_target_axes(target: TargetAxes) -> Iterator[None]:
 
 
 def get_target_axes() -> TargetAxes | None:
-    """Return the caller's axes that are being drawn on; None while a figure of our own is drawn."""
+    """Return the caller's axes for the figure being drawn, or None if the caller gave none."""
     return _TARGET.get()

@@ -1,4 +1,4 @@
-"""Curves over the months of a market, from stored metrics: reputation and retention."""
+"""Plots of reputation and customer retention by month, drawn from a market's saved metrics."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from journeysim.statistics import estimate_means
 from journeysim.units import FloatArray
 
 Curves = Mapping[str, Sequence[FloatArray]]
-"""Months, means and both ends of the intervals, by the name of each line."""
+"""Months, means, and lower and upper confidence bounds, keyed by the name of each line."""
 
 _NO_MARKET = "the scenario has no market"
 
@@ -47,25 +47,25 @@ def reputation_by_month(
     title: str = gettext_noop("Reputation of our bank"),
     language: Language | None = None,
 ) -> Figure:
-    """Our bank's reputation at the end of each month, with a line for each option.
+    """Plot our bank's reputation at the end of each month, with one line per option.
 
-    Reputation is the mean of what everybody in the market has heard about us, from -1 to 1.
+    Reputation runs from -1 to 1. It is the mean of what everybody in the market has heard about the bank.
 
     Parameters
     ----------
-    run : a run with a market, or its `Run.summary`. Pass `Run.differences` to draw the paired differences
-        from the baseline, whose intervals are much narrower.
-    ax : axes to draw on; by default those of a new figure.
-    language : of all words; by default that of the run's map.
+    run : a run with a market, or its `Run.summary`. Pass `Run.differences` to plot the paired differences
+        from the baseline, whose confidence intervals are much narrower.
+    ax : axes to draw on. By default, a new figure is created.
+    language : language of the labels. The default is the language of the run's map.
 
     Returns
     -------
-    The figure. Bands are 95% confidence intervals of the mean (none with one replication).
+    The figure. Bands are 95% confidence intervals of the mean (omitted for a single replication).
 
     Raises
     ------
     ValueError
-        The run has no market.
+        If the run has no market.
     """
     table = require_table(run, "summary", ["option"])
     is_difference = "difference" in table.columns
@@ -89,25 +89,28 @@ def retention_curve(
     title: str = gettext_noop("Retention of the initial customers"),
     language: Language | None = None,
 ) -> Figure:
-    """Share of the initial customers who are still with us after each month, by option and segment.
+    """Plot the share of initial customers retained after each month, by option and segment.
 
     Parameters
     ----------
     run : a run with a market, or its `Run.metrics`.
-    segment : draw only this segment.
-    ax : axes to draw on; by default those of a new figure.
-    language : of all words; by default that of the run's map.
+    segment : plot only this segment.
+    ax : axes to draw on. By default, a new figure is created.
+    language : language of the labels. The default is the language of the run's map.
 
     Returns
     -------
-    The figure. Several options are lines, in one panel for all customers and one for each segment; with a
-    single ``ax`` or a ``segment`` there is one panel. For one option, the segments are the lines. Every curve
-    ends at ``retained_fraction``. Bands are 95% confidence intervals of the mean (none with one replication).
+    The figure. With several options, each option is a line, and there is one panel for all customers and one
+    per
+    segment (or just one panel, given a single ``ax`` or a ``segment``). With one option, each segment is a
+    line.
+    Every curve ends at ``retained_fraction``. Bands are 95% confidence intervals of the mean (omitted for a
+    single replication).
 
     Raises
     ------
     ValueError
-        The run has no market, or no such segment.
+        If the run has no market or no such segment.
     """
     curves = _estimate_retention(run)
     segments = [name for name in curves if name]
@@ -145,14 +148,14 @@ def select_curves(table: pl.DataFrame, metric: str) -> Curves:
 
 
 def draw_curves(axes: Axes, curves: Curves) -> None:
-    """Draw lines with their bands over an axis of months."""
+    """Draw monthly curves with their confidence bands."""
     draw_lines_with_bands(axes, curves)
     axes.xaxis.set_major_locator(MaxNLocator(nbins=6, integer=True, min_n_ticks=1, steps=[1, 2, 3, 6, 10]))
     axes.set_xlabel(_("month"))
 
 
 def format_percent(share: float, _position: float) -> str:
-    """Return the label of a tick, with decimals only where it needs them."""
+    """Format a fraction as a percentage tick label, with decimals only where needed."""
     return f"{round(100 * share, 4):g}%"
 
 
@@ -188,7 +191,7 @@ def _draw_retention(axes: Axes, curves: Curves) -> None:
 
 
 def _draw_retention_panels(groups: Mapping[str, Curves], title: str, ax: AxesLike | None) -> Figure:
-    """Draw a panel for each group of customers, all on one scale, with a line for each option."""
+    """Draw one panel of retention curves per customer group, all on the same scale."""
     columns = 2 if len(groups) == 4 else min(len(groups), 3)
     with open_figure(title, 2.1 * ceil(len(groups) / columns) + 0.7, ax) as figure:
         grid = create_panels(figure, len(groups), columns)
@@ -206,7 +209,7 @@ def _draw_retention_panels(groups: Mapping[str, Curves], title: str, ax: AxesLik
 
 @contextmanager
 def _open_curve_axes(ax: AxesLike | None, title: str, names: Sequence[str]) -> Iterator[tuple[Figure, Axes]]:
-    """Yield a figure with its only panel, and add a legend of the lines."""
+    """Yield a figure and its single panel, then add a legend for the named lines."""
     with open_figure(title, 3.2, ax) as figure:
         (axes,) = create_panels(figure, 1)
         yield figure, axes

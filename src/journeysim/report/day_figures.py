@@ -1,4 +1,4 @@
-"""Figures of the day in the branch: waits, the length of the lines, and how busy the staff is."""
+"""Plots of a day at the branch: waits, queue lengths, staff utilisation and backtests."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ from journeysim.units import FloatArray, IntArray, format_time
 _STEP_COLUMNS = ("option", "replication", "touchpoint", "joined_min", "started_min", "ended_min",
           "queue_length_seen", "outcome")  # fmt: skip
 _QUANTILES = (0.05, 0.25, 0.5, 0.75, 0.95)
-"""Quantiles over the days at which the bands and the line of queue lengths are drawn."""
+"""Quantiles of the queue length across days, drawn as two bands and a median line."""
 
 
 def wait_by_time(
@@ -51,23 +51,23 @@ def wait_by_time(
     ax: AxesLike | None = None,
     title: str = "",
 ) -> Figure:
-    """Mean wait by time of joining, a line for each option.
+    """Plot the mean wait by the time of day at which customers join the queue, with one line per option.
 
     Parameters
     ----------
-    steps : a run, or a steps table with ``option`` and ``replication``.
-    touchpoint : whose waits; None takes those of every touchpoint with a queue, per step.
-    slot_min : length of the slots of the day, minutes.
-    ax : axes to draw on; by default a new figure is made.
+    steps : a run, or a steps table with the columns ``option`` and ``replication``.
+    touchpoint : the touchpoint to plot. None pools the steps of all touchpoints that have a queue.
+    slot_min : width of each time slot, in minutes.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure; the bands are 95% t-intervals over replications (none where there is only one).
+    The figure. Bands are 95% t confidence intervals across replications (omitted for a single replication).
 
     Raises
     ------
     ValueError
-        if nobody joined a queue at the touchpoint.
+        If nobody joined a queue at the touchpoint.
     """
     waits = (
         compute_queue_waits(steps, touchpoint, slot_min)
@@ -98,23 +98,23 @@ def waits_by_hour(
     title: str = "",
     language: Language | None = None,
 ) -> Figure:
-    """Mean and 90th percentile of the wait by hour of joining, the options side by side.
+    """Plot the mean and 90th-percentile wait for each hour of the day, with options side by side.
 
     Parameters
     ----------
-    steps, touchpoint : of `wait_by_time`.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on; by default a new figure is made.
+    steps, touchpoint : see `wait_by_time`.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure: for each hour and option a filled mark at the mean wait, and a line up to a short bar at the
-    90th percentile; both over all who joined in the hour, all days and replications together.
+    The figure. For each hour and option, a filled marker shows the mean wait and a short bar shows the 90th
+    percentile. Both pool all customers who joined a queue in that hour, across days and replications.
 
     Raises
     ------
     ValueError
-        if nobody joined a queue at the touchpoint.
+        If nobody joined a queue at the touchpoint.
     """
     language = choose_language(steps, language)
     joined = compute_queue_waits(steps, touchpoint, 60)
@@ -155,25 +155,27 @@ def queue_lengths_by_time(
     ax: AxesLike | None = None,
     title: str = "",
 ) -> Figure:
-    """Length of a queue over the day: the median of all days, and how far others lie from it.
+    """Plot the length of a queue through the day, as the median and spread across days.
 
     Parameters
     ----------
     steps : a run, or a steps table of one branch, with ``option``, ``replication``, ``day`` and ``queue``.
-    queue : its name; by default the queue in which people wait longest in total.
-    every_min : minutes between the moments at which the queue is looked at.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    queue : name of the queue. The default is the queue with the greatest total waiting time.
+    every_min : interval at which the queue length is sampled, in minutes.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure with a panel for each option. At each moment: the median over all days that the steps have as a
-    line, the quantiles .25 to .75 as the dark band, .05 to .95 as the light one. A day on which nobody came
-    to this queue counts as 0. People being served do not count.
+    The figure, with one panel per option. The line is the median across all days in ``steps``. The dark band
+    runs from the 25th to the 75th percentile and the light band from the 5th to the 95th. A day on which
+    nobody
+    joined the queue counts as 0. Customers in service are not counted.
 
     Raises
     ------
     ValueError
-        if nobody joined the queue, or if the steps are those of several branches.
+        If nobody joined the queue, or if the steps come from several branches.
     """
     steps = require_table(steps, "steps", (*_STEP_COLUMNS, "day", "queue"))
     check_single_branch(steps)
@@ -219,22 +221,22 @@ def queue_lengths_by_time(
 
 
 def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: FloatArray) -> FloatArray:
-    """People waiting at each moment, shape (days of all replications, moments), of one option."""
+    """Return one option's queue length at each sample time, shape (days of all replications, moments)."""
     days = steps.select("replication", "day").unique().sort("replication", "day").with_row_index()
     queued = _repeat_overnight_steps(waiting).join(days, on=["replication", "day"])
     change = np.zeros((days.height, moments.size + 1))
     day = queued["index"].to_numpy()
     left_min = queued.select(pl.coalesce("started_min", "ended_min")).to_series().to_numpy()
-    # At a moment, those who join at it are counted and those who leave at it are not.
+    # A customer who joins exactly at a sample time is counted; one who leaves then is not.
     np.add.at(change, (day, np.searchsorted(moments, queued["joined_min"].to_numpy(), side="left")), 1.0)
     np.add.at(change, (day, np.searchsorted(moments, left_min, side="left")), -1.0)
     return np.cumsum(change, axis=1)[:, :-1]
 
 
 def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """The steps, and those that last beyond midnight once more on the next day, by its clock.
+    """Return the steps plus a copy, shifted to the next day, of each step that runs past midnight.
 
-    They matter where that day begins at midnight; others begin after these have ended.
+    The copies matter only if the next day opens at midnight. Otherwise they end before it opens.
     """
     later = steps.filter(pl.col("ended_min") > _DAY_MIN)
     return pl.concat(
@@ -243,19 +245,21 @@ def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _select_queued_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps at which somebody joined a queue, also where service began at once."""
+    """Select the steps in which a customer joined a queue, including those with no wait."""
     return steps.filter(
         pl.col("queue_length_seen").is_not_null() & ~pl.col("outcome").is_in(["balked", "rejected"])
     )
 
 
 def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
-    """Steps at which somebody joined a queue, with the wait and the first minute of the slot of the day.
+    """Return the steps in which a customer joined a queue, with added ``wait`` and ``slot`` columns.
+
+    ``slot`` is the first minute of the time slot. A ``touchpoint`` of None selects all touchpoints.
 
     Raises
     ------
     ValueError
-        if nobody joined a queue at the touchpoint; None takes every touchpoint.
+        If nobody joined a queue at the touchpoint.
     """
     steps = require_table(steps, "steps", _STEP_COLUMNS)
     joined = _select_queued_steps(steps)
@@ -270,7 +274,7 @@ def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_
 
 
 def _estimate_waits_by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatArray, ...]:
-    """Middle of each slot of the day, with the mean wait and both ends of its interval."""
+    """Return the midpoint, mean wait, and lower and upper confidence bounds of each time slot."""
     slots = []
     for (slot,), slot_rows in waits.sort("slot").group_by("slot", maintain_order=True):
         wait = estimate_mean(slot_rows["wait"].to_numpy())
@@ -284,7 +288,7 @@ def _format_wait_title(touchpoint: str | None, title: str) -> str:
 
 
 def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
-    """Mark an axis of minutes after midnight with times of day."""
+    """Label an x-axis in minutes after midnight with clock times."""
     axes.xaxis.set_major_locator(MultipleLocator(60 if last_min - first_min <= 60 * 12 else 120))
     axes.xaxis.set_major_formatter(FuncFormatter(lambda minute, _: format_time(int(minute))))
 
@@ -292,7 +296,7 @@ def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
 _HOUR_MIN = 60.0
 _DAY_MIN = 24 * _HOUR_MIN
 _DAY_SPACING_MIN = 2 * _DAY_MIN
-"""Minutes between the midnights of two days laid end to end: no day runs into the next."""
+"""Spacing of consecutive days on a common timeline, in minutes; wide enough that days never overlap."""
 
 
 def utilisation_by_hour(
@@ -302,33 +306,33 @@ def utilisation_by_hour(
     ax: AxesLike | None = None,
     title: str = "Rostered time spent with customers",
 ) -> Figure:
-    """Heat map of how busy each staff group is in each hour, a panel for each option.
+    """Plot a heat map of each staff group's utilisation by hour, with one panel per option.
 
     Parameters
     ----------
-    steps : a run, or a steps table of one branch: columns option, replication, day, date, staff_group,
-        started_min, ended_min.
-    rosters : `Run.rosters`: columns option, date, staff_group, from_min, until_min, count. Not needed
-        with a run.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    steps : a run, or a steps table of one branch with the columns option, replication, day, date,
+        staff_group, started_min and ended_min.
+    rosters : `Run.rosters`, with the columns option, date, staff_group, from_min, until_min and count. Not
+        needed if ``steps`` is a run.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure; each tile holds the share, 0..100 %, of a group's rostered time in that hour that was spent
-    serving, over all days that the steps have, and the last column that of the whole day. Tiles of hours
-    without roster are empty.
+    The figure. Each cell shows the percentage of a group's rostered time in that hour that was spent serving,
+    across all days in ``steps``. The last column covers the whole day. Hours with nobody rostered are blank.
 
     Raises
     ------
     ValueError
-        if the steps are those of several branches, or the rosters lack an option.
+        If the steps come from several branches, or an option is missing from the rosters.
 
     Notes
     -----
-    Services count as far as they lie within the roster. The rest is overtime, as in the metric
-    ``utilisation``: after closing, or when more serve than are still rostered. That metric also counts
-    wrap-up and servers kept while the customer is elsewhere, which the steps do not have; where a map has
-    either it is higher. Both count machines that are down as rostered.
+    As in the ``utilisation`` metric, only service within the roster counts. Service after closing, or by more
+    staff than are still rostered, is overtime. The metric also counts wrap-up time and servers who are held
+    while their customer is elsewhere. The steps record neither, so the metric is higher for maps that have
+    them. Both the figure and the metric count broken-down machines as rostered.
     """
     if rosters is None:
         if not isinstance(steps, Run):
@@ -367,7 +371,7 @@ def utilisation_by_hour(
 def _compute_hourly_utilisation(
     steps: pl.DataFrame, rosters: pl.DataFrame, group: str, first: int, last: int
 ) -> FloatArray:
-    """Share of a group's rostered time spent serving, of each hour and of all; NaN without roster."""
+    """Return a staff group's utilisation in each hour and overall, with NaN where nobody is rostered."""
     days = steps.select("replication", "day", "date").unique().sort("replication", "day").with_row_index()
     served = (
         _repeat_overnight_steps(steps.filter(pl.col("staff_group") == group))
@@ -396,7 +400,7 @@ def _compute_hourly_utilisation(
 def _count_present(
     moments: FloatArray, since: FloatArray, until: FloatArray, counts: FloatArray
 ) -> FloatArray:
-    """How many are present from each moment to the next."""
+    """Return the total count of the intervals that are active between each moment and the next."""
     arrivals, departures = (
         np.bincount(np.searchsorted(moments, at), counts, minlength=moments.size) for at in (since, until)
     )
@@ -404,21 +408,22 @@ def _count_present(
 
 
 def _to_timeline_minutes(rows: pl.DataFrame, minute: str) -> FloatArray:
-    """Times of the rows, in minutes on an axis on which the days lie end to end."""
+    """Convert a column of times of day to minutes on a timeline on which days follow each other."""
     return np.asarray(rows["index"].to_numpy() * _DAY_SPACING_MIN + rows[minute].to_numpy(), dtype=np.float64)
 
 
 _MIN_CUSTOMER_SHARE = 0.002
-"""Share of all customers below which an hour or a need is left out."""
+"""Hours and needs with less than this share of all customers are omitted from backtest plots."""
 
 
 def plot_backtest(verdict: Verdict) -> Figure:
-    """Mean wait and share who gave up, by hour and by need.
+    """Plot observed and simulated mean waits and abandonment rates, by hour and by need.
 
     Returns
     -------
-    A figure: dots with 95% intervals over days show what happened, the line what was simulated, and dashes a
-    stationary Erlang A.
+    The figure. Dots show the observed values with 95% confidence intervals across days. The solid line shows
+    the
+    simulation and the dashed line the stationary Erlang A formula.
     """
     test = verdict.test
     unit = _(verdict.wait_unit)
@@ -447,7 +452,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
                 shown = _draw_backtest_panel(row[1], measure, factor, *by_need, line="none")
                 names = [wrap_label(test.needs[need], 14, lines=1) for need in shown]
                 row[1].set_xticks(shown, names, rotation=90)
-            row[0].set_ylim(bottom=0)  # when all is drawn, as the panels of a row share it
+            row[0].set_ylim(bottom=0)  # set last, because the panels in a row share the y-axis
             for axes in row:
                 axes.tick_params(labelsize=9)
         handles = [*grid[0][0].containers[:1], *grid[0][0].lines[-2:-1], dashes]
@@ -457,7 +462,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
 
 
 def plot_case_backtest(verdict: CaseVerdict) -> Figure:
-    """How often each activity was done a case, as it happened and as it was simulated."""
+    """Plot the observed and simulated number of times that each activity occurs per case."""
     test = verdict.test
     first = len(verdict.names) - len(test.activities)
     observed, simulated = (sums[:, :, first:] for sums in (test.observed, test.simulated))
@@ -475,11 +480,11 @@ def plot_case_backtest(verdict: CaseVerdict) -> Figure:
 def _draw_backtest_panel(
     axes: Axes, measure: int, factor: float, observed: FloatArray, simulated: FloatArray, *, line: str = "-"
 ) -> IntArray:
-    """Draw what happened and what was simulated; return the rows with enough customers to show.
+    """Draw observed and simulated values, and return the rows that have enough customers to show.
 
     Parameters
     ----------
-    observed, simulated : shape (3, days, rows), sums.
+    observed, simulated : daily totals, shape (3, days, rows).
     """
     count = observed[CUSTOMERS].sum(axis=0)
     shown = np.flatnonzero(count > _MIN_CUSTOMER_SHARE * count.sum())

@@ -1,4 +1,4 @@
-"""One replication of a run as events, for other programs: whose steps, in which order, at which time."""
+"""Conversion of one replication's steps to a timestamped event log for export."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _UNSERVED_OUTCOMES = frozenset({"balked", "reneged", "rejected", "closed"})
 
 
 class StepEventKind(StrEnum):
-    """Events of a step."""
+    """The kinds of event in a step: joining the queue, starting or ending service, or leaving unserved."""
 
     JOINED = "joined"
     STARTED = "started"
@@ -33,7 +33,7 @@ class StepEventKind(StrEnum):
 
 @dataclass(frozen=True)
 class StepEvent:
-    """One moment of one step, by the branch's clock and in minutes since the first day of the run began."""
+    """An event within a step, with its local time and its time in minutes since the start of the run."""
 
     kind: StepEventKind
     timestamp: datetime
@@ -42,12 +42,13 @@ class StepEvent:
 
 @dataclass(frozen=True)
 class ExportedStep:
-    """One touchpoint of one visit, as its row of the steps table has it.
+    """One step of a visit, as read from a row of the steps table for export.
 
-    Visit, case and customer are numbers as text, the first two with the branch where there are several. A
-    text is empty where there is nothing to name: the branch of a bank with only one, an unknown customer, the
-    queue or staff group of a step without. ``server`` is the server's number in the group, from 1. Scores are
-    -1..1, or None where nothing was felt.
+    ``visit``, ``case`` and ``customer`` are ids as strings. If there are several branches, the first two are
+    prefixed with the branch. A string is empty if it does not apply: the branch of a single-branch bank, an
+    unknown customer, or the queue or staff group of a step that has none. ``server`` is the server's number
+    within the group, starting at 1. Scores run from -1 to 1, and are None for a step or visit without a
+    score.
     """
 
     branch: str
@@ -69,23 +70,23 @@ class ExportedStep:
     joined_min: float
     started_min: float | None
     ended_min: float
-    case_outcome: str = ""  # how the case ends with this visit; empty while it continues
-    node_id: str = ""  # the customer's id in a network of the user's; empty without one
+    case_outcome: str = ""  # outcome of the case if this visit ends it, otherwise empty
+    node_id: str = ""  # the customer's id in a user-supplied network, otherwise empty
 
     @property
     def wait_min(self) -> float | None:
-        """Minutes in the queue, until service or leaving; None without a queue."""
+        """Minutes spent in the queue before being served or leaving, or None if there is no queue."""
         if not self.queue:
             return None
         return (self.ended_min if self.started_min is None else self.started_min) - self.joined_min
 
     @property
     def service_min(self) -> float | None:
-        """Minutes of service; None where there was none."""
+        """Duration of service in minutes, or None if the customer was not served."""
         return None if self.started_min is None else self.ended_min - self.started_min
 
     def iter_events(self) -> Iterator[StepEvent]:
-        """Events in order; a step without a queue begins with its service."""
+        """Yield the step's events in time order, starting with the service if there is no queue."""
         if self.queue:
             yield self._make_event(StepEventKind.JOINED, self.joined_min)
         if self.started_min is not None:
@@ -103,7 +104,7 @@ class ExportedStep:
 
 @dataclass(frozen=True)
 class ExportedLog:
-    """One replication (from 0) of one option; cases together, in the order in which they began."""
+    """The steps of one replication (numbered from 0) of one option, grouped by case in start order."""
 
     run: Run
     option: Option
@@ -112,11 +113,11 @@ class ExportedLog:
 
     @property
     def name(self) -> str:
-        """Name of the log."""
+        """The log's title, made up of the scenario, option and replication."""
         return f"{self.run.scenario.name}: {self.option.name}, replication {self.replication + 1}"
 
     def iter_steps(self) -> Iterator[ExportedStep]:
-        """The steps, case by case, each in the order of its visits and of their steps."""
+        """Iterate over the steps case by case, in chronological order within each case."""
         several = "branch" in self.steps.columns
         branch = pl.col("branch").cast(pl.String) if several else pl.lit("")
         prefix = pl.concat_str(branch, pl.lit("/" if several else ""))
@@ -137,14 +138,18 @@ class ExportedLog:
         return (ExportedStep(**row) for row in steps.select(names).iter_rows(named=True))
 
     def get_journey(self, branch: str) -> Journey:
-        """The map of a branch."""
+        """Return the journey map that the named branch uses."""
         market = self.option.market
         if market is None or not branch:
             return self.option.journey
         return next(ours.journey for ours in market.banks[OURS].branches if ours.name == branch)
 
     def compute_step_cost(self, step: ExportedStep) -> float | None:
-        """Return the touchpoint's ``compute_step_cost`` plus the server's time without wrap-up; None if both are 0."""
+        """Return the touchpoint's fixed cost plus the cost of the server's time, excluding wrap-up.
+
+        The result is None if the customer was not served, or if the fixed cost and the hourly rate are both
+        0.
+        """
         if step.service_min is None:
             return None
         journey = self.get_journey(step.branch)
@@ -154,14 +159,14 @@ class ExportedLog:
 
     @cached_property
     def case_outcomes(self) -> dict[str, str]:
-        """The outcome of each case that has ended, in a map with outcomes."""
+        """The outcome of each finished case by case id; empty if the map defines no outcomes."""
         if "case_outcome" not in self.steps.columns or self.steps["case_outcome"].is_null().all():
             return {}
         return {step.case: step.case_outcome for step in self.iter_steps() if step.case_outcome}
 
 
 def find_option(run: Run, name: str | None) -> Option:
-    """Return the option of that name, for None the baseline; an InputError where the run has none."""
+    """Return the run's option with this name, or the baseline for None; raise `InputError` if unknown."""
     if name is None:
         return run.scenario.baseline_option
     for option in run.scenario.options:
@@ -174,7 +179,7 @@ def find_option(run: Run, name: str | None) -> Option:
 
 
 def check_replication(run: Run, replication: int) -> int:
-    """Return the number from 0 of a replication counted from 1; an InputError where the run has none."""
+    """Convert a 1-based replication number to a 0-based index; raise `InputError` if out of range."""
     if not 1 <= replication <= run.scenario.replications:
         problem = lazy_format("a replication from 1 to {} is required", run.scenario.replications)
         raise InputError([Problem(_get_run_location(run), 0, 0, "--replication", problem, str(replication))])
@@ -182,36 +187,36 @@ def check_replication(run: Run, replication: int) -> int:
 
 
 def build_event_log(run: Run, option: str | None, replication: int) -> ExportedLog:
-    """Read the steps of one replication of one option, and nothing else.
+    """Build the event log of one replication of one option, reading only the steps that it needs.
 
     Parameters
     ----------
-    run : with its steps kept.
-    option : its name; None for the baseline.
-    replication : from 1.
+    run : a run with saved steps.
+    option : name of the option, or None for the baseline.
+    replication : replication number, starting at 1.
 
     Raises
     ------
     InputError
-        The run did not keep its steps, or has no such option or replication.
+        If the run did not save its steps, or has no such option or replication.
     """
     chosen = find_option(run, option)
     number = check_replication(run, replication)
     chosen_steps = (pl.col("option") == chosen.name) & (pl.col("replication") == number)
     steps = scan_steps(run).filter(chosen_steps).collect()
-    # Cases stand in the order of their first rows, and the rows of a case in their own.
+    # Order cases by their first row, and keep the order of the rows within each case.
     case = [name for name in ("branch", "case_id") if name in steps.columns]
     ordered = steps.with_row_index("row").with_columns(first=pl.col("row").min().over(case))
     return ExportedLog(run, chosen, number, ordered.sort("first", "row").drop("row", "first"))
 
 
 def scan_steps(run: Run) -> pl.LazyFrame:
-    """All steps of a run as a lazy table, in the order in which they are kept.
+    """Return all steps of a run as a lazy table, in the order in which they were saved.
 
     Raises
     ------
     InputError
-        The run did not keep its steps.
+        If the run did not save its steps.
     """
     if not run.has_steps:
         problem = "an export of steps needs a run that kept them"
@@ -230,14 +235,14 @@ def _get_run_location(run: Run) -> str:
 
 
 def format_utc_timestamp(at: datetime) -> str:
-    """ISO 8601 to the millisecond, as UTC.
+    """Format a time as ISO 8601 with milliseconds and a UTC offset.
 
-    A map has no time zone. Formats that demand one get the branch's clock as if it were UTC, because programs
-    take a time without a zone for that of their own computer.
+    Maps have no time zone. For formats that require one, the branch's local time is labelled as UTC, because
+    other programs would otherwise interpret it in the time zone of their own computer.
     """
     return f"{at.isoformat(timespec='milliseconds')}+00:00"
 
 
 def format_local_timestamp(at: datetime) -> str:
-    """ISO 8601 to the millisecond, without a zone."""
+    """Format a time as ISO 8601 with milliseconds and no time zone."""
     return at.isoformat(timespec="milliseconds")

@@ -1,4 +1,4 @@
-"""Runs for other programs: `export`, then a part for each format: XES, OCEL, vidigi and Mermaid."""
+"""Export of runs to CSV, Parquet, XES, OCEL, vidigi and Mermaid files."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from journeysim.scenario import Option
 from journeysim.tables import write_csv
 
 EXPORTS_FOLDER = "exports"
-"""Where exports without a path go, in the run's folder."""
+"""Default folder for exports, inside the run's folder."""
 STEPS_TABLE = "steps"
 ROSTER_TABLE = "roster"
 _VARIANTS_TABLE = "variants"
@@ -67,16 +67,16 @@ FORMATS = {
     "mermaid": ".mmd",
     "vidigi": ".vidigi.csv",
 }
-"""Formats by name, with the ending of their files."""
+"""File extension of each export format."""
 _FORMATS_BY_PARAMETER = {
     "table": ("csv", "parquet"),
     "option": tuple(FORMATS),
     "replication": ("xes", "ocel", "vidigi"),
     "excel": ("csv", "vidigi"),
 }
-"""Formats that use a parameter of `export`."""
+"""The formats to which each parameter of `export` applies."""
 _MAX_EXCEL_ROWS = 1_048_576
-"""Rows of a sheet of Excel."""
+"""Maximum number of rows in an Excel worksheet."""
 
 
 def export(
@@ -89,41 +89,43 @@ def export(
     replication: int | None = None,
     excel: bool = False,
 ) -> Path:
-    """Write a run as a file for another program.
+    """Export a run to a file that another program can read.
 
     Parameters
     ----------
-    run : what is written. Event logs and tables of steps and visits need one that kept its steps.
-    to : one of `FORMATS`.
-    path : the file; None: ``exports`` in the run's folder, named after what it holds.
-    table : one of `TABLES`, for CSV and Parquet, which hold all options and replications (stories and
-        the network only one replication); None: the steps,
-        or for a run with variants the table that compares them.
-    option : whose event log, journey or roster; None: the baseline's.
-    replication : whose event log, stories, network or customers, from 1; None: the first, or the customers
-        of all.
-    excel : whether CSV is written for a double click in Excel instead of for scripts; see `_get_excel_csv_options`.
+    run : the run to export. Event logs and the steps and visits tables require a run with saved steps.
+    to : the format, one of `FORMATS`.
+    path : the output file. By default, the file is named after its content and written to ``exports`` in the
+        run's folder.
+    table : for CSV and Parquet, one of `TABLES`. Tables cover all options and replications, except that
+        stories and the network cover one replication. The default is the steps or, for a run with variants,
+        the table that compares the variants.
+    option : the option whose event log, journey or roster is exported. The default is the baseline.
+    replication : the replication (starting at 1) whose event log, stories, network or customers are exported.
+        The default is the first replication, or all replications for customers.
+    excel : write CSV for Excel rather than for scripts, with a byte order mark and the locale's separators.
 
     Returns
     -------
-    The file that was written, whole or not at all.
+    The path of the file. It is written atomically, so a failure never leaves a partial file.
 
     Raises
     ------
     InputError
-        There is no such format, table, option or replication, the format does not take one of them, or the
-        run did not keep its steps.
+        If the format, table, option or replication does not exist, if an argument does not apply to the
+        format,
+        or if the run did not save its steps.
     JourneySimError
-        There is neither a path nor a folder of the run.
+        If no path is given and the run has no folder.
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
     if table is None:
         table = _VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
     file = _choose_export_path(run, to, path, table)
     if to in ("csv", "parquet"):
-        # Written as it is read, so that a table larger than the memory can be written.
+        # Stream the table, so that it can be larger than the available memory.
         if isinstance(run, VariantComparison):
             frame = _stack_variants(run, table, option, replication)
         else:
@@ -144,16 +146,16 @@ def export(
 
 
 def check_export_options(to: str, **values: object) -> None:
-    """Refuse an unknown format, and parameters that the format would ignore.
+    """Reject an unknown export format, and arguments that do not apply to the format.
 
     Parameters
     ----------
-    values : ``table``, ``option``, ``replication`` and ``excel`` of `export`; None where not set.
+    values : the ``table``, ``option``, ``replication`` and ``excel`` arguments of `export`; None if not set.
 
     Raises
     ------
     InputError
-        With a problem for each of them.
+        If the format is unknown, or with one problem for each argument that does not apply.
     """
     if to not in FORMATS:
         raise InputError.at("--format", "no format has this name", to, suggest_name(to, list(FORMATS)))
@@ -195,7 +197,7 @@ def _export_csv(file: Path, frame: pl.LazyFrame, excel: bool) -> Path:
 
 
 def describe_excel_row_limit(path: Path) -> str:
-    """What to do about a CSV file with more rows than Excel opens; empty where it has no more."""
+    """Return a warning if a CSV file has more rows than Excel can open, otherwise an empty string."""
     with path.open("rb") as stream:
         rows = sum(part.count(b"\n") for part in iter(partial(stream.read, 1 << 20), b""))
     if rows <= _MAX_EXCEL_ROWS:
@@ -207,10 +209,11 @@ def describe_excel_row_limit(path: Path) -> str:
 
 
 def _get_excel_csv_options() -> dict[str, Any]:
-    """Settings for CSV that opens in Excel with a double click, on a computer with this one's locale.
+    """Return the CSV settings that let Excel open the file directly in this computer's locale.
 
-    Without a byte order mark Excel takes UTF-8 for the country's old code page. Where decimals have a comma,
-    it expects semicolons between cells.
+    Without a byte order mark, Excel reads UTF-8 as the legacy local code page. In locales with a decimal
+    comma,
+    Excel expects semicolons as separators.
     """
     before = locale.setlocale(locale.LC_NUMERIC)
     try:
@@ -226,7 +229,7 @@ def _get_excel_csv_options() -> dict[str, Any]:
 def _stack_variants(
     comparison: VariantComparison, name: str, option: str | None, replication: int | None
 ) -> pl.LazyFrame:
-    """Return the table that compares variants, or a table of every variant with a column ``variant``."""
+    """Return the variant comparison table, or one table of all variants with a ``variant`` column."""
     if name == _VARIANTS_TABLE and option is None and replication is None:
         return comparison.table.lazy()
     tables = [
@@ -261,7 +264,7 @@ _XES_TRANSITIONS = {
     StepEventKind.ENDED: "complete",
     StepEventKind.LEFT: "withdraw",
 }
-"""Moments in the words of the standard's lifecycle extension."""
+"""The transition in the XES lifecycle extension for each kind of event."""
 
 _XES_HEADER = (
     """\
@@ -289,12 +292,12 @@ _XES_HEADER = (
 """
 )  # fmt: skip
 _INVALID_XML_CHARACTERS = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-"""Characters that no XML 1.0 file may hold, escaped or not."""
+"""Characters that XML 1.0 forbids, even when escaped."""
 _XML_TYPES = {str: "string", int: "int", float: "float", datetime: "date"}
 
 
 def write_xes(log: ExportedLog, path: Path) -> None:
-    """Write a log as XES (IEEE 1849-2016): a trace for each case, an event for each moment of each step."""
+    """Write an event log as XES (IEEE 1849-2016), with one trace per case."""
     with path.open("w", encoding="utf-8", newline="\n") as out:
         out.write(
             _XES_HEADER
@@ -341,7 +344,7 @@ def _format_xes_trace(log: ExportedLog, case: str, steps: list[ExportedStep]) ->
 
 
 def _format_xes_attributes(indent: str, values: Mapping[str, object]) -> str:
-    """Attributes of XES, each with the type of its value; None and "" are left out."""
+    """Format values as typed XES attribute elements, omitting None and empty strings."""
     texts = {
         key: format_utc_timestamp(value)
         if isinstance(value, datetime)
@@ -356,7 +359,7 @@ def _format_xes_attributes(indent: str, values: Mapping[str, object]) -> str:
 
 
 _OCEL_EPOCH = "1970-01-01T00:00:00.000+00:00"
-"""Time from which attributes of an object hold that never change: the standard's own convention."""
+"""Timestamp that the OCEL standard uses for object attributes that never change."""
 
 _OBJECT_TYPES = {
     "visit": {"date": "string", "outcome": "string", "score": "float", "wait_min": "float"},
@@ -374,11 +377,13 @@ _EVENT_ATTRIBUTES = {
 
 
 def write_ocel(log: ExportedLog, path: Path) -> None:
-    """Write a log as JSON of OCEL 2.0: an event type for each moment of each touchpoint."""
+    """Write an event log as OCEL 2.0 JSON, with one event type per touchpoint and kind of event."""
     objects: dict[str, dict[str, Any]] = {}
     object_types, event_types = (
-        _to_json([{"name": name, "attributes": [{"name": key, "type": kind} for key, kind in attributes.items()]}
-               for name, attributes in types])
+        _to_json([
+            {"name": name, "attributes": [{"name": key, "type": kind} for key, kind in attributes.items()]}
+            for name, attributes in types
+        ])
         for types in (_OBJECT_TYPES.items(), _list_event_types(log))
     )  # fmt: skip
     with path.open("w", encoding="utf-8", newline="\n") as out:
@@ -393,17 +398,17 @@ _to_json = partial(json.dumps, ensure_ascii=False, allow_nan=False)
 
 
 def _format_json_lines(entries: Iterable[dict[str, Any]]) -> Iterator[str]:
-    """Entries of a JSON list, each on a line."""
+    """Format the entries of a JSON array, one per line."""
     return (f"{',' if number else ''}\n{_to_json(entry)}" for number, entry in enumerate(entries))
 
 
 def format_event_type(touchpoint: str, moment: StepEventKind) -> str:
-    """Name of the type of an event, such as ``counter: started``."""
+    """Return the name of an OCEL event type, such as ``counter: started``."""
     return f"{touchpoint}: {moment}"
 
 
 def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
-    """Event types that the log has, in the order of the map."""
+    """List the OCEL event types that occur in the log, in the order of the map's touchpoints."""
     branches = log.steps["branch"].unique().to_list() if "branch" in log.steps.columns else [""]
     names = dict.fromkeys(name for branch in branches for name in log.get_journey(branch).touchpoints)
     logged = {(step.touchpoint, event.kind) for step in log.iter_steps() for event in step.iter_events()}
@@ -446,7 +451,7 @@ def _build_ocel_events(log: ExportedLog, objects: dict[str, dict[str, Any]]) -> 
 def _add_objects(
     log: ExportedLog, step: ExportedStep, objects: dict[str, dict[str, Any]], wait_min: float, outcome: str
 ) -> dict[str, str]:
-    """Add the objects of a step that are new; return how its events relate to each, by identity."""
+    """Add a step's new OCEL objects to ``objects``; return each related object's id and qualifier."""
     journey, prefix = log.get_journey(step.branch), f"{step.branch}/" if step.branch else ""
     queue, staff = journey.queues.get(step.queue), journey.staff.get(step.staff_group)
     case = {"segment": step.segment, "need": step.need, "case_outcome": log.case_outcomes.get(step.case)}
@@ -502,15 +507,16 @@ _VIDIGI_COLUMNS = (
     "entity_id", "event_type", "event", "time", "resource_id", "pathway", "run_number", "timestamp",
     "segment", "outcome", "case_outcome",
 )  # fmt: skip
-"""Vidigi's animations read the first six, its logger the next two; it ignores the others."""
+"""Vidigi's animations read the first six columns and its logger the next two. It ignores the rest."""
 
 _VidigiRow = tuple[int, str, str, float, int | None, str, int, str, str, str, str | None]
 
 
 def build_vidigi_table(log: ExportedLog) -> pl.DataFrame:
-    """A log as a table for vidigi, which animates queues: one visit an entity, rows by time.
+    """Convert an event log to the table format of vidigi, a library that animates queues.
 
-    ``resource_id`` is the server's number in the group.
+    Each visit is one entity, and rows are sorted by time. ``resource_id`` is the server's number in its
+    group.
     """
     visits = groupby(log.iter_steps(), key=lambda step: step.visit)
     rows = [
@@ -523,14 +529,14 @@ def build_vidigi_table(log: ExportedLog) -> pl.DataFrame:
 
 
 def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedStep]) -> Iterator[_VidigiRow]:
-    """Rows of a visit, from arrival to departure."""
+    """Yield the vidigi rows of one visit, from arrival to departure."""
 
     def row(
         kind: str, name: str, step: ExportedStep, event: StepEvent, server: int | None = None
     ) -> _VidigiRow:
         return (
-            number, kind, name, event.day_min, server, step.need, log.replication + 1, format_local_timestamp(event.timestamp),
-            step.segment, step.outcome, step.case_outcome or None,
+            number, kind, name, event.day_min, server, step.need, log.replication + 1,
+            format_local_timestamp(event.timestamp), step.segment, step.outcome, step.case_outcome or None,
         )  # fmt: skip
 
     events = [(step, event) for step in steps for event in step.iter_events()]
@@ -541,7 +547,7 @@ def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedSt
         elif event.kind is StepEventKind.STARTED and step.staff_group:
             yield row("resource_use", step.touchpoint, step, event, step.server)
         elif event.kind is StepEventKind.STARTED:
-            # What nobody serves is a place to stay, which vidigi draws as it draws a queue.
+            # An unstaffed touchpoint has no resource, so vidigi draws it as a queue.
             yield row("queue", step.touchpoint, step, event)
         elif event.kind is StepEventKind.ENDED and step.staff_group:
             yield row("resource_use_end", f"{step.touchpoint} ends", step, event, step.server)
@@ -550,19 +556,19 @@ def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedSt
 
 
 _MERMAID_MID_SCORE, _MERMAID_HALF_RANGE = 3.0, 2.0
-"""Middle and half of the range of Mermaid's scores, 1 to 5; ours run from -1 to 1."""
+"""Midpoint and half-range of Mermaid's scores (1 to 5), used to convert our scores (-1 to 1)."""
 
 _MERMAID_REPLACEMENTS = str.maketrans(
     {"#": "＃", ":": "：", ";": "；", ",": "，", "%": "％", "{": "｛", "}": "｝", "<": "＜", ">": "＞"}
 )
-"""Characters with a meaning in Mermaid's grammar, and the full-width ones that look like them."""
+"""Replacement of Mermaid's special characters with their full-width equivalents."""
 _MERMAID_KEYWORDS = re.compile(r"(journey|title|section|acctitle|accdescr)(?!\w)", re.IGNORECASE)
 
 
 def format_mermaid_journey(run: Run, option: Option) -> str:
-    """A Mermaid user journey: the touchpoints by stage, with their mean scores and who serves there.
+    """Return a Mermaid user journey diagram of the touchpoints by stage, with mean scores and staff.
 
-    A touchpoint that nobody scored is named in a comment.
+    A touchpoint without a score appears only as a comment.
     """
     result = next(result for result in run.options if result.name == option.name)
     lines = ["journey", f"    title {_escape_mermaid(f'{option.journey.name} ({option.name})')}"]
@@ -583,11 +589,12 @@ def _format_mermaid_stages(journey: Journey, result: OptionResult) -> Iterator[s
                 continue
             groups = journey.groups_serving(journey.lines_of(journey.touchpoints[name]))
             staff = ", ".join(_escape_mermaid(group) for group in groups)
-            yield f"      {_escape_mermaid(name)}: {_MERMAID_MID_SCORE + _MERMAID_HALF_RANGE * score.mean:.2f}{f': {staff}' if staff else ''}"
+            rating = _MERMAID_MID_SCORE + _MERMAID_HALF_RANGE * score.mean
+            yield f"      {_escape_mermaid(name)}: {rating:.2f}{f': {staff}' if staff else ''}"
 
 
 def _escape_mermaid(text: str) -> str:
-    """Text on one line as Mermaid takes it for a name."""
+    """Convert text to a single line that is safe to use as a name in a Mermaid diagram."""
     plain = " ".join(text.split()).translate(_MERMAID_REPLACEMENTS)
     plain = "".join(char if char.isprintable() else "\N{REPLACEMENT CHARACTER}" for char in plain)
     return f"“{plain}”" if _MERMAID_KEYWORDS.match(plain) or not plain else plain

@@ -1,4 +1,4 @@
-"""Figures of the market: what people are told, where customers stand, why they leave, and for which bank."""
+"""Plots of a market: word of mouth, loyalty tiers, reasons for churn and switching between banks."""
 
 from __future__ import annotations
 
@@ -46,23 +46,25 @@ def told_by_month(
     title: str = gettext_noop("What people are told about the bank"),
     language: Language | None = None,
 ) -> Figure:
-    """People told good and bad things about our bank each month, a line for each option.
+    """Plot how many people hear good and bad stories about our bank each month, for each option.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary`, with a market: metrics ``told_good`` and ``told_bad`` of months.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    summary : a run with a market, or its `Run.summary`. The monthly ``told_good`` and ``told_bad`` are used.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure of two panels, good and bad, from 0, each on a scale of its own; bands are 95% intervals of the
-    mean over replications (none with one).
+    The figure, with one panel for good and one for bad stories, each with its own scale starting at 0. Bands
+    are
+    95% confidence intervals of the mean across replications (omitted for a single replication).
 
     Raises
     ------
     ValueError
-        if the summary has no months: the scenario has no market.
+        If the scenario has no market, so that the summary has no monthly metrics.
     """
     language = choose_language(summary, language)
     people = select_estimates(
@@ -81,23 +83,24 @@ def customers_by_rung(
     title: str = gettext_noop("Customers by rung of loyalty"),
     language: Language | None = None,
 ) -> Figure:
-    """Customers on each rung of loyalty at the end of each month, a line for each option.
+    """Plot the number of customers in each loyalty tier at the end of each month, for each option.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary`, with a market: metric ``customers`` of rungs and months.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    summary : a run with a market, or its `Run.summary`. The monthly ``customers`` of each tier are used.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure with a panel for each rung, in the order of the table, each on a scale of its own; bands are 95%
-    intervals of the mean over replications (none with one).
+    The figure, with one panel per tier in the order of the table, each with its own scale. Bands are 95%
+    confidence intervals of the mean across replications (omitted for a single replication).
 
     Raises
     ------
     ValueError
-        if the summary has no rungs: the scenario has no market.
+        If the scenario has no market, so that the summary has no loyalty tiers.
     """
     language = choose_language(summary, language)
     customers = select_estimates(summary, "rung", ("customers",), monthly=True, missing_reason=_NO_MARKET)
@@ -119,7 +122,7 @@ def _plot_monthly_panels(
     ax: AxesLike | None,
     lowest: float | None = None,
 ) -> Figure:
-    """A panel for each part of some estimates, with a line and its band over the months for each option."""
+    """Plot one panel per entry of ``parts``, with a monthly line and confidence band for each option."""
     options = list_unique_names(estimates)
     with open_figure(title, height_in, ax) as figure:
         grid = create_panels(figure, len(parts), columns, share_y=False)
@@ -148,24 +151,25 @@ def churn_by_reason(
     title: str = gettext_noop("Customers lost, by reason"),
     language: Language | None = None,
 ) -> Figure:
-    """Customers lost over the horizon by reason, a dot for each option.
+    """Plot the number of customers lost over the horizon for each reason, with one dot per option.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary` of a scenario with a market: metric ``lost`` of reasons.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on; by default a new figure is made.
+    summary : a run with a market, or its `Run.summary`. The metric ``lost`` of each reason is used.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure with a row for each reason that somebody had, the one that takes most customers of the first
-    option on top, and on it a dot for each option; lines are 95% intervals of the mean over replications
-    (none with one).
+    The figure, with one row for each reason that occurred, sorted by the first option's losses with the
+    largest
+    at the top. Lines are 95% confidence intervals of the mean across replications (omitted for a single
+    replication).
 
     Raises
     ------
     ValueError
-        if the summary has no reasons: the scenario has no market.
+        If the scenario has no market, so that the summary has no reasons for churn.
     """
     language = choose_language(summary, language)
     lost = select_estimates(summary, "reason", ("lost",), missing_reason=_NO_MARKET)
@@ -204,24 +208,25 @@ def bank_flows(
     ax: AxesLike | None = None,
     title: str = "From bank to bank over the horizon",
 ) -> Figure:
-    """People who went from each bank to each other over the horizon, a panel for each option.
+    """Plot a matrix of the people who switched between banks over the horizon, for each option.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary`, with a market: metric ``went`` of flows, ``gained`` and ``lost`` of
-        banks.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    summary : a run with a market, or its `Run.summary`. The metric ``went`` of each flow and the metrics
+        ``gained`` and ``lost`` of each bank are used.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure; each tile holds the mean number of people who went from the bank of its row to that of its
-    column, newcomers in the places of those who died or moved away included. The last column is each bank's
-    net gain; it sums to 0.
+    The figure. Each cell shows the mean number of people who moved from the row's bank to the column's bank,
+    including newcomers who replace people who died or moved away. The last column shows each bank's net gain
+    and sums to 0.
 
     Raises
     ------
     ValueError
-        if there are no flows: the scenario has no market, or the run was made before they were kept.
+        If there are no flows, because the scenario has no market or the run predates the recording of flows.
     """
     flows = select_estimates(
         summary, "flow", ("went",), missing_reason="the scenario has no market, or an older run"
@@ -260,7 +265,7 @@ def bank_flows(
 
 
 def _build_flow_matrix(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
-    """People who went from each bank (row) to each (column); NaN on the diagonal."""
+    """Return the number of people moving from each bank (row) to each other (column), NaN on the diagonal."""
     flow_by_name = dict(zip(flows["name"], flows["mean"], strict=True))
     return np.array(
         [[flow_by_name.get(format_flow_name(source, target), np.nan) for target in banks] for source in banks]
@@ -268,7 +273,7 @@ def _build_flow_matrix(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
 
 
 def _compute_net_gains(moves: pl.DataFrame, banks: list[str]) -> FloatArray:
-    """Gained less lost of each bank."""
+    """Return the customers gained minus the customers lost for each bank."""
     means = {(name, metric): mean for name, metric, mean in moves.select("name", "metric", "mean").rows()}
     return np.array(
         [means.get((bank, "gained"), np.nan) - means.get((bank, "lost"), np.nan) for bank in banks]

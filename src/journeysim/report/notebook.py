@@ -1,7 +1,7 @@
-"""How maps, scenarios, runs and figures show themselves in a notebook.
+"""Display of maps, scenarios, runs and figures in Jupyter notebooks.
 
-Plain HTML: all text is escaped, nothing is fetched, and no colours are set, as a notebook has its own, light
-or dark.
+The output is plain HTML. All text is escaped, no external resources are loaded, and no colours are set, so
+it works with both light and dark notebook themes.
 """
 
 from __future__ import annotations
@@ -44,11 +44,11 @@ _RIGHT_STYLE = "text-align:right;vertical-align:top"
 
 
 def register_notebook_formatters() -> None:
-    """Let a notebook show maps, scenarios, runs and figures; does nothing outside of one.
+    """Register IPython formatters for maps, scenarios, runs and figures, if running in a notebook.
 
-    A notebook shows figures by itself only once pyplot is imported, which journeysim never does.
+    Notebooks display figures automatically only after pyplot is imported, which journeysim never does.
     """
-    # IPython is no dependency, and only notebooks have it loaded.
+    # IPython is not a dependency, so use it only if it is already loaded.
     ipython = sys.modules.get("IPython")
     shell = ipython.get_ipython() if ipython is not None else None
     if shell is not None:
@@ -68,7 +68,7 @@ def _render_png(figure: Figure) -> bytes:
 
 @singledispatch
 def notebook_html(shown: Any) -> str:
-    """HTML that a notebook shows for a map, a scenario or a run.
+    """Return the HTML that a notebook displays for a map, a scenario or a run.
 
     Parameters
     ----------
@@ -77,14 +77,14 @@ def notebook_html(shown: Any) -> str:
     Raises
     ------
     TypeError
-        It is something else.
+        If ``shown`` is of any other type.
     """
     raise TypeError(f"a Journey, Scenario or Run is required, found {type(shown).__name__}")
 
 
 @notebook_html.register
 def _render_run(run: Run) -> str:
-    """Return the answer with its table, then a sentence for each option and the tables with intervals."""
+    """Render a run as HTML: the answer, a sentence per option, and tables with confidence intervals."""
     option = run.scenario.baseline_option
     columns = select_headline_columns(
         run.options, option.journey.currency, has_market=option.market is not None
@@ -106,7 +106,7 @@ def _render_run(run: Run) -> str:
 
 @notebook_html.register
 def _render_variant_comparison(comparison: VariantComparison) -> str:
-    """The sentence on whether the best option differs, then the table of all variants."""
+    """Render a comparison as HTML: whether the best option differs, then the table of all variants."""
     table = comparison.format_table()
     rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
     return _render_block(
@@ -118,7 +118,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 
 def _render_answer(run: Run) -> list[str]:
-    """Return the answer as the terminal shows it, then what else there is to say about each option."""
+    """Render the recommendation and its table as HTML, followed by the remarks on each option."""
     with use_language(run.scenario.baseline_option.journey.spoken()):
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
@@ -133,14 +133,14 @@ def _render_answer(run: Run) -> list[str]:
 
 
 def _render_data_table(table: DataTable) -> str:
-    """The most important columns of a table, and its notes."""
+    """Render a table's most important columns and its notes as HTML."""
     table = table.with_columns(table.importance[:_MAX_COLUMNS])
     return _render_table(table.caption, table.head, table.rows) + "".join(map(_render_paragraph, table.notes))
 
 
 @notebook_html.register
 def _render_scenario(scenario: Scenario) -> str:
-    """The question, the options with what they change, and what looks doubtful."""
+    """Render a scenario as HTML: its description, each option's changes, and any warnings."""
     options = tabulate_compared_options(scenario, [option.name for option in scenario.options])
     rows = [[_truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
     return _render_block(
@@ -154,7 +154,7 @@ def _render_scenario(scenario: Scenario) -> str:
 
 @notebook_html.register
 def _render_journey(journey: Journey) -> str:
-    """Opening hours, touchpoints, staff, segments and needs, and what looks doubtful."""
+    """Render a map as HTML: opening hours, touchpoints, staff, segments, needs and any warnings."""
     touchpoints = [
         (
             name,
@@ -191,7 +191,7 @@ def _render_journey(journey: Journey) -> str:
 
 
 def _format_opening_hours(journey: Journey) -> Iterator[str]:
-    """Opening hours of a week; neighbouring days with the same hours share a text."""
+    """Yield the weekly opening hours as text, merging consecutive days with the same hours."""
     for hours, days in groupby(
         range(7), lambda day: journey.hours_on(REFERENCE_MONDAY + timedelta(days=day))
     ):
@@ -202,14 +202,14 @@ def _format_opening_hours(journey: Journey) -> Iterator[str]:
 
 
 def _format_service_time(journey: Journey, service: Distribution) -> str:
-    """Mean service in minutes; the range of means where it depends on the customer."""
+    """Format the mean service time in minutes, as a range if it depends on the segment or need."""
     means = [service.mean_min(segment, need) for segment in journey.segments for need in journey.needs]
     least, most = f"{min(means):.3g}", f"{max(means):.3g}"
     return least if least == most else f"{least}\N{EN DASH}{most}"
 
 
 def _format_staff_count(journey: Journey, name: str) -> str:
-    """How many of a staff group are on duty."""
+    """Describe how many members of a staff group are on duty during the day."""
     group = journey.staff[name]
     if isinstance(group.count, RosterFile):
         return f"as in {group.count.file}"
@@ -226,7 +226,7 @@ def _format_staff_count(journey: Journey, name: str) -> str:
 
 
 def _render_block(*parts: str) -> str:
-    """Pieces of HTML below one another, no wider than is easy to read."""
+    """Wrap HTML fragments in a block of readable width."""
     return f'<div style="max-width:60em">{"".join(parts)}</div>'
 
 
@@ -246,7 +246,7 @@ def _render_warnings(problems: Sequence[object]) -> str:
 def _render_table(
     caption: str, head: Sequence[str], rows: Sequence[Sequence[str]], *, text_columns: int = 1
 ) -> str:
-    """A table whose first ``text_columns`` columns hold words and the others numbers; empty text without rows."""
+    """Render an HTML table with its first ``text_columns`` left-aligned, or nothing if it has no rows."""
     if not rows:
         return ""
     styles = [_LEFT_STYLE if column < text_columns else _RIGHT_STYLE for column in range(len(head))]
@@ -261,7 +261,7 @@ def _render_table(
 
 
 def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
-    # A number stays on one line with its interval; its heading may take several.
+    # Keep a number and its interval on one line. Headings can wrap.
     cell_styles = {_LEFT_STYLE: _LEFT_STYLE, _RIGHT_STYLE: f"{_RIGHT_STYLE};white-space:nowrap"}
     first, *others = [
         f'style="{cell_styles[style]}">{escape(" ".join(text.split()))}'
@@ -271,5 +271,5 @@ def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
 
 
 def _truncate(text: str, max_length: int) -> str:
-    """Text of at most ``max_length`` characters, with an ellipsis for what is cut off."""
+    """Truncate text to ``max_length`` characters, ending with an ellipsis if it was shortened."""
     return text if len(text) <= max_length else text[: max_length - 1].rstrip() + "…"

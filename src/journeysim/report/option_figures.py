@@ -1,4 +1,4 @@
-"""Figures that compare options, and the labels of metrics in them."""
+"""Plots that compare options: differences, cost trade-offs, tornado charts and gains by replication."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ _DEFAULT_METRICS = (
     "customers_end",
     "net_value_per_year",
 )
-"""Metrics that are compared where none are named."""
+"""Metrics that `option_differences` plots by default."""
 
 
 def option_differences(
@@ -71,30 +71,31 @@ def option_differences(
     title: str = gettext_noop("Difference from the baseline"),
     language: Language | None = None,
 ) -> Figure:
-    """Difference of each option from the baseline with its 95% interval, a panel for each metric.
+    """Plot each option's difference from the baseline and its 95% confidence interval, by metric.
 
     Parameters
     ----------
-    differences : a run, or `Run.differences`, of which the rows of whole replications over all customers
-        count: columns option, scope, name, metric, month, difference, low, high, real. A row without interval
-        (one replication) is a dot alone; a null difference is left out.
-    metrics : of the panels; None takes wait, satisfaction, retention, customers and net value, as far as
-        they are there.
-    currency : of the map, named beside money.
-    largest_amount : largest money of a year shown beside the figure, as in a table of the options, so that
-        both use the same unit; 0: the differences alone decide.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    differences : a run, or its `Run.differences`, with the columns option, scope, name, metric, month,
+        difference, low, high and real. Only the rows for all customers and the whole horizon are used. A row
+        without an interval (a single replication) is drawn as a dot. Null differences are omitted.
+    metrics : the metrics to plot, one per panel. By default: wait, satisfaction, retention, customers and net
+        value, where available.
+    currency : the map's currency, shown in the labels of monetary metrics.
+    largest_amount : the largest annual amount in an accompanying table, so that the figure can use the same
+        unit. With 0, the unit depends on the differences alone.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure of ``len(metrics)`` panels with an option on each row; dots are filled where the difference is
-    real (p < .05 after Holm's adjustment for the number of options).
+    The figure, with one panel per metric and one row per option. A dot is filled if the difference is
+    statistically significant (p < 0.05 after Holm's adjustment for the number of options).
 
     Raises
     ------
     ValueError
-        if there is nothing to compare: one option alone, or none of the metrics.
+        If there is only one option, or the metrics are not available.
     """
     language = choose_language(differences, language)
     needed = ("option", "scope", "metric", "month", "difference", "low", "high", "real")
@@ -159,26 +160,27 @@ def retention_against_staffing(
     ax: AxesLike | None = None,
     title: str = "",
 ) -> Figure:
-    """Share of customers retained against the cost of staff, a dot for each option.
+    """Plot customer retention against staff cost, with one dot per option.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary`: ``metric`` and ``cost`` of whole replications over all customers.
-    metric : what is compared with the cost; any over all customers or visits.
+    summary : a run, or its `Run.summary`. The rows for all customers and the whole horizon are used.
+    metric : the metric on the y-axis; any metric of all customers or visits.
     cost : ``staff_cost_per_year`` (only with a market) or ``staff_cost_per_day``.
-    currency : of the map, named beside the cost.
-    ax : axes to draw on; by default a new figure is made.
+    currency : the map's currency, shown in the label of the cost axis.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure with a dot for each option; lines through it are 95% intervals of both means (none with one
-    replication).
+    The figure. The lines through each dot are the 95% confidence intervals of the two means (omitted for a
+    single replication).
 
     Raises
     ------
     ValueError
-        if one of the metrics is not there (without a market nobody is retained), or if no staff costs
-        anything: the map has no ``cost_per_hour``.
+        If either metric is missing (retention requires a market), or if the staff cost is 0 because the map
+        has
+        no ``cost_per_hour``.
     """
     currency = choose_currency(summary, currency)
     summary = require_table(summary, "summary", ("scope", "metric", "month"))
@@ -221,30 +223,30 @@ def tornado(
     title: str = "",
     language: Language | None = None,
 ) -> Figure:
-    """How far each parameter moves a metric from one end of its range to the other.
+    """Plot a tornado chart of how much a metric changes as each parameter is varied across its range.
 
     Parameters
     ----------
-    table : the result of `journeysim.search.sensitivity`, or its table, which has
-        one row for each parameter and end of its range: columns ``parameter``; ``end``, which is ``low``
-        or ``high``; ``value``, the parameter's there, a number or text; ``difference`` of the metric from
-        where nothing is changed, ``low`` and ``high``, the ends of its 95% interval (null without one). A
-        null difference is left out.
-    metric : name of the metric that moves; only needed with a table.
-    currency : of the map, named beside money.
-    most : parameters shown; those that move it most.
-    language : of all words but those in the table.
-    ax : axes to draw on; by default a new figure is made.
+    table : the result of `journeysim.search.sensitivity`, or its table. The table has one row per parameter
+        and end of its range, with the columns ``parameter``, ``end`` (``low`` or ``high``), ``value`` (the
+        parameter's value at that end, as a number or text), ``difference`` (the change in the metric from the
+        unchanged model), and ``low`` and ``high`` (its 95% confidence interval, or null). Null differences
+        are omitted.
+    metric : name of the metric. Required only if a table is given.
+    currency : the map's currency, shown in the label of a monetary metric.
+    most : maximum number of parameters to show. Those with the largest effects are chosen.
+    language : language of the labels, other than text taken from the table.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure with a row for each parameter, the one that moves the metric most on top, and a bar for each end
-    with the parameter's value beside it; lines are the 95% intervals.
+    The figure, with one row per parameter and the largest effect at the top. Each end of the range has a bar,
+    labelled with the parameter's value. Lines are 95% confidence intervals.
 
     Raises
     ------
     ValueError
-        if the table has no difference, or an end that is neither low nor high.
+        If the table has no differences, or an ``end`` other than low or high.
     """
     if isinstance(table, Sensitivity):
         currency, language = choose_currency(table.run, currency), language or table.language
@@ -302,11 +304,11 @@ _RANGE_END_STYLES: dict[str, dict[str, Any]] = {
     "low": {"facecolor": "#9CC7E2"},
     "high": {"facecolor": COLOURS[1], "hatch": "///"},
 }
-"""Told apart without colour by shade and hatching."""
+"""Bar styles for the two ends of a range. Shade and hatching distinguish them in greyscale."""
 
 
 def _annotate_bar(axes: Axes, row: float, size: float, interval: tuple[float, float], value: str) -> None:
-    """Write a parameter's value where its bar and interval end."""
+    """Label a tornado bar with the parameter's value, just beyond the bar and its interval."""
     right = size >= 0
     tip = max(size, *interval) if right else min(size, *interval)
     axes.annotate(
@@ -321,7 +323,7 @@ def _annotate_bar(axes: Axes, row: float, size: float, interval: tuple[float, fl
 
 
 def _find_max_abs(table: pl.DataFrame, *columns: str) -> float:
-    """Largest absolute value in some columns."""
+    """Return the largest absolute value in the given columns, or 0 if all values are null."""
     sizes = table.select(pl.col(*columns).abs().max()).row(0)
     return max((size for size in sizes if size is not None), default=0.0)
 
@@ -335,18 +337,18 @@ def _make_dot_style(face: str) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class MetricLabel:
-    """Label of a metric, its unit, and the factor from the table's value to that unit."""
+    """A metric's axis label and unit, and the factor that converts table values to that unit."""
 
     label: str
     unit: str = ""
     factor: float = 1.0
 
     def format_for_value(self) -> str:
-        """Label and unit of a value."""
+        """Return the axis label for values of the metric, including the unit."""
         return self._append_unit(self.unit)
 
     def format_for_difference(self) -> str:
-        """Label and unit of a difference: shares differ by percentage points."""
+        """Return the axis label for differences in the metric, using percentage points for shares."""
         units = {"%": _("% points"), _NPS_SCALE: _("points")}
         return self._append_unit(units.get(self.unit, self.unit))
 
@@ -355,17 +357,17 @@ class MetricLabel:
 
 
 def build_metric_label(metric: str, currency: str = "", largest: float = 0.0) -> MetricLabel:
-    """Label and unit of a metric; an unknown one is called by its name, without underscores.
+    """Return the axis label and unit of a metric, deriving them from its name if it is unknown.
 
     Parameters
     ----------
-    currency : of the map; empty where it is not known.
-    largest : largest absolute value to be shown; large amounts of money are shown in thousands or millions,
-        as in the tables.
+    currency : the map's currency, or an empty string if it is unknown.
+    largest : the largest absolute value to be shown. Large amounts of money are shown in thousands or
+        millions, as in the tables.
     """
     entry = METRICS.get(metric)
     if entry is None:
-        # `METRICS` does not describe all metrics of scopes and months.
+        # `METRICS` does not cover every per-scope or monthly metric.
         is_share = metric.endswith("_fraction")
         label = metric.removesuffix("_fraction").replace("_", " ")
         return MetricLabel(label, "%", 100.0) if is_share else MetricLabel(label)
@@ -378,20 +380,20 @@ def build_metric_label(metric: str, currency: str = "", largest: float = 0.0) ->
 
 
 def is_yearly_money(metric: str) -> bool:
-    """Whether a metric is money a year or worth over three years, which are shown in one unit."""
+    """Return whether a metric is an annual amount or the 3-year NPV, which share one display unit."""
     return metric in METRICS and METRICS[metric].unit == "money"
 
 
 DOT_NOTE = gettext_noop("Each dot is one simulation, filled where the change is better than the baseline")
-"""How to read the dots."""
+"""Caption that explains the dot plots of gains."""
 
 _ROW_IN, _DOTS_IN, _PLOT_IN = 0.52, 0.42, 3.9
-"""Height of a row and of the dots in it, and about the width that names leave them, inches."""
+"""Row height, height available for dots, and approximate plot width, in inches."""
 _DIAMETER_IN, _POINTS_PER_INCH = 0.1, 72
 _MAX_FULL_SIZE_DOTS = 50
-"""Worlds beyond which dots become smaller."""
+"""Number of replications above which the dots shrink."""
 _MAX_ROWS = 12
-"""Options drawn for a run; its tables have all."""
+"""Maximum number of options in a run's dot plot. The tables list all options."""
 _BETTER_COLOUR, _WORSE_COLOUR, _BAND_COLOUR = COLOURS[0], COLOURS[1], "#E9ECEF"
 
 
@@ -404,25 +406,30 @@ def gains_by_world(
     ax: AxesLike | None = None,
     title: str = DOT_NOTE,
 ) -> Figure:
-    """How much each option is ahead of the baseline in every plausible world of a market.
+    """Plot each option's gain over the baseline in every replication of a market.
 
     Parameters
     ----------
-    metrics : a run, or `Run.metrics`: columns option, replication, scope, name, metric, month, value.
-    metric : of whole replications over all customers; ``customers_end`` where the map has no margins.
-    baseline : the option that the others are compared with; None: the run's, or the first of a table.
-    currency : of the map, named beside money.
-    ax : axes to draw on; by default a new figure is made.
+    metrics : a run, or its `Run.metrics`, with the columns option, replication, scope, name, metric, month
+        and value.
+    metric : a metric of all customers over the whole horizon. Use ``customers_end`` if the map has no
+        margins.
+    baseline : the option to compare with. The default is the run's baseline, or the first option in a table.
+    currency : the map's currency, shown in the label of a monetary metric.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure with a row for each option and a dot for each world, filled where the option is ahead and hollow
-    where it is not; at its end stands in how many it is. A grey band spans the middle eight of ten worlds.
+    The figure, with one row per option and one dot per replication. A dot is filled if the option is better
+    than
+    the baseline and hollow otherwise, and each row ends with the number of filled dots. The grey band runs
+    from
+    the 10th to the 90th percentile.
 
     Raises
     ------
     ValueError
-        if there is nothing to compare: no such metric, as without a market, or one option alone.
+        If the metric is missing (for example, without a market), or there is only one option.
     """
     currency = choose_currency(metrics, currency)
     if baseline is None and isinstance(metrics, Run):
@@ -457,7 +464,7 @@ def gains_by_world(
 
 
 def plot_option_gains(adviser: Adviser) -> Figure:
-    """Draw what a run's options gain in each world, the best on top, in the adviser's language."""
+    """Plot the gains of a run's options in each replication, with the best option at the top."""
     options = sorted(
         adviser.ranked_options or adviser.others,
         key=lambda option: -adviser.get_gain_distribution(option).gains.mean(),
@@ -476,10 +483,10 @@ def plot_option_gains(adviser: Adviser) -> Figure:
 
 
 def format_gain_verdict(adviser: Adviser, option: OptionResult) -> str:
-    """In how many worlds an option is ahead, and below it the verdict if it has one."""
+    """Return the number of replications in which an option beats the baseline, and any verdict."""
     summary = adviser.get_gain_distribution(option)
     count = _("{n} of {worlds}").format(n=summary.win_count, worlds=summary.sample_count)
-    # What nobody chooses need not pay.
+    # Only options that are candidates for the recommendation get a verdict.
     verdict = adviser.format_verdict(option) if option in adviser.ranked_options else ""
     return f"{count}\n{verdict}".rstrip()
 
@@ -493,13 +500,13 @@ def draw_gain_dots(
     factor: float,
     ax: AxesLike | None = None,
 ) -> Figure:
-    """Draw a row of dots for each option, in words of any language.
+    """Draw a swarm plot with one row of gains per option, using labels supplied by the caller.
 
     Parameters
     ----------
-    gains_by_option : by option.
-    row_notes : text at the end of each row.
-    label : of the gains times ``factor``.
+    gains_by_option : the distribution of gains, keyed by option name.
+    row_notes : the text at the end of each row.
+    label : the x-axis label, for the gains multiplied by ``factor``.
     """
     ends = [
         end * factor
@@ -531,17 +538,17 @@ def draw_gain_dots(
 
 
 def compute_dot_diameter(count: int, largest: float) -> float:
-    """Diameter of the dots of so many worlds, at most ``largest``."""
+    """Return the dot diameter for a swarm plot of ``count`` dots, at most ``largest``."""
     return largest * min(1.0, math.sqrt(_MAX_FULL_SIZE_DOTS / max(count, 1)))
 
 
 def compute_swarm_offsets(places: FloatArray, diameter: float, room: float) -> FloatArray:
-    """How far each dot moves off the middle of its row, so that none lies on another.
+    """Return the vertical offset of each dot in a swarm plot, chosen so that dots do not overlap.
 
     Parameters
     ----------
-    places : shape (worlds,), along the row, in the unit of the diameter.
-    room : height of the row. Dots that need more of it overlap.
+    places : horizontal positions, shape (replications,), in the same unit as ``diameter``.
+    room : height of the row. Dots overlap if they need more height than this.
     """
     levels = np.zeros(places.size)
     ends: list[float] = []
@@ -549,6 +556,6 @@ def compute_swarm_offsets(places: FloatArray, diameter: float, room: float) -> F
         free = (level for level, end in enumerate(ends) if end <= places[dot])
         level = next(free, len(ends))
         ends[level : level + 1] = [places[dot] + diameter]
-        # By turns above and below the middle.
+        # Alternate between above and below the centre line.
         levels[dot] = (level + 1) // 2 * (-1) ** level
     return levels * min(diameter, (room - diameter) / max(len(ends) - 1, 1))

@@ -1,7 +1,8 @@
-"""The report on a run: one HTML page that a planner forwards, the answer first, then all that it rests on.
+"""The HTML report on a run: a single page that starts with the answer and then gives the evidence.
 
-``report.html.j2`` lays it out; `page_sections` makes its tables and sentences, `page_figures` its figures.
-The page of a bank's month comes last: what ``journeysim fit BANK`` said, for whoever was not there.
+``report.html.j2`` is the template. `page_sections` builds the tables and text, and `page_figures` the
+figures.
+This module also writes a bank's monthly review page, which records the output of ``journeysim fit BANK``.
 """
 
 from __future__ import annotations
@@ -58,21 +59,23 @@ from journeysim.running import get_run_header
 from journeysim.scenario import to_yaml
 
 MIN_OPTIONS_FOR_OVERVIEW = 6
-"""From this many options beside the baseline on, the page counts how many raise or lower a metric."""
+"""Minimum number of non-baseline options for the overview of how many raise or lower each metric."""
 
 _COUNTED_METRICS = ("wait_mean_min", "served_fraction", "good_visits_fraction", "staff_cost_per_day")
 _COUNTED_METRICS_IN_MARKET = ("wait_mean_min", "customers_end", "net_value_per_year")
 _MAX_SCENARIO_BYTES = 300_000
-"""Longer scenarios are left out of the page."""
+"""Scenarios larger than this are not embedded in the report."""
 
 
 def report_html(run: Run | VariantComparison, language: Language | None = None) -> str:
-    """Return the report on a run: one HTML document without other files, the same for the same run.
+    """Return the report on a run as a self-contained HTML document.
+
+    The same run always produces the same document.
 
     Parameters
     ----------
-    run : of any scenario or map, new or opened by `open_run`.
-    language : of the page; None: the map's.
+    run : a run of any scenario or map, either new or loaded by `open_run`.
+    language : language of the report. The default is the map's language.
     """
     if isinstance(run, VariantComparison):
         with use_language(run.journey.spoken(language)):
@@ -145,29 +148,29 @@ def _render_run_report(run: Run) -> str:
 
 
 def write_report(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
-    """Write the report on a run into a file, whole or not at all.
+    """Write the HTML report on a run to a file, atomically.
 
     Parameters
     ----------
-    run : of any scenario or map.
-    path : the file, replaced if it exists.
-    language : of the page; None: the map's.
+    run : a run of any scenario or map.
+    path : the output file, which is replaced if it exists.
+    language : language of the report. The default is the map's language.
 
     Raises
     ------
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     path = Path(path)
-    # A name may hold half a surrogate pair, which UTF-8 cannot encode.
+    # A name can contain a lone surrogate, which UTF-8 cannot encode.
     write_atomically(path, report_html(run, language).encode("utf-8", errors="replace"))
     return path
 
 
 def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
-    """Which fonts to install to make the figures of a report readable; empty if none is missing."""
+    """Return advice on fonts to install for a report's figures, or an empty string if none are missing."""
     if isinstance(run, VariantComparison):
-        return ""  # its page has no figures
+        return ""  # the variants page has no figures
     journey = run.scenario.baseline_option.journey
     names = [*(option.name for option in run.options), *journey.touchpoints, *journey.queues, *journey.staff]
     stages = [touchpoint.stage for touchpoint in journey.touchpoints.values()]
@@ -175,7 +178,7 @@ def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
 
 
 def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
-    """Say of each important metric how many options lower and raise it; nothing for few options."""
+    """Count the options that lower or raise each key metric, as sentences; empty for few options."""
     others = [option for option in run.options if option is not run.baseline]
     sentences = []
     for metric in _COUNTED_METRICS_IN_MARKET if in_market else _COUNTED_METRICS:
@@ -200,7 +203,7 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
 
 
 def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> str:
-    """How many options lower a metric, how many raise it, and how many do neither for certain."""
+    """Describe how many options significantly lower a metric, raise it, or make no clear difference."""
     changes = {
         name: comparison.difference.difference for name, comparison in comparisons.items() if comparison.real
     }
@@ -220,7 +223,7 @@ def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> 
 
 
 def _collect_run_metadata(run: Run) -> dict[str, str]:
-    """What identifies a run, by name: its id, its seed, the versions it was made with."""
+    """Return the labelled details that identify a run, such as its id, seed and software versions."""
     header = get_run_header(run)
     facts = {
         _("run"): header.id[:16],
@@ -236,18 +239,18 @@ def _collect_run_metadata(run: Run) -> dict[str, str]:
 
 
 _MIN_EFFECTS_FOR_TABLE = 2
-"""One effect alone is told by its sentence."""
+"""Minimum number of effects for a table. A single effect is described only in a sentence."""
 
 
 def write_month_page(bank: Path, path: Path) -> Path:
-    """Write the page of a bank's last month, in the language that is spoken.
+    """Write the HTML review of a bank's latest fitted month, in the current language.
 
     Raises
     ------
     InputError
-        No month was made.
+        If no month has been fitted yet.
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     month = load_month_summary(bank)
     effects = _build_effects_table(month.effects) if len(month.effects) >= _MIN_EFFECTS_FOR_TABLE else None
@@ -257,7 +260,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
 
 
 def _build_effects_table(effects: Sequence[EffectSummary]) -> ChangesTable:
-    """What each change did beside what had been promised of it."""
+    """Build the table that compares the observed effect of each change with its predicted effect."""
     width, height = INTERVAL_CHART_SIZE
     x = make_x_scale((end for effect in effects for end in (effect.low, effect.high)), width)
     rows = [

@@ -1,4 +1,4 @@
-"""The few figures that carry a run's answer, each with a text for those who cannot see it."""
+"""Selection and encoding of the figures in the HTML report, each with a caption and alternative text."""
 
 from __future__ import annotations
 
@@ -45,26 +45,27 @@ from journeysim.units import format_time
 
 MAX_FIGURES = 5
 MAX_LINES = 6
-"""Options that can be told apart in one figure of lines."""
+"""Maximum number of options that remain distinguishable in one line chart."""
 
 _MAX_ROWS = 24
-"""Options that fit below one another on a printed page."""
+"""Maximum number of option rows that fit on a printed page."""
 _MAX_OPTIONS_FOR_PANEL_GRID = 12
-"""Options beyond which a figure of differences has one row of panels."""
+"""With more options than this, the figure of differences has only one row of panels."""
 _PANELS_PER_ROW = 3
 _MAX_SVG_BYTES, _MAX_DRAWING_BYTES = 250_000, 500_000
-"""Bytes beyond which a figure is made of dots, so that the page stays small."""
+"""Size limits for SVG. Larger figures are rasterised to keep the report small."""
 _RASTER_DPI, _MAX_RASTER_WIDTH_PX, _MAX_RASTER_PIXELS = 150, 2400, 30_000_000
 _PIXELS_PER_INCH, _PIXELS_PER_INCH_IN_ROWS = 84, 96
 
 
 @dataclass(frozen=True)
 class ReportImage:
-    """A figure of the page as a data URI; ``alt`` has its numbers, ``caption`` says how to read it.
+    """A report figure as a data URI, with its alternative text and caption.
 
-    ``width_px`` is the width at which its words can be read; 0: it is as wide as the page. One that
-    ``is_landscape`` is printed on a sheet of its own, turned. One of many rows goes on in ``extra_sources`` images,
-    each for a sheet.
+    ``alt`` gives the figure's numbers, and ``caption`` explains how to read it. ``width_px`` is the width at
+    which the text is legible, or 0 for the full page width. If ``is_landscape``, the figure is printed on its
+    own
+    landscape page. A diagram with several pages continues in ``extra_sources``, with one image per page.
     """
 
     source: str
@@ -76,17 +77,17 @@ class ReportImage:
 
 
 def render_report_figures(run: Run) -> tuple[ReportImage, ...]:
-    """Draw the figures that carry the answer, the most telling first, at most `MAX_FIGURES`."""
+    """Render up to `MAX_FIGURES` figures that support a run's answer, most informative first."""
     return tuple(islice(_iter_report_figures(run), MAX_FIGURES))
 
 
 def render_journey_image(run: Run) -> ReportImage | None:
-    """Draw the journey of the baseline with the results of the run; None for a bank of several branches."""
+    """Render the baseline's journey diagram with results, or return None if there are several branches."""
     option = run.scenario.baseline_option
     if option.branches > 1:
         return None
     content = build_drawing_content(option.journey, run)
-    # The page says in text of its own size what else stands above and below the drawing.
+    # The report shows the title and notes as ordinary HTML text instead.
     sheets = render_sheets(replace(content, title="", description="", caption="", notes=()))
     source, *further = _encode_figures(sheets, _MAX_DRAWING_BYTES)
     caption = _(
@@ -156,7 +157,7 @@ def _iter_report_figures(run: Run) -> Iterator[ReportImage]:
 
 
 def _has_emotion_curve(options: Sequence[OptionResult]) -> bool:
-    """Whether more than one touchpoint was scored: one alone makes no curve."""
+    """Return whether at least two touchpoints have scores, as an emotion curve requires."""
     return len({name for option in options for name in get_touchpoint_scores(option)}) > 1
 
 
@@ -166,14 +167,14 @@ def _render_differences(run: Run) -> ReportImage:
     options = select_shown_options(run, _MAX_ROWS + 1)
     others = [option for option in options if option is not run.baseline]
     differences = run.differences.filter(pl.col("option").is_in([option.name for option in others]))
-    # The tables have it by the week.
+    # The tables show the weekly staff cost, so a daily figure would be inconsistent.
     left_to_tables = {"staff_cost_per_day"} if has_weekly_cost else set()
     metrics = [metric for metric in _select_compared_metrics(run) if metric not in left_to_tables]
     if len(others) > _MAX_OPTIONS_FOR_PANEL_GRID:
         metrics = metrics[:_PANELS_PER_ROW]
     baseline = run.scenario.baseline
     currency = run.scenario.baseline_option.journey.currency
-    # Money in the unit of the tables.
+    # Use the same monetary unit as the tables.
     amount = find_largest_amount((NET_VALUE, NPV_COLUMN), run.options)
     figure = option_differences(
         differences,
@@ -195,7 +196,7 @@ def _render_differences(run: Run) -> ReportImage:
 
 
 def _select_compared_metrics(run: Run) -> list[str]:
-    """Metrics to compare the options by: those that differ, the most important first."""
+    """Select the headline metrics that differ between options, most important first."""
     in_market = run.scenario.baseline_option.market is not None
     columns = select_headline_columns(run.options, "", has_market=in_market)
     rows = {option.name: option.metrics for option in run.options}
@@ -218,7 +219,7 @@ def _select_compared_metrics(run: Run) -> list[str]:
 def _try_render(
     draw: Callable[[], Figure], describe: Callable[[], str], *caption: str
 ) -> Iterator[ReportImage]:
-    """A picture, or none where the figure finds nothing to draw."""
+    """Yield the rendered figure, or nothing if the plotting function finds no data."""
     try:
         figure = draw()
     except ValueError:
@@ -227,20 +228,20 @@ def _try_render(
 
 
 def _encode_figure(figure: Figure) -> str:
-    """A figure as a data URI, the same whenever it is made."""
+    """Encode a figure as a reproducible data URI."""
     (source,) = _encode_figures([figure], _MAX_SVG_BYTES)
     return source
 
 
 def _encode_figures(figures: Sequence[Figure], max_bytes: int) -> list[str]:
-    """Figures as data URIs: as SVG, or where that takes more than ``max_bytes`` bytes in all as dots."""
+    """Encode figures as SVG data URIs, or as WebP if the SVGs would exceed ``max_bytes`` in total."""
     vectors = [_save_to_bytes(figure, "svg", metadata={"Date": None, "Creator": None}) for figure in figures]
     if sum(map(len, vectors)) <= max_bytes:
         return [_to_data_uri("svg+xml", vector) for vector in vectors]
     sizes = [figure.get_size_inches() for figure in figures]
     area = sum(width * height for width, height in sizes)
     dpi = min(_RASTER_DPI, _MAX_RASTER_WIDTH_PX / sizes[0][0], math.sqrt(_MAX_RASTER_PIXELS / area))
-    # A quarter of the bytes of a PNG with the same dots.
+    # Lossless WebP is about 25% of the size of the equivalent PNG.
     return [
         _to_data_uri("webp", _save_to_bytes(figure, "webp", dpi=dpi, pil_kwargs={"lossless": True}))
         for figure in figures
@@ -260,7 +261,7 @@ def _to_data_uri(kind: str, content: bytes) -> str:
 
 
 _MAX_DESCRIBED_OPTIONS = 8
-"""Options in the text of a figure; the tables have all."""
+"""Maximum number of options in a figure's alternative text. The tables list all options."""
 _MAX_DECIMALS = 6
 
 
@@ -271,7 +272,10 @@ def _describe_differences(
     currency: str,
     largest_amount: float = 0.0,
 ) -> str:
-    """Differences of every metric and option with their intervals; the amount as in `option_differences`."""
+    """Return alternative text that lists each option's differences and confidence intervals.
+
+    ``largest_amount`` has the same meaning as in `option_differences`.
+    """
     parts = []
     for metric in metrics:
         amount = largest_amount if is_yearly_money(metric) else 0.0
@@ -294,7 +298,7 @@ def _describe_differences(
 
 
 def _join_option_texts(title: str, texts: Mapping[str, str]) -> str:
-    """A title, then each option's text if it has one."""
+    """Join a title and each option's non-empty text into one paragraph."""
     parts = [
         _("{subject}: {text}").format(subject=option, text=text) for option, text in texts.items() if text
     ]
@@ -302,7 +306,7 @@ def _join_option_texts(title: str, texts: Mapping[str, str]) -> str:
 
 
 def _describe_waits(steps: pl.DataFrame) -> str:
-    """The hours with the shortest and the longest mean wait, for each option."""
+    """Return alternative text giving each option's hours with the shortest and longest mean wait."""
     joined = compute_queue_waits(steps, None, 60)
     means = joined.group_by("option", "slot").agg(pl.col("wait").mean()).sort("option", "slot")
     texts = {}
@@ -323,7 +327,7 @@ def _describe_waits(steps: pl.DataFrame) -> str:
 
 
 def _describe_emotion_curve(options: Sequence[OptionResult]) -> str:
-    """The highest and the lowest touchpoint of each option's emotion curve."""
+    """Return alternative text giving each option's highest-scoring and lowest-scoring touchpoint."""
     texts = {}
     for option in options:
         if scores := get_touchpoint_scores(option):
@@ -336,7 +340,7 @@ def _describe_emotion_curve(options: Sequence[OptionResult]) -> str:
 
 
 def _describe_journey(run: Run) -> str:
-    """Stages and touchpoints in their order, each with its mean score and wait."""
+    """Return alternative text that lists the touchpoints by stage, with mean scores and waits."""
     journey, results = run.scenario.baseline_option.journey, run.baseline.by("touchpoint")
     stages: dict[str, list[str]] = {}
     for name, touchpoint in journey.touchpoints.items():
@@ -355,7 +359,7 @@ def _describe_journey(run: Run) -> str:
 
 
 def _describe_word_of_mouth(options: Sequence[OptionResult]) -> str:
-    """How many people are told good and bad in the first and the last month, for each option."""
+    """Return alternative text giving the people told good and bad stories in the first and last month."""
     texts = {}
     for option in options:
         months = option.by_month()
@@ -368,7 +372,7 @@ def _describe_word_of_mouth(options: Sequence[OptionResult]) -> str:
 
 
 def _describe_metric_by_scope(title: str, options: Sequence[OptionResult], scope: str, metric: str) -> str:
-    """A metric of each part of a scope, for each option."""
+    """Return alternative text giving each option's value of a metric for each member of a scope."""
     texts = {
         option.name: _("; ").join(
             f"{format_part_name(name)} {format_with_interval(estimates[metric])}"
@@ -388,7 +392,7 @@ def _format_first_and_last_month(months: Sequence[Estimate]) -> str:
 
 
 def _format_difference(difference: Difference, factor: float) -> str:
-    """A difference and its interval, if it has one, with as many digits as the interval allows."""
+    """Format a difference and any confidence interval, rounded to suit the width of the interval."""
     ends = (difference.difference * factor, difference.low * factor, difference.high * factor)
     half = (difference.high - difference.low) / 2 * factor
     size = half if half > 0 else abs(ends[0])

@@ -1,4 +1,4 @@
-"""Sections of the report: which options it lists, what they change, what is assumed and what is uncertain."""
+"""Text and tables of the HTML report: the options compared, the assumptions and the caveats."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from journeysim.scenario import Option, Scenario, list_sampled_parameters
 
 
 def load_template(name: str) -> Template:
-    """A page of this package, to be filled in."""
+    """Load one of this package's Jinja templates."""
     environment = Environment(
         loader=PackageLoader("journeysim.report", "."),
         autoescape=True,
@@ -51,11 +51,14 @@ def load_template(name: str) -> Template:
 
 
 MAX_LISTED_OPTIONS = 100
-"""Options in the lists and tables of a page; nobody reads more."""
+"""Maximum number of options in the report's lists and tables."""
 
 
 def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
-    """The baseline and the options whose waits differ most from it, ``limit`` in all, in the run's order."""
+    """Select up to ``limit`` options: the baseline and those that change the mean wait most.
+
+    The options keep their order in the run.
+    """
     if len(run.options) <= limit:
         return list(run.options)
     others = [option for option in run.options if option is not run.baseline]
@@ -64,7 +67,7 @@ def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
 
 
 def _get_wait_change_min(option: OptionResult) -> float:
-    """How much an option changes the mean wait, either way; 0 if that is unknown."""
+    """Return the absolute change in an option's mean wait from the baseline, or 0 if it is unknown."""
     comparison = option.versus_baseline.get("wait_mean_min")
     change_min = 0.0 if comparison is None else abs(comparison.difference.difference)
     return 0.0 if math.isnan(change_min) else change_min
@@ -81,25 +84,28 @@ SHOWN_OPTIONS_NOTE = gettext_noop(
 
 
 def describe_omitted_options(run: Run, shown: Sequence[OptionResult], sentence: str) -> str:
-    """Say which options are `LISTED_OPTIONS_NOTE` or `SHOWN_OPTIONS_NOTE`, and where to find the others; empty if none is left out."""
+    """Return a note on which options are shown, or an empty string if none is omitted.
+
+    ``sentence`` is the template: `LISTED_OPTIONS_NOTE` or `SHOWN_OPTIONS_NOTE`.
+    """
     if len(shown) == len(run.options):
         return ""
     return _(sentence).format(baseline=run.scenario.baseline, n=len(shown) - 1, others=len(run.options) - 1)
 
 
 def join_page_sentences(sentences: Iterable[str]) -> str:
-    """Sentences as one text; Chinese puts no spaces between them."""
+    """Join sentences with spaces, or without spaces in Chinese."""
     return ("" if get_language() == "zh" else " ").join(filter(None, sentences))
 
 
 MAX_COLUMNS = 6
-"""Columns of numbers that fit beside a name on a printed page."""
+"""Maximum number of numeric columns that fit next to a name on a printed page."""
 
 _HYPHEN_BEFORE_NUMBER = re.compile(r"(?<![\w.-])-(?=\d)")
 
 
 def fit_table_to_page(table: DataTable) -> DataTable:
-    """A table with as many columns as fit on a printed page, and true minus signs."""
+    """Return a table with only the columns that fit a printed page, and with typographic minus signs."""
     if table.importance:
         table = table.with_columns(table.importance[:MAX_COLUMNS])
     return replace(
@@ -111,29 +117,32 @@ def fit_table_to_page(table: DataTable) -> DataTable:
 
 
 def typeset_minus_signs(text: str) -> str:
-    """Text with true minus signs and without trailing blanks."""
+    """Replace hyphens before numbers with minus signs, and strip trailing whitespace."""
     return _HYPHEN_BEFORE_NUMBER.sub("−", text.rstrip())
 
 
 @dataclass(frozen=True)
 class AssumptionsSection:
-    """Assumptions about how people behave."""
+    """Content of the report's section on the assumptions about customer behaviour."""
 
-    # behaviour, description: of the preset
+    # Name and description of the behaviour preset.
     behaviour: str
     description: str
-    source_counts: DataTable  # number of constants by kind of source
-    overridden: DataTable | None  # constants that the scenario sets itself; None if it sets none
-    all_parameters: DataTable  # all constants
-    sampled: DataTable | None  # what the replications of a market draw; None where they draw nothing
-    assumed_fraction: float  # share of the constants that nobody has measured, 0..1
+    source_counts: DataTable  # number of parameters for each kind of source
+    overridden: DataTable | None  # parameters set by the scenario; None if there are none
+    all_parameters: DataTable  # every behaviour parameter that the run uses
+    sampled: DataTable | None  # parameters sampled in each replication; None if there are none
+    assumed_fraction: float  # fraction of parameters that are not based on measurements
 
 
 def build_assumptions_section(run: Run) -> AssumptionsSection:
-    """List what a run assumes about how people behave; without a market, only how they judge a visit."""
+    """Build the report's section on the behaviour parameters that a run uses.
+
+    Without a market, only the parameters for scoring a visit are included.
+    """
     assumptions = collect_assumptions(run.scenario)
     in_market = run.scenario.baseline_option.market is not None
-    # A run of an earlier version lacks the constants that its preset has gained since.
+    # A run saved by an earlier version lacks any parameters added to its preset since.
     behaviour = run.scenario.resolved["behaviour"]
     used = [
         parameter
@@ -167,7 +176,7 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
 
 
 def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
-    """What the replications drew, and what the scenario has entered."""
+    """Tabulate each uncertain parameter's sampling range, or note that the scenario fixes its value."""
     rows = tuple(
         (
             number.path,
@@ -187,7 +196,7 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
 
 
 def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
-    """Options by name, with what they mean and what they change."""
+    """Tabulate the named options with their descriptions and changes."""
     chosen = [option for option in scenario.options if option.name in names]
     option_documents = scenario.resolved.get("options", {})
     labels = [
@@ -210,7 +219,7 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
 
 
 def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> list[str]:
-    """What an option changes, one change a line; ``document`` is the option as its scenario has it."""
+    """List an option's changes, one per line; ``document`` is its entry in the resolved scenario."""
     period, months = document.get("period"), document.get("half_life_months")
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
@@ -238,7 +247,7 @@ _PERIOD_LABELS = {"from": gettext_noop("from {day}"), "until": gettext_noop("unt
 
 
 _FEW_REPLICATIONS_THRESHOLD = 10
-"""With fewer, the page calls them few: their intervals are not reliable."""
+"""With fewer replications than this, the report warns that the confidence intervals are unreliable."""
 
 _MAX_WARNINGS = 12
 
@@ -246,13 +255,13 @@ _MAX_WARNINGS = 12
 def collect_report_caveats(
     run: Run, columns: Sequence[MetricColumn], assumed_fraction: float
 ) -> dict[str, list[str]]:
-    """Everything that is uncertain about a run, by subject; the most important comes first.
+    """Collect the caveats about a run's results, grouped by subject with the most important first.
 
     Parameters
     ----------
-    run : finished.
-    columns : of the table of differences.
-    assumed_fraction : share of the constants of behaviour that nobody has measured, 0..1.
+    run : a finished run.
+    columns : the columns of the table of differences.
+    assumed_fraction : the fraction of behaviour parameters that are not based on measurements.
     """
     remarks = {
         _("The model"): [*_describe_model_limits(run, assumed_fraction)],
@@ -403,12 +412,12 @@ def _describe_log_agreement(run: Run) -> Iterator[str]:
 
 
 def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
-    """Warnings about the input; options that share a map repeat them, the page does not."""
+    """Yield the warnings about the input, merging duplicates from options that share a map."""
     by_problem: dict[tuple[str, str], list[Problem]] = {}
     for warning in warnings:
         by_problem.setdefault((warning.path, warning.problem), []).append(warning)
     for (path, problem), repeated in list(by_problem.items())[:_MAX_WARNINGS]:
-        # Without file and line: the reader of a report does not have the file.
+        # Omit the file and line, because the report's reader does not have the file.
         text = Problem("", 0, 0, path, problem, repeated[0].found, repeated[0].hint).in_language(
             get_language()
         )
@@ -420,6 +429,6 @@ def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
 
 
 def _to_sentence(text: str) -> str:
-    """Text as a sentence of the page, with a full stop unless it already ends in a mark."""
+    """Add a full stop to text that has no closing punctuation, and typeset its minus signs."""
     ends = text.endswith((".", "?", "!", "。", "？", "！"))
     return typeset_minus_signs(text if ends else text + _("."))

@@ -1,4 +1,4 @@
-"""The roster of an option: for reports, as a page to pin to a wall, and as tables that a map reads back."""
+"""An option's staff roster: as a report table, a printable weekly page, and files that maps can read."""
 
 from __future__ import annotations
 
@@ -40,22 +40,22 @@ from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY, format_end_time, format_time
 
 _ROSTER_DAYS = 28
-"""Of which the usual ones are told."""
+"""Number of days at the start of a run from which the typical roster is derived."""
 
 
 @dataclass(frozen=True)
 class RosteredPerson:
-    """A row of the roster: what somebody does by date."""
+    """One employee's row in a weekly roster, with their work on each date."""
 
-    name: str  # as people read it; without one they are one of their group
+    name: str  # display name; "one of the <group>" for unnamed staff
     group: str
     work: dict[date, DailyWork]
-    person: int | str  # the name, or a number in the group
+    person: int | str  # the employee's name, or number within the group
 
 
 @dataclass(frozen=True)
 class RosterWeek:
-    """Who works when on the open days of a week."""
+    """The working hours of all employees on the open days of one week."""
 
     journey: Journey
     first: date
@@ -64,12 +64,12 @@ class RosterWeek:
 
 
 def build_roster_week(journey: Journey, day: date) -> RosterWeek:
-    """Who works when on the seven days from a date on.
+    """Build the roster for the seven days that start on ``day``.
 
     Raises
     ------
     InputError
-        The branch is closed all week.
+        If the branch is closed all week.
     """
     week = [day + timedelta(days=number) for number in range(7)]
     dates = tuple(day for day in week if journey.hours_on(day) is not None)
@@ -82,7 +82,7 @@ def build_roster_week(journey: Journey, day: date) -> RosterWeek:
     for group in groups:
         for day_ in dates:
             for work in list_daily_work(journey, group, day_):
-                # Who comes beside people with names, as by `count: +1`, is called +1.
+                # Staff added to a group of named people, for example by `count: +1`, are called +1.
                 has_name = isinstance(work.person, str) and not work.person.startswith("+")
                 by_name.setdefault(("" if has_name else group, work.person), {})[day_] = work
     home_groups = {name: group for group in groups for name in journey.staff[group].people or {}}
@@ -101,20 +101,23 @@ def build_roster_week(journey: Journey, day: date) -> RosterWeek:
 
 @dataclass(frozen=True)
 class WallRoster:
-    """Who works when."""
+    """The roster table on the first page of the report."""
 
     title: str
-    days: tuple[str, ...]  # headings of the columns
-    # each group, or everybody who has a name, with the lines for those days
+    days: tuple[str, ...]  # column headings
+    # One row per staff group or named employee, with the text lines for each column.
     rows: tuple[tuple[str, tuple[tuple[str, ...], ...]], ...]
 
 
 def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
-    """The roster of the recommended option, or of the only one; None where it is the baseline's.
+    """Build the roster table of the recommended option, or of the only alternative to the baseline.
+
+    The result is None if there is no such option, if it has several branches, or if its roster is the same as
+    the baseline's.
 
     Parameters
     ----------
-    recommended : its name; None where there is none.
+    recommended : name of the recommended option, or None.
     """
     scenario = run.scenario
     others = [option for option in scenario.options if option.name != scenario.baseline]
@@ -141,7 +144,7 @@ def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
 
 
 def _build_named_roster(title: str, week: RosterWeek) -> WallRoster:
-    """The first week of an option, a row for each person."""
+    """Build a roster table for one week, with one row per employee."""
     days = tuple(map(_format_day, week.dates))
     rows = []
     for employee in week.people:
@@ -156,7 +159,7 @@ def _build_named_roster(title: str, week: RosterWeek) -> WallRoster:
 
 
 def _to_duty(work: DailyWork | None) -> Duty | None:
-    """What one person does, as a duty with the breaks between their hours."""
+    """Convert one employee's working periods to a `Duty`, treating the gaps as breaks."""
     if work is None:
         return None
     breaks = tuple((until, begin) for (_start, until), (begin, _end) in pairwise(work.spans))
@@ -168,7 +171,7 @@ def _find_typical_duties(option: Option) -> dict[str, dict[str, Duties]]:
 
 
 def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
-    """A duty in words: ``2 × 09:00-17:00, break 12:00 and 12:30``."""
+    """Format a duty as text, such as ``2 × 09:00-17:00, break 12:00 and 12:30``."""
     line = f"{format_time(duty.start)}\N{EN DASH}{format_end_time(duty.end)}"
     if not is_one:
         line = f"{duty.people} × {line}"
@@ -179,11 +182,11 @@ def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
 
 
 def build_roster_table(option: Option) -> pl.DataFrame:
-    """How many of each group of people are on duty from each time on, as ``count`` of a map reads it.
+    """Return an option's staffing levels over time, as a table that a map's ``count`` can read.
 
     Returns
     -------
-    Columns ``date``, ``from`` and one for each group.
+    A table with the columns ``date`` and ``from``, and one column per staff group other than machines.
     """
     journey = option.journey
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
@@ -193,41 +196,41 @@ def build_roster_table(option: Option) -> pl.DataFrame:
         rosters = {name: journey.roster_on(name, day) for name in people}
         minutes = {minute for roster in rosters.values() for minute, _ in roster}
         opens, closes = (hours.open_min, hours.close_min) if hours else (0, 0)
-        # Whoever works on past midnight, when the next day has begun, is in the roster of that day.
+        # Work that continues past closing and midnight belongs to the next day's roster.
         last = max(closes, MINUTES_PER_DAY)
         for minute in sorted({opens, *(minute for minute in minutes if opens < minute < last)}):
             counts = {name: int(get_step_value(roster, minute)) for name, roster in rosters.items()}
-            # After midnight it is the next date, though the night belongs to this day.
+            # Times after midnight are written with the next date, although they belong to this opening day.
             then = day + timedelta(days=minute // MINUTES_PER_DAY)
             rows.append({"date": then, "from": format_time(minute), **counts})
     return pl.DataFrame(rows, schema={"date": pl.Date, "from": pl.String, **dict.fromkeys(people, pl.Int64)})
 
 
 _TABLE_HEIGHT_MM, _ROW_MM, _LINE_MM = 148, 14.8, 5.0
-"""Height for all people, and what somebody takes in large type, with another group below the hours."""
+"""Height of the table, of one row at full type size, and of an extra line that names another group."""
 _DAYS_MM, _DAY_MM = 240, 40
-"""Width for all days, and what hours with a lunch take in large type."""
+"""Total width of the day columns, and width of one column with hours and lunch at full type size."""
 _HOURS_PT, _PT_MM, _NARROW_CHARACTER_EM = 24.0, 0.353, {":": 0.3, "\N{EN DASH}": 0.5}
-"""Large type for hours, a point, and the widths of signs that are narrower than a digit."""
+"""Full type size of the hours, mm per point, and the widths of characters narrower than a digit."""
 _NAME_COLUMNS = 38
-"""Letters of the branch's name in large type."""
+"""Number of characters of the branch name that fit at full type size."""
 _COLUMN_MM, _NAMES_MM = 4.1, (39.0, 66.0)
-"""Width of a letter of a name in large type, and of the names."""
+"""Width of one character of a name at full type size, and minimum and maximum width of the name column."""
 _NOTE_COLUMNS, _NOTE_MM, _MAX_NOTE_LINES = 125, 5.2, 6
-"""Letters in a line below the table, its height, and how many there can be."""
+"""Characters per line, line height and maximum number of lines of the notes below the table."""
 _MAX_SHEET_NAME_LENGTH = 31
 
 
 @dataclass(frozen=True)
 class RosterCell:
-    """What somebody does on a day."""
+    """One employee's shift or absence on one day of the printed roster."""
 
     kind: str  # ``late``, ``short``, ``off``, ``leave``, or empty
-    hours: str = ""  # from when to when
-    note: str = ""  # the lunch, or why they are not there
-    other_group: str = ""  # the staff group, where it is not their own
-    has_key: bool = False  # whether they open or close the safe
-    is_new: bool = False  # whether it was otherwise before
+    hours: str = ""  # start and end of the shift
+    note: str = ""  # lunch time, or reason for absence
+    other_group: str = ""  # the staff group worked in, if not the employee's own
+    has_key: bool = False  # whether the employee opens or closes the safe
+    is_new: bool = False  # whether the shift differs from the previous roster
 
 
 def write_weekly_roster(
@@ -239,25 +242,26 @@ def write_weekly_roster(
     before: Journey | None = None,
     notes: Sequence[str] = (),
 ) -> Path:
-    """Write the roster of a week: a page to print on one sheet of A4, or a workbook by its ending ``.xlsx``.
+    """Write a week's roster as a printable A4 page, or as a workbook if ``path`` ends in ``.xlsx``.
 
-    Of the workbook, a map reads a group's sheet back with its breaks, also after somebody has changed it:
+    A map can read a group's sheet of the workbook, including breaks and any manual edits:
     ``count: {file: roster.xlsx, sheet: tellers}``.
 
     Parameters
     ----------
-    journey : a map or an option's, with shifts by name or number.
-    day : the first of seven.
-    language : None: the map's.
-    before : a map with the roster that people know: the page frames what is new; who is away now is ill.
-    notes : sentences for the page, beside those on public holidays and on rules of work that are not kept.
+    journey : a map, or an option's map, with shifts for named or numbered staff.
+    day : the first day of the week.
+    language : language of the roster. The default is the map's language.
+    before : a map with the previously published roster. The page outlines the shifts that have changed, and
+        shows newly absent staff as off sick.
+    notes : extra sentences for the page, added to those on public holidays and violated working rules.
 
     Raises
     ------
     InputError
-        The branch is closed all week.
+        If the branch is closed all week.
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     path = Path(path)
     with use_language(journey.spoken(language)):
@@ -275,7 +279,7 @@ def write_weekly_roster(
 def render_weekly_roster(
     week: RosterWeek, before: RosterWeek | None = None, notes: Sequence[str] = ()
 ) -> str:
-    """The page for the wall, in large type that shrinks where many work, or on many days."""
+    """Render a week's roster as a printable HTML page, shrinking the type to fit all staff and days."""
     holidays = _find_public_holidays(week)
     dates = sorted({*week.dates, *holidays})
     rows = [[_build_cell(week, employee, day) for day in dates] for employee in week.people]
@@ -335,27 +339,27 @@ def render_weekly_roster(
 
 
 def _format_day(day: date) -> str:
-    """Such as ``Mon 4``."""
+    """Format a date as its weekday and day of the month, such as ``Mon 4``."""
     weekdays = _("Mon"), _("Tue"), _("Wed"), _("Thu"), _("Fri"), _("Sat"), _("Sun")
     return f"{weekdays[day.weekday()]} {day.day}"
 
 
 def _find_public_holidays(week: RosterWeek) -> dict[date, str]:
-    """Names of the public holidays of a week, without those on which the branch is never open."""
+    """Return the week's public holidays by date, ignoring days on which the branch is normally closed."""
     country = week.journey.country
     days = _list_normally_open_days(week) if country else ()
     return {day: name for day in days if (name := get_holiday_name(country, day))}
 
 
 def _list_normally_open_days(week: RosterWeek) -> list[date]:
-    """Dates on which the branch is open, or was a week earlier, or will be a week later."""
+    """List the week's dates on which the branch is open, or is open a week earlier or later."""
     by = timedelta(days=7)
     dates = [week.first + timedelta(days=number) for number in range(by.days)]
     return [day for day in dates if any(map(week.journey.hours_on, (day - by, day, day + by)))]
 
 
 def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> Iterator[str]:
-    """Whether the branch is open on a holiday of which its hours say nothing."""
+    """Yield a query for each public holiday on which only the normal weekday hours make the branch open."""
     journey = week.journey
     for day, name in holidays.items():
         line = next((key for key in reversed(journey.hours.lines) if journey.calendar.holds(key, day)), "")
@@ -368,7 +372,7 @@ def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> I
 
 
 def _describe_rule_violations(week: RosterWeek) -> Iterator[str]:
-    """Rules of work that the roster breaks."""
+    """Yield a sentence for each working rule that the week's roster violates."""
     return describe_violations(
         week.journey, find_roster_violations(week.journey, week.dates, week.first), _format_day
     )
@@ -379,7 +383,7 @@ def _count_note_lines(text: str) -> int:
 
 
 def _limit_notes(notes: Sequence[str]) -> list[str]:
-    """As many sentences as there is room for, and how many more there are."""
+    """Return the notes that fit below the roster, followed by a count of any that were omitted."""
     fits = len(notes)
     while _count_note_lines(" ".join(notes[:fits])) > _MAX_NOTE_LINES - (fits < len(notes)):
         fits -= 1
@@ -391,7 +395,10 @@ def _limit_notes(notes: Sequence[str]) -> list[str]:
 
 
 def _mark_changes(now: RosterCell, before: RosterCell) -> RosterCell:
-    """A cell that shows whether it is new; another time for lunch is nothing new."""
+    """Mark a roster cell as changed or off sick by comparing it with the previous roster.
+
+    A different lunch time does not count as a change.
+    """
     if now.kind == "leave" != before.kind:
         return replace(now, note=_("ill"))
     return replace(now, is_new=(now.hours, now.other_group) != (before.hours, before.other_group))
@@ -422,7 +429,7 @@ def _describe_absence(week: RosterWeek, employee: RosteredPerson, day: date) -> 
 
 
 def _find_key_holders(week: RosterWeek, day: date) -> set[str]:
-    """Who opens and who closes the safe: two of those who may and are there then."""
+    """Return the key holders who open and close the safe on a day: up to two at each time."""
     hours, people = week.journey.hours_on(day), week.journey.people
     there = [
         (employee.name, employee.work[day].spans)
@@ -445,8 +452,8 @@ def _format_spans(spans: Sequence[Span], dash: str = "\N{EN DASH}") -> str:
 
 
 def _build_workbook(week: RosterWeek) -> bytes:
-    """A sheet for each staff group, with dates across and hours in the cells."""
-    # A holiday has its column, too: the file then says something of every weekday.
+    """Build an Excel roster with one sheet per staff group, a row per employee and a column per date."""
+    # Include holidays as columns, so that the file covers every normal opening day of the week.
     days = _list_normally_open_days(week)
     content = io.BytesIO()
     as_text = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
@@ -484,7 +491,7 @@ def _build_workbook(week: RosterWeek) -> bytes:
 
 
 def _make_sheet_names(week: RosterWeek) -> Iterator[tuple[str, str]]:
-    """Staff groups, and what Excel lets their sheets be called."""
+    """Yield each staff group with a unique sheet name that is valid in Excel."""
     taken: set[str] = set()
     for group in dict.fromkeys(employee.group for employee in week.people):
         name = re.sub(r"[][:*?/\\]", " ", group)[:_MAX_SHEET_NAME_LENGTH].strip("' ") or "1"

@@ -1,4 +1,4 @@
-"""What the public figures take from a `Run` that is passed in place of a table."""
+"""Helpers that let the figure functions accept a `Run` in place of a table."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from journeysim.metric_table import METRICS, suggest_metric
 
 
 def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
-    """Return the table of this name of a run, or the table that was passed.
+    """Return the named table if ``source`` is a run, or ``source`` itself if it is a table.
 
     Raises
     ------
     TypeError
-        It is neither a run nor a table.
+        If ``source`` is neither a run nor a table.
     """
     if isinstance(source, Run):
         table: pl.DataFrame = getattr(source, name)
@@ -33,17 +33,17 @@ def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
 
 
 def choose_language(source: Run | pl.DataFrame, language: Language | None) -> Language | None:
-    """Return the language that was asked for, or else that of the run's map."""
+    """Return the requested language, defaulting to the language of the run's map."""
     return source.scenario.baseline_option.journey.spoken(language) if isinstance(source, Run) else language
 
 
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:
-    """Return the currency that was asked for, or else that of the run's map."""
+    """Return the requested currency, defaulting to the currency of the run's map."""
     return currency or (source.scenario.baseline_option.journey.currency if isinstance(source, Run) else "")
 
 
 def explain_missing(metric: str, table: pl.DataFrame, otherwise: str = "") -> str:
-    """Return why a table lacks a metric, with the name that was probably meant."""
+    """Explain why a metric is missing from a table, suggesting a similar name if there is one."""
     known: Iterable[str] = table.filter(scope="all", month=0)["metric"].unique(maintain_order=True)
     hint = suggest_metric(metric, known)
     cause = otherwise if metric in METRICS else "no metric has this name"

@@ -1,6 +1,6 @@
-"""The look and the parts of all figures: a sheet with a title, panels, lines, tiles, and names that fit.
+"""Shared style and building blocks of all figures: titles, panels, legends, heat maps and text wrapping.
 
-Quiet, told apart without colour, and readable in any script for which a font is installed.
+The style is minimal, works in greyscale, and supports any script for which a font is installed.
 """
 
 from __future__ import annotations
@@ -41,8 +41,8 @@ from journeysim.report.run_inputs import select_table
 from journeysim.tables import to_polars
 from journeysim.units import FloatArray
 
-# Okabe & Ito (2008), Color universal design; each has a dash and a marker of its own, for print without
-# colour.
+# Palette from Okabe & Ito (2008), Color universal design. Each colour has its own dash pattern and marker for
+# greyscale printing.
 COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#56B4E9", "#E69F00", "#000000")
 DASHES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)), (0, (1, 1)), (0, (8, 2)))
 MARKERS = ("o", "s", "^", "D", "v", "P", "X")
@@ -60,19 +60,19 @@ _FONTS = (
     "Nirmala UI",
 )
 _FONT_FILES = ("NotoSansCJK", "wqy-zenhei", "NotoSansThai", "NotoSansDevanagari")
-"""Beginnings of the file names under which package managers install them."""
+"""File name prefixes under which package managers install the fallback fonts."""
 
 _REPRODUCIBLE_METADATA: dict[str, dict[str, None]] = {
     "svg": {"Date": None},
     "png": {"Software": None},
     "pdf": {"CreationDate": None},
 }
-"""Kinds of pictures, each with the metadata that makes the same figure the same file."""
+"""The supported image formats, each with the metadata overrides that make its files reproducible."""
 
 
 @contextmanager
 def quiet_style() -> Iterator[None]:
-    """Draw figures of your own in the common style: quiet, and safe for the colour-blind."""
+    """Apply journeysim's minimal, colour-blind-safe matplotlib style within a ``with`` block."""
     common = mpl.rc_context(
         {
             "font.family": list_font_families(),
@@ -87,23 +87,23 @@ def quiet_style() -> Iterator[None]:
             "legend.frameon": False,
             "svg.hashsalt": "journeysim",
             "svg.fonttype": "path",
-            # A name may hold two dollar signs.
+            # Do not treat text between two dollar signs in a name as a formula.
             "text.parse_math": False,
         }
     )
     with common, warnings.catch_warnings():
-        # `describe_missing_fonts` says once what has no glyph, and what to install.
+        # `describe_missing_fonts` reports missing glyphs once and says which font to install.
         warnings.filterwarnings("ignore", "Glyph")
         yield
 
 
 def make_line_styles(count: int) -> list[dict[str, Any]]:
-    """Colour and dash of each of ``count`` lines; different up to 49."""
+    """Return a colour and dash pattern for each of ``count`` lines; the first 49 are all distinct."""
     return [{"color": colour, "linestyle": dash} for colour, dash in _pair_with_colours(DASHES, count)]
 
 
 def make_dot_styles(count: int) -> list[dict[str, Any]]:
-    """Colour and marker of each of ``count`` sets of dots; different up to 49."""
+    """Return a colour and marker for each of ``count`` series; the first 49 are all distinct."""
     return [
         {"color": c, "marker": marker, "linestyle": "none"}
         for c, marker in _pair_with_colours(MARKERS, count)
@@ -111,14 +111,14 @@ def make_dot_styles(count: int) -> list[dict[str, Any]]:
 
 
 def _pair_with_colours(others: Sequence[Any], count: int) -> Iterator[tuple[str, Any]]:
-    """Pair colours with dashes or markers, differently in every round of the colours."""
+    """Yield colours paired with dashes or markers, shifting the pairing each time the colours repeat."""
     for number in range(count):
         turn, colour = divmod(number, len(COLOURS))
         yield COLOURS[colour], others[(colour + turn) % len(others)]
 
 
 def list_font_families() -> list[str]:
-    """Installed fonts that everything is drawn with, the first choice first."""
+    """Return the installed font families that figures use, in order of preference."""
     _register_new_fonts(_FONT_FILES)
     return _filter_installed_fonts(_FONTS)
 
@@ -130,7 +130,7 @@ def _filter_installed_fonts(names: Sequence[str]) -> list[str]:
 
 @cache
 def _register_new_fonts(files: tuple[str, ...]) -> None:
-    """Add fonts that were installed after matplotlib made its list, which it makes once and keeps."""
+    """Register fallback fonts that were installed after matplotlib built its font cache."""
     known = {font.fname for font in font_manager.fontManager.ttflist}
     for file in sorted({*font_manager.findSystemFonts()} - known):
         if Path(file).name.startswith(files):
@@ -138,7 +138,7 @@ def _register_new_fonts(files: tuple[str, ...]) -> None:
 
 
 def describe_missing_fonts(text: str) -> str:
-    """Say what to install so that a text can be read; empty where every letter has a font."""
+    """Return advice on fonts to install for a text, or an empty string if all characters are covered."""
     families = list_font_families()
     files = [
         font_manager.findfont(font_manager.FontProperties(family=[name]), fallback_to_default=False)
@@ -173,12 +173,12 @@ def describe_missing_fonts(text: str) -> str:
 
 
 def get_image_format(path: Path) -> str:
-    """Kind of a picture by its name: svg, png or pdf.
+    """Return the image format (svg, png or pdf) that a file's extension indicates.
 
     Raises
     ------
     InputError
-        The name has another ending.
+        If the file has any other extension.
     """
     kind = path.suffix.lower().lstrip(".")
     if kind not in _REPRODUCIBLE_METADATA:
@@ -191,18 +191,18 @@ def get_image_format(path: Path) -> str:
 
 
 def save_figure(figure: Figure, path: Path, *further_pages: Figure) -> None:
-    """Write a figure, whole or not at all; only a PDF can have further pages.
+    """Save a figure to a file atomically, with any ``further_pages`` appended (PDF only).
 
     Raises
     ------
     InputError
-        The name has another ending than `get_image_format` knows.
+        If `get_image_format` does not recognise the file's extension.
     StoppedEarly
-        It cannot be written.
+        If the file cannot be written.
     """
     kind = get_image_format(path)
     buffer = io.BytesIO()
-    # Fonts and the form of text in SVG are chosen on saving, not on drawing.
+    # Matplotlib chooses fonts and the SVG text format when saving, not when drawing.
     with quiet_style():
         if further_pages:
             with PdfPages(buffer, metadata=_REPRODUCIBLE_METADATA[kind]) as pages:
@@ -215,22 +215,24 @@ def save_figure(figure: Figure, path: Path, *further_pages: Figure) -> None:
 
 
 WIDTH_IN = 7.2
-"""Width of a figure, inches: a column of the report."""
+"""Width of a figure in inches, which matches the report's text column."""
 
 _COLUMNS_PER_INCH = 12.5
-"""Columns of small text (9 points) that fit an inch."""
+"""Characters of 9 pt text per inch."""
 
 _HEAT_MAP_COLOURS = LinearSegmentedColormap.from_list(
     "journeysim", ("#FFFFFF", "#9CC7E2", COLOURS[0], "#00304D")
 )
-"""From nothing to much; printed in grey it darkens all the same."""
+"""Sequential colour map from white to dark blue, which also darkens steadily in greyscale."""
 
 
 @contextmanager
 def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Iterator[Figure]:
-    """Begin a figure with a title in the common style, and lay it out when all is drawn.
+    """Yield a titled figure in the standard style, and finish its layout on exit.
 
-    With ``ax``, it is the caller's figure: panels and legends go on these axes, and the layout is left alone.
+    If ``ax`` is given, the caller's figure is yielded instead. Panels and legends then use the given axes,
+    and
+    the layout is not changed.
     """
     small_text = mpl.rc_context(
         {
@@ -251,14 +253,14 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
         figure = Figure(figsize=(WIDTH_IN, height_in + 0.2 * lines.count("\n")), layout="constrained")
         figure.suptitle(lines, x=0.01, ha="left", fontweight="bold", fontsize=11)
         yield figure
-        # Ticks take the style in force when they are first drawn.
+        # Ticks use the style that is active when they are first drawn.
         figure.draw_without_rendering()
 
 
 def create_panels(
     figure: Figure, count: int, max_columns: int = 1, *, share_y: bool = True, share_x: bool = True
 ) -> list[Axes]:
-    """Return ``count`` panels in rows of at most ``max_columns``."""
+    """Create ``count`` subplots in a grid with at most ``max_columns`` columns."""
     columns = min(count, max_columns)
     if (target := get_target_axes()) is not None:
         is_divided = len(target.axes) < count
@@ -279,17 +281,17 @@ def create_panels(
     for unused in grid[count:]:
         unused.remove()
     for axes in grid[:count]:
-        # Set on the axes, as the number of ticks depends on it whenever the figure is drawn.
+        # Set the size on the axes, because it determines the number of ticks on every redraw.
         axes.tick_params(labelsize=9)
     if share_x:
-        # A panel above an empty place is the lowest of its column.
+        # Show tick labels on the lowest panel of each column, even if the last row is incomplete.
         for above in grid[max(0, count - columns) : count]:
             above.tick_params(labelbottom=True)
     return list(grid[:count])
 
 
 def list_cells(place: SubplotSpec, count: int, columns: int) -> list[SubplotSpec]:
-    """Divide a place into ``count`` cells, row by row."""
+    """Divide a subplot's area into a grid of ``count`` cells, returned in row order."""
     grid = place.subgridspec(ceil(count / columns), columns)
     return [grid[number] for number in range(count)]
 
@@ -297,7 +299,7 @@ def list_cells(place: SubplotSpec, count: int, columns: int) -> list[SubplotSpec
 def create_option_panels(
     figure: Figure, options: Sequence[str], columns: int, *, share: bool = True
 ) -> list[Axes]:
-    """Return a panel for each option, ``columns`` side by side, with its name above; one alone needs none."""
+    """Create one subplot per option, titled with the option's name if there are several options."""
     grid = create_panels(figure, len(options), columns, share_y=share, share_x=share)
     if len(options) > 1:
         for axes, option in zip(grid, options, strict=True):
@@ -306,7 +308,7 @@ def create_option_panels(
 
 
 def label_rows(axes: Axes, names: Sequence[str]) -> None:
-    """Name the rows of a panel, the first on top, with grid lines that rise from the numbers below."""
+    """Label the rows of a horizontal chart from the top down, and use vertical grid lines."""
     axes.set(yticks=range(len(names)), yticklabels=names, ylim=(len(names) - 0.5, -0.5))
     axes.tick_params(axis="y", length=0)
     axes.grid(visible=False, axis="y")
@@ -315,32 +317,32 @@ def label_rows(axes: Axes, names: Sequence[str]) -> None:
 
 
 def draw_lines_with_bands(axes: Axes, curves: Mapping[str, Sequence[FloatArray]]) -> None:
-    """Draw each option's line with its band, from places, means and both ends of the intervals."""
+    """Draw each curve as a line with a confidence band, from its x values, means and bounds."""
     opacity = max(0.06, 0.2 - 0.03 * len(curves))
     for (option, (at, mean, low, high)), style in zip(
         curves.items(), make_line_styles(len(curves)), strict=True
     ):
-        # A single place makes no line.
+        # A single point needs a marker to be visible.
         axes.plot(at, mean, label=option, linewidth=1.8, marker="o" if at.size == 1 else "", **style)
         axes.fill_between(at, low, high, color=style["color"], alpha=opacity, linewidth=0)
     set_number_formatter(axes.yaxis)
 
 
 def compute_dodge_offsets(count: int, room: float) -> list[float]:
-    """Places side by side around 0, for the marks of ``count`` options that share ``room``."""
+    """Return ``count`` evenly spaced offsets, centred on 0, that place markers side by side in ``room``."""
     return [room / count * (number - (count - 1) / 2) for number in range(count)]
 
 
 def add_option_legend(
     figure: Figure, options: Sequence[str], styles: Sequence[dict[str, Any]], **shared: Any
 ) -> None:
-    """Put a legend of the options below a figure; one option alone needs none."""
+    """Add a legend of the options below a figure, unless there is only one option."""
     if len(options) > 1:
         add_legend_below(figure, [Line2D([], [], **shared, **style) for style in styles], options)
 
 
 def add_legend_below(figure: Figure, handles: Sequence[Artist], names: Sequence[str]) -> None:
-    """Put a legend below a figure, which grows to hold it."""
+    """Add a legend below a figure, increasing the figure's height to make room for it."""
     labels = [wrap_label(name, 36, lines=3) for name in names]
     if (target := get_target_axes()) is not None:
         target.add_legend(handles, labels)
@@ -349,7 +351,7 @@ def add_legend_below(figure: Figure, handles: Sequence[Artist], names: Sequence[
     width_in, height_in = figure.get_size_inches()
     per_row = max(1, min(len(labels), int(width_in * _COLUMNS_PER_INCH // (widest + 7))))
     rows = ceil(len(labels) / per_row)
-    # A legend is filled column by column.
+    # Matplotlib fills a legend column by column.
     columns = [labels[first : first + rows] for first in range(0, len(labels), rows)]
     lines = max(sum(label.count("\n") + 1 for label in column) for column in columns)
     figure.set_size_inches(width_in, height_in + 0.1 + 0.19 * lines)
@@ -367,13 +369,13 @@ def draw_heat_map(
     vmax: float,
     number_format: str,
 ) -> None:
-    """Draw a heat map with a number on every tile, so that the shade need not be read.
+    """Draw a heat map with the value printed in each cell.
 
     Parameters
     ----------
-    values : shape (rows, columns); NaN leaves a tile empty.
-    vmax : value of the darkest shade; 0 is white.
-    number_format : format of the number on a tile.
+    values : shape (rows, columns). Cells with NaN are left blank.
+    vmax : the value with the darkest shade. 0 is white.
+    number_format : format string for the value in each cell.
     """
     axes.imshow(values, cmap=_HEAT_MAP_COLOURS, vmin=0.0, vmax=vmax, aspect="auto")
     for (row, column), value in np.ndenumerate(values):
@@ -393,7 +395,10 @@ def draw_heat_map(
 
 
 def require_table(source: Run | pl.DataFrame, table_name: str, columns: Sequence[str]) -> pl.DataFrame:
-    """Return a table of pandas or polars, or a run's table ``table_name``; a ValueError names missing columns."""
+    """Return a polars table from a run or a pandas or polars table, checking the required columns.
+
+    For a run, the table named ``table_name`` is used. Missing columns raise a ValueError.
+    """
     table = select_table(source, table_name)
     missing = [name for name in columns if name not in table.columns]
     if missing:
@@ -404,14 +409,14 @@ def require_table(source: Run | pl.DataFrame, table_name: str, columns: Sequence
 
 
 def check_single_branch(steps: pl.DataFrame) -> None:
-    """Refuse steps of several branches, whose queues and staff have the same names, with a ValueError."""
+    """Raise ValueError if the steps come from several branches, whose queue and staff names would clash."""
     if "branch" in steps.columns and steps["branch"].n_unique() > 1:
         names = ", ".join(str(name) for name in steps["branch"].unique(maintain_order=True))
         raise ValueError(f"steps: those of one branch are required, found {names}; hint: filter by branch")
 
 
 def list_unique_names(table: pl.DataFrame, column: str = "option") -> list[str]:
-    """Names of the options, or those in another column, in order of appearance."""
+    """Return the distinct values of a column (by default the option names) in order of appearance."""
     return [str(name) for name in table[column].unique(maintain_order=True)]
 
 
@@ -423,12 +428,14 @@ def select_estimates(
     monthly: bool = False,
     missing_reason: str,
 ) -> pl.DataFrame:
-    """Rows of a summary that have a mean: of a scope and some metrics, of months or of whole replications.
+    """Select a summary's rows for one scope and the given metrics, either monthly or overall.
+
+    Rows without a mean are dropped.
 
     Raises
     ------
     ValueError
-        if there are none; ``missing_reason`` says what such a run lacks.
+        If no rows match. The message includes ``missing_reason``.
     """
     summary = require_table(
         summary, "summary", ("option", "scope", "name", "metric", "month", "mean", "low", "high")
@@ -445,7 +452,7 @@ def select_estimates(
 
 
 def get_interval_bounds(estimates: pl.DataFrame) -> tuple[FloatArray, FloatArray]:
-    """Both ends of the intervals; the mean where there is none."""
+    """Return the lower and upper confidence bounds, using the mean where there is no interval."""
     low, high = (
         estimates.select(pl.coalesce(pl.col(end).fill_nan(None), "mean")).to_series().to_numpy()
         for end in ("low", "high")
@@ -454,7 +461,7 @@ def get_interval_bounds(estimates: pl.DataFrame) -> tuple[FloatArray, FloatArray
 
 
 class _NumberFormatter(Formatter):
-    """Numbers along an axis as in the tables: 12,000 and −0.50, all with the same decimals."""
+    """Tick formatter that matches the tables (12,000 and −0.50), with equal decimals on all ticks."""
 
     def __call__(self, value: float, pos: int | None = None) -> str:  # noqa: ARG002
         return format_axis_number(value, _count_decimals(value))
@@ -465,24 +472,24 @@ class _NumberFormatter(Formatter):
 
 
 def set_number_formatter(*axes: Axis) -> None:
-    """Write the numbers along axes as in the tables."""
+    """Format the tick labels of the given axes in the same way as numbers in the tables."""
     for axis in axes:
         axis.set_major_formatter(_NumberFormatter())
 
 
 def format_axis_number(value: float, decimals: int = 0) -> str:
-    """Write a number with thousands set apart and a minus sign as wide as a plus."""
+    """Format a number with thousands separators and a typographic minus sign."""
     text = f"{abs(value):,.{decimals}f}"
     return f"−{text}" if value < 0 and float(text.replace(",", "")) else text
 
 
 def _count_decimals(value: float) -> int:
-    """Number of decimals, at most six."""
+    """Return the number of decimals needed to show a value, up to 6."""
     return len(f"{value:.6f}".rstrip("0").partition(".")[2])
 
 
 def wrap_label(text: str, width: int, lines: int = 2) -> str:
-    """Text in at most ``lines`` lines of at most ``width`` columns."""
+    """Wrap a label to at most ``lines`` lines of ``width`` columns, joined with newlines."""
     return "\n".join(wrap_lines(text, width, lines))
 
 
@@ -490,13 +497,13 @@ _ELLIPSIS = "…"
 _FORBIDDEN_AT_LINE_START = "、。，．：；？！）」』】》〉”’…,.;:?!)]}%"
 _FORBIDDEN_AT_LINE_END = "（「『【《〈“‘([{"
 _BREAK_AFTER_CHARACTERS = "/=_-"
-"""After which a word may break."""
+"""Characters after which a line can break within a word."""
 _INVISIBLE_CATEGORIES = ("Cc", "Cf", "Co", "Cs")
-"""Unicode categories that are not drawn: controls, formats, private use, surrogates."""
+"""Unicode categories that have no glyph: control, format, private use and surrogate."""
 
 
 def measure_display_width(text: str) -> int:
-    """Width of a text, where a Latin letter takes one column."""
+    """Return the width of text in columns, counting East Asian wide characters as 2."""
     return sum(
         0 if unicodedata.combining(letter) else 2 if unicodedata.east_asian_width(letter) in "WF" else 1
         for letter in text
@@ -506,10 +513,10 @@ def measure_display_width(text: str) -> int:
 def wrap_lines(
     text: str, width: float, max_lines: int = 20, measure: Callable[[str], float] = measure_display_width
 ) -> tuple[str, ...]:
-    """Break a text into lines of at most ``width``; past ``max_lines`` lines it ends in an ellipsis."""
+    """Wrap text to lines of at most ``width``, truncating it with an ellipsis after ``max_lines``."""
     lines = _break_lines(text, width, measure)
     if len(lines) > 1 and len(lines[-1]) == 1:
-        # A Chinese word would be torn: with narrower lines more of it stands in the last one.
+        # A single character on the last line would split a Chinese word, so try narrower lines.
         evener = _break_lines(text, width - measure(lines[-1]), measure)
         lines = evener if len(evener) == len(lines) else lines
     if len(lines) > max_lines:
@@ -530,7 +537,7 @@ def _break_lines(text: str, width: float, measure: Callable[[str], float]) -> li
 
 
 def strip_invisible(text: str) -> str:
-    """Text on one line, without characters that have no shape."""
+    """Remove invisible characters from text and collapse all whitespace to single spaces."""
     spaced = (" " if char.isspace() else char for char in text)
     return " ".join(
         "".join(char for char in spaced if unicodedata.category(char) not in _INVISIBLE_CATEGORIES).split()
@@ -538,9 +545,9 @@ def strip_invisible(text: str) -> str:
 
 
 def _count_fitting_characters(text: str, width: float, measure: Callable[[str], float]) -> int:
-    """Number of characters from the start that fit, at least one."""
+    """Return how many leading characters of a text fit in ``width``, but at least 1."""
     fitting = bisect(range(1, len(text) + 1), width, key=lambda letters: measure(text[:letters]))
-    # What combines with a letter stays with it.
+    # Keep combining marks with their base character.
     while 1 < fitting < len(text) and unicodedata.combining(text[fitting]):
         fitting -= 1
     return max(fitting, 1)
@@ -553,7 +560,7 @@ def _truncate_with_ellipsis(line: str, width: float, measure: Callable[[str], fl
 
 
 def _split_at_break_points(text: str) -> list[str]:
-    """The parts of a text between which a line may break, spaces at their ends."""
+    """Split text wherever a line break is allowed, keeping spaces at the end of each part."""
     breaks = [at for at in range(1, len(text)) if _can_break_between(text[at - 1], text[at])]
     return [text[begin:end] for begin, end in pairwise([0, *breaks, len(text)])]
 

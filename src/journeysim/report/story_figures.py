@@ -1,4 +1,4 @@
-"""A story spreading through the town, month by month."""
+"""Figure that shows how a word-of-mouth story spreads through the town's network, month by month."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ from journeysim.units import FloatArray
 _SIGNS = {"bad": -1, "good": 1}
 _UNEXPOSED_COLOUR = "#D5D8DC"
 _COLOURS = {-1: ("#B2101E", "#F2A950"), 1: ("#00508A", "#74BCE8")}
-"""Colours of people who hear a story this month and who heard it earlier, by its sign."""
+"""Colours for (heard this month, heard earlier), keyed by the story's sign."""
 _MAX_MAPS, _COLUMNS = 6, 3
 _MAX_LINES = 300
-"""Tellings drawn in one map; more would hide the people."""
+"""Maximum number of sender-recipient lines per map. More would hide the people."""
 _FINAL_REACH_SHARE = 0.98
-"""Share of a story's final reach after which no further month is drawn by default."""
+"""By default, maps stop at the month in which the story attains this share of its final reach."""
 
 
 def story_spread(
@@ -49,34 +49,39 @@ def story_spread(
     title: str | None = None,
     language: Language | None = None,
 ) -> Figure:
-    """Maps of the town, month by month, that show who has heard a story and who told them.
+    """Draw monthly maps of the town that show who has heard a story and who told them.
 
     Parameters
     ----------
     run : a run with a market. One replication is simulated again; see `Run.stories`.
-    story : the name of an event; a number from the column ``story`` of `Run.stories`; or ``"bad"`` or
-        ``"good"`` for all such stories about our bank. By default the first event, or else ``"bad"``.
-    option : by default the first option that has the event, or else the baseline.
-    replication : from 0.
-    months : to draw, from 1; by default up to six, evenly spaced over the time in which it spreads.
-    positions : x and y by node id, such as a networkx layout; people without a position are not drawn. By
-        default people fill a disc, and tied people are close together.
-    ax : axes to draw on: one for each map and curve, or one whose place is divided. By default a new figure
-        is made.
-    title : by default the names of the story and the option.
-    language : of all words; by default that of the run's map.
+    story : the name of an event, a number from the ``story`` column of `Run.stories`, or ``"bad"`` or
+        ``"good"`` for all such stories about our bank. The default is the first event, or ``"bad"`` if there
+        are no events.
+    option : the option to show. The default is the first option that has the event, or otherwise the
+        baseline.
+    replication : replication index, starting at 0.
+    months : the months to draw, starting at 1. By default, up to 6 months are spaced evenly over the period
+        in which the story spreads.
+    positions : (x, y) by node id, such as a networkx layout. People without a position are not drawn. By
+        default, people are placed on a disc, with connected people close together.
+    ax : axes to draw on: one per map and curve, or a single subplot to subdivide. By default, a new figure is
+        created.
+    title : the figure's title. The default names the story and the option.
+    language : language of the labels. The default is the language of the run's map.
 
     Returns
     -------
-    A figure with a map for each month. Below them are the story's reach over time and, for an option other
-    than the baseline, its difference in customers over all replications, with a 95% confidence interval.
+    The figure, with one map per month and a curve of the story's reach over time. For an option other than
+    the
+    baseline, a second curve shows its difference in customers across all replications, with a 95% confidence
+    interval.
 
     Raises
     ------
     InputError
-        The run has no market or cannot be simulated again; see `Run.trace`.
+        If the run has no market or cannot be simulated again; see `Run.trace`.
     ValueError
-        There is no such story, option or month, or nobody hears the story.
+        If there is no such story, option or month, or nobody hears the story.
     """
     traces = run.trace(replication)
     chosen, story = _choose_story(run, option, story)
@@ -140,16 +145,15 @@ def _choose_story(run: Run, option: str | None, story: str | int | None) -> tupl
     if not isinstance(story, str):
         return candidates[0], int(story)
     if story not in with_event and story not in _SIGNS:
-        raise ValueError(
-            f"story: no event has this name, found {story}, hint: {suggest_name(story, [*with_event, *_SIGNS])}"
-        )
+        hint = suggest_name(story, [*with_event, *_SIGNS])
+        raise ValueError(f"story: no event has this name, found {story}, hint: {hint}")
     return with_event.get(story, candidates[0]), story
 
 
 def _find_first_exposures(
     stories: pl.DataFrame, option: Option, story: str | int, ids: pl.Series
 ) -> pl.DataFrame:
-    """Return the row in which each person first hears the story, with people by number."""
+    """Return each person's first exposure to a story, with person ids replaced by indices."""
     if isinstance(story, int):
         rows = stories.filter(option=option.name, story=story)
     elif option.market is not None and story in option.market.events:
@@ -169,7 +173,7 @@ def _replace_ids_with_indices(table: pl.DataFrame, ids: pl.Series, *columns: str
 def _place_people(
     market: Market, ties: pl.DataFrame, ids: pl.Series, positions: Mapping[Any, Sequence[float]] | None
 ) -> FloatArray:
-    """Return everybody's position, shape (people, 2); NaN for those who are not drawn."""
+    """Return each person's position, shape (people, 2), with NaN for people who are not drawn."""
     if positions is not None:
         by_text = {str(node): position for node, position in positions.items()}
         points = np.array([by_text.get(str(node), (np.nan, np.nan)) for node in ids], dtype=np.float64)
@@ -177,7 +181,7 @@ def _place_people(
             raise ValueError("positions: no key is the id of a person, hint: see run.network")
         return points
     if isinstance(market.network, NetworkForm) and market.network.small_world is not None:
-        return place_on_disc(np.arange(market.people))  # the order of its ring
+        return place_on_disc(np.arange(market.people))  # already in ring order
     return place_on_disc(order_by_ties(market.people, ties["source"].to_numpy(), ties["target"].to_numpy()))
 
 
@@ -203,7 +207,7 @@ def _format_title(story: str | int, option: str) -> str:
 
 
 def _draw_town(axes: Axes, exposures: pl.DataFrame, month: int, points: FloatArray, market: Market) -> None:
-    """Draw everybody, coloured by when they first heard the story, and this month's tellings."""
+    """Draw one month's map: people coloured by when they heard the story, and lines from the senders."""
     now, earlier = exposures.filter(month=month), exposures.filter(pl.col("month") < month)
     colour_now, colour_earlier = _COLOURS[exposures["sign"][0]]
     area = float(np.clip(9000 / np.isfinite(points[:, 0]).sum(), 0.3, 30))
@@ -224,7 +228,7 @@ def _draw_town(axes: Axes, exposures: pl.DataFrame, month: int, points: FloatArr
             list(points[ends]), color=colour, linewidth=0.4, alpha=opacity, rasterized=True
         )
         axes.add_collection(lines)
-    # The first few people must be visible in a large town.
+    # Enlarge the first few recipients so that they are visible in a large town.
     area_now = max(1.4 * area, min(400 / max(now.height, 1), 12))
     draw_people(points[now["recipient"].to_numpy()], area_now, colour_now, zorder=3)
     count = now.height + earlier.height

@@ -1,7 +1,7 @@
-"""Place the people of a network on a disc, evenly spaced and with tied people close together.
+"""Fast layout of a social network on a disc, evenly spaced and with connected people close together.
 
-Force-directed layouts need minutes for a town. Here people are put in an order in which neighbours are close,
-and that order is laid along a space-filling curve.
+Force-directed layouts take minutes for a network the size of a town. This module instead orders people so
+that neighbours are close in the order, and places them along a space-filling curve.
 """
 
 from __future__ import annotations
@@ -16,15 +16,16 @@ _GOLDEN_ANGLE = np.pi * (3 - 5**0.5)
 
 
 def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
-    """Return the people in an order in which tied people are close, by recursive spectral bisection.
+    """Order people so that connected people are close together, by recursive spectral bisection.
 
-    Each group is halved along an approximate Fiedler vector, found by repeatedly averaging over ties within
-    the group. All groups of a level are handled at once.
+    Each group is split in half along an approximate Fiedler vector, found by repeatedly averaging over the
+    ties
+    within the group. All groups at one level of the recursion are processed together.
     """
     group = np.zeros(people, dtype=np.int64)
     one, other = np.concatenate([source, target]), np.concatenate([target, source])
-    start = np.cos(np.arange(people) ** 2 * _GOLDEN_ANGLE)  # irregular, but the same every time
-    has_ties = np.bincount(one, minlength=people) > 0  # the others are kept together
+    start = np.cos(np.arange(people) ** 2 * _GOLDEN_ANGLE)  # irregular but deterministic
+    has_ties = np.bincount(one, minlength=people) > 0  # isolated people are grouped together
     while (size := np.bincount(group)).max() > _LEAF_GROUP_SIZE:
         within = group[one] == group[other]
         one, other = one[within], other[within]
@@ -39,9 +40,9 @@ def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
 
 
 def place_on_disc(order: IntArray) -> FloatArray:
-    """Return each person's position in the unit disc, shape (people, 2); neighbours in order are close."""
+    """Place people on the unit disc, shape (people, 2), keeping neighbours in ``order`` close together."""
     number = np.arange(order.size)
-    # Sunflower seeds fill a disc evenly (Vogel 1979).
+    # A sunflower spiral fills the disc evenly (Vogel 1979).
     radius, angle = np.sqrt((number + 0.5) / order.size), number * _GOLDEN_ANGLE
     points = np.column_stack([radius * np.cos(angle), radius * np.sin(angle)])
     positions = np.empty_like(points)
@@ -50,7 +51,7 @@ def place_on_disc(order: IntArray) -> FloatArray:
 
 
 def _find_hilbert_index(points: FloatArray, bits: int = 12) -> IntArray:
-    """Return the place of points of the square from -1 to 1 along a Hilbert curve."""
+    """Return each point's index along a Hilbert curve that covers the square from -1 to 1."""
     last = 2**bits - 1
     x, y = ((points.T + 1) / 2 * last).astype(np.int64)
     index = np.zeros(len(points), dtype=np.int64)

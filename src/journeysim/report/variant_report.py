@@ -18,7 +18,7 @@ _MAX_VALUE_LENGTH = 120
 
 
 def render_variant_page(comparison: VariantComparison) -> str:
-    """Return the HTML page: the sentence, the table, each variant's own answer, and their basis."""
+    """Render a comparison of variants as HTML: the conclusion, the table, and each variant's answer."""
     table = fit_table_to_page(comparison.format_table())
     rows, variants = iter(table.rows), []
     for name, run in comparison.runs.items():
@@ -46,7 +46,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 
 def _describe_variant(changes: Mapping[str, Any]) -> str:
-    """Return a variant's description followed by what it sets and removes."""
+    """Return a variant's description, followed by the keys that it sets and removes."""
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
         f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"
@@ -58,7 +58,7 @@ def _describe_variant(changes: Mapping[str, Any]) -> str:
 
 
 def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None:
-    """Write a sheet with the sentences, and one with the table as numbers to filter."""
+    """Add two sheets to a workbook: the answers as text, and the comparison as a filterable table."""
     bold, wrapped = book.add_format({"bold": True, "valign": "top"}), book.add_format({"text_wrap": True})
     sheet = book.add_worksheet(_("Answer"))
     sheet.set_column(0, 0, 24, bold)

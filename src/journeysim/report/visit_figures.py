@@ -1,4 +1,4 @@
-"""Figures of the visit: how it feels, what waiting does to its score, and the ways through it."""
+"""Plots of customer visits: the emotion curve, score against wait, and flows between touchpoints."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ from journeysim.report.sheet import (
 )
 
 _WAIT_BINS = 10
-"""Groups of the visits that waited, by how long."""
+"""Number of quantile bins for the visits that had to wait."""
 
 
 def emotion_curve(
@@ -56,24 +56,27 @@ def emotion_curve(
     title: str = gettext_noop("How the journey feels"),
     language: Language | None = None,
 ) -> Figure:
-    """The emotion curve: mean scores of touchpoints, joined where customers go straight on.
+    """Plot the emotion curve: the mean score at each touchpoint, with one line per option.
+
+    Consecutive touchpoints are joined only if customers move directly from one to the next.
 
     Parameters
     ----------
-    summary : a run, or `Run.summary`: metric ``score_mean`` of touchpoints, in the order of the map.
-    journey : the map, which says where customers go on to. Not needed with a run.
-    language : of all words; by default that of the run's map.
-    ax : axes to draw on; by default a new figure is made.
+    summary : a run, or its `Run.summary`. Each touchpoint's ``score_mean`` is used, in the order of the map.
+    journey : the map, which defines the routes between touchpoints. Not needed if ``summary`` is a run.
+    language : language of the labels. The default is the language of the run's map.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure; touchpoints where nothing was scored are left out. Lines through the dots are 95% intervals of
-    the mean over replications (none with one).
+    The figure. Touchpoints without a score are omitted. Vertical lines are 95% confidence intervals of the
+    mean
+    across replications (omitted for a single replication).
 
     Raises
     ------
     ValueError
-        if no touchpoint has a score.
+        If no touchpoint has a score.
     """
     language = choose_language(summary, language)
     if journey is None:
@@ -99,7 +102,7 @@ def emotion_curve(
             option_rows = scores.filter(pl.col("option") == option)
             names = option_rows["name"].to_list()
             place = np.array([points.index(name) for name in names]) + offset
-            # The line has a gap where customers do not go straight on.
+            # Break the line where no route leads directly to the next touchpoint.
             gaps = np.cumsum([len(chain) for chain in group_into_chains(names, routes)])[:-1]
             axes.plot(
                 np.insert(place, gaps, np.nan),
@@ -126,23 +129,26 @@ def emotion_curve(
 def wait_against_score(
     visits: Run | pl.DataFrame, *, ax: AxesLike | None = None, title: str = "What waiting does to the score"
 ) -> Figure:
-    """Mean and spread of the score by how long a visit waited.
+    """Plot the mean and spread of visit scores against the time spent waiting.
 
     Parameters
     ----------
-    visits : a run, or `Run.visits`: columns option, wait_min (over all queues of the visit) and score.
-    ax : axes to draw on: one for each panel, or one whose place is divided. By default a new figure is made.
+    visits : a run, or its `Run.visits`, with the columns option, wait_min (total over all queues) and score.
+    ax : axes to draw on: one per panel, or a single subplot to subdivide. By default, a new figure is
+        created.
 
     Returns
     -------
-    A figure with a panel for each option. The visits that did not wait are one dot, the others ten dots of
-    equally many visits each (fewer where many waited equally long), at their mean wait and mean score; the
-    band holds 8 visits in 10. The groups are cut at the same waits in all options.
+    The figure, with one panel per option. Visits with no wait form one dot. The others are split into 10 bins
+    of
+    equal size (fewer if many waits are tied), each plotted at its mean wait and mean score. The band runs
+    from
+    the 10th to the 90th percentile. All options use the same bins.
 
     Raises
     ------
     ValueError
-        if no visit has a score.
+        If no visit has a score.
     """
     visits = require_table(visits, "visits", ("option", "wait_min", "score"))
     scored = visits.select("option", "wait_min", pl.col("score").fill_nan(None)).drop_nulls()
@@ -190,19 +196,19 @@ def wait_against_score(
 
 
 MAX_STEPS = 6
-"""Steps of a visit that are shown; visits with more leave the picture at its edge."""
+"""Maximum number of steps shown. Longer visits continue off the right edge."""
 MIN_SHARE = 0.01
-"""Touchpoints to which a smaller share of all visits comes at a step are put together."""
+"""At each step, touchpoints with less than this share of all visits are merged."""
 OTHERS_LABEL = "others"
 
 _HEIGHT_IN, _LINE_IN = 4.4, 0.15
-"""Least height of the picture, and height of a line of its labels."""
+"""Minimum height of the figure, and height of one line of a label, in inches."""
 _BOX_WIDTH, _STUB_WIDTH = 0.7, 0.08
-"""Widths of a touchpoint's box and of the stub of those who leave, where a step takes 1."""
+"""Widths of a touchpoint's box and of the stub for departing visits, as fractions of a column."""
 _MIN_STEPS = 3
-"""A shorter visit leaves room at the right, so that boxes do not become too wide."""
+"""Minimum number of columns, so that the boxes of a short journey are not too wide."""
 _GAP = 0.3
-"""Room between boxes, in lines of text."""
+"""Vertical gap between boxes, in lines of text."""
 _LAYOUT_ITERATIONS = 30
 _OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "served": ("served", {"facecolor": "#C9D3DA"}),
@@ -214,7 +220,7 @@ _OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "in_progress": ("still inside", {"facecolor": "#FFFFFF", "hatch": "---"}),
     "": ("takes further steps", {"facecolor": "#FFFFFF"}),
 }
-"""Label and look of those who leave, by outcome; the last is for visits with more steps than are shown."""
+"""Legend label and style of each outcome. The last entry is for visits with more than `MAX_STEPS` steps."""
 _CONTINUES = ""
 _BOX_COLOUR = "#EEF2F5"
 _EDGE_STYLE: dict[str, Any] = {"edgecolor": "#555555", "linewidth": 0.4}
@@ -222,7 +228,10 @@ _EDGE_STYLE: dict[str, Any] = {"edgecolor": "#555555", "linewidth": 0.4}
 
 @dataclass(frozen=True)
 class _StepFlow:
-    """Visits that do the same at a step, as a share of all; those without a target leave."""
+    """The share of all visits with the same touchpoint, outcome and next touchpoint at one step.
+
+    ``target`` is None for visits that end at this step.
+    """
 
     step: int
     source: str
@@ -233,9 +242,9 @@ class _StepFlow:
 
 @dataclass(frozen=True)
 class _FlowNode:
-    """A touchpoint at a step of the visit, with the share of all visits that come to it.
+    """A box in the flow diagram: one touchpoint at one step, with the share of visits that reach it.
 
-    It stands in the middle of a slot that is high enough for its label too; heights are in shares of visits.
+    The box is centred in a slot that is also tall enough for its label. Heights are in shares of all visits.
     """
 
     step: int
@@ -247,37 +256,39 @@ class _FlowNode:
 
     @property
     def start(self) -> float:
-        """Upper edge of the box, in the middle of its slot."""
+        """Top edge of the box, which is centred in its slot."""
         return self.top + (self.slot - self.share) / 2
 
 
 _FlowNodes = Mapping[tuple[int, str], _FlowNode]
-"""By step and touchpoint."""
+"""Boxes of the flow diagram, keyed by step and touchpoint."""
 
 
 def outcome_flows(
     steps: Run | pl.DataFrame, option: str | None = None, *, ax: AxesLike | None = None, title: str = ""
 ) -> Figure:
-    """Ways through a visit: where people go next, and where and how they leave.
+    """Draw a Sankey diagram of the routes that customers take, and where and how their visits end.
 
     Parameters
     ----------
-    steps : a run, or a steps table of one branch: columns option, step, touchpoint, outcome; rows of a visit
-        together and in order of ``step``, as `Run.steps` has them.
-    option : whose; None takes the first.
-    ax : axes to draw on; by default a new figure is made.
+    steps : a run, or a steps table of one branch with the columns option, step, touchpoint and outcome. The
+        rows of each visit must be consecutive and ordered by ``step``, as in `Run.steps`.
+    option : the option to show. The default is the first option.
+    ax : axes to draw on. By default, a new figure is created.
 
     Returns
     -------
-    A figure with a column for each step of the visit. Heights are shares of all visits; a stub at the right
-    of a touchpoint are those who leave from there, shaded by outcome, and so is the way of those who go on
-    after another outcome than being served. Touchpoints with fewer than 1 in 100 visits at a step stand
-    together as others; whoever takes more than six steps leaves the picture at the right.
+    The figure, with one column per step of the visit. Heights are shares of all visits. A stub to the right
+    of
+    a touchpoint shows the visits that end there. Stubs and onward flows are shaded by outcome. Touchpoints
+    with
+    less than 1% of visits at a step are merged into "others". Visits with more than 6 steps continue off the
+    right edge.
 
     Raises
     ------
     ValueError
-        if there is no step of the option, or if the steps are those of several branches.
+        If the option has no steps, or the steps come from several branches.
     """
     steps = require_table(steps, "steps", ("option", "step", "touchpoint", "outcome"))
     check_single_branch(steps)
@@ -311,7 +322,7 @@ def outcome_flows(
 
 
 def _count_flows(steps: pl.DataFrame) -> list[_StepFlow]:
-    """Flows from each step, those of small touchpoints together."""
+    """Count the flows out of each step, merging rarely visited touchpoints."""
     visits, at = steps.filter(pl.col("step") == 1).height, pl.col("step")
     is_small = (at <= MAX_STEPS) & (pl.len().over("step", "touchpoint") < MIN_SHARE * visits)
     name = pl.when(is_small).then(pl.lit(OTHERS_LABEL)).otherwise(pl.col("touchpoint").cast(pl.String))
@@ -331,7 +342,7 @@ def _count_flows(steps: pl.DataFrame) -> list[_StepFlow]:
 
 
 def _arrange_columns(flows: Sequence[_StepFlow]) -> list[list[_FlowNode]]:
-    """Boxes of each step: of the first by size, of later ones by where their visits come from."""
+    """Order the boxes in each column: by size in the first, and by their sources' positions in the rest."""
     shares = defaultdict[tuple[int, str], float](float)
     for flow in flows:
         shares[flow.step, flow.source] += flow.share
@@ -348,16 +359,17 @@ def _arrange_columns(flows: Sequence[_StepFlow]) -> list[list[_FlowNode]]:
 
 
 def _compute_barycentre(arriving: Sequence[_StepFlow], name: str, place: Mapping[str, int]) -> float:
-    """Mean place of the boxes from which visits come to a box."""
+    """Return the flow-weighted mean position of the boxes that lead to the named box."""
     into = [flow for flow in arriving if flow.target == name]
     return sum(place[flow.source] * flow.share for flow in into) / sum(flow.share for flow in into)
 
 
 def _place_nodes(columns: Sequence[Sequence[_FlowNode]]) -> tuple[_FlowNodes, float, float]:
-    """Labels and places of all boxes, height of the tallest column in shares of visits, and that in inches.
+    """Label and position all boxes; also return the tallest column's height in shares and in inches.
 
-    Every slot holds its label, however small its box. The height of a line, in shares of visits, depends on
-    that of the tallest column, which depends on that of a line.
+    Each slot is tall enough for its label, however small its box. The line height (in shares of visits) and
+    the
+    height of the tallest column depend on each other, so they are found by iteration.
     """
     room = int((WIDTH_IN - 0.2) / _compute_total_width(len(columns)) * _BOX_WIDTH * 14)
     labelled = [[replace(box, label=_format_node_label(box, room)) for box in boxes] for boxes in columns]
@@ -379,12 +391,12 @@ def _place_nodes(columns: Sequence[Sequence[_FlowNode]]) -> tuple[_FlowNodes, fl
 
 
 def _compute_total_width(steps: int) -> float:
-    """Width of all, where a step takes 1."""
+    """Return the width of the flow diagram, in columns."""
     return max(steps, _MIN_STEPS) - 1 + _BOX_WIDTH + _STUB_WIDTH
 
 
 def _format_node_label(box: _FlowNode, room: int) -> str:
-    """Name and share, in as few lines of ``room`` columns as they need, at most three."""
+    """Format a box's name and share in up to 3 lines of ``room`` columns."""
     share = f"{box.share:.0%}" if box.share >= MIN_SHARE else "<1%"
     in_one = f"{box.name} {share}"
     return in_one if measure_display_width(in_one) <= room else f"{wrap_label(box.name, room)}\n{share}"
@@ -399,7 +411,7 @@ def _compute_slot_height(box: _FlowNode, line: float) -> float:
 
 
 def _draw_flows(axes: Axes, flows: Sequence[_StepFlow], boxes: _FlowNodes) -> set[str]:
-    """Draw where people go on and where they leave; return the keys of `_OUTCOME_STYLES` that were used."""
+    """Draw the onward flows and exit stubs, and return the keys of `_OUTCOME_STYLES` that were used."""
     leaves_at = {key: box.start for key, box in boxes.items()}
     comes_at = dict(leaves_at)
     looks: set[str] = set()
@@ -433,7 +445,7 @@ def _draw_flows(axes: Axes, flows: Sequence[_StepFlow], boxes: _FlowNodes) -> se
 def _make_ribbon(
     left: float, right: float, start: float, end: float, share: float, style: dict[str, Any]
 ) -> PathPatch:
-    """A way from the right edge of a box to the left edge of one of the next step."""
+    """Return a curved band from the right edge of one box to the left edge of a box in the next step."""
     middle = (left + right) / 2
     upper = [(left, start), (middle, start), (middle, end), (right, end)]
     lower = [(right, end + share), (middle, end + share), (middle, start + share), (left, start + share)]
@@ -448,7 +460,7 @@ def _draw_node(axes: Axes, box: _FlowNode) -> None:
     axes.add_patch(
         Rectangle(where, _BOX_WIDTH, box.share, facecolor=_BOX_COLOUR, edgecolor="#555555", linewidth=0.6)
     )
-    # A label is higher than a small box, whose edges would cross it out.
+    # Give the label a background, because the edges of a small box would otherwise run through it.
     plate = {"facecolor": "white" if box.slot > box.share else _BOX_COLOUR, "edgecolor": "none", "pad": 0.6}
     middle = (box.step - 1 + _BOX_WIDTH / 2, box.start + box.share / 2)
     axes.text(*middle, box.label, ha="center", va="center", fontsize=8, color=TEXT_COLOUR, bbox=plate)

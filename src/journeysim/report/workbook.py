@@ -1,6 +1,6 @@
-"""A run as an Excel workbook: the answer with its table and chart, then all numbers as tables to filter.
+"""Export of a run as an Excel workbook: the answer with its table and chart, then filterable tables.
 
-Numbers are numbers with a format, and names are text even where they begin like a formula.
+Numbers are stored as formatted numbers. Names are always stored as text, even if they look like formulas.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ from journeysim.report.variant_report import fill_variant_workbook
 from journeysim.scenario import to_yaml
 
 _NUMBER_FORMATS = ("#,##0", "#,##0.0", "#,##0.00")
-"""By the number of decimals."""
+"""Excel number formats, indexed by the number of decimals."""
 _CELL_STYLES: dict[str, dict[str, Any]] = {
     "title": {"bold": True, "font_size": 16},
     "heading": {"bold": True, "text_wrap": True, "valign": "bottom", "bottom": 1},
@@ -65,29 +65,31 @@ _CELL_STYLES: dict[str, dict[str, Any]] = {
     },
 }
 _TEXT_COLUMNS = 8
-"""Columns across which the first sheet's sentences run."""
+"""Number of columns that the sentences on the first sheet span."""
 _NUMBER_WIDTH, _MIN_NAME_WIDTH, _MAX_NAME_WIDTH = 13, 16, 60
-"""Widths of columns, letters."""
+"""Column widths, in characters."""
 _LINE_HEIGHT = 15
-"""Points."""
+"""Height of one line of text, in points."""
 
 
 def write_workbook(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
-    """Write a run into an Excel workbook, whole or not at all; the same run gives the same file.
+    """Write a run to an Excel workbook, atomically.
+
+    The same run always produces the same file.
 
     Parameters
     ----------
-    run : of any scenario or map.
-    path : the file, replaced if it exists.
-    language : of the workbook; None: the map's.
+    run : a run of any scenario or map.
+    path : the output file, which is replaced if it exists.
+    language : language of the workbook. The default is the map's language.
 
     Raises
     ------
     StoppedEarly
-        The file cannot be written.
+        If the file cannot be written.
     """
     path, content = Path(path), io.BytesIO()
-    # Names that a planner chose must not become formulas or links.
+    # User-supplied names must not be converted to formulas or links.
     as_text = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     if isinstance(run, VariantComparison):
         title, journey, fill = run.name, run.journey, partial(fill_variant_workbook, comparison=run)
@@ -119,18 +121,18 @@ _MONTHLY_HEADINGS = {
     "share": gettext_noop("Share"),
     "retained": gettext_noop("Retained"),
 }
-"""Metrics that exist for months only, with their headings; further ones have English names alone."""
+"""Translatable headings of the metrics that exist only by month. Others appear only in English."""
 
 
 class _SheetWriter:
-    """Writes a run into the sheets of a workbook, a method for each sheet."""
+    """Writer of a run's Excel workbook, with one method per sheet."""
 
     def __init__(self, book: Workbook, run: Run) -> None:
         self.book, self.run = book, run
         self.formats = {name: book.add_format(properties) for name, properties in _CELL_STYLES.items()}
 
     def write_answer(self) -> None:
-        """The answer that `journeysim run` prints with its table, and a picture of what speaks for it."""
+        """Write the Answer sheet: the text and table that `journeysim run` prints, and a chart."""
         run, sheet = self.run, self.book.add_worksheet(_("Answer"))
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sheet.hide_gridlines(2)
@@ -150,7 +152,7 @@ class _SheetWriter:
             for number, sentence in enumerate(sentences):
                 self._write_cell(sheet, row, 0, "" if number else label, "label")
                 sheet.merge_range(row, 1, row, _TEXT_COLUMNS, sentence, self.formats["text"])
-                # Excel does not make merged cells as high as their text.
+                # Excel does not adjust the row height to the text of merged cells.
                 lines = math.ceil(measure_display_width(sentence) / (_TEXT_COLUMNS * _NUMBER_WIDTH * 0.9))
                 sheet.set_row(row, _LINE_HEIGHT * lines)
                 row += 1
@@ -169,7 +171,7 @@ class _SheetWriter:
     def _write_headline_table(
         self, sheet: Worksheet, table: HeadlineTable, row: int, best: str | None
     ) -> None:
-        """The table beside the recommendation, with its headings in ``row``."""
+        """Write the table that accompanies the recommendation, with its headings in ``row``."""
         sheet.set_row(row, 3 * _LINE_HEIGHT)
         for place, name in enumerate(table.options, start=row + 1):
             self._write_cell(sheet, place, 0, name, "best" if name == best else "plain")
@@ -182,7 +184,7 @@ class _SheetWriter:
                 )
 
     def _insert_gains_image(self, sheet: Worksheet, adviser: Adviser, row: int, answer: str) -> None:
-        """What the changes gain in each world of a market; ``answer`` says it to those who cannot see it."""
+        """Insert the plot of each option's gain per replication, with ``answer`` as alternative text."""
         picture = io.BytesIO()
         with quiet_style():
             plot_option_gains(adviser).savefig(picture, format="png", dpi=150, metadata={"Software": None})
@@ -191,7 +193,7 @@ class _SheetWriter:
     def _insert_bar_chart(
         self, sheet: Worksheet, shown: HeadlineColumn, column: int, first: int, last: int
     ) -> None:
-        """A bar chart of a column of the table, from row ``first`` to row ``last``."""
+        """Insert a bar chart of one table column, covering rows ``first`` to ``last``."""
         chart = self.book.add_chart({"type": "bar"})
         assert chart is not None
         chart.add_series(
@@ -212,7 +214,7 @@ class _SheetWriter:
         sheet.insert_chart(last + 2, 0, chart)
 
     def write_roster(self) -> None:
-        """Who works when in the option that changes it, as a page to print."""
+        """Write a printable Roster sheet, if an option changes the staff roster."""
         roster = build_wall_roster(self.run, recommend_option(self.run).option)
         if roster is None:
             return
@@ -232,7 +234,7 @@ class _SheetWriter:
             sheet.set_row(row, _LINE_HEIGHT * max(map(len, cells)))
 
     def write_options(self) -> None:
-        """Every metric of every option, with its difference from the baseline."""
+        """Write the Options sheet: every metric of every option and its difference from the baseline."""
         rows: list[list[Any]] = []
         formats = []
         for option in self.run.on_equal_terms.options:
@@ -247,14 +249,14 @@ class _SheetWriter:
         self._write_table(_("Options"), headings, rows, formats)
 
     def _build_difference_cells(self, comparison: Comparison | None) -> Iterable[str | float | None]:
-        """Difference from the baseline, both ends of its interval, and whether it is beyond chance."""
+        """Return the cells for a difference, its confidence bounds and its statistical significance."""
         if comparison is None:
             return (None, None, None, None)
         difference, significance = comparison.difference, _("yes") if comparison.real else _("no")
         return (difference.difference, difference.low, difference.high, f"  {significance}")
 
     def write_breakdown(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
-        """Means of each touchpoint, segment or staff group, a row for each under each option."""
+        """Write a sheet of mean results with one row per option and touchpoint, segment or staff group."""
         metrics_by_names = {
             (option.name, part): metrics
             for option in self.run.options
@@ -273,7 +275,7 @@ class _SheetWriter:
         self._write_table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
 
     def write_months(self) -> None:
-        """The months of a market, a row each; no sheet without a market."""
+        """Write the Months sheet, with one row per option and month, if the run has a market."""
         keys = [key for key in self.run.baseline.estimates if key.scope == "all" and key.month > 0]
         metrics = [
             metric
@@ -282,7 +284,7 @@ class _SheetWriter:
         ]
         if not metrics:
             return
-        # Worth has months beyond the horizon.
+        # NPV metrics have months beyond the horizon, so take the last month from the customer counts.
         months = max(key.month for key in keys if key.metric == "customers")
         rows = []
         for option in self.run.options:
@@ -300,7 +302,7 @@ class _SheetWriter:
         self._write_table(_("Months"), [_("Option"), _("Month"), *headings], rows, formats, by_column=True)
 
     def write_inputs(self) -> None:
-        """The scenario with its map and every default, a row for each line."""
+        """Write the Inputs sheet: the resolved scenario as YAML, including the map and all defaults."""
         sheet = self.book.add_worksheet(_("Inputs"))
         sheet.set_column(0, 0, 110)
         sheet.fit_to_pages(1, 0)
@@ -316,7 +318,7 @@ class _SheetWriter:
         *,
         by_column: bool = False,
     ) -> None:
-        """A sheet with one table to filter; ``formats`` are of its rows, or of its columns."""
+        """Write a sheet with a filterable table, with one format per row (or per column if ``by_column``)."""
         sheet = self.book.add_worksheet(title)
         sheet.set_landscape()
         sheet.fit_to_pages(1, 0)
@@ -336,7 +338,7 @@ class _SheetWriter:
     def _write_cell(
         self, sheet: Worksheet, row: int, column: int, value: str | float | None, style: str
     ) -> None:
-        """Write a cell in a style of `_CELL_STYLES`; None and NaN leave it empty."""
+        """Write a value in one of the `_CELL_STYLES`, leaving the cell empty for None or NaN."""
         if isinstance(value, str):
             sheet.write_string(row, column, value, self.formats[style])
         elif value is not None and math.isfinite(value):
@@ -344,15 +346,15 @@ class _SheetWriter:
 
 
 def _compute_column_width(names: Sequence[str]) -> int:
-    """Width of a column for these names."""
+    """Return a column width, in characters, that fits the given names."""
     return min(max([_MIN_NAME_WIDTH, *(measure_display_width(name) + 2 for name in names)]), _MAX_NAME_WIDTH)
 
 
 def _choose_number_style(metric: str) -> str:
-    """Style of `_CELL_STYLES` for the numbers of a metric."""
+    """Return the key in `_CELL_STYLES` of the number format for a metric."""
     if metric in METRICS:
         return {"share": "share", "count": "whole", "money": "whole"}.get(METRICS[metric].unit, "decimal")
-    # Some metrics exist for months only.
+    # Metrics that exist only by month are not in `METRICS`.
     if metric.endswith(("_fraction", "share")):
         return "share"
     return "whole" if metric.startswith("customers") else "decimal"

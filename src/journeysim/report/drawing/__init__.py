@@ -1,9 +1,9 @@
-"""The drawing of a journey: a map as planned, with the results of a run beside it.
+"""Diagram of a journey map, optionally annotated with the results of a run.
 
-`content` is what is drawn: the map as `planned`, the results, and a visit that was lost. `rows`, `lanes`
-and `layout` give everything its place (pure data, in inches, made of `shapes`), and only `paint` draws with
-matplotlib. So tests can hold that nothing overlaps. Graphviz is a program to install, and knows no
-lanes.
+`content` collects what to show: the expected flows from `planned`, the simulated results, and an example of
+a lost visit. `rows`, `lanes` and `layout` position everything as `shapes`, which are plain data measured in
+inches. Only `paint` draws with matplotlib, so tests can check the layout for overlaps directly. Graphviz is
+not used, because it needs a separate installation and does not support lanes.
 """
 
 from journeysim.report.drawing.content import SavedGoldenPoint, build_drawing_content, read_golden_point

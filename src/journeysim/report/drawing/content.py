@@ -1,7 +1,7 @@
-"""Content of a journey drawing, before anything has a place.
+"""Text and numbers shown in a journey diagram, independent of the layout.
 
-From top to bottom: the content of the drawing with simulated values beside planned ones, the worst and the
-golden point, and how numbers are written.
+This module pairs planned with simulated values, finds the worst touchpoint, reads a saved golden point (the
+improvement with the best return) and formats numbers.
 """
 
 from __future__ import annotations
@@ -41,14 +41,19 @@ from journeysim.units import FloatArray, format_time
 
 NAN = math.nan
 MAX_STARS = 3
-"""Moments of truth that have a star: those with most visits. Many maps call nearly every touchpoint one."""
+"""Maximum number of moments of truth marked with a star.
+
+The most visited ones are chosen, because many maps flag nearly every touchpoint as a moment of truth.
+"""
 
 
 @dataclass(frozen=True)
 class CardStaffGroup:
-    """A staff group as the drawing shows it; ``count`` is how many are on duty, ``3`` or ``3–4``.
+    """A staff group as shown on a touchpoint's card in the diagram.
 
-    ``name`` says, too, if it only serves while the line is long.
+    ``count`` is the number on duty, such as ``3`` or ``3–4``. If the group serves only when the queue is
+    long,
+    ``name`` includes the threshold.
     """
 
     name: str
@@ -58,7 +63,7 @@ class CardStaffGroup:
 
 @dataclass(frozen=True)
 class SimulatedTouchpoint:
-    """Results of a run at a touchpoint; NaN where nothing was observed."""
+    """Simulated results for one touchpoint, with NaN for values that were not observed."""
 
     service_min: float
     wait_mean_min: float
@@ -73,12 +78,13 @@ NO_SIMULATED_RESULTS = SimulatedTouchpoint(NAN, NAN, NAN, NAN, _NO_ESTIMATE)
 
 @dataclass(frozen=True)
 class TouchpointCard:
-    """A touchpoint in its column.
+    """The content of one touchpoint's column in the diagram.
 
-    ``name`` is the map's; ``title``, ``channel`` and ``queue`` are as shown; ``queue_description`` says what that is
-    like in the queue. ``stage`` counts from 0; ``has_star`` marks a moment of truth among the most visited;
-    ``simulated`` is None without a run. Touchpoints have a ``number`` if they stand in several rows, so that
-    ways can lead from one to the other.
+    ``name`` is the name in the map, whereas ``title``, ``channel`` and ``queue`` are display names.
+    ``queue_description`` describes the waiting conditions. ``stage`` is a zero-based index. ``has_star``
+    marks
+    one of the most visited moments of truth. ``simulated`` is None without a run. If the diagram has several
+    rows, each touchpoint has a ``number`` so that routes can refer to it from another row.
     """
 
     name: str
@@ -98,11 +104,11 @@ class TouchpointCard:
 
 @dataclass(frozen=True)
 class DrawingContent:
-    """Everything that a drawing shows.
+    """Everything that a journey diagram shows.
 
-    Stages and cards go from left to right, the cards of a stage together. ``worst`` is the touchpoint of
-    `find_worst_touchpoint`, ``lost_visit`` the visit that is followed beside the mean, ``golden`` are the touchpoints that
-    the golden point improves; notes stand below the drawing.
+    Stages and cards are ordered from left to right, with cards grouped by stage. ``worst`` is the touchpoint
+    found by `find_worst_touchpoint`. ``lost_visit`` is the example visit drawn next to the mean scores.
+    ``golden`` lists the touchpoints that the golden point improves. ``notes`` appear below the diagram.
     """
 
     title: str
@@ -118,12 +124,12 @@ class DrawingContent:
 
     @property
     def has_results(self) -> bool:
-        """Whether simulated values stand beside planned ones."""
+        """Whether the diagram shows simulated values as well as planned ones."""
         return any(card.simulated is not None for card in self.cards)
 
     @property
     def all_text(self) -> str:
-        """All words of the map and the notes, for which a font is needed."""
+        """All text from the map and the notes, used to choose fonts that cover it."""
         parts = [self.title, self.description, self.caption, *self.stages, *self.notes]
         for card in self.cards:
             parts += [card.title, card.channel, card.queue, card.queue_description]
@@ -139,7 +145,7 @@ def build_drawing_content(
     golden: Iterable[str] = (),
     notes: Iterable[str] = (),
 ) -> DrawingContent:
-    """Gather what `draw_journey` draws; its parameters and errors are the same."""
+    """Collect the content of a journey diagram; see `draw_journey` for parameters and errors."""
     improved = tuple(golden)
     problems = [
         Problem("", 0, 0, "golden", "a touchpoint of the map is required", name)
@@ -192,7 +198,7 @@ def build_drawing_content(
         description=format_display_name(journey.description),
         caption=caption,
         stages=tuple(stages),
-        # The sort is stable: within a stage the map's order holds.
+        # The sort is stable, so cards keep the map's order within each stage.
         cards=tuple(sorted(cards, key=lambda card: card.stage)),
         routes=routes,
         worst=worst,
@@ -205,7 +211,7 @@ def build_drawing_content(
 def _find_run_mismatches(
     run: Run, name: str, result: OptionResult | None, journey: Journey
 ) -> Iterator[Problem]:
-    """Why an option of a run cannot be drawn on a map."""
+    """Yield a problem if the run has no such option or its touchpoints differ from the map's."""
     if result is None:
         names = ", ".join(option.name for option in run.options)
         yield Problem(
@@ -241,14 +247,14 @@ def _format_caption(run: Run, result: OptionResult) -> str:
 
 
 def format_display_name(name: str) -> str:
-    """A name as people read it, with spaces for underscores."""
+    """Return a name for display, with underscores replaced by spaces."""
     return " ".join(name.replace("_", " ").split()) or name
 
 
 def _select_starred_touchpoints(
     journey: Journey, planned: Mapping[str, PlannedTouchpoint], simulated: Mapping[str, SimulatedTouchpoint]
 ) -> list[str]:
-    """Moments of truth that have a star, by the visits simulated, or expected without a run."""
+    """Return the most visited moments of truth, by simulated visits or otherwise by expected visits."""
     visits = simulated or planned
     moments = [name for name, point in journey.touchpoints.items() if point.moment_of_truth]
     return sorted(moments, key=lambda name: -visits[name].per_hundred)[:MAX_STARS]
@@ -290,7 +296,7 @@ def _build_card(
 
 
 def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
-    """Name of a group that serves some lines, with how many must wait there if they must."""
+    """Return a staff group's label, including any queue length at which the group starts to serve."""
     group = journey.staff[key]
     least = min(group.from_length(line) for line in lines if line in group.serves)
     return (
@@ -310,11 +316,11 @@ _CONDITION_LABELS = {
     "anxious": gettext_noop("anxious"),
     "comfortable": gettext_noop("comfortable"),
 }
-"""How customers wait in a queue, in words."""
+"""Display labels of the waiting conditions of a queue."""
 
 
 def _describe_queue(journey: Journey, lines: Sequence[str]) -> str:
-    """What waiting in some lines of one queue is like, in a few words."""
+    """Summarise a queue's number of lines, discipline, waiting conditions and capacity."""
     if not lines:
         return ""
     queue = journey.queues[lines[0]]
@@ -328,13 +334,13 @@ def _describe_queue(journey: Journey, lines: Sequence[str]) -> str:
 
 
 def _format_staff_count(journey: Journey, group: str) -> str:
-    """How many are on duty, from least to most; times with nobody are left out."""
+    """Format the range of staff on duty, such as ``3–4``, ignoring periods with no staff."""
     on_duty = journey.counts_on_duty(group) or (0,)
     return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]}–{on_duty[-1]}"
 
 
 def _collect_touchpoint_results(journey: Journey, result: OptionResult) -> dict[str, SimulatedTouchpoint]:
-    """Results by touchpoint."""
+    """Return an option's simulated results for each touchpoint."""
     visits = result.metrics["visits_per_day"].mean
     metrics = ("service_mean_min", "wait_mean_min", "wait_p90_min", "visits_per_day", "score_mean")
     touchpoints: dict[str, SimulatedTouchpoint] = {}
@@ -349,21 +355,21 @@ def _collect_touchpoint_results(journey: Journey, result: OptionResult) -> dict[
 def find_worst_touchpoint(
     run: Run, option: str, journey: Journey, unserved: Mapping[str, FloatArray]
 ) -> tuple[str, str] | None:
-    """Find the touchpoint where most customers leave unserved, or with the lowest mean score if none do.
+    """Find the touchpoint where most customers leave unserved, or otherwise the lowest-scoring one.
 
     Parameters
     ----------
-    unserved : as `count_unserved_by_touchpoint` counts them.
+    unserved : the result of `count_unserved_by_touchpoint`.
 
     Returns
     -------
-    Its name, of equals the first in the map, and a sentence that claims no more than is certain. None where
-    there are fewer than two touchpoints to compare.
+    The touchpoint's name and a sentence that describes it, or None if there are fewer than two touchpoints to
+    compare. Ties go to the touchpoint that comes first in the map.
 
     Notes
     -----
-    The sentence calls it worse than the next one only where the 95% interval of their difference, paired by
-    replication, lies above 0. The interval does not allow for both having been picked from several.
+    The sentence calls the touchpoint worse than the runner-up only if the 95% confidence interval of their
+    difference, paired by replication, is above 0. The interval is not adjusted for multiple comparisons.
     """
     has_unserved = len(unserved) > 1 and any(counts.any() for counts in unserved.values())
     severity = unserved
@@ -416,7 +422,10 @@ def find_worst_touchpoint(
 
 
 def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]) -> LostVisit | None:
-    """Whom the drawing follows: somebody lost where most are, in the first replication that has one."""
+    """Choose an example of a visit lost at the touchpoint where most customers leave unserved.
+
+    The example comes from the first replication that has such a visit.
+    """
     most = max(unserved, key=lambda name: float(unserved[name].mean()))
     replications = np.flatnonzero(unserved[most])
     return find_median_lost_visit(run, option, most, int(replications[0])) if replications.size else None
@@ -431,12 +440,12 @@ _OUTCOME_LABELS = {
 
 
 def describe_visit_outcome(visit: LostVisit) -> str:
-    """How a visit ended, as in ``gave up after 12 min``."""
+    """Describe how a lost visit ended, such as ``abandoned after 12 min``."""
     return _(_OUTCOME_LABELS[visit.outcome]).format(time=format_duration(visit.wait_min))
 
 
 def _describe_lost_visit(visit: LostVisit) -> str:
-    """Whom the drawing follows, and how that visit was chosen."""
+    """Return the note that describes the example of a lost visit and how it was chosen."""
     template = _(
         "In red: a customer who came on {day} at {time} and {ending}. Of the {n} who left {touchpoint} "
         "unserved on {days} simulated days, this one has the middle wait."
@@ -453,19 +462,19 @@ def _describe_lost_visit(visit: LostVisit) -> str:
 
 @dataclass(frozen=True)
 class SavedGoldenPoint:
-    """The touchpoints that a golden point improves, and a sentence to stand below the drawing."""
+    """The touchpoints that a golden point improves, and the sentence to show below the diagram."""
 
     touchpoints: tuple[str, ...]
     sentence: str
 
 
 def read_golden_point(file: Path) -> SavedGoldenPoint:
-    """Read the golden point from the answer that ``journeysim golden --json`` printed.
+    """Read the golden point from a file that contains the output of ``journeysim golden --json``.
 
     Raises
     ------
     InputError
-        The file cannot be read, or is no such answer.
+        If the file cannot be read or does not contain that output.
     """
 
     def refused(problem: str, value: str = "") -> InputError:
@@ -493,7 +502,7 @@ MISSING_VALUE_TEXT = "–"
 
 
 def format_duration(minutes: float) -> str:
-    """A duration in the unit that suits it: ``25 s``, ``4.0 min``, ``3.2 h``, ``2.1 days``; NaN: a dash."""
+    """Format a duration in a suitable unit, such as ``25 s`` or ``3.2 h``, or as a dash if it is NaN."""
     if math.isnan(minutes):
         return MISSING_VALUE_TEXT
     if 0 < minutes < 0.995:
@@ -506,7 +515,7 @@ def format_duration(minutes: float) -> str:
 
 
 def format_mean_count(number: float) -> str:
-    """A mean count: whole from ten on, else with one digit; NaN: a dash."""
+    """Format a mean count with one decimal below 10 and none above, or as a dash if it is NaN."""
     if math.isnan(number):
         return MISSING_VALUE_TEXT
     if 0 < number < 0.05:
@@ -515,14 +524,14 @@ def format_mean_count(number: float) -> str:
 
 
 def format_share(share: float) -> str:
-    """A share in percent; NaN: nothing."""
+    """Format a fraction as a percentage, or as an empty string if it is NaN."""
     if math.isnan(share):
         return ""
     return "<1%" if 0 < share < 0.005 else f"{share:.0%}"
 
 
 def format_score(score: float) -> str:
-    """A score with its sign; NaN: a dash."""
+    """Format a score with its sign and two decimals, or as a dash if it is NaN."""
     if math.isnan(score):
         return MISSING_VALUE_TEXT
     text = f"{abs(score):.2f}"

@@ -1,4 +1,4 @@
-"""The lanes of the journey itself: touchpoints with the ways between them, other rows, queues and staff."""
+"""Layout of the journey diagram's upper lanes: touchpoints and routes, links, queues and staff."""
 
 from __future__ import annotations
 
@@ -46,19 +46,19 @@ from journeysim.report.drawing.shapes import (
 
 SMALL_FONT, LANE_FONT = Font(7.5), Font(9, bold=True)
 _UNLABELLED_SHARE_THRESHOLD = 0.995
-"""From this share on, a way has no number: all go there."""
+"""Routes with at least this share get no percentage label, because all customers take them."""
 _TRACK_SPACING = 0.13
 _ARROWHEAD_SPACE = 0.17
-"""Between the numbers of ways and the touchpoint, where the head of the arrow is, inches."""
+"""Space for the arrowhead between a route's label and its touchpoint, in inches."""
 _BADGE_SIZE = 0.24
 _CARD_PAD = 0.13
-"""Above and below the text of a touchpoint, so that no badge touches it, inches."""
+"""Padding above and below a card's text, which keeps it clear of the badges, in inches."""
 _MIN_FRONT_HEIGHT, _MIN_BACK_HEIGHT = 0.85, 0.65
-"""Heights that the names of the two lanes need, inches."""
+"""Minimum heights of the front and back lanes, which leave room for their titles, in inches."""
 _ROW_ARROW_LENGTH = 0.3
-"""Length of the arrow to the next row, inches."""
+"""Length of the arrow to the next row, in inches."""
 _LINK_ARROW_WIDTH = 0.3
-"""Width of the arrow before the name of a touchpoint in another row, inches."""
+"""Width of the arrow in front of a link to a touchpoint in another row, in inches."""
 _ROUTE_STROKES = {
     RouteKind.DIRECT: StrokeKind.ROUTE,
     RouteKind.LATER: StrokeKind.LATER,
@@ -68,10 +68,10 @@ _ROUTE_STROKES = {
 
 @dataclass(frozen=True)
 class Lane:
-    """A strip across the drawing, with its name and a note at the left.
+    """A horizontal strip of the diagram, with a title and a note on the left.
 
-    ``build_shapes`` makes its shapes from the height at which it begins; ``inset`` narrows its note, to leave
-    room for numbers.
+    ``build_shapes`` takes the y position of the lane's top and returns its shapes. ``inset`` narrows the note
+    to leave room for tick labels.
     """
 
     title: str
@@ -82,9 +82,10 @@ class Lane:
 
 
 def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
-    """The front lane, the line of visibility and the back lane, with the ways between touchpoints.
+    """Build the lane that holds the front and back touchpoints and the routes between them.
 
-    They share one strip, as ways run through all of them; without a back lane it ends at the line.
+    The front lane, the line of visibility and the back lane form one `Lane` because routes cross all three.
+    Without back touchpoints, the lane ends at the line of visibility.
     """
     cards, boxes, routing = row.cards, row.boxes, row.routing
     tracks = lay_out_tracks(routing, boxes)
@@ -144,7 +145,7 @@ def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def build_row_links_lane(row: CardRow) -> Lane:
-    """Ways to and from touchpoints of other rows, which have numbers."""
+    """Build the lane that lists routes to and from numbered touchpoints in other rows."""
     texts = []
     for card, box in zip(row.cards, row.boxes, strict=True):
         sources = sorted(link.source.number for link in row.links if link.target == card)
@@ -177,14 +178,14 @@ def build_row_links_lane(row: CardRow) -> Lane:
 
 
 def _format_link_label(link: RowLink) -> str:
-    """Where a way leads that ends in another row."""
+    """Return the label of a route to another row: the target's number, its title and the share."""
     target = f"{link.target.number} {link.target.title}"
     share = _format_share_label(link.route)
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
 def build_queue_lane(row: CardRow) -> Lane:
-    """Where customers wait for each touchpoint."""
+    """Build the lane that shows each touchpoint's queue."""
     texts = [
         [
             (wrap_to_width(text, SMALL_FONT, box.width - 2 * PAD, 4), SMALL_FONT, ink)
@@ -204,7 +205,7 @@ def build_queue_lane(row: CardRow) -> Lane:
 
 
 def build_staff_lane(row: CardRow) -> Lane:
-    """Who serves at each touchpoint."""
+    """Build the lane that shows the staff groups serving each touchpoint."""
     icon, step = 0.15, 0.21
     texts = [
         [
@@ -233,7 +234,10 @@ def build_staff_lane(row: CardRow) -> Lane:
 
 @dataclass(frozen=True)
 class _LaneLevels:
-    """Places down the strip of touchpoints; ``channels`` has the first track and the step to the next."""
+    """Vertical positions within the touchpoint lane.
+
+    ``channels`` maps each channel to the position of its first track and the spacing between its tracks.
+    """
 
     front: float
     back: float
@@ -271,14 +275,14 @@ class _LaneLevels:
 
 
 def _compute_label_space(tracks: TrackLayout, channel: TrackChannel) -> float:
-    """Room between the tracks of a channel and the touchpoints, for numbers and heads of arrows."""
+    """Return the space that labels and arrowheads need between a channel's tracks and the cards."""
     if not tracks.count[channel]:
         return 0.0
     return _ARROWHEAD_SPACE + tracks.label_rows[channel] * compute_line_height(SMALL_FONT)
 
 
 def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
-    """Texts in a touchpoint, from top to bottom."""
+    """Return the wrapped text lines of a touchpoint's card, from top to bottom."""
     inner = width - 2 * PAD
     tags = [
         text.format(share=format_share(share))
@@ -298,14 +302,14 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
 
 
 def _build_arrow(route: DrawnRoute, begin: float, end: float, y: float) -> Polyline:
-    """A way that runs straight: the more customers, the wider."""
+    """Build a horizontal arrow for a route, with a width that grows with the number of customers."""
     return Polyline(
         ((begin, y), (end, y)), _ROUTE_STROKES[route.kind], _compute_route_width(route), has_arrow=True
     )
 
 
 def _compute_route_width(route: DrawnRoute) -> float:
-    """Width of a way in points."""
+    """Return the line width of a route, in points."""
     return 1.0 if math.isnan(route.per_hundred) else 0.9 + 3.2 * min(route.per_hundred, 100.0) / 100
 
 
@@ -330,12 +334,12 @@ def _build_route_lines(
             (in_x, target.y if target.y > level else target.bottom),
         )
         paths.append(Polyline(points, _ROUTE_STROKES[bus.kind], _compute_route_width(route), has_arrow=True))
-    # The narrow ones last: where they leave a shared track, the wide one does not hide them.
+    # Draw narrow routes last, so that a wide route on the same track does not hide them.
     return sorted(paths, key=lambda path: -path.width)
 
 
 def _build_row_arrows(row: CardRow, card_boxes: Sequence[Box]) -> Iterator[Shape]:
-    """The way on from the row before, and to the row after."""
+    """Yield the arrows that come from the previous row and lead to the next row."""
     first, last = card_boxes[0], card_boxes[-1]
     if row.before is not None:
         yield _build_arrow(row.before.route, first.x - _ROW_ARROW_LENGTH, first.x, first.y + first.height / 2)
@@ -347,19 +351,19 @@ def _build_row_arrows(row: CardRow, card_boxes: Sequence[Box]) -> Iterator[Shape
 
 
 def _iter_straight_routes(routing: RowRouting, card_boxes: Sequence[Box]) -> Iterator[tuple[DrawnRoute, Box]]:
-    """Ways that run straight, each with the touchpoint from which it comes."""
+    """Yield each straight route with the box of its source touchpoint."""
     return ((route, card_boxes[routing.columns[route.source]]) for route in routing.straight)
 
 
 def _list_arrival_ports(routing: RowRouting) -> list[tuple[RoutePort, DrawnRoute]]:
-    """Ports at which ways arrive, each with the route that does."""
+    """List the ports at which routes end, each paired with its route."""
     return [
         (port, port.route) for ports in routing.ports.values() for port in ports if port.route is not None
     ]
 
 
 def _place_straight_label(route: DrawnRoute, source: Box, gap: float) -> list[TextBlock]:
-    """The share of customers on a way that runs straight on, above the gap after its source."""
+    """Place the percentage label of a straight route above the gap that follows its source."""
     text, y = (
         _format_share_label(route),
         source.y + source.height / 2 - compute_line_height(SMALL_FONT) - 0.05,
@@ -371,7 +375,7 @@ def _place_straight_label(route: DrawnRoute, source: Box, gap: float) -> list[Te
 def _place_route_labels(
     routing: RowRouting, tracks: TrackLayout, levels: _LaneLevels, card_boxes: Sequence[Box], y: float
 ) -> Iterator[Shape]:
-    """The share of customers on each way, right before its target; none where all take it."""
+    """Place each route's percentage label just before its target, unless all customers take it."""
     for route, source in _iter_straight_routes(routing, card_boxes):
         yield from _place_straight_label(route, source, GAP)
     height = compute_line_height(SMALL_FONT)

@@ -1,7 +1,7 @@
-"""Puts a drawing together: title, stages, lanes from top to bottom, legend. Pure data, no painting.
+"""Layout of a journey diagram: title, stages, lanes and legend, as positioned shapes.
 
-Below `lay_out_drawing` and its parts stand the lanes of numbers: the emotion curve, and bars of planned and simulated
-values.
+This module also builds the lanes that show results: the emotion curve, and the bars of planned and simulated
+values. It does no painting.
 """
 
 from __future__ import annotations
@@ -67,13 +67,13 @@ _LANE_PAD, _NAME_GAP = 0.09, 0.02
 _ROW_GAP = 0.35
 _BOTTOM_MARGIN = 0.22
 _MAX_SHEET_HEIGHT = 9.35
-"""Tallest sheet for more than one row, inches: on A4, turned, its smallest letters are 6 points high."""
+"""Maximum height of a sheet with several rows, in inches. The smallest text is then 6 pt on landscape A4."""
 
 
 def lay_out_drawing(content: DrawingContent) -> Drawing:
-    """Lay a drawing out, its shapes in the order of painting.
+    """Lay out a journey diagram and return its shapes in painting order.
 
-    Texts overlap no other text, and touchpoints and other boxes no other.
+    No two texts overlap, and no two cards or other boxes overlap.
     """
     rows = split_into_rows(content)
     width = max(row.width for row in rows)
@@ -82,7 +82,7 @@ def lay_out_drawing(content: DrawingContent) -> Drawing:
         bands, body, y = _lay_out_row(content, rows[0], y)
         legend, y = _lay_out_legend(content, width, y + 0.16)
         return Drawing(width, y + _BOTTOM_MARGIN, (*bands, *head, *body, *legend))
-    # Below many rows the key would be found last.
+    # With several rows, the legend goes at the top, where readers see it first.
     legend, y = _lay_out_legend(content, width, y)
     shapes = [*head, *legend]
     breaks = [0.0]
@@ -96,7 +96,7 @@ def lay_out_drawing(content: DrawingContent) -> Drawing:
 
 
 def _lay_out_row(content: DrawingContent, row: CardRow, y: float) -> tuple[list[Shape], list[Shape], float]:
-    """The bands behind a row of touchpoints, what stands on them, and where they end."""
+    """Lay out one row of touchpoints; return its background bands, other shapes and bottom edge."""
     stages = [*_lay_out_stages(content, row, y)]
     shapes: list[Shape] = [*stages]
     top = y = stages[0].box.bottom
@@ -119,7 +119,7 @@ def _lay_out_row(content: DrawingContent, row: CardRow, y: float) -> tuple[list[
 
 
 def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """The lanes of a row, from top to bottom."""
+    """Yield the lanes of one row of the diagram, from top to bottom."""
     yield build_touchpoint_lane(content, row)
     yield build_row_links_lane(row)
     yield build_queue_lane(row)
@@ -130,7 +130,7 @@ def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
 
 
 def _lay_out_header(content: DrawingContent, page_width: float) -> tuple[list[TextBlock], float]:
-    """Place title, description and caption; return where they end."""
+    """Lay out the title, description and caption; return the text blocks and their bottom edge."""
     width = page_width - 2 * MARGIN
     parts = [
         (wrap_to_width(text, font, width, 3), font, ink)
@@ -145,7 +145,7 @@ def _lay_out_header(content: DrawingContent, page_width: float) -> tuple[list[Te
 
 
 def _lay_out_stages(content: DrawingContent, row: CardRow, y: float) -> Iterator[Panel | TextBlock]:
-    """The names of a row's stages, in arrows over their columns."""
+    """Yield an arrow-shaped heading for each stage in a row, above the stage's columns."""
     wrapped = {
         number: wrap_to_width(content.stages[number], _STAGE_FONT, box.width - 0.5, 3)
         for number, box in row.stages.items()
@@ -165,7 +165,7 @@ _LEGEND_GAP = 0.3
 
 
 def _lay_out_legend(content: DrawingContent, width: float, y: float) -> tuple[list[Shape], float]:
-    """Explain the drawing, by its signs and in sentences; return where that ends."""
+    """Lay out the legend and the notes; return their shapes and bottom edge."""
     shapes: list[Shape] = []
     row, left, right = compute_line_height(_TEXT_FONT) + 0.08, MARGIN, width - MARGIN
     for key, text in _list_legend_entries(content):
@@ -196,7 +196,7 @@ def _lay_out_legend(content: DrawingContent, width: float, y: float) -> tuple[li
 
 
 def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | StrokeKind | PanelKind, str]]:
-    """The signs that the drawing has, and what they mean."""
+    """Return each symbol that the diagram uses, paired with its legend text."""
     cards, route_kinds = content.cards, {route.kind for route in content.routes}
     kinds = {group.is_machine for card in cards for group in card.groups}
     has_star = any(card.has_star for card in cards)
@@ -227,18 +227,18 @@ _FLAG_FONT = Font(8.5, bold=True)
 _FACE_SIZE = 0.25
 _PLOT_HEIGHT = 1.8
 _TICK_LABEL_WIDTH = 0.3
-"""Width of the numbers at the grid, inches."""
+"""Width of the tick labels of the emotion curve, in inches."""
 _LOST_FACE_OFFSET = 0.28
-"""By how much the faces of the visit followed stand right of the mean ones, inches."""
+"""Horizontal offset of the lost visit's faces from the faces of the mean scores, in inches."""
 _CURVE_POINTS = 24
-"""Points of the curve between two touchpoints."""
+"""Number of points on the emotion curve between two touchpoints."""
 _GRID_STEPS = (0.1, 0.25, 0.5)
 
 
 def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
-    """Lane of the emotion curve and of the visit followed, with flags above and the scores below.
+    """Build the lane with the emotion curve and the example lost visit, plus flags and score labels.
 
-    All rows have the same scale.
+    All rows of the diagram use the same scale.
     """
     scores = {
         card.name: card.simulated.score
@@ -304,7 +304,7 @@ def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def _format_lost_visit_scores(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
-    """Scores of the visit followed, as lines by touchpoint; the last one also says how it ended."""
+    """Return the lost visit's score label at each touchpoint, adding the outcome to the last one."""
     numbers: dict[str, tuple[str, ...]] = {
         name: (format_score(score),) for name, score in visit.scores.items() if name in boxes
     }
@@ -320,7 +320,7 @@ def _build_face(point: tuple[float, float], sign: IconKind, mood: float) -> Icon
 
 
 class _ScoreScale:
-    """Turns scores into heights on the page: from 0 to all scores that are known, ending at whole steps."""
+    """Vertical scale of the emotion curve, covering 0 and all scores and ending at whole grid steps."""
 
     def __init__(self, scores: Sequence[float], top: float, height: float) -> None:
         known = [score for score in scores if not math.isnan(score)]
@@ -331,12 +331,12 @@ class _ScoreScale:
         self._top, self._height = top, height
 
     def to_y(self, score: float) -> float:
-        """Height of a score; one beyond the scale is put at its end."""
+        """Return the y position of a score, clipped to the range of the scale."""
         within = min(max(score, self.low), self.high)
         return self._top + (self.high - within) / (self.high - self.low) * self._height
 
     def list_ticks(self) -> list[float]:
-        """Scores at the lines of the grid."""
+        """Return the scores at which grid lines are drawn."""
         count = round((self.high - self.low) / self.step)
         return [self.low + self.step * number for number in range(count + 1)]
 
@@ -352,7 +352,7 @@ def _build_grid(scale: _ScoreScale, row: CardRow) -> Iterator[Shape]:
 
 
 def _build_curve(scores: dict[float, Estimate], scale: _ScoreScale) -> list[Shape]:
-    """The curve through the scores, which it does not overshoot, and its band."""
+    """Build a shape-preserving curve through the mean scores, and its confidence band."""
     if len(scores) < 2:
         return []
     at = np.array(list(scores))
@@ -371,7 +371,7 @@ def _build_curve(scores: dict[float, Estimate], scale: _ScoreScale) -> list[Shap
 def _build_flags(
     signs: Sequence[IconKind], x: float, bottom: float, face: tuple[float, float]
 ) -> Iterator[Shape]:
-    """Flags one above the other, the lowest on a line that leads to the face."""
+    """Yield stacked worst-point and golden-point flags, with a leader line to the face below."""
     if signs:
         yield Polyline(((face[0], bottom), face), StrokeKind.LEADER, 0.9)
     height, icon, gap = compute_line_height(_FLAG_FONT), 0.17, 0.05
@@ -394,13 +394,13 @@ _WIDEST_LABEL = "88.8 days"
 
 
 BarValues = tuple[float, float, float]
-"""A planned and a simulated value, and the latter's 90th percentile; NaN where there is none."""
+"""The planned value, the simulated mean and the simulated 90th percentile, with NaN for missing values."""
 
 
 def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """Lanes of waits, service times and customers, simulated values below planned ones.
+    """Yield the lanes that compare planned and simulated waits, service times and customer counts.
 
-    All rows have the same scale.
+    Simulated bars appear below planned bars. All rows of the diagram use the same scale.
     """
     lane = partial(_build_bar_lane, content, row)
     accepted = any(not math.isnan(card.planned.acceptable_min) for card in content.cards)
@@ -477,13 +477,13 @@ def _build_bar(
     font: Font,
     ink: TextRole,
 ) -> Iterator[Shape]:
-    """A bar, or one before the other, with a number to the right; none where its length is NaN."""
+    """Yield overlaid bars with one value label on the right, skipping bars whose length is NaN."""
     for surface, length in lengths.items():
         if not math.isnan(length):
             yield Panel(
                 Box(box.x, y + (_BAR_STEP - _BAR_HEIGHT) / 2, max(length, 0.02), _BAR_HEIGHT), surface
             )
-    # NaN is larger than nothing.
+    # max() skips NaN here, because comparisons with NaN are always false.
     end = box.x + max(0.02, *lengths.values())
     yield place_text(
         (number,), font, end + _BAR_LABEL_GAP, y + (_BAR_STEP - compute_line_height(font)) / 2, ink=ink

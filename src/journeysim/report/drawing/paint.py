@@ -1,4 +1,7 @@
-"""Paints a laid-out drawing with matplotlib: colours, rounded corners, faces. Decides no position."""
+"""Rendering of a laid-out journey diagram with matplotlib.
+
+This module chooses colours and draws details such as rounded corners and faces. Positions come from `layout`.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ from journeysim.report.drawing.shapes import (
 from journeysim.report.sheet import describe_missing_fonts, get_image_format, quiet_style, save_figure
 
 _BACKGROUND = "#FFFFFF"
-# Dark enough for white letters, told apart without colour by their places and names.
+# Dark enough for white text. In greyscale, stages can still be identified by position and name.
 _STAGE_COLOURS = ("#24486B", "#2F6F73", "#5B4A7D", "#8A4B32", "#4A6132", "#7A3B5E", "#3C5A8C")
 _TEXT_COLOURS = {
     TextRole.STRONG: "#16202B",
@@ -69,11 +72,11 @@ _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
 _ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
 _CORNER_RADIUS = 0.06
 _ASCENT = 0.96
-"""From the top of a line to its baseline, times the size of the font."""
+"""Distance from the top of a text line to its baseline, as a multiple of the font size."""
 
 
 def paint_drawing(picture: Drawing) -> Figure:
-    """Paint a drawing on a figure of the same size."""
+    """Paint a laid-out diagram on a new matplotlib figure of the same size."""
     with quiet_style():
         figure = Figure(figsize=(picture.width, picture.height), facecolor=_BACKGROUND)
         axes = figure.add_axes((0.0, 0.0, 1.0, 1.0))
@@ -83,7 +86,7 @@ def paint_drawing(picture: Drawing) -> Figure:
         order = float(len(picture.shapes))
         for number, shape in enumerate(picture.shapes):
             for artist in _paint_shape(shape):
-                # Matplotlib would paint all patches before all texts.
+                # Keep the layout's order; by default, matplotlib draws all patches before all text.
                 artist.set_zorder(2 + number / order)
                 axes.add_artist(artist)
                 artist.set_clip_on(False)
@@ -177,7 +180,7 @@ def _paint_polyline(path: Polyline) -> list[Artist]:
 
 
 def _round_corners(points: Sequence[tuple[float, float]]) -> Outline:
-    """A line with rounded corners, as far as its parts are long enough."""
+    """Return a path through the points with rounded corners, using smaller radii on short segments."""
     vertices, codes = [points[0]], [Outline.MOVETO]
     for before, corner, after in zip(points, points[1:], points[2:], strict=False):
         into, out_of = _find_corner_tangent(corner, before), _find_corner_tangent(corner, after)
@@ -213,13 +216,13 @@ def _make_rounded_box(
 
 
 def _lighten_colour(colour: str) -> str:
-    """A colour thinned with white, to a twentieth."""
+    """Return a tint that mixes 5% of the colour with 95% white."""
     parts = [int(colour[digit : digit + 2], 16) for digit in (1, 3, 5)]
     return "#" + "".join(f"{round(255 - (255 - part) * 0.05):02X}" for part in parts)
 
 
 def _paint_face(icon: Icon) -> list[Artist]:
-    """A face whose mouth shows the mood, from turned down to a broad smile."""
+    """Paint a face whose mouth shows the score, from a frown to a broad smile."""
     box, mood = icon.box, max(-1.0, min(1.0, icon.mood * 1.6))
     colour = _LOST_COLOUR if icon.sign is IconKind.LOST_FACE else _EMOTION_COLOUR
     x, y, radius = box.middle, box.y + box.height / 2, box.width / 2
@@ -261,14 +264,14 @@ def _make_disc(icon: Icon, face: str, edge: str) -> patches.Circle:
 
 
 def _shrink_icon(icon: Icon, part: float) -> Icon:
-    """The same sign, smaller and in the middle."""
+    """Return a copy of an icon, scaled by ``part`` about its centre."""
     box, rest = icon.box, (1 - part) / 2
     inner = Box(box.x + box.width * rest, box.y + box.height * rest, box.width * part, box.height * part)
     return Icon(inner, icon.sign)
 
 
 def _paint_moment_of_truth(icon: Icon) -> list[Artist]:
-    """A white star on black."""
+    """Paint the moment-of-truth badge: a white star on a dark disc."""
     return [
         _make_disc(icon, "#16202B", _BACKGROUND),
         _make_star(_shrink_icon(icon, 0.62), _BACKGROUND, "none"),
@@ -276,7 +279,7 @@ def _paint_moment_of_truth(icon: Icon) -> list[Artist]:
 
 
 def _paint_golden_point(icon: Icon) -> list[Artist]:
-    """A golden star on white, in a golden ring."""
+    """Paint the golden-point badge: a gold star on a white disc with a gold border."""
     return [
         _make_disc(icon, _BACKGROUND, "#7A5600"),
         _make_star(_shrink_icon(icon, 0.8), _GOLDEN_COLOUR, "#7A5600"),
@@ -284,7 +287,7 @@ def _paint_golden_point(icon: Icon) -> list[Artist]:
 
 
 def _paint_worst_point(icon: Icon) -> list[Artist]:
-    """An arrow head that points down, on white, in a ring."""
+    """Paint the worst-point badge: a downward triangle on a white disc with a border."""
     box = _shrink_icon(icon, 0.5).box
     corners = [(box.x, box.y + box.height * 0.12), (box.right, box.y + box.height * 0.12)]
     corners.append((box.middle, box.bottom))
@@ -336,26 +339,27 @@ def draw_journey(
     ax: Axes | None = None,
     language: Language | None = None,
 ) -> Figure:
-    """Draw a journey map; after a run with the emotion curve, and with simulated beside planned values.
+    """Draw a journey map, adding the emotion curve and simulated values if a run is given.
 
     Parameters
     ----------
-    journey : the map, or a run, whose option's map is then drawn with its numbers.
-    run : of a scenario with this map; None draws the map as planned.
-    option : whose numbers are shown; None: the baseline's.
-    golden : touchpoints that the golden point improves; see docs/how-to/golden.md.
-    notes : sentences to stand below the drawing.
-    ax : axes that show the drawing as an image, so that its text scales with it.
-    language : of the drawing's own words; None: the map's.
+    journey : the map to draw, or a run. For a run, the chosen option's map is drawn with its results.
+    run : a run of a scenario that uses this map. None draws only the planned values.
+    option : the option whose results are shown. The default is the baseline.
+    golden : the touchpoints that the golden point improves; see docs/how-to/golden.md.
+    notes : sentences to show below the diagram.
+    ax : axes on which to show the diagram as an image, so that its text scales with it.
+    language : language of the labels. The default is the map's language.
 
     Returns
     -------
-    a figure whose size follows from the number of touchpoints; many stand in several rows.
+    The figure. Its size depends on the number of touchpoints, and a long journey is split into several rows.
 
     Raises
     ------
     InputError
-        The run has no such option, or its touchpoints are others; all problems at once.
+        If the run has no such option, or its touchpoints differ from the map's. All problems are reported
+        together.
     """
     if isinstance(journey, Run):
         run, scenario = journey, journey.scenario
@@ -370,7 +374,7 @@ def draw_journey(
 
 
 def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
-    """Show a drawing on the caller's axes, and return their figure."""
+    """Show a rendered diagram as an image on the caller's axes, and return the caller's figure."""
     target, image = parse_target_axes(ax), io.BytesIO()
     with quiet_style(), rc_context({"text.hinting": "none"}):
         drawing.savefig(image, format="png", dpi=150)
@@ -381,21 +385,21 @@ def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
 
 
 def render_drawing(content: DrawingContent) -> Figure:
-    """Lay out and paint a drawing."""
+    """Lay out and paint a journey diagram as a single figure."""
     return paint_drawing(lay_out_drawing(content))
 
 
 def render_sheets(content: DrawingContent) -> list[Figure]:
-    """Lay out and paint a drawing, each row of touchpoints as a sheet to be printed."""
+    """Lay out and paint a journey diagram as one figure per printed page."""
     return [paint_drawing(sheet) for sheet in lay_out_drawing(content).split_into_sheets()]
 
 
 def save_drawing(content: DrawingContent, path: Path) -> None:
-    """Write a drawing so that the same drawing gives the same bytes; errors are those of `save_figure`.
+    """Save a journey diagram to a file, always producing the same bytes for the same content.
 
-    A PDF has a page for each row of touchpoints.
+    In a PDF, the rows of touchpoints are spread over pages. See `save_figure` for the errors raised.
     """
     first, *others = render_sheets(content) if get_image_format(path) == "pdf" else [render_drawing(content)]
-    # Without hinting, letters are as wide as measured, not rounded to whole pixels.
+    # Disable hinting so that text keeps its measured width instead of snapping to whole pixels.
     with rc_context({"text.hinting": "none"}):
         save_figure(first, path, *others)

@@ -1,6 +1,6 @@
-"""Touchpoints and the ways between them as a map plans them, and where customers leave unserved.
+"""Expected customer flows through a journey map, and the touchpoints where customers leave unserved.
 
-One of these is followed through the drawing.
+This module also selects the example of a lost visit that the journey diagram shows.
 """
 
 from __future__ import annotations
@@ -33,21 +33,22 @@ _NEGLIGIBLE = 1e-12
 
 
 class RouteKind(StrEnum):
-    """How customers go from one touchpoint to another."""
+    """The ways in which a customer can move from one touchpoint to another."""
 
     DIRECT = "usual"
     LATER = "later"
-    """The visit ends; the case goes on at the target on another day."""
+    """The visit ends, and the case continues at the target on a later day."""
     OCCASIONAL = "at times"
-    """After giving up, balking, finding no room, or a long wait: the map does not say how often."""
+    """Taken only after reneging, balking, rejection or a long wait, so the map gives no frequency."""
 
 
 @dataclass(frozen=True)
 class DrawnRoute:
-    """A way between two touchpoints, or from one back to itself.
+    """A route from one touchpoint to another, or back to itself, in the journey diagram.
 
-    ``share`` is of the steps at the source (0..1); ``per_hundred`` is how often the way is taken in a hundred
-    visits. Both are NaN where the map does not say.
+    ``share`` is the fraction of steps at the source that take the route. ``per_hundred`` is the number of
+    times
+    the route is taken per 100 visits. Both are NaN if the map does not determine them.
     """
 
     source: str
@@ -59,11 +60,12 @@ class DrawnRoute:
 
 @dataclass(frozen=True)
 class PlannedTouchpoint:
-    """Service, acceptable wait and customers of a touchpoint, as the map has them.
+    """A touchpoint's service time, acceptable wait and customer flow, as expected from the map.
 
-    Minutes are means over those who come here; the acceptable wait is NaN without a queue, or where the map
-    does not say. ``per_hundred`` counts the steps here in a hundred visits, ``start_share`` is the share of
-    visits that start here, and ``leave_share`` the share of the steps here that end a visit.
+    Times are means over the customers who reach the touchpoint. The acceptable wait is NaN if there is no
+    queue
+    or the map gives none. ``per_hundred`` is the number of steps here per 100 visits, ``start_share`` is the
+    fraction of visits that start here, and ``leave_share`` is the fraction of steps here that end a visit.
     """
 
     service_min: float
@@ -74,25 +76,25 @@ class PlannedTouchpoint:
 
 
 def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint], tuple[DrawnRoute, ...]]:
-    """Return the touchpoints by name and the ways between them, as the map plans them.
+    """Compute the expected values at each touchpoint and on each route from the map alone.
 
     Notes
     -----
-    Assumption, as of `compute_case_steps`: nobody balks, reneges or is rejected, and no rule with
-    ``waited_over`` holds. Numbers are per visit; where a case goes on on later days, each contact is a visit.
+    Assumption, as in `compute_case_steps`: nobody balks, reneges or is rejected, and no ``waited_over`` rule
+    applies. Values are per visit. If a case continues on later days, each contact counts as a visit.
     """
     names, mix = list(journey.touchpoints), compute_arrival_mix(journey).ravel()
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
     states = compute_case_state_steps(journey) * mix
     totals = states[: len(names)] + states[len(names) :]
     steps = totals.sum(axis=1)
-    # Those who come only at times go on like the average customer.
+    # At touchpoints reached only by occasional routes, assume the overall customer mix.
     average = np.concatenate([np.tile(mix, (len(names), 1)), np.zeros_like(totals)])
     of_all = np.tile(steps, 2)[:, np.newaxis]
     weights = np.where(of_all > _NEGLIGIBLE, states / np.maximum(of_all, _NEGLIGIBLE), average)
 
     def compute_shares(contacts: bool) -> FloatArray:
-        """Share of the steps at each touchpoint that lead to each other one, also to later ``contacts``."""
+        """Return the routing shares between touchpoints, including later contacts if ``contacts``."""
         by_state = np.zeros((len(states), len(states)))
         for at, kind in enumerate(kinds):
             by_state += weights[:, [at]] * build_routing_matrix(journey, *kind, contacts=contacts)
@@ -127,7 +129,7 @@ def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint
 
 
 def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> list[list[str]]:
-    """Touchpoints in their order, in chains along which customers go straight on to the next one."""
+    """Split an ordered list of touchpoints wherever no regular route leads from one to the next."""
     taken = {(route.source, route.target) for route in routes if route.kind is not RouteKind.OCCASIONAL}
     chains: list[list[str]] = []
     for point in points:
@@ -139,7 +141,7 @@ def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> li
 
 
 def _list_occasional_targets(point: Touchpoint) -> list[str]:
-    """Targets of `RouteKind.OCCASIONAL`."""
+    """List a touchpoint's targets after balking, reneging, rejection or a long wait."""
     after_waits = [
         target
         for rule in point.next
@@ -181,22 +183,24 @@ def _build_planned_touchpoint(
 
 
 def _compute_weighted_mean(values: Sequence[float], weights: FloatArray) -> float:
-    """Weighted mean of the known values; NaN where there are none."""
+    """Return the weighted mean of the values that are not NaN, or NaN if there are none."""
     numbers = np.array(values)
     known = ~np.isnan(numbers) & (weights > _NEGLIGIBLE)
     return float(np.average(numbers[known], weights=weights[known])) if known.any() else NAN
 
 
 _UNSERVED_OUTCOMES = ("balked", "reneged", "rejected", "closed")
-"""Outcomes of a visit that ends without anybody having served the customer."""
+"""Outcomes of a visit that ends without service."""
 
 
 def count_unserved_by_touchpoint(
     run: Run, option: str, journey: Journey, routes: tuple[DrawnRoute, ...]
 ) -> dict[str, FloatArray]:
-    """Of 100 visits, how many end unserved at each touchpoint; see `Run.samples`.
+    """Return the number of visits per 100 that end unserved at each touchpoint.
 
-    Whoever goes on to another line is counted there, or was served after all.
+    There is one value per sample in `Run.samples`. A customer who moves on to another queue is counted there,
+    or
+    not at all if served there.
     """
     counted = run.samples.filter(
         pl.col("scope").is_in(["all", "touchpoint"]),
@@ -207,7 +211,7 @@ def count_unserved_by_touchpoint(
     )
     values = {key: np.nan_to_num(value) for key, value in group_values_by_metric(counted, option).items()}
     if run.recorded_days:
-        # Products are those of all days but one, not of what a single day adds.
+        # Multiply leave-one-out estimates, not the pseudovalues of single days.
         values = {key: to_leave_one_out(value) for key, value in values.items()}
     visits = np.maximum(values[MetricKey("all", "", "visits_per_day")], 1e-9)
     stays_unserved = _compute_unserved_exit_shares(journey, routes)
@@ -226,9 +230,10 @@ def count_unserved_by_touchpoint(
 
 
 def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ...]) -> Mapping[str, float]:
-    """Of those who come to a touchpoint unserved, the share that leaves without standing in another line.
+    """Return, for each touchpoint, the probability of leaving from there without joining a queue.
 
-    Assumption: they go on as the map expects of the average customer there.
+    This applies to customers who are sent to the touchpoint unserved.
+    Assumption: they follow the same routes as the average customer at that touchpoint.
     """
     places = {name: place for place, name in enumerate(journey.touchpoints)}
     has_no_line = np.array([point.queue is None for point in journey.touchpoints.values()])
@@ -245,26 +250,28 @@ def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ..
 class LostVisit:
     """A simulated visit that ended unserved."""
 
-    # -1..1, by touchpoint in the order of the visit; of one visited twice, the last time's
+    # Scores from -1 to 1 by touchpoint, in visit order. A touchpoint visited twice has its last score.
     scores: Mapping[str, float]
-    # touchpoint, outcome: where and how it ended
+    # Where and how the visit ended.
     touchpoint: str
     outcome: str
-    wait_min: float  # in that last line
-    # day, arrival_min: when the customer came; minutes after midnight
+    wait_min: float  # wait in the last queue
+    # Date of arrival, and time of arrival in minutes after midnight.
     day: date
     arrival_min: float
-    # alike, days: how many ended there on as many simulated days
+    # Number of visits that ended unserved at this touchpoint, and number of days simulated.
     similar_visits: int
     days: int
 
 
 def find_median_lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> LostVisit | None:
-    """Find the visit to follow: of all that ended unserved at a touchpoint, the one with the middle wait.
+    """Find the visit with the median wait among those that ended unserved at a touchpoint.
 
     Returns
     -------
-    None where none did or nobody minded, and where an analyst's own rules decided and no steps were kept.
+    The visit. None if there is no such visit, if it has no score at that touchpoint, or if the run used
+    custom
+    rules and did not save its steps.
     """
     if run.has_own_rules and not run.has_steps:
         return None

@@ -1,11 +1,11 @@
-"""Which touchpoints stand beside one another, and how ways run between them, before anything has a height.
+"""Horizontal layout of a journey diagram: splitting touchpoints into rows and routing the arrows.
 
-A map that would be too wide to read stands in several rows, broken where a stage ends if that leaves no large
-gap. Ways within a row are drawn; those to other rows are told by the number of a touchpoint.
+A map that is too wide to read is split into several rows, at stage boundaries unless that leaves a large gap.
+Routes within a row are drawn as arrows. Routes to other rows refer to the target touchpoint by number.
 
-A way to the next touchpoint of a lane runs straight. All others run in tracks above, between or below the
-lanes: those out of one touchpoint share a track (a bus), from which a branch goes to each target. Every
-branch arrives at a port of its own, and its number lies right before the target, where no other way passes.
+A route to the next touchpoint in the same lane is a straight arrow. Other routes follow horizontal tracks
+above, between or below the lanes. Routes from the same touchpoint share a track (a bus), with a branch to
+each target. Each branch ends at its own port and is labelled just before the target, clear of other routes.
 """
 
 from __future__ import annotations
@@ -21,32 +21,32 @@ from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.shapes import Box, Font, measure_text
 
 PORT_GAP = 0.22
-"""Least distance between two ports of a touchpoint, inches: half a number and some air."""
+"""Minimum distance between two ports of a card, in inches: half a label plus a margin."""
 CORNER_MARGIN = 0.24
-"""Room without ports at each corner, where the badge of a moment of truth sits, inches."""
+"""Space kept free of ports at each corner of a card for the badges, in inches."""
 _WIDE_PORT_GAP = 0.4
-"""Ports this far apart leave room for their numbers side by side."""
+"""Distance between ports at which their labels fit side by side."""
 _TRACK_PADDING = 0.12
 
 
 class TrackChannel(StrEnum):
-    """Where tracks run."""
+    """The horizontal bands in which route tracks can run."""
 
     OVER = "over"
-    """Above the front lane, between front touchpoints."""
+    """Above the front lane, for routes between front touchpoints."""
     BETWEEN = "between"
-    """Between the lanes, from one to the other."""
+    """Between the lanes, for routes from one lane to the other."""
     UNDER = "under"
-    """Below the back lane, between back touchpoints."""
+    """Below the back lane, for routes between back touchpoints."""
 
 
 _CHANNELS = {(True, True): TrackChannel.OVER, (False, False): TrackChannel.UNDER}
-"""By whether a way begins and ends in the front lane; all others run between the lanes."""
+"""Channel by (source is in front lane, target is in front lane). Other routes run between the lanes."""
 
 
 @dataclass(frozen=True)
 class RouteBus:
-    """All ways of one kind out of a column's touchpoint in one channel."""
+    """A track shared by all routes of one kind that leave a touchpoint through the same channel."""
 
     source: int
     channel: TrackChannel
@@ -55,7 +55,7 @@ class RouteBus:
 
 @dataclass(frozen=True)
 class RoutePort:
-    """Where a bus leaves its column's touchpoint (no route), or one of its routes arrives."""
+    """A point on a card's edge where a bus leaves (``route`` is None) or one of its routes arrives."""
 
     column: int
     bus: RouteBus
@@ -64,10 +64,11 @@ class RoutePort:
 
 @dataclass(frozen=True)
 class RowRouting:
-    """How all routes run, before anything has a place.
+    """The assignment of a row's routes to straight arrows, buses and ports, without coordinates.
 
-    ``columns`` are the touchpoints' numbers, ``straight`` the routes that run straight; the ports of each
-    column and channel stand from left to right.
+    ``columns`` maps touchpoint names to column numbers. ``straight`` lists the routes drawn as straight
+    arrows.
+    ``ports`` lists the ports of each column and channel from left to right.
     """
 
     columns: Mapping[str, int]
@@ -76,18 +77,18 @@ class RowRouting:
     ports: Mapping[tuple[int, TrackChannel], Sequence[RoutePort]]
 
     def compute_min_width(self, column: int) -> float:
-        """Least width at which the ports of a column's touchpoint fit, inches."""
+        """Return the minimum card width that fits all ports of a column, in inches."""
         most = max(len(self.ports.get((column, channel), ())) for channel in TrackChannel)
         return 2 * CORNER_MARGIN + max(0, most - 1) * PORT_GAP
 
 
 @dataclass(frozen=True)
 class TrackLayout:
-    """Where the tracks run.
+    """The positions of a row's ports, route labels and tracks.
 
-    ``port_x`` is each port's place across. ``label_row`` is the row, 0 or 1, of the number at a port where a
-    way arrives: close neighbours have theirs in two rows. ``level`` is the track of each bus; 0 is nearest to
-    the lane that it serves.
+    ``port_x`` is each port's x position. ``label_row`` is the row (0 or 1) of the label at each arrival port;
+    labels of close neighbours alternate between the two rows. ``level`` is the track of each bus, where 0 is
+    nearest to the lane that it serves.
     """
 
     port_x: Mapping[RoutePort, float]
@@ -98,7 +99,7 @@ class TrackLayout:
 
 
 def plan_routing(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> RowRouting:
-    """Decide how each route runs and in which order the ports of a touchpoint stand."""
+    """Assign each route to a straight arrow or a bus, and order the ports of each card."""
     columns = {card.name: number for number, card in enumerate(cards)}
     lanes = ([n for n, card in enumerate(cards) if card.is_front is is_front] for is_front in (True, False))
     next_in_lane = {column: after for lane in lanes for column, after in pairwise(lane)}
@@ -122,7 +123,7 @@ def plan_routing(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) 
 
 
 def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
-    """Give each port its place across and each bus its track, shorter ones nearer to where they arrive."""
+    """Assign an x position to each port and a track to each bus, with shorter buses nearer the cards."""
     port_x: dict[RoutePort, float] = {}
     label_row: dict[RoutePort, int] = {}
     label_rows = dict.fromkeys(TrackChannel, 0)
@@ -149,10 +150,11 @@ def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
 
 
 def _get_port_sort_key(port: RoutePort) -> tuple[int, int]:
-    """Sort key along a side: ways from the left, the way out, ways from the right.
+    """Order a card's ports: routes arriving from the left, the exit, then routes from the right.
 
-    Of the ways from one side, the one from nearest by is outermost. Its track is the nearest too, so its
-    branch crosses no other track of that side.
+    Among the routes from one side, the one with the nearest source is outermost. Its track is also the
+    nearest,
+    so its branch crosses no other track on that side.
     """
     source = port.bus.source
     if source == port.column:
@@ -162,29 +164,29 @@ def _get_port_sort_key(port: RoutePort) -> tuple[int, int]:
 
 NAME_FONT = Font(9.5, bold=True)
 GUTTER = 1.5
-"""Width of the names of the lanes at the left, inches."""
+"""Width of the column of lane titles on the left, in inches."""
 MARGIN = 0.2
 GAP = 0.36
-"""Between two touchpoints, where the number of a straight way stands, inches."""
+"""Gap between two cards, which holds the label of a straight route, in inches."""
 STAGE_GAP = 0.1
 PAD = 0.1
 _MIN_CARD_WIDTH, _MAX_CARD_WIDTH = 1.24, 1.4
 _MIN_DRAWING_WIDTH = 9.0
-"""A drawing of few touchpoints is stretched to this width, inches."""
+"""A diagram with few touchpoints is stretched to this width, in inches."""
 _MAX_STRETCHED_CARD_WIDTH = 2.3
 
 
 _MAX_SINGLE_ROW_WIDTH = 22.0
-"""Widest drawing of one row, inches: on an A3 sheet its smallest letters are 5 points high."""
+"""Maximum width of a single-row diagram, in inches. The smallest text is then 5 pt on A3 paper."""
 _MAX_MULTI_ROW_WIDTH = 13.5
-"""Widest of several rows, inches: on a sheet of A4, turned, its smallest letters are 6 points high."""
+"""Maximum row width if there are several rows, in inches. The smallest text is then 6 pt on landscape A4."""
 _SPLIT_STAGE_PENALTY = 0.2
-"""What it costs to break a stage into two rows; a row that is half empty costs a quarter."""
+"""Cost of splitting a stage across two rows. For comparison, a half-empty row costs 0.25."""
 
 
 @dataclass(frozen=True)
 class RowLink:
-    """A way between touchpoints of two rows."""
+    """A route between touchpoints in different rows of the diagram."""
 
     route: DrawnRoute
     source: TouchpointCard
@@ -193,11 +195,12 @@ class RowLink:
 
 @dataclass(frozen=True)
 class CardRow:
-    """Touchpoints that stand beside one another.
+    """One row of touchpoint cards in the diagram.
 
-    ``boxes`` are their columns and ``stages`` those of their stages, by number, without height. ``routing`` run
-    between them. ``before`` and ``after`` join the rows as a reader goes through them.
-    ``links`` are all other ways from and to other rows.
+    ``boxes`` holds the horizontal extent of each card, and ``stages`` that of each stage by index.
+    ``routing``
+    covers the routes within the row. ``before`` and ``after`` are the routes that connect the row to its
+    neighbours in reading order. ``links`` holds all other routes to and from other rows.
     """
 
     cards: tuple[TouchpointCard, ...]
@@ -211,13 +214,13 @@ class CardRow:
 
 
 def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
-    """Put all touchpoints into one row, or number them and put them into several that are easy to read."""
+    """Arrange the touchpoints in one row or, if that is too wide, number them and use several rows."""
     card_width = _compute_card_width(content.cards)
     whole = _build_row(content.cards, content.routes, card_width)
     if whole.width <= _MAX_SINGLE_ROW_WIDTH:
         return (whole,)
     cards = tuple(replace(card, number=number) for number, card in enumerate(content.cards, start=1))
-    # The best rows up to each touchpoint, as in a paragraph with even lines.
+    # Dynamic programming, as in paragraph line breaking: the best rows up to each touchpoint.
     best: list[tuple[float, tuple[CardRow, ...]]] = [(0.0, ())]
     for end in range(1, len(cards) + 1):
         candidates: list[tuple[float, tuple[CardRow, ...]]] = []
@@ -233,7 +236,7 @@ def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
 
 
 def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], card_width: float) -> CardRow:
-    """A row of touchpoints, each in a column that is wide enough for its ports."""
+    """Build a row of cards, making each card wide enough for its ports."""
     names = {card.name for card in cards}
     routing = plan_routing(cards, [route for route in routes if {route.source, route.target} <= names])
     x = MARGIN + GUTTER
@@ -251,7 +254,7 @@ def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], ca
 
 
 def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> CardRow:
-    """The row with its ways from and to all others."""
+    """Return a copy of the row that includes its routes to and from other rows."""
     by_name = {card.name: card for card in cards}
     here = {card.name for card in row.cards}
     links = [
@@ -273,7 +276,7 @@ def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequen
 
 
 def _compute_card_width(cards: Sequence[TouchpointCard]) -> float:
-    """Width of a touchpoint with few ways: enough for the longest word of all names."""
+    """Return the default card width, based on the longest word in the touchpoint titles."""
     longest = [
         max((measure_text(word, NAME_FONT) for word in card.title.split()), default=0.0) + 2 * PAD
         for card in cards

@@ -1,6 +1,6 @@
-"""Parts of a drawing: shapes with positions, and text broken into lines of a given width.
+"""Positioned shapes that make up a journey diagram, and helpers to measure and wrap text.
 
-All measures are inches from the top left corner; colours are the painter's.
+All coordinates are in inches from the top left corner. Colours are chosen in `paint`.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from journeysim.report.sheet import list_font_families, wrap_lines
 
 @dataclass(frozen=True)
 class Box:
-    """A rectangle; ``x`` and ``y`` are its left and upper edge, ``y`` runs downwards."""
+    """A rectangle with its top left corner at (``x``, ``y``), where ``y`` increases downwards."""
 
     x: float
     y: float
@@ -29,22 +29,22 @@ class Box:
 
     @property
     def right(self) -> float:
-        """Right edge."""
+        """The x position of the right edge."""
         return self.x + self.width
 
     @property
     def bottom(self) -> float:
-        """Lower edge."""
+        """The y position of the bottom edge."""
         return self.y + self.height
 
     @property
     def middle(self) -> float:
-        """Horizontal middle."""
+        """The x position of the centre."""
         return self.x + self.width / 2
 
 
 class TextRole(StrEnum):
-    """Roles of texts, which decide their colour."""
+    """The role of a piece of text, which determines its colour."""
 
     STRONG = "strong"
     PLAIN = "plain"
@@ -55,7 +55,7 @@ class TextRole(StrEnum):
 
 
 class Align(StrEnum):
-    """Where the lines of a text begin or end."""
+    """Horizontal alignment of text."""
 
     LEFT = "left"
     CENTRE = "center"
@@ -64,7 +64,7 @@ class Align(StrEnum):
 
 @dataclass(frozen=True)
 class Font:
-    """Size in points, and whether it is bold."""
+    """A font size in points and a bold flag."""
 
     size: float
     bold: bool = False
@@ -72,7 +72,7 @@ class Font:
 
 @dataclass(frozen=True)
 class TextBlock:
-    """Lines of text that fill ``box``, as measured; one that is ``has_background`` has paper behind it."""
+    """Lines of text and their measured bounding box, optionally drawn on an opaque background."""
 
     lines: tuple[str, ...]
     box: Box
@@ -83,7 +83,7 @@ class TextBlock:
 
 
 class PanelKind(StrEnum):
-    """Kinds of areas."""
+    """The kinds of filled area in a journey diagram."""
 
     BAND = "band"
     STAGE = "stage"
@@ -93,12 +93,12 @@ class PanelKind(StrEnum):
     PLANNED = "planned"
     SIMULATED = "simulated"
     TAIL = "tail"
-    """What lies between the mean and the 90th percentile."""
+    """The part of a bar between the mean and the 90th percentile."""
 
 
 @dataclass(frozen=True)
 class Panel:
-    """An area in the tone of its stage; one that stands out has a heavy border."""
+    """A filled area coloured by its stage, with a thick border if it is highlighted."""
 
     box: Box
     surface: PanelKind
@@ -107,7 +107,7 @@ class Panel:
 
 
 class StrokeKind(StrEnum):
-    """Kinds of lines."""
+    """The kinds of line in a journey diagram."""
 
     ROUTE = "route"
     LATER = "later"
@@ -123,7 +123,7 @@ class StrokeKind(StrEnum):
 
 @dataclass(frozen=True)
 class Polyline:
-    """A line through at least two points (x, y); its width is in points."""
+    """A line through two or more (x, y) points, with its width in typographic points."""
 
     points: tuple[tuple[float, float], ...]
     stroke: StrokeKind
@@ -133,14 +133,14 @@ class Polyline:
 
 @dataclass(frozen=True)
 class Ribbon:
-    """The band between two curves over the same places: (x, upper y) and (x, lower y)."""
+    """A filled band between an upper and a lower curve that share the same x positions."""
 
     upper: tuple[tuple[float, float], ...]
     lower: tuple[tuple[float, float], ...]
 
 
 class IconKind(StrEnum):
-    """Kinds of small signs."""
+    """The kinds of icon in a journey diagram."""
 
     FACE = "face"
     LOST_FACE = "lost face"
@@ -153,7 +153,7 @@ class IconKind(StrEnum):
 
 @dataclass(frozen=True)
 class Icon:
-    """A small sign that fills a square; faces have a mood, -1..1."""
+    """An icon that fills a square box. For a face, ``mood`` runs from -1 to 1."""
 
     box: Box
     sign: IconKind
@@ -164,7 +164,7 @@ Shape = TextBlock | Panel | Polyline | Ribbon | Icon
 
 
 def get_shape_top(shape: Shape) -> float:
-    """Where a shape begins; only curves may reach above that."""
+    """Return the y position of a box's top edge, or of the first point of a line or band."""
     if isinstance(shape, Polyline):
         return shape.points[0][1]
     return shape.upper[0][1] if isinstance(shape, Ribbon) else shape.box.y
@@ -172,9 +172,10 @@ def get_shape_top(shape: Shape) -> float:
 
 @dataclass(frozen=True)
 class Drawing:
-    """A whole drawing: its size in inches, and its shapes in the order in which they are painted.
+    """A laid-out journey diagram: its size in inches and its shapes in painting order.
 
-    ``breaks`` are the heights between its rows; the drawing itself begins at ``top``.
+    ``breaks`` holds the y positions of the page breaks between rows. ``top`` is the y position of the top
+    edge.
     """
 
     width: float
@@ -184,7 +185,7 @@ class Drawing:
     top: float = 0.0
 
     def split_into_sheets(self) -> tuple[Drawing, ...]:
-        """The drawing in parts that can be printed, one for each row."""
+        """Split the diagram at its page breaks into one drawing per printed page."""
         ends = (self.top, *self.breaks, self.top + self.height)
         return tuple(
             Drawing(
@@ -199,18 +200,18 @@ class Drawing:
 
 POINTS_PER_INCH = 72
 LINE_HEIGHT = 1.32
-"""Times the size of the font: what DejaVu and Noto need from ascenders to descenders, with a little air."""
+"""Line height as a multiple of the font size: the full height of DejaVu and Noto, plus a small margin."""
 
 
 StyledLines = tuple[tuple[str, ...], Font, TextRole]
 
 _REFERENCE_FONT_SIZE = 100.0
 _WIDTH_SAFETY_FACTOR = 1.05
-"""Screens with large pixels draw letters up to this much wider, to keep them sharp."""
+"""Allowance for font hinting, which widens text by up to this factor on low-resolution screens."""
 
 
 def measure_text(text: str, font: Font) -> float:
-    """Width of a line in the fonts of the common style, inches."""
+    """Return the width of a line of text in the standard fonts, in inches."""
     return (
         _measure_at_reference_size(text, font.bold) * font.size / _REFERENCE_FONT_SIZE / POINTS_PER_INCH
         if text
@@ -221,7 +222,7 @@ def measure_text(text: str, font: Font) -> float:
 @lru_cache(maxsize=20_000)
 def _measure_at_reference_size(text: str, bold: bool) -> float:
     with warnings.catch_warnings():
-        # `describe_missing_fonts` says once what has no glyph, and what to install.
+        # `describe_missing_fonts` reports missing glyphs once and says which font to install.
         warnings.filterwarnings("ignore", "Glyph")
         weight = "bold" if bold else "normal"
         properties = FontProperties(family=list_font_families(), weight=weight, size=_REFERENCE_FONT_SIZE)
@@ -230,12 +231,12 @@ def _measure_at_reference_size(text: str, bold: bool) -> float:
 
 
 def wrap_to_width(text: str, font: Font, width: float, max_lines: int = 20) -> tuple[str, ...]:
-    """Break a text into lines of at most ``width`` inches; past ``max_lines`` lines it ends in an ellipsis."""
+    """Wrap text to ``width`` inches, truncating it with an ellipsis after ``max_lines`` lines."""
     return wrap_lines(text, width, max_lines, lambda line: measure_text(line, font))
 
 
 def measure_widest_line(lines: Sequence[str], font: Font) -> float:
-    """Width of the widest line, inches."""
+    """Return the width of the widest line of text, in inches."""
     return max((measure_text(line, font) for line in lines), default=0.0)
 
 
@@ -249,7 +250,7 @@ def place_text(
     ink: TextRole = TextRole.PLAIN,
     has_background: bool = False,
 ) -> TextBlock:
-    """Place lines below ``y``, beginning, centred on or ending at ``x``."""
+    """Create a text block with its top at ``y``, aligned horizontally to ``x``."""
     width = measure_widest_line(lines, font)
     left = x - width * {Align.LEFT: 0.0, Align.CENTRE: 0.5, Align.RIGHT: 1.0}[align]
     box = Box(left, y, width, len(lines) * compute_line_height(font))
@@ -259,7 +260,7 @@ def place_text(
 def stack_texts(
     parts: Iterable[StyledLines], x: float, y: float, *, gap: float = 0.0, align: Align = Align.LEFT
 ) -> list[TextBlock]:
-    """Place texts below one another, with a ``gap`` between them; nothing for those without lines."""
+    """Stack text blocks vertically, ``gap`` inches apart, skipping empty ones."""
     texts: list[TextBlock] = []
     for lines, font, ink in parts:
         if lines:
@@ -269,10 +270,10 @@ def stack_texts(
 
 
 def measure_stack_height(parts: Iterable[StyledLines]) -> float:
-    """Height of texts below one another, inches."""
+    """Return the total height of vertically stacked text blocks, in inches."""
     return sum(len(lines) * compute_line_height(font) for lines, font, _ in parts)
 
 
 def compute_line_height(font: Font) -> float:
-    """Height of a line of text, inches."""
+    """Return the height of one line of text, in inches."""
     return font.size * LINE_HEIGHT / POINTS_PER_INCH
