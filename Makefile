@@ -1,5 +1,5 @@
-# `make` or `make help` lists the targets. Everything runs in .venv, which is made when first needed: `make run`
-# installs what running needs, the other targets add what they need.
+# `make` or `make help` lists the targets. Everything runs in .venv, which is created on first use. `make run`
+# installs only the runtime dependencies; other targets add the development dependencies as needed.
 
 BIN := .venv/bin
 WORKERS ?= $(shell n=$$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1); [ "$$n" -gt 2 ] && echo 2 || echo "$$n")
@@ -8,7 +8,7 @@ QUOTING_TESTS := blocks_of_a_page or month_goes or main_scenario_answers or answ
 SCHEMAS := journey scenario lesson
 COMPILE := $(BIN)/uv pip compile --quiet --universal --python-version 3.11 --upgrade --generate-hashes --no-header
 
-# Python may keep what it compiled, whatever the caller says: runs and tests start many processes.
+# Always let Python cache bytecode, because runs and tests start many processes.
 export PYTHONDONTWRITEBYTECODE :=
 
 .DEFAULT_GOAL := help
@@ -17,7 +17,7 @@ export PYTHONDONTWRITEBYTECODE :=
 
 help: ## list the targets
 	@awk -F ': .*## ' '/^[a-z-]+: .*## /{printf "  make %-13s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
-	@echo "  ARGS=... adds options to run, test, test-slow and bench; PYTHON=... names the Python to install with."
+	@echo "  ARGS=... passes options to run, test, test-slow and bench; PYTHON=... selects the interpreter for .venv."
 
 .venv/installed: requirements.lock pyproject.toml tools/install.sh
 	@sh tools/install.sh requirements.lock
@@ -27,80 +27,80 @@ help: ## list the targets
 	@sh tools/install.sh requirements-dev.lock
 	@touch $@
 
-# Ten replications take half a minute; a slower machine answers with as many as fit, and says how many.
+# A slow machine answers from as many replications as fit in the time limit, and reports their number.
 run: .venv/installed ## simulate the main scenario, scenarios/lunch-hour.yaml, within a minute
 	$(BIN)/journeysim run scenarios/lunch-hour.yaml --within 55s $(ARGS)
 
-test: .venv/installed-dev ## the fast tests, as continuous integration does
+test: .venv/installed-dev ## run the fast tests, as continuous integration does
 	$(PYTEST) -m "not slow" $(ARGS)
 
-test-slow: .venv/installed-dev ## the tests that `make test` leaves out, before a change is handed in
+test-slow: .venv/installed-dev ## run the slow tests that `make test` skips (before submitting a change)
 	$(PYTEST) -m "slow and not claims" $(ARGS)
 
-test-claims: .venv/installed-dev ## long statistical tests, before a release: see CONTRIBUTING.md
+test-claims: .venv/installed-dev ## run the long statistical tests (before a release; see CONTRIBUTING.md)
 	$(PYTEST) -m claims $(ARGS)
 
-test-lowest: .venv/installed-dev ## run each command with the lowest allowed dependency versions, before a release
+test-lowest: .venv/installed-dev ## run each command with the lowest allowed dependency versions (before a release)
 	$(BIN)/python tools/lowest.py
 
-outputs: .venv/installed-dev ## regenerate the notebooks and the outputs quoted in the docs, after RESULTS changed
+outputs: .venv/installed-dev ## regenerate the notebooks and the outputs quoted in the docs (after RESULTS changes)
 	$(BIN)/python tools/notebooks.py
 	JOURNEYSIM_RENEW_OUTPUTS=1 $(PYTEST) tests/docs -k "$(QUOTING_TESTS)"
 
-check: .venv/installed-dev ## lint, format, types, import contract, and whether schemas/ is up to date
+check: .venv/installed-dev ## check lint, formatting, types, import layers and that schemas/ is up to date
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy --strict --num-workers $(WORKERS) src tools
 	$(BIN)/lint-imports
 	@for kind in $(SCHEMAS); do \
 		$(BIN)/journeysim schema $$kind | diff -u schemas/$$kind.json - || \
-		{ echo "schemas/$$kind.json is not what the models say; run: make schemas" >&2; exit 1; }; \
+		{ echo "schemas/$$kind.json is out of date; run: make schemas" >&2; exit 1; }; \
 	done
 
-check-editor: .venv/installed-dev ## whether the YAML language server completes and checks maps (needs node and npm)
+check-editor: .venv/installed-dev ## test completion and validation of maps in the YAML language server (needs node and npm)
 	$(BIN)/python tools/check_editor.py
 
-unused: .venv/installed-dev ## list what no command of the manual runs, the largest first
+unused: .venv/installed-dev ## list code that no command in the manual executes, largest first
 	@$(BIN)/python tools/unused.py $(ARGS)
 
-schemas: .venv/installed ## write schemas/*.json for editors from the models
+schemas: .venv/installed ## regenerate the JSON schemas for editors in schemas/
 	@mkdir -p schemas build
 	@for kind in $(SCHEMAS); do \
 		$(BIN)/journeysim schema $$kind > build/$$kind.json && mv build/$$kind.json schemas/$$kind.json || exit 1; \
 	done
 
-reference: .venv/installed-dev ## write the generated pages of docs/reference/, and what programs may use
+reference: .venv/installed-dev ## regenerate the reference pages and the public interface list in docs/reference/
 	$(BIN)/python tools/reference.py
 	$(BIN)/python -m tools.interface
 
-docs: .venv/installed-dev ## build the documentation, build/docs/index.html; a warning is an error
+docs: .venv/installed-dev ## build the documentation in build/docs/, treating warnings as errors
 	$(BIN)/sphinx-build --fail-on-warning --keep-going --fresh-env --quiet --doctree-dir build/doctrees docs build/docs
 
 bench: .venv/installed-dev ## measure speed and precision against the last release, textbook SimPy, Ciw, cimba and polars
 	$(BIN)/python -m bench $(ARGS)
 
-wheels: .venv/installed ## make wheels for Linux, macOS and Windows in dist/, with a compiler from the package index
+wheels: .venv/installed ## cross-compile wheels for Linux, macOS and Windows into dist/
 	$(BIN)/python -m pip install --quiet --no-deps --require-hashes -r requirements-compiler.lock
 	@for platform in $(or $(PLATFORMS),$$($(BIN)/python -c "from journeysim.compiled.build import PLATFORMS; print(*PLATFORMS)")); do \
 		JOURNEYSIM_PLATFORM=$$platform $(BIN)/python -m hatchling build -t wheel || exit 1; \
 	done
 
-windows: .venv/installed-dev ## make the zip for office PCs without Python, in build/windows/ (needs micromamba)
+windows: .venv/installed-dev ## build the portable zip for Windows PCs without Python in build/windows/ (needs micromamba)
 	@$(MAKE) --no-print-directory wheels PLATFORMS=win_amd64
 	$(BIN)/python tools/windows/build.py
 
-test-windows: ## try that zip under Wine, before a release (needs wine, see tools/windows/try_it.py)
+test-windows: ## test the Windows zip under Wine (before a release; see tools/windows/try_it.py)
 	$(BIN)/python tools/windows/try_it.py $(ARGS)
 
-system: ## install fonts and a browser with apt (as root); tests that need them skip otherwise
+system: ## install fonts and a browser with apt (as root); without them, some tests are skipped
 	@sh tools/system.sh
 
-lock: .venv/installed-dev ## update the locks to the newest versions that pyproject.toml allows
+lock: .venv/installed-dev ## update the lock files to the newest versions that pyproject.toml allows
 	$(COMPILE) --group build pyproject.toml --output-file requirements.lock
 	$(COMPILE) --group dev --constraint requirements.lock --output-file requirements-dev.lock
 	$(COMPILE) --group compiler --output-file requirements-compiler.lock
 	@! grep -n '://' requirements.lock requirements-dev.lock requirements-compiler.lock
 
-clean: ## remove .venv, build/ and caches of tools; runs/ stays
+clean: ## remove .venv, build/ and tool caches, but keep runs/
 	rm -rf .venv build dist .hypothesis .mypy_cache .pytest_cache .ruff_cache .import_linter_cache
 	find src tests tools bench -name __pycache__ -type d -prune -exec rm -rf {} + 2>/dev/null || true

@@ -1,6 +1,7 @@
-"""Build hook: compiles the C library into the wheel, which then fits every Python version on its platform.
+"""Hatch build hook that compiles the C library and adds it to the wheel.
 
-It also puts the examples into the wheel, which `journeysim.examples` finds there.
+The wheel works with every Python version on its platform. The hook also adds the example files that
+`journeysim.examples` reads.
 """
 
 from __future__ import annotations
@@ -18,14 +19,14 @@ from packaging.tags import platform_tags
 
 EXAMPLES = (
     "scenarios/*.yaml", "journeys/*.yaml", "lessons/*.yaml", "lessons/data/*.json", "schemas/*.json",
-    # What the maps read, and records to try `fit` with; the logs beside them are large.
+    # Data that the maps read, and sample records for `fit`. The other logs are too large to ship.
     "journeys/data/README.md", "journeys/data/city-appointments.csv",
     "journeys/data/call-centre-patience.csv", "journeys/data/branch-tickets.csv", "journeys/data/quhao.csv",
 )  # fmt: skip
 
 
 def compiler() -> ModuleType:
-    """The module that compiles, by its path: journeysim is not installed yet."""
+    """Import the module that compiles the C library by path, as journeysim is not installed yet."""
     path = Path(__file__).parent / "src" / "journeysim" / "compiled" / "build.py"
     found = importlib.util.spec_from_file_location("journeysim_compiled_build", path)
     assert found is not None
@@ -36,9 +37,9 @@ def compiler() -> ModuleType:
 
 
 def tag_of(library: Path, here: str) -> str:
-    """Tag of the platform; for Linux one that names the oldest glibc with which the library runs.
+    """Return the wheel's platform tag, which on Linux names the oldest glibc that the library needs.
 
-    Without glibc, as on Alpine, the tag stays what Python calls the platform.
+    On systems without glibc, such as Alpine, the tag is Python's own name for the platform.
     """
     needed = re.findall(rb"GLIBC_(\d+)\.(\d+)", library.read_bytes())
     major, minor = max([(2, 17), *((int(major), int(minor)) for major, minor in needed)])
@@ -47,10 +48,10 @@ def tag_of(library: Path, here: str) -> str:
 
 
 class CompiledLibrary(BuildHookInterface[Any]):
-    """Compiles before a wheel or an editable installation is made."""
+    """Build hook that compiles the C library for a wheel or an editable installation."""
 
     def dependencies(self) -> list[str]:
-        """A compiler from the package index where the system has none."""
+        """Return ``ziglang`` as a build dependency if the system has no C compiler."""
         build = compiler()
         try:
             build.find_compilers()
@@ -59,14 +60,14 @@ class CompiledLibrary(BuildHookInterface[Any]):
         return []
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Compile, name the platform in the wheel's tag, and add the examples."""
+        """Compile the library, set the wheel's platform tag and add the examples."""
         if self.target_name != "wheel":
             return
         build = compiler()
         here = sysconfig.get_platform().replace("-", "_").replace(".", "_")
         # A universal Python on macOS names both processors, but the library is compiled for only one.
         here = re.sub(r"universal2?$", build.HOST_PLATFORM.machine, here)
-        # `make wheels` names other platforms than this one.
+        # `make wheels` sets this variable to cross-compile for other platforms.
         tag = os.environ.get("JOURNEYSIM_PLATFORM", here)
         platform = build.HOST_PLATFORM if tag == here else build.PLATFORMS[tag]
         library = build.get_library_path(platform)
@@ -75,7 +76,7 @@ class CompiledLibrary(BuildHookInterface[Any]):
         build_data["tag"] = f"py3-none-{tag if platform.target else tag_of(library, here)}"
         build_data["pure_python"] = False
         build_data["artifacts"].append(f"src/journeysim/compiled/{library.name}")
-        if version != "editable":  # which finds them in the project's folder
+        if version != "editable":  # an editable installation reads the examples from the project folder
             found = [path for pattern in EXAMPLES for path in Path(self.root).glob(pattern)]
             inside = {
                 str(path): f"journeysim/shipped/{path.relative_to(self.root).as_posix()}" for path in found

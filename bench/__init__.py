@@ -1,9 +1,10 @@
-"""How fast journeysim is, beside textbook SimPy, Ciw and cimba, on the same two models in one go.
+"""Benchmarks that compare the speed of journeysim with textbook SimPy, Ciw and cimba.
 
-``python -m bench`` (``make bench``) times them in turn, checks that all tell the same waits, prints a table
-and keeps the numbers in ``bench/results/``. The peers collect the same table of steps as journeysim.
+``python -m bench`` (``make bench``) times the simulators on the same two models, checks that their waiting
+times agree, prints the results and saves them in ``bench/results/``. The SimPy and Ciw models record the
+same table of steps as journeysim.
 """
 
 import os
 
-os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as the command has it, also on a busy machine
+os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as in the journeysim command

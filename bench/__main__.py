@@ -1,7 +1,7 @@
-"""Command of the benchmark; see the package.
+"""Command-line entry point of the benchmark.
 
-It fails if engines disagree, if eight times as much takes more than `MAX_TIME_RATIO` times as long, if a command has
-become slower than in the last release, or if the main example is less precise than required.
+The benchmark fails if the engines disagree, if 8 times the work takes more than `MAX_TIME_RATIO` times as
+long, if a command is slower than in the last release, or if the main example is less precise than required.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ ENGINES: dict[str, Engine] = {
 }
 HELP_TARGET_S = 0.3
 BUSY_LOAD_THRESHOLD = 0.7
-"""Load from which on a measurement is not to be trusted."""
+"""Load average above which timings are unreliable."""
 TITLES = {
     "a": "Model A: M/M/5 at load 0.9, around the clock",
     "b": "Model B: greeter, kiosks or tellers, advisers; two classes, patience, changing arrivals",
@@ -51,7 +51,7 @@ TITLES = {
 
 @dataclass(frozen=True)
 class EngineTiming:
-    """What one engine took for one model, and what it told."""
+    """Run times and estimated metrics of one engine on one model."""
 
     seconds: list[float]
     customers: int
@@ -60,16 +60,15 @@ class EngineTiming:
 
     @property
     def customers_per_s(self) -> float:
-        """Customers a second, by the median of the repeats."""
+        """Customers simulated per second, based on the median run time."""
         return self.customers / len(self.seconds) / statistics.median(self.seconds)
 
 
 def main() -> int:
-    """Measure, compare, print, keep; 1 if anything is wrong."""
+    """Run the benchmark, print and save the results, and return 1 if a check fails."""
     options = _parse_arguments()
-    print(
-        f"{machine.get_processor_name()}, {machine.describe_machine()['cores']} cores, Python {sys.version.split()[0]}"
-    )
+    cores = machine.describe_machine()["cores"]
+    print(f"{machine.get_processor_name()}, {cores} cores, Python {sys.version.split()[0]}")
     load = machine.get_load_average()
     if load > BUSY_LOAD_THRESHOLD:
         print(f"The machine is busy (load {load:.1f}): these numbers are too low, and ratios uncertain.")
@@ -147,7 +146,7 @@ def main() -> int:
 
 
 def measure_engines(bank: BenchmarkModel, days: int, repeats: int) -> dict[str, EngineTiming]:
-    """Time the engines in turn, so that a slow minute of the machine meets them all."""
+    """Time each engine on a model, alternating engines so that changes in load affect all equally."""
     seconds: dict[str, list[float]] = {engine: [] for engine in ENGINES}
     steps: dict[str, list[pl.DataFrame]] = {engine: [] for engine in ENGINES}
     for engine in ENGINES.values():
@@ -172,14 +171,14 @@ def measure_engines(bank: BenchmarkModel, days: int, repeats: int) -> dict[str, 
 
 
 def compute_exact_waits(bank: BenchmarkModel) -> dict[str, float]:
-    """Tell the exact mean wait of model A on days that open empty."""
+    """Return the exact mean wait of model A, for days that start with an empty queue."""
     hours, (_, per_min) = bank.open_for_min / 60.0, bank.arrivals_until[0]
     day = queue_day([Period(hours, 60.0 * per_min, bank.servers["teller"])], bank.service_mean_min["teller"])
     return {"wait_mean_min of teller, customer": day.day.wait_mean_min}
 
 
 def time_help() -> float:
-    """Seconds from calling ``journeysim --help`` until it is done."""
+    """Return the wall-clock time of ``journeysim --help``, in seconds."""
     start = time.perf_counter()
     subprocess.run([sys.executable, "-m", "journeysim", "--help"], stdout=subprocess.DEVNULL, check=True)
     return time.perf_counter() - start
@@ -188,7 +187,7 @@ def time_help() -> float:
 def print_model(
     name: str, bank: BenchmarkModel, days: int, measured: dict[str, EngineTiming], exact: dict[str, float]
 ) -> None:
-    """Print speeds, then what the engines tell."""
+    """Print each engine's speed and estimated metrics for one model."""
     print(f"\n{TITLES[name]}: {days} days of {bank.customers_per_day:,.0f} customers")
     print(f"{'':18}{'customers/s':>14}{'steps/s':>12}{'median s':>10}   journeysim is")
     fastest = measured["journeysim"].customers_per_s
@@ -208,7 +207,7 @@ def print_model(
 
 
 def _build_model_document(measured: dict[str, EngineTiming]) -> dict[str, Any]:
-    """What each engine took for a model, as it is kept."""
+    """Return each engine's results for one model as a dictionary for the JSON file."""
     fastest = measured["journeysim"].customers_per_s
     return {
         engine: {

@@ -1,4 +1,4 @@
-"""Whether engines tell the same waits: means over customers with their errors over days."""
+"""Statistical check that different engines produce the same waits and abandonment rates."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import polars as pl
 from scipy.special import ndtr, stdtrit
 
 TAIL_PROBABILITY = float(ndtr(-3.5))
-"""How often luck alone may bring about a gap so wide, to each side: one time in four thousand."""
+"""One-sided significance level of each comparison: about 1 in 4,000."""
 
 
 @dataclass(frozen=True)
 class RatioEstimate:
-    """A mean over customers and its standard error from so many independent days."""
+    """A mean per customer, with its standard error estimated from independent days."""
 
     mean: float
     standard_error: float
@@ -24,16 +24,16 @@ class RatioEstimate:
 
     @property
     def half_width(self) -> float:
-        """Half the 95% confidence interval."""
+        """Half-width of the 95% confidence interval."""
         return _t_critical_value(self.days, 0.025) * self.standard_error
 
 
 def estimate_metrics(steps: pl.DataFrame) -> dict[str, RatioEstimate]:
-    """Estimate the mean wait and the share that gave up, by touchpoint and segment.
+    """Estimate the mean wait and the abandonment rate for each touchpoint and segment.
 
     Parameters
     ----------
-    steps : columns of `bench.models.STEPS_SCHEMA`; days numbered through all repeats.
+    steps : table with the columns of `bench.models.STEPS_SCHEMA`. Day numbers must be unique across repeats.
     """
     until = pl.coalesce("started_min", "ended_min")
     daily = steps.group_by("touchpoint", "segment", "day").agg(
@@ -52,7 +52,7 @@ def estimate_metrics(steps: pl.DataFrame) -> dict[str, RatioEstimate]:
 
 
 def estimate_ratio(sums: np.ndarray, counts: np.ndarray) -> RatioEstimate:
-    """Ratio of sums over days, its error by the delta method; inputs of shape (days,)."""
+    """Estimate a ratio of daily totals, shape (days,), with its delta-method standard error."""
     mean = float(sums.sum() / counts.sum())
     residuals = sums - mean * counts
     error = math.sqrt(float(residuals @ residuals) * sums.size / (sums.size - 1)) / float(counts.sum())
@@ -62,7 +62,7 @@ def estimate_ratio(sums: np.ndarray, counts: np.ndarray) -> RatioEstimate:
 def find_disagreements(
     by_engine: Mapping[str, Mapping[str, RatioEstimate]], truth: Mapping[str, float]
 ) -> list[str]:
-    """Say where an engine differs from the first, or from an exact value, by more than luck explains."""
+    """List the metrics on which an engine differs significantly from the first engine or from theory."""
     engines = list(by_engine)
     reference = by_engine[engines[0]]
     differences = []
@@ -89,5 +89,5 @@ def find_disagreements(
 
 
 def _t_critical_value(days: int, tail_probability: float) -> float:
-    """Standard errors that a mean of so many days exceeds with probability ``tail_probability``, by Student's t."""
+    """Return the one-sided critical value of Student's t distribution for a mean over ``days`` days."""
     return float(stdtrit(days - 1, 1.0 - tail_probability))

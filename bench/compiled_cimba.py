@@ -1,6 +1,7 @@
-"""Model B on cimba, a C engine for models that Numba compiles; customers are only counted, not kept.
+"""Benchmark model B written for cimba, a C simulation engine whose models are compiled by Numba.
 
-A command of its own, ``python -m bench.compiled_cimba DAYS``: beside journeysim's functions Numba refuses it.
+The model counts customers but does not record their steps. Run it in a separate process, as
+``python -m bench.compiled_cimba DAYS``: Numba fails to compile it alongside journeysim's functions.
 """
 
 import sys
@@ -11,7 +12,7 @@ import numpy as np
 
 from bench.models import load_model
 
-# Numba reads these once, when it compiles.
+# Numba reads these constants once, at compile time.
 BANK = load_model("b")
 UNTIL = np.array([until for until, _ in BANK.arrivals_until])
 PER_MIN = np.array([per_min for _, per_min in BANK.arrivals_until])
@@ -26,7 +27,7 @@ TO_KIOSK, TO_ADVISER = BANK.routing["greeter"]["kiosk"], BANK.routing["kiosk"]["
 
 
 class Customer(cb.Model):
-    """One visit: greeter, kiosk or teller, perhaps an adviser; gives up when patience ends."""
+    """A customer who visits the greeter, a kiosk or teller, and possibly an adviser, and can renege."""
 
     branch: cb.Ref["Branch"]
     priority: int
@@ -67,7 +68,7 @@ class Customer(cb.Model):
 
 
 class Branch(cb.Model):
-    """The branch on one day."""
+    """The resources and the arrival process of the branch for one day."""
 
     greeters: cb.Resource = cb.Resource(capacity=BANK.servers["greeter"])
     kiosks: cb.Resource = cb.Resource(capacity=BANK.servers["kiosk"])
@@ -95,7 +96,7 @@ class Branch(cb.Model):
 
 
 def measure_throughput(days: int) -> tuple[float, float]:
-    """Customers a second of processor time on one core, compiled before, and the share that is served."""
+    """Return customers per CPU second on one core, excluding compilation, and the fraction served."""
     model = Branch()
 
     def run(seed: int) -> tuple[int, int]:

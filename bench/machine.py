@@ -1,4 +1,4 @@
-"""What the numbers were measured on: processor and versions, nothing that names a host or a person."""
+"""Description of the benchmark machine and package versions, without host or user names."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ PACKAGES = ("journeysim", "simpy", "ciw", "numpy", "polars", "numba", "pydantic"
 
 
 def get_processor_name() -> str:
-    """Model of the processor, as the system tells it."""
+    """Return the processor's model name as reported by the operating system."""
     listing = Path("/proc/cpuinfo")
     if listing.exists():
         model = re.search(r"^model name\s*:\s*(.+)$", listing.read_text(), re.MULTILINE)
@@ -28,14 +28,14 @@ def get_processor_name() -> str:
 
 
 def get_load_average() -> float:
-    """Programs that have lately competed for the processor, on average over a minute; NaN where untold."""
+    """Return the system's 1-minute load average, or NaN if it is not available."""
     return os.getloadavg()[0] if hasattr(os, "getloadavg") else math.nan
 
 
 def get_peak_memory_mb() -> float:
-    """Most memory that this process has held, MB.
+    """Return the peak resident memory of this process, in MB.
 
-    Linux tells a program what its parent held before it, in ``ru_maxrss``; ``VmHWM`` is the program's own.
+    On Linux, ``ru_maxrss`` includes the peak inherited from the parent process, so ``VmHWM`` is used instead.
     """
     status = Path("/proc/self/status")
     if status.exists():
@@ -46,7 +46,7 @@ def get_peak_memory_mb() -> float:
 
 
 def describe_machine() -> dict[str, object]:
-    """Tell processor, cores, system, Python and package versions."""
+    """Return the processor, number of cores, operating system, and Python and package versions."""
     return {
         "processor": get_processor_name(),
         "cores": os.cpu_count(),
@@ -57,6 +57,6 @@ def describe_machine() -> dict[str, object]:
 
 
 def make_results_file_name(date: str) -> str:
-    """Name of the file of a day's results: ``2027-01-04-intel-xeon-processor-2-cores.json``."""
+    """Return the name of a results file, such as ``2027-01-04-intel-xeon-processor-2-cores.json``."""
     name = re.sub(r"\((r|tm)\)", "", f"{get_processor_name()} {os.cpu_count()} cores", flags=re.IGNORECASE)
     return f"{date}-{re.sub(r'[^a-z0-9]+', '-', name.lower()).strip('-')}.json"

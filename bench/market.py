@@ -1,4 +1,4 @@
-"""The market at growing sizes: a year of branch days, every visit simulated, in one process."""
+"""Benchmark of a market at several sizes: 12 months in one process, with every visit simulated."""
 
 from __future__ import annotations
 
@@ -28,27 +28,28 @@ MAP = Path(__file__).parents[1] / "journeys" / "measured-branch.yaml"
 SIZES = (10_000, 100_000, 1_000_000)
 OUR_SHARE = 0.35
 MAP_CUSTOMERS = 12_000
-"""The map's arrivals are those of a branch with so many customers."""
+"""Number of customers of the branch that the map's arrival rates describe."""
 MONTHS = 12
 MIN_PERSON_YEARS = 300_000
-"""At least so many are measured: a small market's year is over before memory has been touched once."""
+"""Minimum number of person-years to simulate. One year of a small market is too short to time reliably."""
 
 
 @dataclass(frozen=True)
 class MarketTiming:
-    """What years of a market took, burn-ins apart.
+    """Run time and memory use of a market simulation, with the warm-up timed separately.
 
     Attributes
     ----------
-    people, branches : in the market, and of our bank.
-    years : how many, each a replication of its own.
-    visits : of all banks' customers; ours are simulated step by step.
-    own_visits : ours.
-    seconds : of the horizon.
-    engine_s : of them in the days of our branches, scores included.
-    visits_s : of them in the market's own work on visits: who comes, scores of rivals, opinions, talk.
-    before_s : networks, pasts and months of burn-in before the horizons.
-    peak_mb : most memory that the process held.
+    people, branches : number of people in the market, and number of our bank's branches.
+    years : number of simulated years. Each year is a separate replication.
+    visits : visits to all banks.
+    own_visits : visits to our bank, which are simulated step by step.
+    seconds : time spent simulating the horizon.
+    engine_s : part of ``seconds`` spent simulating and scoring our branch days.
+    visits_s : part of ``seconds`` spent on the market's own processing of visits: sampling visitors, scoring
+        visits to rivals, satisfaction and word of mouth.
+    before_s : time spent before the horizon, on the network, customer histories and warm-up months.
+    peak_mb : peak memory of the process.
     """
 
     people: int
@@ -64,29 +65,29 @@ class MarketTiming:
 
     @property
     def months_s(self) -> float:
-        """Seconds of the months' ends: hearing, leaving, choosing, records."""
+        """Seconds spent on month-end updates: reputation, churn, choice of bank and recording."""
         return self.seconds - self.engine_s - self.visits_s
 
     @property
     def customer_months_per_s(self) -> float:
-        """Customers of all banks, times months, a second of the months' ends."""
+        """Customer-months of all banks simulated per second of month-end updates."""
         return self.people * MONTHS * self.years / self.months_s
 
     @property
     def visits_per_s(self) -> float:
-        """Visits to all banks a second of the market's own work on them."""
+        """Visits to all banks processed per second of ``visits_s``."""
         return self.visits / self.visits_s
 
 
 def measure_market(people: int) -> MarketTiming:
-    """Measure in a process of its own, without the peers that are measured beside it."""
+    """Time a market of the given size in a separate process, isolated from the other simulators."""
     command = [sys.executable, "-m", "bench.market", str(people)]
     done = subprocess.run(command, cwd=MAP.parents[1], capture_output=True, text=True, check=True)
     return MarketTiming(**json.loads(done.stdout))
 
 
 def build_market(people: int) -> MarketOption:
-    """A market with as many branches as its customers fill."""
+    """Build a market of the given size, with enough branches for our bank's customers."""
     customers = round(people * OUR_SHARE)
     count = max(round(customers / MAP_CUSTOMERS), 1)
     scale = customers / count / MAP_CUSTOMERS
@@ -141,31 +142,31 @@ def _measure(people: int) -> MarketTiming:
 
 
 class _Stopwatch:
-    """Seconds in the horizons, and of them by kind of work."""
+    """Timer for the simulated horizon, in total and by kind of work."""
 
     def __init__(self) -> None:
         self.seconds = dict.fromkeys(("horizon", "engine", "visits"), 0.0)
         self._started: float | None = None
 
     def start(self) -> None:
-        """Let a horizon begin."""
+        """Start timing a horizon."""
         self._started = time.perf_counter()
 
     def stop(self) -> None:
-        """Let it end."""
+        """Stop timing the horizon and add its duration to the total."""
         assert self._started is not None
         self.seconds["horizon"] += time.perf_counter() - self._started
         self._started = None
 
     def add(self, kind: str, seconds: float) -> None:
-        """Note work, which counts in a horizon alone."""
+        """Add time to one kind of work, but only while a horizon is being timed."""
         if self._started is not None:
             self.seconds[kind] += seconds
 
 
 @contextmanager
 def _instrument(clock: _Stopwatch) -> Iterator[None]:
-    """Note when the days of a branch are simulated and scored, and when visits are worked on."""
+    """Temporarily wrap the market's functions with timers for branch days and visit processing."""
 
     def timed(kind: str, call: Any) -> Any:
         def inner(*args: Any, **kwargs: Any) -> Any:
@@ -208,7 +209,7 @@ def _instrument(clock: _Stopwatch) -> Iterator[None]:
 
 
 def print_markets(markets: list[MarketTiming]) -> None:
-    """Print one line for each size."""
+    """Print the timings of each market size."""
     print("\nMarket: years of branch days, every visit simulated, one process; start and burn-in apart")
     print(
         f"{'people':>10}{'branches':>9}{'years':>6}{'our visits':>12}{'seconds':>9}{'branches':>10}"

@@ -1,4 +1,4 @@
-"""The two models, read from their maps, so that every engine simulates the same numbers."""
+"""The two benchmark models, read from journey maps so that all engines use the same parameters."""
 
 from __future__ import annotations
 
@@ -22,29 +22,32 @@ STEPS_SCHEMA = {
     "ended_min": pl.Float64,
     "outcome": pl.String,
 }
-"""What every engine tells of a step; ``started_min`` is null for who gave up, outcome served or reneged."""
+"""Columns that every engine returns for each step.
+
+``outcome`` is served or reneged. ``started_min`` is null for customers who reneged.
+"""
 
 
 @dataclass(frozen=True)
 class BenchmarkModel:
-    """A model's parameters as a textbook would name them; all times in minutes, opening is minute 0."""
+    """Parameters of a benchmark queueing model, with all times in minutes after opening."""
 
     journey: Journey
     opening_min: int
     open_for_min: int
     arrivals_until: tuple[tuple[float, float], ...]
-    """(minute until which it holds, arrivals per minute), in order."""
+    """Piecewise-constant arrival rate, as (end minute, arrivals per minute) in time order."""
     share: dict[str, float]
     priority: dict[str, int]
     patience_mean_min: dict[str, float | None]
     service_mean_min: dict[str, float]
     servers: dict[str, int]
     routing: dict[str, dict[str, float]]
-    """Probability of going on to another touchpoint; the rest leave."""
+    """Routing probabilities from each touchpoint to the next. The remaining customers leave."""
 
     @property
     def customers_per_day(self) -> float:
-        """Expected customers a day."""
+        """Expected number of customers per day."""
         customers, before = 0.0, 0.0
         for until, per_min in self.arrivals_until:
             customers += (until - before) * per_min
@@ -53,7 +56,10 @@ class BenchmarkModel:
 
 
 def load_model(name: str) -> BenchmarkModel:
-    """Read ``model_<name>.yaml``: exponential everything, one group for each touchpoint, one need."""
+    """Load the benchmark model in ``model_<name>.yaml``.
+
+    The map must have only exponential distributions, one staff group per touchpoint and a single need.
+    """
     journey = load_journey(FOLDER / f"model_{name}.yaml")
     hours = journey.hours_on(MONDAY)
     assert hours is not None

@@ -49,5 +49,5 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
 
 
 if __name__ == "__main__":
-    gc.set_threshold(500_000)  # as the command does
+    gc.set_threshold(500_000)  # as in the journeysim command
     print(json.dumps(sample_differences(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))))

@@ -1,4 +1,4 @@
-"""journeysim on the same models: the whole way from the map to its table of steps and its metrics' sums."""
+"""Adapter that runs the benchmark models on journeysim, from the map to the steps and metrics."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ TARGET_WAIT_MIN = 10.0
 
 
 def run(bank: BenchmarkModel, days: int, seed: int, engine: str = "auto") -> pl.DataFrame:
-    """Simulate so many days that open empty and serve all who came; one row a step."""
+    """Simulate days that start empty and run until the last customer leaves; return one row per step."""
     calendar = list_open_days(bank.journey, date(2027, 1, 4), days)
     result = simulate_replication(
         bank.journey,

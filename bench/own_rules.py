@@ -1,4 +1,4 @@
-"""How much longer the simulation takes with an analyst's own rules."""
+"""Benchmark of the slowdown caused by custom rules."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ DAYS = 60
 
 
 class EveryServiceRule(OwnRules):
-    """Asked at every service, and leaves it to the map."""
+    """A custom rule that is called at every service and changes nothing."""
 
     def service_min(self, visit: VisitSoFar, touchpoint: str) -> None:
-        """Say nothing."""
+        """Return None, so that the map's service time applies."""
 
 
 class OneTouchpointRule(EveryServiceRule):
-    """Likewise where a quarter of the customers come."""
+    """A custom rule that is called only at the adviser, which about 25% of customers visit."""
 
     asked_at = ("adviser",)
 
 
 @dataclass(frozen=True)
 class RuleOverhead:
-    """Processor time with a rule, in multiples of that without, and how many these may be."""
+    """Ratio of CPU time with a custom rule to CPU time without it, and the largest acceptable ratio."""
 
     what: str
     times: float
@@ -37,7 +37,7 @@ class RuleOverhead:
 
 
 def measure_rules(bank: BenchmarkModel, repeats: int = 9) -> list[RuleOverhead]:
-    """Measure model B with a rule at every service, and with one at a single touchpoint."""
+    """Measure the overhead on model B of a rule at every service and of a rule at one touchpoint."""
     _time_replication(bank, EveryServiceRule())
 
     def measure_ratio(rules: OwnRules) -> float:
@@ -52,7 +52,7 @@ def measure_rules(bank: BenchmarkModel, repeats: int = 9) -> list[RuleOverhead]:
 
 
 def print_rules(measured: list[RuleOverhead]) -> None:
-    """Print each ratio, and MISSED beside those that are too high."""
+    """Print the overhead of each rule, marking those above their limit as MISSED."""
     print(f"\nOwn rules{'times as long':>51}{'at most':>9}")
     for rule in measured:
         verdict = "" if rule.times <= rule.most else "   MISSED"

@@ -1,7 +1,8 @@
-"""The precision of NPV differences per CPU second, beside the last release: ``python -m bench.precision``.
+"""Benchmark of the precision of NPV differences per CPU second, compared with the last release.
 
-It measures the Monte Carlo noise, CPU times and the main example's first answer under ten seeds, keeps
-the results and rewrites docs/explanation/speed.md. It fails if a requirement is missed.
+``python -m bench.precision`` measures the Monte Carlo noise, CPU times and the main example's first answer
+for 10 seeds, saves the results and regenerates docs/explanation/speed.md. It fails if a requirement is not
+met.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ class MonteCarloNoise:
 
     @classmethod
     def from_samples(cls, differences: list[list[float]], cpu_s: float) -> MonteCarloNoise:
-        """Summarise differences by parameter sample, then seed."""
+        """Estimate the noise from NPV differences indexed by parameter sample and then by seed."""
         variance = np.var(differences, axis=1, ddof=1).mean()
         return cls(round(float(np.mean(differences))), round(float(np.sqrt(variance))), round(cpu_s, 3))
 
@@ -137,7 +138,7 @@ def print_noise(noise: list[dict[str, Any]]) -> None:
 
 
 def find_failures(results: dict[str, Any]) -> list[str]:
-    """Describe the slowdowns and the missed requirements in some results."""
+    """List the slowdowns and unmet precision requirements in the benchmark results."""
     failures = find_slowdowns([PairedTiming(**pair) for pair in results["pairs"]])
     for row in find_noisy_options(results):
         failures.append(f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MAX_SD:,}")
@@ -150,7 +151,10 @@ def find_failures(results: dict[str, Any]) -> list[str]:
 
 
 def compare_with_release(revision: str, folder: Path | None, *, only_main_run: bool = False) -> list[str]:
-    """Measure, print and keep the results in a folder, if there is one; return the failures."""
+    """Compare this checkout with a release, print the results and return the failures.
+
+    The results are also saved in ``folder``, unless it is None.
+    """
     results = measure_precision(revision, only_main_run=only_main_run)
     if folder is not None:
         path = folder / speed_page.RELEASE_RESULTS_FOLDER / machine.make_results_file_name(results["date"])

@@ -1,4 +1,4 @@
-"""How long ``journeysim fit`` takes for logs of two sizes, beside polars reading and sorting the same."""
+"""Benchmark of ``journeysim fit`` on ticket logs of two sizes, compared with a polars read and sort."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from bench.targets import measure_cpu_time
 
 ROWS = (250_000, 1_250_000)
 MAX_TIME_RATIO = 5
-"""Times as long as the smallest log that one with five times the rows may take."""
+"""Largest acceptable increase in run time for a log with 5 times as many rows."""
 MAX_MEMORY_MB = 4000
 _COUNTERS = 28
 _TICKETS_PER_DAY = 1600
@@ -23,14 +23,14 @@ _READ_AND_SORT = "import polars, sys; polars.read_csv(sys.argv[1], try_parse_dat
 
 @dataclass(frozen=True)
 class FitTiming:
-    """What a log took.
+    """CPU time and memory needed to fit a map to one ticket log.
 
     Attributes
     ----------
-    rows : tickets in it.
-    seconds : of processor time for ``journeysim fit``.
-    polars_s : the same for polars alone, to read and sort the file.
-    peak_mb : most memory of ``fit``.
+    rows : number of tickets in the log.
+    seconds : CPU time of ``journeysim fit``.
+    polars_s : CPU time that polars needs to read and sort the same file.
+    peak_mb : peak memory of ``journeysim fit``.
     """
 
     rows: int
@@ -40,7 +40,7 @@ class FitTiming:
 
 
 def measure_fits(sizes: list[int]) -> list[FitTiming]:
-    """Measure logs of several sizes, each in processes of its own."""
+    """Time ``journeysim fit`` on logs of the given sizes, each in a separate process."""
     fits = []
     for rows in sizes:
         with tempfile.TemporaryDirectory() as folder:
@@ -54,7 +54,7 @@ def measure_fits(sizes: list[int]) -> list[FitTiming]:
 
 
 def print_fits(fits: list[FitTiming]) -> None:
-    """Print each log, and MISSED beside those that take too long or too much memory."""
+    """Print the timing of each log, marking those over the time or memory limit as MISSED."""
     print(f"\nA map of a log{'processor s':>19}{'x polars':>10}{'x first':>9}{'at most':>9}{'peak MB':>9}")
     for fitted in fits:
         ratio, max_ratio = fitted.seconds / fits[0].seconds, MAX_TIME_RATIO / 5 * fitted.rows / fits[0].rows
@@ -66,7 +66,7 @@ def print_fits(fits: list[FitTiming]) -> None:
 
 
 def generate_tickets(rows: int) -> pl.DataFrame:
-    """Tickets of a busy branch from 9 to 17 o'clock; everybody is served in turn by whoever is free first."""
+    """Generate the ticket log of a busy first-come, first-served branch open from 09:00 to 17:00."""
     rng = np.random.default_rng(1)
     days = -(-rows // _TICKETS_PER_DAY)
     arrived = np.sort(rng.uniform(9 * 3600, 17 * 3600, (days, _TICKETS_PER_DAY)), axis=1)
@@ -74,7 +74,7 @@ def generate_tickets(rows: int) -> pl.DataFrame:
     service = rng.lognormal(np.log(np.where(is_advice, 850, 210)), 0.5)
     started, counter = np.empty_like(arrived), np.empty(arrived.shape, np.int64)
     free, every = np.zeros((days, _COUNTERS)), np.arange(days)
-    for turn in range(_TICKETS_PER_DAY):  # of all days at once
+    for turn in range(_TICKETS_PER_DAY):  # vectorised over days
         counter[:, turn] = free.argmin(axis=1)
         started[:, turn] = np.maximum(arrived[:, turn], free[every, counter[:, turn]])
         free[every, counter[:, turn]] = started[:, turn] + service[:, turn]

@@ -1,7 +1,7 @@
-"""Slowdowns, found by running the same commands with this checkout and with the last release.
+"""Detection of performance regressions, by timing commands in this checkout and in the last release.
 
-Ratios to textbook SimPy differ between machines, and a machine's speed changes from minute to minute. So both
-versions run at the same time on the same core, and their CPU times are compared.
+Ratios to textbook SimPy differ between machines, and a machine's speed changes from minute to minute. Both
+versions therefore run at the same time on the same core, and their CPU times are compared.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class PairedTiming:
 
 @contextmanager
 def check_out(revision: str) -> Iterator[Path]:
-    """Yield a temporary copy of a Git revision, after compiling both versions so that this is not timed."""
+    """Yield a temporary copy of a Git revision, compiling both versions first to keep timings fair."""
     archive = subprocess.run(["git", "archive", revision], cwd=ROOT, capture_output=True, check=False)
     if archive.returncode:
         sys.exit(f"The revision {revision} is not in this repository; name another with --release.")
@@ -96,9 +96,9 @@ def run_pair(arguments: Sequence[str], release: Path) -> tuple[ProcessResult, Pr
 
 
 def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[PairedTiming]:
-    """Time whole commands with both versions, on the release's input files."""
+    """Time complete commands in this checkout and in the release, using the release's input files."""
     days = release / "days.yaml"
-    # With an option of its own, the command does not also simulate its own suggestions.
+    # Naming an option stops the command from also simulating its suggested options.
     days.write_text(
         "scenario: B\njourney: bench/model_b.yaml\nreplications: 1\ndays: 3000\noptions: {As it is: {}}\n"
     )
@@ -124,7 +124,7 @@ def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[PairedT
 
 
 def find_slowdowns(pairs: Sequence[PairedTiming]) -> list[str]:
-    """Describe the commands that take clearly longer than with the release."""
+    """List the commands that are slower than in the release by more than `TOLERANCE`."""
     return [f"{pair.what}: {pair.ratio:.2f} times the release" for pair in pairs if pair.ratio > TOLERANCE]
 
 

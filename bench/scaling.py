@@ -1,6 +1,6 @@
-"""Whether work grows as its size does: processor time for some size, and for eight times as much.
+"""Check that CPU time grows roughly linearly, by timing each task at one size and at 8 times that size.
 
-A loop within a loop takes 64 times as long, and one that looks things up in a list comes near to that.
+A quadratic algorithm, such as a nested loop or repeated searches of a list, takes up to 64 times as long.
 """
 
 from __future__ import annotations
@@ -20,18 +20,18 @@ from journeysim.market.projection.replication import project_options
 
 SCALE_FACTOR = 8
 MAX_TIME_RATIO = 16.0
-"""Times as long as the smaller size that the larger one may take."""
+"""Largest acceptable ratio of the CPU times at the larger and the smaller size."""
 
 
 @dataclass(frozen=True)
 class ScalingTiming:
-    """Processor time of a size, and of `SCALE_FACTOR` as much.
+    """CPU time of a task at one size and at `SCALE_FACTOR` times that size.
 
     Attributes
     ----------
-    what : of which there is more.
-    size : the smaller one.
-    seconds, seconds_of_more : of both.
+    what : the quantity that is scaled.
+    size : the smaller size.
+    seconds, seconds_of_more : CPU time at the smaller and at the larger size.
     """
 
     what: str
@@ -41,12 +41,15 @@ class ScalingTiming:
 
     @property
     def ratio(self) -> float:
-        """How many times as long more takes."""
+        """CPU time at the larger size divided by CPU time at the smaller size."""
         return self.seconds_of_more / self.seconds
 
 
 def measure_scaling(fraction: float = 1.0) -> list[ScalingTiming]:
-    """Measure each kind of size; ``fraction`` of the usual ones, for tests."""
+    """Measure how CPU time grows with days, replications, people, touchpoints and log rows.
+
+    ``fraction`` scales down the default sizes, for tests.
+    """
     sizes: dict[str, tuple[Callable[[int], object], int]] = {
         "days": (lambda days: _run_days(days=days), 600),
         "replications": (lambda replications: _run_days(replications=replications), 50),
@@ -64,7 +67,7 @@ def measure_scaling(fraction: float = 1.0) -> list[ScalingTiming]:
 
 
 def print_scaling(measured: list[ScalingTiming]) -> None:
-    """Print each size, and MISSED beside those that take too long."""
+    """Print the growth in CPU time of each task, marking excessive growth as MISSED."""
     print(f"\n{SCALE_FACTOR} times as much{'from':>14}{'seconds':>9}{'of more':>9}{'times':>7}{'at most':>9}")
     for scaled in measured:
         verdict = "" if scaled.ratio <= MAX_TIME_RATIO else "   MISSED"
@@ -75,8 +78,8 @@ def print_scaling(measured: list[ScalingTiming]) -> None:
 
 
 def _measure_growth(what: str, work: Callable[[int], object], size: int) -> ScalingTiming:
-    work(size)  # what is only done once
-    # The smaller one twice, as it is the one that noise changes more.
+    work(size)  # exclude one-off setup costs
+    # Time the smaller size twice, because noise affects it more.
     seconds = min(_time_work(work, size) for _ in range(2))
     return ScalingTiming(what, size, seconds, _time_work(work, SCALE_FACTOR * size))
 
@@ -97,7 +100,7 @@ def _project_market(people: int) -> object:
 
 
 def _run_touchpoints(count: int) -> object:
-    """Days on which everybody passes so many touchpoints, each with somebody who serves there."""
+    """Simulate 100 days in which every customer visits ``count`` staffed touchpoints."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "map.yaml"
         path.write_text("\n".join(_generate_map_lines(count)), encoding="utf-8")
@@ -121,7 +124,7 @@ def _generate_map_lines(count: int) -> Iterator[str]:
 
 
 def _make_fit_task(folder: Path) -> Callable[[int], object]:
-    """Makes maps of logs, which lie there ready."""
+    """Return a function that fits a map to a log of a given size, generating each log only once."""
 
     def fit_log(rows: int) -> object:
         log = folder / f"{rows}.csv"

@@ -1,6 +1,6 @@
-"""What a branch day is held to, in multiples of what textbook SimPy does on the same machine.
+"""Speed targets for simulating a branch, expressed relative to textbook SimPy on the same machine.
 
-All of it in processor time of one core, so that neither a slow nor a busy machine changes the verdict much.
+Speeds are measured in CPU time on one core, so a slow or busy machine has little effect on the outcome.
 """
 
 from __future__ import annotations
@@ -29,13 +29,13 @@ DAYS_PER_REPLICATION = 20
 
 @dataclass(frozen=True)
 class SpeedTarget:
-    """A speed, and the one that is wanted.
+    """A measured speed and its target.
 
     Attributes
     ----------
-    customers_per_s : a second of processor time.
-    times : that, as a multiple of textbook SimPy's.
-    wanted : the least multiple.
+    customers_per_s : customers simulated per CPU second.
+    times : the speed as a multiple of textbook SimPy's.
+    wanted : the smallest acceptable multiple.
     """
 
     what: str
@@ -45,20 +45,20 @@ class SpeedTarget:
 
     @property
     def is_met(self) -> bool:
-        """Whether it is as fast as wanted."""
+        """Whether the measured speed reaches the target."""
         return self.times >= self.wanted
 
 
 @dataclass(frozen=True)
 class RunTiming:
-    """What a whole run takes, and what it may take at most.
+    """The run time of a complete command and its limit.
 
     Attributes
     ----------
-    seconds : of processor time; by the clock where somebody waits for two cores.
-    customers : whom textbook SimPy simulates in that time.
-    most : how many that may be.
-    peak_mb : most memory of its largest process.
+    seconds : CPU time, or wall-clock time for a run on two cores.
+    customers : number of customers that textbook SimPy simulates in the same time.
+    most : the largest acceptable value of ``customers``.
+    peak_mb : peak memory of the largest process.
     """
 
     what: str
@@ -69,12 +69,12 @@ class RunTiming:
 
     @property
     def is_met(self) -> bool:
-        """Whether it is as quick as wanted."""
+        """Whether the run time is within its limit."""
         return self.customers <= self.most
 
 
 def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
-    """Measure the main scenario, the first run after an installation, and a city of a million people."""
+    """Time the main scenario, a city of 1 million people, and the first run after installation."""
     textbook = _measure_best_rate(
         lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
     )
@@ -90,7 +90,7 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
             ("100 branches, 1,000,000 people, 12 months", city_s, 2_000_000, city_mb),
         )
     ]
-    # A difference of two times, so that noise weighs more.
+    # Take the best of 5 runs, because a difference of two times is sensitive to noise.
     first, warm = [], []
     for _ in range(5):
         with tempfile.TemporaryDirectory() as nothing_compiled:
@@ -103,7 +103,7 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
 
 
 def print_runs(runs: list[RunTiming]) -> None:
-    """Print each run, and MISSED beside those that take too long."""
+    """Print the time of each run, marking those over their limit as MISSED."""
     print(f"\nWhole runs{'processor s':>51}{'SimPy customers':>17}{'at most':>12}{'peak MB':>9}")
     for run in runs:
         verdict = "" if run.is_met else "   MISSED"
@@ -113,7 +113,7 @@ def print_runs(runs: list[RunTiming]) -> None:
 
 
 def _time_answers() -> tuple[float, float, float]:
-    """Seconds until a terminal shows the first answer to the main scenario, and the last; peak memory, MB."""
+    """Return the seconds to the main scenario's first and final answers, and the peak memory in MB."""
     import pty
 
     controller, terminal = pty.openpty()
@@ -127,7 +127,7 @@ def _time_answers() -> tuple[float, float, float]:
             env=os.environ | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
         )
         os.close(terminal)
-        with contextlib.suppress(OSError):  # as it ends
+        with contextlib.suppress(OSError):  # raised when the process exits
             while read := os.read(controller, 1 << 16):
                 shown = shown[-100:] + read
                 if first_s is None and b"First answer" in shown:
@@ -141,14 +141,14 @@ def _time_answers() -> tuple[float, float, float]:
 
 
 def _time_command(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
-    """Processor time and memory of a ``journeysim`` command that keeps its run; see `measure_cpu_time`."""
+    """Return the CPU seconds and peak memory (MB) of a ``journeysim`` command that saves its run."""
     with tempfile.TemporaryDirectory() as folder:
         command = [sys.executable, "-m", "journeysim", *arguments, "--out", folder]
         return measure_cpu_time(command, environment)
 
 
 def measure_cpu_time(command: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
-    """Processor time of a command and its workers, seconds, and the peak memory of one, MB."""
+    """Return the CPU seconds of a command and its workers, and the largest peak memory in MB."""
     script = (
         "import resource as r, subprocess as s, sys; s.run(sys.argv[1:], check=True, stdout=s.DEVNULL);"
         "used = r.getrusage(r.RUSAGE_CHILDREN); print(used.ru_utime + used.ru_stime, used.ru_maxrss)"
@@ -166,11 +166,12 @@ def measure_cpu_time(command: list[str], environment: dict[str, str] | None = No
 
 
 def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
-    """Measure model B in several ways.
+    """Measure the speed of the engines, the command line and `what_if` against their targets.
 
     Parameters
     ----------
-    days : that the whole command simulates; with steps, which fill the memory, a fifth.
+    days : number of days that the command simulates. With ``--steps`` it simulates 20% as many, to limit
+        memory use.
     """
     textbook = _measure_best_rate(
         lambda: textbook_simpy.run(bank, DAYS // 10, 1), bank.customers_per_day * DAYS / 10
@@ -200,7 +201,7 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
 
 
 def print_targets(targets: list[SpeedTarget]) -> None:
-    """Print each speed, and MISSED beside those that are too slow."""
+    """Print each measured speed, marking those below their target as MISSED."""
     print(f"\nModel B on one core{'customers/s':>41}{'x SimPy':>10}{'target':>9}")
     for target in targets:
         verdict = "" if target.is_met else "   MISSED"
@@ -210,7 +211,7 @@ def print_targets(targets: list[SpeedTarget]) -> None:
 
 
 def _measure_best_rate(run: Callable[[], object], customers: float, repeats: int = 3) -> float:
-    """Customers a second of the quickest of several runs; the first only warms up."""
+    """Return the customers per CPU second of the fastest of several runs, after one untimed run."""
     run()
     taken = []
     for _ in range(repeats):
@@ -221,7 +222,10 @@ def _measure_best_rate(run: Callable[[], object], customers: float, repeats: int
 
 
 def measure_engine_rate(bank: BenchmarkModel, repeats: int = 3) -> float:
-    """Customers a second of luck, engine and totals; as in a run, replications share the open days."""
+    """Return the customers per CPU second for random sampling, simulation and metrics together.
+
+    The list of open days is built once and not timed, because the replications of a run share it.
+    """
     days = list_open_days(bank.journey, date(2027, 1, 4), DAYS)
 
     def replication() -> object:
@@ -233,7 +237,7 @@ def measure_engine_rate(bank: BenchmarkModel, repeats: int = 3) -> float:
 
 
 def _measure_reference_engine(bank: BenchmarkModel, name: str, wanted: float) -> SpeedTarget:
-    """The engine on SimPy, which is written to be read, from the map to its table as textbook SimPy."""
+    """Measure the SimPy reference engine against textbook SimPy, from the map to the table of steps."""
     customers = bank.customers_per_day * DAYS_PER_REPLICATION
     ours, textbook = (
         _measure_best_rate(run, customers)
@@ -246,11 +250,11 @@ def _measure_reference_engine(bank: BenchmarkModel, name: str, wanted: float) ->
 
 
 def _measure_command_rate(bank: BenchmarkModel, days: int, options: list[str]) -> float:
-    """Customers a second of ``journeysim run``, from its start to its end."""
+    """Return the customers per CPU second of ``journeysim run``, including start-up."""
     with tempfile.TemporaryDirectory() as folder:
         scenario = Path(folder) / "scenario.yaml"
         journey = f"journey: {FOLDER / 'model_b.yaml'}"
-        # An option with a name of its own, or the command also simulates two ideas of what to change.
+        # Naming an option stops the command from also simulating two suggested options.
         option = "options: {As it is: {}}"
         scenario.write_text(f"scenario: Model B\n{journey}\ndays: {days}\nreplications: 1\n{option}\n")
         seconds, _ = _time_command(["run", str(scenario), "--jobs", "1", *options])
@@ -258,7 +262,7 @@ def _measure_command_rate(bank: BenchmarkModel, days: int, options: list[str]) -
 
 
 def _measure_what_if_rate(bank: BenchmarkModel, textbook: float) -> tuple[float, float]:
-    """Changed days a second, and in multiples of the time that textbook SimPy takes for 1,000 customers."""
+    """Return one-day what-if runs per CPU second, and per 1,000 customers of textbook SimPy."""
     tellers = iter(range(1, 100))
 
     def ask() -> object:

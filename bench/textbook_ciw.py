@@ -1,4 +1,4 @@
-"""Ciw as its guides write it: one network, a class for each segment, its own records."""
+"""The benchmark models written for Ciw in the style of its guides, with one class per segment."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ OUTCOMES = {"service": "served", "renege": "reneged"}
 
 
 def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:
-    """Simulate so many days that open empty and serve all who came; one row a step."""
+    """Simulate days that start empty and run until the last customer leaves; return one row per step."""
     ciw.seed(seed)
     touchpoints = list(bank.servers)
     steps: list[tuple[object, ...]] = []
     for day in range(days):
-        # A network is built for each day, since Ciw draws the arrivals of changing rates when it is built.
+        # Build a new network each day, because Ciw samples time-varying arrivals when the network is built.
         simulation = ciw.Simulation(build_network(bank))
         simulation.simulate_until_max_time(2.0 * bank.open_for_min)
         steps += [
@@ -37,7 +37,7 @@ def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:
 
 
 def build_network(bank: BenchmarkModel) -> ciw.network.Network:
-    """Describe the model; it stays open for one day's arrivals."""
+    """Build the Ciw network of a benchmark model, with arrivals for one day."""
     service = [ciw.dists.Exponential(1.0 / mean) for mean in bank.service_mean_min.values()]
     moves = [[after.get(name, 0.0) for name in bank.servers] for after in bank.routing.values()]
     never = [None] * (len(service) - 1)
@@ -59,7 +59,7 @@ def build_network(bank: BenchmarkModel) -> ciw.network.Network:
 
 
 def build_arrivals(bank: BenchmarkModel, share: float) -> ciw.dists.Distribution:
-    """Describe the arrivals of one segment."""
+    """Build the time-varying Poisson arrival process of one segment."""
     rates = [share * per_min for _, per_min in bank.arrivals_until]
     ends = [until for until, _ in bank.arrivals_until]
     assert all(before < after for before, after in pairwise([0.0, *ends]))

@@ -1,6 +1,7 @@
-"""SimPy as its tutorials write it: a generator for each customer, ``with``, PriorityResource, AnyOf.
+"""The benchmark models written for SimPy in the style of its tutorials, with a process per customer.
 
-Luck from Python's `random`, the quickest that a tutorial uses; one tuple is noted for each step.
+The models use ``with``, PriorityResource and AnyOf, and record one tuple per step. Random numbers come from
+Python's `random`, the fastest generator that the tutorials use.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ Process = Generator[simpy.Event, Any, None]
 
 
 def run(bank: BenchmarkModel, days: int, seed: int) -> pl.DataFrame:
-    """Simulate so many days that open empty and serve all who came; one row a step."""
+    """Simulate days that start empty and run until the last customer leaves; return one row per step."""
     random.seed(seed)
     customer = impatient_customer if len(bank.servers) > 1 else patient_customer
     kind = simpy.PriorityResource if len(bank.servers) > 1 else simpy.Resource
@@ -41,7 +42,7 @@ def arrivals(
     steps: Steps,
     day: int,
 ) -> Process:
-    """Let customers come by a Poisson process whose rate changes: thinning, as in Law & Kelton."""
+    """Generate customers from a non-homogeneous Poisson process by thinning (Law & Kelton)."""
     highest = max(per_min for _, per_min in bank.arrivals_until)
     segments, shares = list(bank.share), list(bank.share.values())
     while True:
@@ -57,7 +58,7 @@ def arrivals(
 def patient_customer(
     env: simpy.Environment, bank: BenchmarkModel, staff: Staff, steps: Steps, day: int, segment: str
 ) -> Process:
-    """One visit of model A: wait for a teller, be served, leave."""
+    """Simulate one visit in model A: wait for a teller, receive service and leave."""
     joined = env.now
     with staff["teller"].request() as request:
         yield request
@@ -69,7 +70,7 @@ def patient_customer(
 def impatient_customer(
     env: simpy.Environment, bank: BenchmarkModel, staff: Staff, steps: Steps, day: int, segment: str
 ) -> Process:
-    """One visit of model B: touchpoint after touchpoint, giving up where the wait gets too long."""
+    """Simulate one visit in model B, in which the customer can renege at any touchpoint."""
     touchpoint = "greeter"
     patience_mean_min = bank.patience_mean_min[segment]
     assert patience_mean_min is not None
@@ -88,7 +89,7 @@ def impatient_customer(
 
 
 def next_touchpoint(bank: BenchmarkModel, touchpoint: str) -> str:
-    """Draw where a customer goes on to; empty: home."""
+    """Sample the customer's next touchpoint, or return an empty string if the customer leaves."""
     left = random.random()
     for after, probability in bank.routing[touchpoint].items():
         left -= probability

@@ -1,4 +1,4 @@
-"""How quick the trainer's page is: a frame of full branches."""
+"""Benchmark of the time that the trainer's page takes to draw one frame of a crowded branch."""
 
 from __future__ import annotations
 
@@ -24,23 +24,23 @@ from journeysim.market.parameters.presets import default_behaviour
 FRAME_TARGET_MS = 8
 CITY = Path(__file__).parents[1] / "journeys" / "city-branch.yaml"
 BUSY_DAY_CHANGES = {"arrivals.scale": 2.15, "staff.tellers.count": 8, "staff.advisers.count": 4}
-"""Changes with which some 660 people come to the city branch."""
+"""Changes to the city branch that bring about 660 customers a day."""
 BROWSER = Path("/usr/bin/chromium")
 OPENS_MIN, CLOSES_MIN, PLAYBACK_S = 540, 1020, 40
-"""The day that is shown, minutes after midnight, and how long it takes on the wall."""
+"""Start and end of the day shown, in minutes after midnight, and the playback time in seconds."""
 
 _TASK, _FRAME = "ThreadControllerImpl::RunTask", "FireAnimationFrame"
-"""What the browser's trace calls a thread's piece of work, and the page's drawing of a frame."""
+"""Names of the browser's trace events for a thread's task and for an animation frame."""
 
 
 def has_browser() -> bool:
-    """Whether the page can be measured here."""
+    """Return whether Playwright and Chromium are installed."""
     return importlib.util.find_spec("playwright") is not None and BROWSER.exists()
 
 
 @contextmanager
 def _open_page(address: str) -> Iterator[tuple[Any, Any]]:
-    """The browser, and its tab with the page."""
+    """Open a page in Chromium and yield the browser and the tab."""
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
@@ -53,7 +53,7 @@ def _open_page(address: str) -> Iterator[tuple[Any, Any]]:
 
 
 def measure_frames() -> tuple[int, float]:
-    """People of the day, and the median frame's milliseconds of processor time."""
+    """Return the number of customers in the day shown and the median CPU milliseconds per frame."""
     page, people = _build_page()
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "page.html"
@@ -64,9 +64,9 @@ def measure_frames() -> tuple[int, float]:
 
 
 def _record_trace(browser: Any, tab: Any) -> Any:
-    """What the browser did from noon on."""
+    """Start the playback and return the browser's trace events from about noon onwards."""
     tab.keyboard.press(" ")
-    # By then the piles are half full.
+    # By then, the piles of customers who have left are half full.
     tab.wait_for_timeout(1000 * PLAYBACK_S / 3)
     browser.start_tracing(page=tab, categories=["toplevel", "devtools.timeline"])
     tab.wait_for_timeout(1000 * PLAYBACK_S / 4)
@@ -74,23 +74,23 @@ def _record_trace(browser: Any, tab: Any) -> Any:
 
 
 def _compute_frame_times(events: Sequence[Mapping[str, Any]]) -> list[float]:
-    """Milliseconds that the page's main thread works from each frame to the next.
+    """Return the CPU milliseconds that the page's main thread uses between consecutive frames.
 
-    Processor time, so that a busy machine changes little.
+    CPU time is used because it depends little on the machine's load.
     """
     frames = [event for event in events if event["name"] == _FRAME]
     starts = sorted(event["ts"] for event in frames)
     work = [0.0] * (len(starts) + 1)
     for event in events:
-        # A task that the end of the trace cut off has no duration.
+        # A task that was still running when the trace ended has no duration.
         if event["name"] == _TASK and event["tid"] == frames[0]["tid"] and "dur" in event:
             work[bisect(starts, event["ts"] + event["dur"])] += event["tdur"] / 1000
-    # The first and the last are cut off by the trace.
+    # The trace covers the first and last frames only in part.
     return work[1:-1]
 
 
 def _build_page() -> tuple[str, int]:
-    """A lesson of two full days, shown from opening to closing."""
+    """Build a lesson page that plays two busy days in full; return its HTML and the customer count."""
     fewer = {**BUSY_DAY_CHANGES, "staff.tellers.count": 7}
     scenario = journeysim.what_if(load_journey(CITY), {"Full": BUSY_DAY_CHANGES, "Fewer": fewer})
     days = [

@@ -1,12 +1,13 @@
-"""Holds the answers of the shipped scenarios to each other: no run recommends what another rules out.
+"""Check that no run of a shipped scenario recommends an option that another run rules out.
 
-    python tools/answers.py                              # all, with seeds 1 to 5: hours of work
-    python tools/answers.py lunch-hour city --seeds 1 2  # some
+    python tools/answers.py                              # all scenarios, seeds 1 to 5 (takes hours)
+    python tools/answers.py lunch-hour city --seeds 1 2  # selected scenarios and seeds
 
-Every scenario is simulated once a seed, with 32 worlds. They hold the smaller runs, and the same options in
-another order. Runs are kept in runs/answers/: the same command goes on where it stopped, and then only reads
-them. A table says how many of the answers recommend an option and how many rule it out. The exit code is 1 if
-one does both, or if a clear winner is not recommended by all.
+Each scenario is simulated once per seed, with 32 replications. Answers for fewer replications, and for the
+options in reverse order, are derived from those runs. Runs are saved in runs/answers/, so repeating the
+command resumes or reuses them. A table shows how many answers recommend each option and how many rule it out.
+The exit code is 1 if an option is both recommended and ruled out, or if an answer recommends nothing although
+there is a clear winner.
 """
 
 from __future__ import annotations
@@ -30,12 +31,12 @@ REPLICATION_COUNTS = 4, 8, 12, 14, 16, 32
 
 @dataclass(frozen=True)
 class Answer:
-    """What one run says of its options.
+    """The options that one run recommends and rules out.
 
     Parameters
     ----------
-    recommended : names; none or one.
-    ruled_out : names of the options that are said not to pay or not to help.
+    recommended : the name of the recommended option, or an empty set.
+    ruled_out : names of the options that the run says do not pay off or do not help.
     """
 
     recommended: frozenset[str]
@@ -43,7 +44,7 @@ class Answer:
 
 
 def truncate_run(full_run: Run, replications: int, *, reverse: bool = False) -> Run:
-    """The run as it had been with its first worlds alone, or with its options in the opposite order."""
+    """Return a run reduced to its first replications, optionally with its options in reverse order."""
     scenario = full_run.scenario.overridden(replications)
     options = scenario.options[::-1] if reverse else scenario.options
     metrics = full_run.metrics.filter(pl.col("replication") < replications)
@@ -51,7 +52,7 @@ def truncate_run(full_run: Run, replications: int, *, reverse: bool = False) -> 
 
 
 def extract_answer(part: Run) -> Answer:
-    """What a run recommends, and what it rules out: all options where it keeps the baseline."""
+    """Return a run's recommended and ruled-out options; keeping the baseline rules out all others."""
     advice, adviser = recommend_option(part), Adviser(part)
     keeps_baseline = advice.option is None and advice.undecided is None
     ruled_out = {
@@ -64,16 +65,18 @@ def extract_answer(part: Run) -> Answer:
 
 
 def extract_all_answers(full_run: Run) -> Iterator[Answer]:
-    """The answers of all runs that a run of 32 worlds holds."""
+    """Yield a run's answer for each number of replications and for both orders of the options."""
     for replications in REPLICATION_COUNTS:
         for reverse in (False, True):
             yield extract_answer(truncate_run(full_run, replications, reverse=reverse))
 
 
 def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
-    """What is wrong with the answers of a scenario: options both recommended and ruled out, winners left out.
+    """Yield each contradiction among a scenario's answers.
 
-    A clear winner is an option that is ahead in every world of all runs.
+    An option must not be both recommended and ruled out, and every answer must make a recommendation if there
+    is
+    a clear winner: an option that beats the baseline in every replication of every run.
     """
     for name in frozenset[str]().union(*(answer.recommended for answer in answers)):
         against = sum(name in answer.ruled_out for answer in answers)
@@ -93,7 +96,7 @@ def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Itera
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Simulate what is missing, print a table for each scenario, and return the exit code."""
+    """Simulate any missing runs, print a table for each scenario, and return the exit code."""
     shipped = sorted(path.stem for path in (ROOT / "scenarios").glob("*.yaml"))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("scenarios", nargs="*", default=shipped, help="names or files; default: all shipped")

@@ -1,7 +1,7 @@
-"""Hold the real YAML language server to completing and checking the shipped maps and scenarios.
+"""Check that the YAML language server completes and validates the shipped maps and scenarios.
 
-Run by ``make check-editor``. The server is installed by npm into ``build/editor``; without node and npm
-there is nothing to hold, and the command says so and ends well. A valid schema can still complete nothing.
+Run by ``make check-editor``. The server is installed by npm into ``build/editor``. Without node and npm, the
+check prints a notice and succeeds. The check is needed because even a valid schema can offer no completions.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ Json = dict[str, Any]
 
 
 class EditorError(Exception):
-    """The server did not do what an editor's user relies on."""
+    """The language server failed to provide an expected diagnostic, completion or response."""
 
 
 class LanguageClient:
-    """Speaks the Language Server Protocol over the pipes of a running server.
+    """Minimal Language Server Protocol client that talks to a running server over its pipes.
 
     Parameters
     ----------
@@ -49,14 +49,14 @@ class LanguageClient:
         threading.Thread(target=self._listen, args=(process.stdout,), daemon=True).start()
 
     def start(self) -> None:
-        """Introduce the client and switch off what would look things up on the network."""
+        """Initialise the session and disable the server's online schema lookup."""
         self.request("initialize", {"processId": None, "rootUri": ROOT.as_uri(), "capabilities": {}})
         self._send({"method": "initialized", "params": {}})
         settings = {"validate": True, "completion": True, "schemaStore": {"enable": False}}
         self._send({"method": "workspace/didChangeConfiguration", "params": {"settings": {"yaml": settings}}})
 
     def open(self, folder: Path, text: str) -> str:
-        """Show the server a new document, as if it lay in ``folder``, and return its address."""
+        """Open ``text`` on the server as a new document in ``folder``, and return its URI."""
         self._opened += 1
         uri = (folder / f"shown-{self._opened}.yaml").as_uri()
         document = {"uri": uri, "languageId": "yaml", "version": 1, "text": text}
@@ -64,13 +64,13 @@ class LanguageClient:
         return uri
 
     def wait_for_diagnostics(self, uri: str) -> list[Json]:
-        """Wait for what the server has to say against a document that was opened."""
+        """Wait for the server's diagnostics for an open document, and return them."""
         while uri not in self._diagnostics:
             self._handle(self._receive(f"diagnostics for {uri}"))
         return self._diagnostics[uri]
 
     def request_completions(self, uri: str, line: int, column: int) -> set[str]:
-        """Labels offered at a place (line and column from 0)."""
+        """Return the completion labels offered at a zero-based line and column."""
         answer = self.request(
             "textDocument/completion",
             {"textDocument": {"uri": uri}, "position": {"line": line, "character": column}},
@@ -79,7 +79,7 @@ class LanguageClient:
         return {item["label"] for item in items}
 
     def request(self, method: str, params: Json) -> Any:
-        """Ask and wait for the answer, serving what arrives meanwhile."""
+        """Send a request and return its result, handling other messages that arrive in the meantime."""
         self._next_id += 1
         number = self._next_id
         self._send({"id": number, "method": method, "params": params})
@@ -124,7 +124,7 @@ class LanguageClient:
 
 @contextmanager
 def run_language_server(node: str) -> Iterator[LanguageClient]:
-    """Run the server for as long as the block lasts."""
+    """Start the language server, yield a connected client, and stop the server on exit."""
     program = SERVER_HOME / "node_modules" / "yaml-language-server" / "bin" / "yaml-language-server"
     process = subprocess.Popen(
         [node, str(program), "--stdio"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=SERVER_HOME
@@ -139,7 +139,7 @@ def run_language_server(node: str) -> Iterator[LanguageClient]:
 
 
 def install_server(npm: str) -> None:
-    """Have npm install the server, unless that version is there already."""
+    """Install the language server with npm, unless the required version is already installed."""
     package = SERVER_HOME / "node_modules" / "yaml-language-server" / "package.json"
     version = SERVER_PACKAGE.rpartition("@")[2]
     if package.exists() and json.loads(package.read_text(encoding="utf-8"))["version"] == version:
@@ -151,7 +151,7 @@ def install_server(npm: str) -> None:
 
 
 def expect_no_diagnostics(client: LanguageClient, path: Path) -> None:
-    """A shipped file names its schema and draws no diagnostic."""
+    """Check that a shipped file declares its schema and produces no diagnostics."""
     text = path.read_text(encoding="utf-8")
     if not text.startswith("# yaml-language-server: $schema="):
         raise EditorError(f"{path.relative_to(ROOT)}:1: names no schema")
@@ -163,7 +163,7 @@ def expect_no_diagnostics(client: LanguageClient, path: Path) -> None:
 
 
 def expect_diagnostic(client: LanguageClient, path: Path, right: str, wrong: str) -> None:
-    """The first line that starts with ``right``, mistyped as ``wrong``, draws a diagnostic."""
+    """Check that replacing the key ``right`` with the typo ``wrong`` produces a diagnostic on that line."""
     lines = path.read_text(encoding="utf-8").splitlines()
     at = next(number for number, line in enumerate(lines) if line.startswith(right))
     lines[at] = wrong + lines[at].removeprefix(right)
@@ -174,10 +174,11 @@ def expect_diagnostic(client: LanguageClient, path: Path, right: str, wrong: str
 
 
 def expect_completion(client: LanguageClient, path: Path, written: Sequence[str], wanted: set[str]) -> None:
-    """Where the last of the ``written`` lines ends, the keys ``wanted`` are offered.
+    """Check that the keys in ``wanted`` are offered as completions after the last ``written`` line.
 
-    The first written line is a section of the map at ``path``, and the others are put at its head; a single
-    written line stands in a map that has nothing but its name.
+    The first written line names a section of the map at ``path``, and the other lines are inserted at the top
+    of
+    that section. A single written line is placed in a map that contains only its name.
     """
     lines = path.read_text(encoding="utf-8").splitlines()
     if len(written) == 1:
@@ -197,7 +198,7 @@ def expect_completion(client: LanguageClient, path: Path, written: Sequence[str]
 
 
 def check_editor(client: LanguageClient) -> None:
-    """Hold the server to everything that a person who writes a map in an editor relies on."""
+    """Run all diagnostic and completion checks against the language server."""
     for folder in (ROOT / "journeys", ROOT / "scenarios"):
         for path in sorted(folder.glob("*.yaml")):
             expect_no_diagnostics(client, path)
@@ -218,7 +219,7 @@ def check_editor(client: LanguageClient) -> None:
 
 
 def main() -> int:
-    """Install the server, hold it to everything, say what failed."""
+    """Install the language server, run the checks, and return the exit code."""
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
         print("check-editor: node and npm are not here, so the YAML language server was not tried")

@@ -1,7 +1,7 @@
 #!/bin/sh
-# tools/install.sh LOCK: installs what LOCK names into .venv, which is made from a Python of 3.11 or newer.
-# With requirements.lock, which holds the build backend too, journeysim itself follows.
-# Called by make; `make PYTHON=/path/to/python run` names another Python than the one found.
+# tools/install.sh LOCK: install the packages in LOCK into .venv, creating it with Python 3.11 or newer.
+# If LOCK is requirements.lock, which includes the build backend, journeysim itself is installed too.
+# Called by make. To choose the interpreter, use `make PYTHON=/path/to/python run`.
 set -eu
 cd "$(dirname "$0")/.."
 venv=.venv
@@ -19,7 +19,7 @@ has_venv() {
     "$1" -c 'import venv, ensurepip' 2>/dev/null
 }
 
-# What is on PATH as python3 is what its user chose, so it is asked before the numbered ones.
+# Try python3 before the versioned names, because it is the user's default.
 if [ -n "${PYTHON:-}" ]; then
     set -- "$PYTHON"
 else
@@ -50,28 +50,28 @@ if ! new_enough "$venv/bin/python" || ! "$venv/bin/python" -m pip --version >/de
             else
                 echo "journeysim needs Python 3.11 or newer; none was found as: $*."
             fi
-            echo "Another Python can be named: make PYTHON=/path/to/python3.12 run"
+            echo "To use a different Python, run: make PYTHON=/path/to/python3.12 run"
         } >&2
         exit 1
     fi
-    echo "Making $venv with $chosen ($version)"
+    echo "Creating $venv with $chosen ($version)"
     "$chosen" -m venv --clear "$venv"
 fi
 
 log=$venv/install.log
-pip="$venv/bin/python -m pip install --no-deps --no-compile" # a module is compiled when it is first imported
+pip="$venv/bin/python -m pip install --no-deps --no-compile" # modules are compiled on first import
 
 fail() {
-    echo "pip could not install what is needed. The end of $log, where all of its words are:" >&2
+    echo "pip could not install the required packages. The full output is in $log, which ends with:" >&2
     grep -v '^WARNING: Location' "$log" | tail -n 15 >&2
     exit 1
 }
 
-lines() { # PATTERN: how many lines of the log begin with it
+lines() { # count the log lines that start with the pattern $1
     grep -cE "^($1)" "$log" || true
 }
 
-# pip's own words are many and do not say how far it is.
+# Print a one-line progress summary, because pip's own output is long and shows no overall progress.
 how_far() {
     did=Fetched count=$(lines 'Collecting|Processing|Requirement already')
     if [ "$(lines 'Installing collected')" != 0 ]; then
@@ -81,7 +81,7 @@ how_far() {
     echo "$did $count of $(($(grep -c == "$lock") - $(lines Ignoring))) packages"
 }
 
-echo "Installing what $lock names into $venv"
+echo "Installing the packages in $lock into $venv"
 touch "$venv/begun"
 $pip --progress-bar off --require-hashes -r "$lock" >"$log" 2>&1 &
 trap 'kill $! 2>/dev/null; exit 130' INT TERM
@@ -104,6 +104,6 @@ if [ "$lock" = requirements.lock ]; then
     fi
     echo "Installing journeysim itself"
     $pip --no-build-isolation --editable . >"$log" 2>&1 || fail
-    # A first small run compiles the Python files that runs import, so that nobody has to wait for it later.
+    # Do a small run now to compile the imported modules, so that the user's first run starts quickly.
     "$venv/bin/python" -m journeysim run journeys/classic-bank.yaml --replications 2 --out "$venv/first" >"$log" 2>&1 || true
 fi

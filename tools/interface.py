@@ -1,6 +1,7 @@
-"""Write down what programs may use of journeysim, which only grows: part of ``make reference``.
+"""Record journeysim's public interface in docs/reference/interface.txt (part of ``make reference``).
 
-Each line of the list names a place and the words that it takes. What is gone stays listed until it is back.
+Each line names a location (a command, module, function or YAML path) and the names that it accepts. The list
+only grows: a name that disappears from the code stays listed and is reported as a breaking change.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ HEADER = """\
 # 1 and 2 are arguments in order; ! marks what is required, = what has a value, * names of your own.
 """
 DOCUMENTED = {"Journey": {"patched"}}
-"""Classes of which programs use no more than this: the fields of a map are its keys."""
+"""Classes of which only these members are public. A map's fields are listed as YAML keys instead."""
 
 MAP = """\
 journey: Smallest
@@ -55,17 +56,17 @@ JSON_COMMANDS = (
     "validate map.yaml log.csv --replications 2",
     "assumptions",
 )
-"""Commands whose ``--json`` is listed, at their smallest."""
+"""Minimal invocations of the commands whose ``--json`` keys are recorded."""
 
 Schema = dict[str, Any]
 Interface = dict[str, set[str]]
-"""Words by place."""
+"""The public names at each location."""
 Entries = Iterator[tuple[str, str]]
-"""Places, each with one of its words."""
+"""Pairs of a location and one of its public names."""
 
 
 def collect_interface() -> Interface:
-    """What the program offers now."""
+    """Collect the current public interface from the commands, modules, schemas and outputs."""
     from journeysim.demo.lesson import build_lesson_schema
     from journeysim.journey import build_journey_schema, to_json_schema
     from journeysim.market import Behaviour
@@ -93,7 +94,7 @@ def collect_interface() -> Interface:
         *_list_output_keys(),
     ]:
         words = current.setdefault(place, set())
-        # What one form requires and another does not can be left out.
+        # A key is optional if any of the alternative forms does not require it.
         if word.removesuffix("!") not in words:
             words.discard(f"{word}!")
             words.add(word)
@@ -124,7 +125,7 @@ def _list_commands() -> Entries:
 
 
 def _list_public_names(module: ModuleType) -> Entries:
-    """Public names of a module, what functions take and what objects have."""
+    """Yield a module's public names, its functions' parameters and its classes' members."""
     place = "journeysim" if module is journeysim else f"journeysim.{module.__name__.rpartition('.')[2]}"
     for name in module.__all__:
         yield place, name
@@ -158,9 +159,9 @@ def _list_parameters(place: str, function: Any) -> Entries:
 def _list_schema_keys(
     node: Schema, kinds: Schema, place: str, within: tuple[str, ...] = (), *, required: bool = True
 ) -> Entries:
-    """Keys of a format and the words that it knows; a kind of mapping within itself is listed once.
+    """Yield the keys and enumerated values of a JSON schema, expanding recursive definitions only once.
 
-    Of several forms none is ``required``, nor is what it requires.
+    If a value has several alternative forms, none of their keys is marked as required.
     """
     if "$ref" in node:
         kind = node["$ref"].rsplit("/", 1)[1]
@@ -182,7 +183,7 @@ def _list_schema_keys(
 
 
 def _list_output_keys() -> Entries:
-    """Keys of what commands print with ``--json``, metrics among them, and columns of a run's tables."""
+    """Yield the keys of each command's ``--json`` output and the columns of a run's tables."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         (folder / "map.yaml").write_text(MAP, encoding="utf-8")
@@ -211,7 +212,7 @@ def _list_output_keys() -> Entries:
 
 
 def _list_document_keys(node: Any, place: str, metrics: Container[str]) -> Entries:
-    """Keys of a document; what is said of each metric is listed once."""
+    """Yield the keys of a JSON document, listing the keys nested under metric names only once."""
     if isinstance(node, list):
         for inner in node:
             yield from _list_document_keys(inner, place, metrics)
@@ -225,7 +226,7 @@ def _list_document_keys(node: Any, place: str, metrics: Container[str]) -> Entri
 
 
 def read_interface() -> Interface:
-    """The list as it is kept."""
+    """Read the recorded public interface from interface.txt."""
     lines = (
         INTERFACE_FILE.read_text(encoding="utf-8").removeprefix(HEADER).replace("\n    ", " ").splitlines()
     )
@@ -233,14 +234,14 @@ def read_interface() -> Interface:
 
 
 def format_interface(listed: Interface) -> str:
-    """The list as it is kept, a line for each place."""
+    """Format an interface as the text of interface.txt, with one entry per location."""
     lines = (f"{place}: {' '.join(sorted(words))}" for place, words in sorted(listed.items()))
     wrap = textwrap.TextWrapper(110, subsequent_indent="    ", break_long_words=False, break_on_hyphens=False)
     return HEADER + "".join(f"{wrap.fill(line)}\n" for line in lines)
 
 
 def find_breaking_changes(listed: Interface, now: Interface) -> list[str]:
-    """What is listed and gone, and what has to be given now that could be left out."""
+    """List the recorded names that have been removed, and the names that have become required."""
     breaks = []
     for place, words in listed.items():
         there = now.get(place, set())
@@ -253,7 +254,7 @@ def find_breaking_changes(listed: Interface, now: Interface) -> list[str]:
 
 
 def merge_interfaces(listed: Interface, now: Interface) -> Interface:
-    """The list with what is new, which may be left out where the place is not new, and all that was on it."""
+    """Add new names to the recorded interface, as optional names if their location already existed."""
     merged = dict(now)
     for place, words in listed.items():
         new = _strip_required_marks(now.get(place, set()) - words)

@@ -44,7 +44,7 @@ COMMANDS = (
     "sensitivity four-tellers --metric wait_mean_min --replications 2",
     "demo four-tellers --file demo.html",
 )
-"""Arguments of each call; ``{run}`` stands for the saved run of the market."""
+"""Arguments of each command to run. ``{run}`` is replaced with the saved market run."""
 
 
 def install_lowest_versions() -> Path:
@@ -82,7 +82,7 @@ def main() -> None:
             if done.returncode:
                 failed += 1
                 print(done.stderr)
-        # Typer's own messages are recognised by their wording, which differs between its versions.
+        # Typer's messages are translated by matching their wording, which differs between Typer versions.
         message = call("run four-tellers --seed a --lang zh").stderr
         if "valid" in message:
             failed += 1

@@ -1,10 +1,10 @@
-"""Runs the notebooks from a clean kernel and stores what they show; tests hold them to it.
+"""Execute the example notebooks in a clean kernel and save their outputs, which tests then verify.
 
-    python tools/notebooks.py                  # all of notebooks/, two at a time where there are two cores
-    python tools/notebooks.py notebooks/1*     # some
+    python tools/notebooks.py                  # all of notebooks/, two at a time
+    python tools/notebooks.py notebooks/1*     # selected notebooks
 
-Stored is what a page without a kernel can show: texts, tables and pictures. Sliders need a kernel and are
-left out, as are the bars of runs that are over.
+Only outputs that can be displayed without a kernel are saved: text, tables and images. Sliders and finished
+progress bars are removed.
 """
 
 from __future__ import annotations
@@ -22,23 +22,23 @@ from journeysim.scenario import RESULTS
 ROOT = Path(__file__).resolve().parents[1]
 FOLDER = ROOT / "notebooks"
 CELL_TIMEOUT_S = 600
-"""A cell that takes longer is given up."""
+"""Time limit for executing one cell, in seconds."""
 
 MAX_PARALLEL = 2
 
 
 def list_notebooks() -> list[Path]:
-    """The notebooks, in order."""
+    """Return the paths of the example notebooks, sorted by name."""
     return sorted(FOLDER.glob("*.ipynb"))
 
 
 def execute_notebook(path: Path) -> Any:
-    """Run a notebook from a clean kernel, as it stands, and return it with its outputs.
+    """Execute a notebook unchanged in a clean kernel, and return it with its outputs.
 
     Raises
     ------
     nbclient.exceptions.CellExecutionError
-        if a cell fails that is not tagged ``raises-exception``.
+        If a cell that is not tagged ``raises-exception`` fails.
     """
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     client = NotebookClient(
@@ -62,7 +62,7 @@ def execute_notebook(path: Path) -> Any:
 
 
 def extract_text_outputs(notebook: Any) -> list[str]:
-    """Everything that the cells print and show, but for pictures: what must be the same on every machine."""
+    """Return a notebook's outputs other than images, which must be identical on every machine."""
     texts = []
     for cell in notebook.cells:
         for output in cell.get("outputs", []):
@@ -77,7 +77,7 @@ def extract_text_outputs(notebook: Any) -> list[str]:
 
 
 def main(names: list[str]) -> None:
-    """Run notebooks and store them."""
+    """Execute the named notebooks, or all of them, and save them with their outputs."""
     paths = [Path(name).resolve() for name in names] or list_notebooks()
     with ThreadPoolExecutor(MAX_PARALLEL) as threads:
         for path, notebook in zip(paths, threads.map(execute_notebook, paths), strict=True):
@@ -86,7 +86,7 @@ def main(names: list[str]) -> None:
 
 
 def _needs_kernel(output: Any) -> bool:
-    """Whether there is nothing in an output to be seen without a kernel."""
+    """Return whether a cell output is a widget or empty, and so shows nothing without a kernel."""
     data = output.get("data")
     if data is None:
         return False

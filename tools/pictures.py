@@ -1,6 +1,7 @@
-"""Draw the pictures that README.md and docs/ show: ``python tools/pictures.py`` writes docs/pictures/.
+"""Generate the images for README.md and docs/ in docs/pictures/: ``python tools/pictures.py``.
 
-With the argument ``lessons`` only those of the lessons; a year later is simulated anew where it has changed.
+With the argument ``lessons``, only the screenshots of the lessons are generated. The lessons' one-year
+results are simulated again if they are out of date.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ def main() -> None:
     if "lessons" in sys.argv:
         return
     (ROOT / "build").mkdir(exist_ok=True)
-    # A month of the branch says when people wait; the year would only repeat it.
+    # One month is enough to show when customers wait.
     month = ("market.months=1", "market.burn_in_months=1")
     result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=month), replications=20)
     figure = wait_by_time(result.steps, "counter", title="Wait for the counter, by time of day")
@@ -55,7 +56,7 @@ def main() -> None:
 
 
 def render_gallery(page: str) -> Iterator[tuple[str, Figure]]:
-    """Run the page's Python from top to bottom; yield each figure with the name of the picture below it."""
+    """Run the gallery page's Python blocks in order; yield each image's file name and its figure."""
     namespace: dict[str, object] = {}
     for code, picture in re.findall(r"```python\n(.*?)```(?:\n\n!\[[^]]*\]\((.*?)\))?", page, re.DOTALL):
         exec(code, namespace)
@@ -66,7 +67,7 @@ def render_gallery(page: str) -> Iterator[tuple[str, Figure]]:
 
 
 def save_figure(figure: Figure, path: Path) -> None:
-    """Write a picture for the page, the same at every run, and one to look at in build/."""
+    """Save a figure as a reproducible image for the docs, and a PNG preview in build/."""
     with mpl.rc_context({"svg.hashsalt": "journeysim"}):
         figure.savefig(path, metadata={"Date": None})
     if path.suffix == ".png":
@@ -78,7 +79,7 @@ def save_figure(figure: Figure, path: Path) -> None:
 
 
 def draw_first_page() -> None:
-    """What the Chinese guide shows of a report."""
+    """Take the screenshot of a report's first page for the Chinese guide."""
     result = run(load_scenario(ROOT / "scenarios" / "yanglaojin.yaml"), steps=False)
     report = write_report(result, ROOT / "build" / "yanglaojin.html")
     with sync_playwright() as driver:
@@ -93,7 +94,7 @@ def draw_first_page() -> None:
 
 
 def draw_windows() -> None:
-    """The menu and an answer as a window on an office PC shows them, in English and in Chinese."""
+    """Render the Windows menu and an answer as console screenshots, in English and Chinese."""
     style = "margin: 0; padding: 14px 18px; background: #0c0c0c; color: #f2f2f2; width: max-content"
     font = 'font: 14px/1.35 "Noto Sans Mono CJK SC"'
     with sync_playwright() as driver:
@@ -112,13 +113,13 @@ def draw_windows() -> None:
 
 
 def save_screenshot(screenshot: bytes, path: Path) -> None:
-    """Write what a browser shows in few colours, as a small file."""
+    """Save a screenshot with a reduced colour palette, to keep the file small."""
     picture = Image.open(io.BytesIO(screenshot)).convert("P", palette=Image.Palette.ADAPTIVE, colors=96)
     picture.save(path, optimize=True)
 
 
 def draw_city_branch() -> None:
-    """The journey after a run, with the golden point that half a year of the market finds."""
+    """Draw the city branch's journey diagram with results and the golden point of a 6-month market."""
     journey = load_journey(ROOT / "journeys" / "city-branch.yaml")
     result = run(journey, replications=30, steps=False)
     scenario = load_scenario(ROOT / "scenarios" / "lunch-hour.yaml", changes=("market.months=6",))
@@ -130,7 +131,7 @@ def draw_city_branch() -> None:
 
 
 def draw_lessons() -> None:
-    """The trainer's page as its guide shows it, for an English and a Chinese room; simulates all years."""
+    """Take English and Chinese screenshots of the trainer's page, after simulating the lessons' years."""
     lessons = [*add_translations(load_lessons(ROOT / FIRST_LESSON))]
     page_file = ROOT / "build" / "demo.html"
     page_file.parent.mkdir(exist_ok=True)
@@ -154,7 +155,7 @@ def draw_lessons() -> None:
 
 
 def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
-    """Draw some moments of a day; ``suffix`` stands behind their names."""
+    """Save screenshots of selected lesson steps, appending ``suffix`` to the file names."""
 
     def go_to(lesson: str, step: str, *keys: str) -> None:
         tab.evaluate("to => journeysim.open(...to)", [lesson, "", language])
@@ -167,8 +168,9 @@ def take_lesson_screenshots(tab: Page, language: str, suffix: str) -> None:
     def save(name: str) -> None:
         save_screenshot(tab.screenshot(), PICTURES / "lessons" / f"{name}{suffix}.png")
 
-    tab.evaluate("() => { journeysim.state.round = -1; }")  # then comes the first of its days
-    # Three tables, of which the first shares the hours and the last eats at noon; then one, to know its year.
+    tab.evaluate("() => { journeysim.state.round = -1; }")  # so that the first day comes next
+    # First enter three teams' plans (the first staggers its breaks, the last eats at noon), then a single
+    # team's plan to get its one-year result.
     go_to("who-eats-at-noon", "stand", "3", "PageDown", *"123433442223")
     save("who-eats-at-noon")
     go_to("who-eats-at-noon", "price", "1", "PageDown", *"2223")

@@ -1,4 +1,4 @@
-"""Write the references of the YAML formats and of the commands from the program: ``make reference``."""
+"""Generate the reference pages for the YAML formats, commands and metrics: ``make reference``."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ PAGES = {
     "metrics": ROOT / "docs" / "reference" / "metrics.md",
 }
 SEPARATE_PAGES = {"BehaviourChoice": "behaviour-keys.md", "Behaviour": "behaviour-keys.md"}
-"""Kinds of mappings that have a page of their own."""
+"""Models that are documented on a separate page."""
 VARIANT_MODELS = {"Distribution", "NetworkForm"}
-"""Kinds of mappings with one of several forms, whose keys stand in one table, as most forms share them."""
+"""Models with several alternative forms, whose keys are listed together because most are shared."""
 INLINE_MODELS = {
     "RecordedArrivalsSection", "Breakdown", "ContrastFile", "CountsFile", "Lateness", "LatenessDistribution",
     "InitialQueue", "ObservedColumns", "PeriodFile", "Population", "RivalScores", "ServedWithin",
     "StopRuleForm", "QueueThreshold",
 }  # fmt: skip
-"""Kinds of mappings with a key or two, which the line of the key that takes them explains and shows."""
+"""Models with only one or two keys, which are explained on the line of their parent key."""
 RANGE_REWRITES = {
     r" +\[required\]": "",
     r" +\[(?:0<=x<=9223372036854775807|x>=0)\]": "",
@@ -37,17 +37,17 @@ RANGE_REWRITES = {
     r"; default: \S+ +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r". Default: \1.",
     r" +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r" Default: \1.",
 }
-"""What typer writes behind a parameter, in words."""
+"""Regular expressions that rewrite Typer's bracketed ranges and defaults as sentences."""
 SELF_EXPLANATORY_KEYS = {
     "column", "file", "high", "low", "mean", "median", "mode", "of", "sd", "share", "values",
 }  # fmt: skip
-"""Keys of forms that the lines of the forms show and explain."""
+"""Keys of alternative forms that need no line of their own, because the forms' examples explain them."""
 
 Schema = dict[str, Any]
 
 
 def render_schema_reference(schema: Schema) -> str:
-    """Markdown page with one list of keys for each kind of mapping in a format."""
+    """Return the Markdown reference of a YAML format, with one list of keys per model."""
     kinds = schema["$defs"]
     parts = dict(_iter_models(schema))
     titles = _build_titles(schema, parts)
@@ -60,7 +60,7 @@ def render_schema_reference(schema: Schema) -> str:
     for name, part in parts.items():
         if title := titles.get(name):
             lines += ["", f"## {title}", ""]
-            # What stands under one key is described there.
+            # A model used by a single key is already described on that key's line.
             lines += [part["description"], ""] if title[0].isupper() else []
         lines += _format_keys(part, kinds, titles).values()
         if name in VARIANT_MODELS:
@@ -73,7 +73,7 @@ def render_schema_reference(schema: Schema) -> str:
 
 
 def _build_titles(schema: Schema, parts: Container[str]) -> dict[str, str]:
-    """Headings of kinds of mappings: the key that takes one, if no other does."""
+    """Return each model's heading: the key that uses it if that is unique, otherwise its class name."""
     keys: dict[str, set[str]] = {}
     for kind in [schema, *schema["$defs"].values()]:
         for key, value in kind.get("properties", {}).items():
@@ -108,7 +108,7 @@ is in `evidence` what only service training teaches. Scores and satisfaction run
 
 
 def render_behaviour_reference() -> str:
-    """Markdown page of every constant of a behaviour, with the presets' values and their sources."""
+    """Return the Markdown reference of all behaviour parameters, with preset values and sources."""
     from journeysim.journey import to_json_schema
     from journeysim.market import PRESETS, Behaviour, find_parameter_sources, list_parameters, load_preset
 
@@ -147,11 +147,11 @@ _METRIC_GROUP_INTROS = {
     "wins [on its first day](../explanation/market.md#who-comes-in-an-option).",
     "money": "With a `market`, in the map's currency.",
 }
-"""What holds for all metrics about the same."""
+"""Introductory text for each group of metrics."""
 
 
 def render_metric_reference() -> str:
-    """Markdown page of all metrics, from the table that they have in the program."""
+    """Return the Markdown reference of all metrics, generated from `METRICS`."""
     from journeysim.metric_table import METRICS
 
     lines = [_METRICS_INTRO.rstrip()]
@@ -162,7 +162,7 @@ def render_metric_reference() -> str:
 
 
 def _iter_models(schema: Schema) -> Iterator[tuple[str, Schema]]:
-    """The whole format, then every kind of mapping in it, in the order in which they are met."""
+    """Yield the root schema and then each nested model, in breadth-first order."""
     pending, seen = [("The file", schema)], {"The file", *SEPARATE_PAGES}
     while pending:
         name, part = pending.pop(0)
@@ -177,7 +177,7 @@ def _iter_models(schema: Schema) -> Iterator[tuple[str, Schema]]:
 
 
 def _list_variants(part: Schema) -> list[str]:
-    """Kinds of mappings that are the forms of another."""
+    """List the names of the models that are alternative forms of the given model."""
     return [
         name for name in dict.fromkeys(_iter_references(part["properties"])) if name not in VARIANT_MODELS
     ]
@@ -188,7 +188,7 @@ def _iter_references(node: Any) -> Iterator[str]:
 
 
 def _iter_leaves(node: Any) -> Iterator[Schema]:
-    """Everything in a schema that says what a single value may be."""
+    """Yield the schema nodes that describe a single value: references, enumerations and scalars."""
     if isinstance(node, dict):
         if node.keys() & {"$ref", "const", "enum"} or node.get("type") in {"number", "integer", "string"}:
             yield node
@@ -199,15 +199,16 @@ def _iter_leaves(node: Any) -> Iterator[Schema]:
 
 
 def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict[str, str]:
-    """Lines of a list with the keys of a mapping, by what each says.
+    """Return a Markdown list item for each key of a model, indexed by the key and its description.
 
-    A key stands there as in a file, with an example of each form. Behind what it says stands what an example
-    does not show: words to choose from, and limits. A link leads to the keys within.
+    Each item shows the key as it appears in a file, with an example of each form. The description is followed
+    by
+    any allowed values and limits. Keys with nested keys link to their section.
     """
     required = set(part.get("required", ()))
     lines = {}
     for key, value in part.get("properties", {}).items():
-        # A key without words of its own says what its kind of mapping says.
+        # A key without its own description uses that of its model.
         description = value.get("description") or kinds[next(_iter_references(value))]["description"]
         leaves = list(_iter_leaves(value))
         words = [word for leaf in leaves for word in leaf.get("enum", [leaf.get("const")]) if word]
@@ -229,13 +230,13 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
 
 
 def _format_limits(leaf: Schema) -> str:
-    """Limits of a number, where one would not expect them."""
+    """Format a number's allowed range, or return an empty string if the range is unremarkable."""
     low, high = leaf.get("minimum", leaf.get("exclusiveMinimum")), leaf.get("maximum")
     return "" if high is None or high > 10_000 or (low, high) == (0, 1) else f"({low:g}…{high:g})"
 
 
 def _format_flow_yaml(example: Any) -> str:
-    """Write an example as a YAML flow value."""
+    """Format an example as a YAML flow-style value."""
     if isinstance(example, dict):
         return "{" + ", ".join(f"{key}: {_format_flow_yaml(inner)}" for key, inner in example.items()) + "}"
     if isinstance(example, list):
@@ -254,7 +255,7 @@ stdout, progress and messages to stderr.
 
 
 def render_command_reference() -> str:
-    """Markdown page of every command with its arguments, options and examples, as its ``--help`` has them."""
+    """Return the Markdown reference of all commands, generated from their ``--help`` texts."""
     import typer
 
     from journeysim.cli.app import build_app
@@ -274,7 +275,7 @@ def render_command_reference() -> str:
 
 
 def _format_help(command: Any) -> Iterator[str]:
-    r"""Paragraphs of a help; those that begin with ``\b`` keep their lines, their commands are a block."""
+    """Convert a command's help text to Markdown lines, with indented examples as code blocks."""
     paragraphs = (command.help or "").strip().split("\n\n")
     for number, paragraph in enumerate(paragraphs):
         if number:
@@ -288,13 +289,13 @@ def _format_help(command: Any) -> Iterator[str]:
 
 
 def _escape_markdown(text: str) -> str:
-    """Keep what Markdown would take for its own: options as code, dashes, angles."""
+    """Escape help text for Markdown, and format option names as code."""
     text = re.sub(r"(`[^`]+`)|(?<!\w)(--[a-z-]+)", lambda match: match[1] or f"`{match[2]}`", text)
     return text.replace("<", "\\<").replace("*", "\\*")
 
 
 def _format_usage(name: str, command: Any) -> dict[str, str]:
-    """Lines of a list with the arguments and options, by their names."""
+    """Return a Markdown list item for each of a command's arguments and options, keyed by name."""
     context = command.make_context(name, [], resilient_parsing=True)
     usage = {}
     for parameter in command.params:
@@ -311,7 +312,7 @@ def _format_usage(name: str, command: Any) -> dict[str, str]:
 
 
 def render_pages() -> dict[str, str]:
-    """Text of every page that is made here, by its key in ``PAGES``."""
+    """Return the text of every generated reference page, keyed as in ``PAGES``."""
     from journeysim.journey import build_journey_schema
     from journeysim.scenario.scenario import build_scenario_schema
 

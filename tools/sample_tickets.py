@@ -1,9 +1,9 @@
-"""Writes eight weeks of a made-up branch, as a ticket machine notes them.
+"""Generate eight weeks of synthetic ticket-machine logs for a simulated branch.
 
     python tools/sample_tickets.py
 
-The branch is simulated. In journeys/data/, branch-tickets.csv has the faults of every machine's log, put in
-by hand; quhao.csv is what a machine in a Chinese branch notes of the same days, with how customers rated.
+The logs are written to journeys/data/. branch-tickets.csv includes deliberately injected errors that are
+typical of real logs. quhao.csv covers the same days in the format of a Chinese branch, with customer ratings.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ replications: 1
 
 
 def main() -> None:
-    """Simulate the days once, and write each step as a ticket."""
+    """Simulate the branch once and write both logs, with one ticket per step."""
     with TemporaryDirectory() as folder:
         (Path(folder) / "branch.yaml").write_text(BRANCH, encoding="utf-8")
         scenario = Path(folder) / "weeks.yaml"
@@ -64,7 +64,7 @@ def main() -> None:
 
 
 def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps as a ticket machine notes them: who left is called, and does not come."""
+    """Convert steps to a ticket log, in which customers who left are called but not served."""
 
     def clock(column: str) -> pl.Expr:
         nanoseconds = (pl.col(column) * 60).round().cast(pl.Int64) * 1_000_000_000
@@ -73,7 +73,7 @@ def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
     served = pl.col("outcome") == "served"
     letter = pl.col("need").str.head(1).str.to_uppercase()
     number = pl.int_range(pl.len()).over("date", "need") + 1
-    # Whose number comes up and is gone is called when the next one is.
+    # A customer who has left is called at the same time as the next customer who is served.
     next_call = pl.when(served).then("started_min").shift(-1).backward_fill().over("date", "need")
     called = pl.when(served).then("started_min").otherwise(pl.max_horizontal(next_call, "ended_min"))
     return (
@@ -92,7 +92,7 @@ def build_ticket_log(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def build_chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFrame:
-    """The same tickets as a machine in a Chinese branch notes them; every third customer taps a rating."""
+    """Convert a ticket log to the Chinese format, adding a rating for every third customer."""
     served = pl.col("counter").is_not_null()
     score = steps.sort("date", "joined_min")["visit_score"]
     taps = pl.int_range(pl.len()) % 3 == 0
@@ -120,7 +120,7 @@ def build_chinese_log(steps: pl.DataFrame, tickets: pl.DataFrame) -> pl.DataFram
 
 
 def inject_faults(rows: list[str]) -> list[str]:
-    """Rows with what goes wrong in every log: see the page on a bank's own records."""
+    """Add typical errors to a log: a wrong year, unclosed tickets, duplicate rows and a totals row."""
     rows = list(rows)
     rows[100] = rows[100].replace(".2027;", ".2012;")
     for at in (230, 1777):

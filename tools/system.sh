@@ -1,6 +1,6 @@
 #!/bin/sh
-# Brings what tests of drawings and pages need from the system: a font with Chinese glyphs, and a browser.
-# Never fails: where they cannot be had, those tests skip and say so.
+# Install the system packages that the figure and page tests need: a font with Chinese glyphs, and a browser.
+# This script never fails. If the packages cannot be installed, those tests are skipped with a message.
 set -u
 
 missing=""
@@ -10,27 +10,27 @@ command -v chromium >/dev/null || command -v chromium-browser >/dev/null ||
     command -v google-chrome >/dev/null || missing="$missing chromium"
 
 if [ -z "$missing" ]; then
-    echo "system: fonts and browser are there"
+    echo "system: fonts and browser are already installed"
     exit 0
 fi
 if ! command -v apt-get >/dev/null; then
-    echo "system: no apt-get here; install by hand what Debian calls:$missing. Tests that need them skip."
+    echo "system: apt-get not found; install the equivalents of these Debian packages:$missing. Tests that need them will be skipped."
     exit 0
 fi
 if [ "$(id -u)" != 0 ]; then
-    echo "system: not root; run: sudo apt-get install --no-install-recommends$missing. Tests that need them skip."
+    echo "system: not root; run: sudo apt-get install --no-install-recommends$missing. Tests that need them will be skipped."
     exit 0
 fi
 echo "system: installing$missing"
 log=$(mktemp)
-# shellcheck disable=SC2086  # a list of words on purpose
+# shellcheck disable=SC2086  # word splitting is intended
 if { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; } \
     >"$log" 2>&1 </dev/null; then
-    # What matplotlib knows of fonts is from before.
+    # Clear matplotlib's font cache so that it finds the new fonts.
     rm -f "${MPLCONFIGDIR:-${XDG_CACHE_HOME:-$HOME/.cache}/matplotlib}"/fontlist-*.json
     echo "system: installed$missing"
 else
     tail -n 5 "$log"
-    echo "system: apt-get could not install$missing. Tests that need them skip."
+    echo "system: apt-get could not install$missing. Tests that need them will be skipped."
 fi
 rm -f "$log"

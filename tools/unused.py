@@ -1,7 +1,7 @@
-"""List the statements that no ordinary call runs: ``make unused``.
+"""List the statements that are never executed in ordinary use: ``make unused``.
 
-The pages run their commands once more, on small inputs, as `tests/docs/` does. What they never enter is there
-for special cases: each has to say who needs it, or a simpler rule can take its place.
+This tool traces the commands in the manual, run on small inputs as in `tests/docs/`. Code that they never
+reach exists for special cases. Each such case should be justified or replaced by a simpler general rule.
 """
 
 from __future__ import annotations
@@ -22,19 +22,19 @@ from typing import Any
 ROOT = Path(__file__).resolve().parent.parent
 SOURCE = ROOT / "src/journeysim"
 PAGES = ("README.md", "docs/reference/cli.md", "docs/how-to/roster.md", "docs/how-to/your-own-records.md")
-"""Nearly every command is on these, most with several options."""
+"""Pages that together use almost every command, most of them with several options."""
 TESTS = (
     *(f"tests/docs/test_blocks.py::test_blocks_of_a_page_run_in_order[{page}]" for page in PAGES),
     "tests/cli/test_bank.py::test_each_branch_has_a_map_and_keeps_what_people_typed_month_after_month",
     "tests/cli/test_demo.py",
 )
-"""No page runs `demo`, or `fit` on a bank's months."""
+"""Tests to trace. The last two cover `demo` and monthly `fit`, which no page runs."""
 MAX_TRACED_CALLS = 30
-"""How often a function is looked at line by line in each command: always would take many times as long."""
+"""Maximum number of calls traced per function and command. Tracing every call would be far slower."""
 
 
 def trace_lines(file: str) -> None:
-    """Write down which lines of functions run, in this process and in copies of it."""
+    """Start logging each executed source line to ``file``, in this process and its forks."""
     source, out = str(SOURCE), os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
     calls: defaultdict[CodeType, int] = defaultdict(int)
     lines: set[tuple[str, int]] = set()
@@ -48,7 +48,7 @@ def trace_lines(file: str) -> None:
 
     def on_call(frame: FrameType, event: str, _: Any) -> Any:
         code = frame.f_code
-        if code.co_name == "main":  # of the next command
+        if code.co_name == "main":  # a new command starts
             calls.clear()
         is_function = code.co_flags & inspect.CO_NEWLOCALS
         if not (is_function and code.co_filename.startswith(source)) or calls[code] >= MAX_TRACED_CALLS:
@@ -61,7 +61,7 @@ def trace_lines(file: str) -> None:
 
 
 def collect_executed_lines() -> set[str]:
-    """Run the pages, and return each line of a function that ran, as ``file:line``."""
+    """Run the traced tests and return each executed line as ``file:line``."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "lines")
         begin = f"from tools.unused import trace_lines\ntrace_lines({str(file)!r})\n"
@@ -74,7 +74,7 @@ def collect_executed_lines() -> set[str]:
 
 
 def iter_statements(function: ast.AST) -> Iterator[range]:
-    """Lines of each statement of a function, without those of statements inside it and of docstrings."""
+    """Yield the line range of each statement in a function, excluding nested bodies and docstrings."""
     for node in ast.walk(function):
         is_text = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
         if isinstance(node, ast.stmt) and node is not function and not is_text:
@@ -84,7 +84,7 @@ def iter_statements(function: ast.AST) -> Iterator[range]:
 
 
 def find_functions(file: Path) -> dict[str, ast.AST]:
-    """Functions and methods of a file by name, without those inside of others."""
+    """Return a file's top-level functions and methods, keyed by qualified name."""
     tree = ast.parse(file.read_text(encoding="utf-8"))
     by_name: dict[str, ast.AST] = {}
     for node in tree.body:
@@ -95,7 +95,7 @@ def find_functions(file: Path) -> dict[str, ast.AST]:
 
 
 def main() -> None:
-    """Print it by package, with the largest first."""
+    """Print the unexecuted statements by package and function, largest counts first."""
     run, total = collect_executed_lines(), Counter[str]()
     packages: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
     for file in SOURCE.rglob("*.py"):

@@ -1,11 +1,10 @@
-"""Write the computed tables of docs/explanation/: theory and training beside what the program gives.
+"""Regenerate the tables in docs/explanation/ that compare simulated results with reference values.
 
-python tools/validation.py                    # every table, a few minutes
-python tools/validation.py cascades queues    # some of them
+    python tools/validation.py                    # all tables (takes a few minutes)
+    python tools/validation.py cascades queues    # selected tables
 
-Each table stands on a page between ``<!-- table: NAME -->`` and ``<!-- end -->``. Coverage and selection
-are counted, and the town of the claims is projected, by the functions of the tests that hold the program to
-them.
+Each table appears in a page between ``<!-- table: NAME -->`` and ``<!-- end -->``. The coverage, selection
+and service training tables are computed with the same functions as the corresponding tests.
 """
 
 from __future__ import annotations
@@ -51,8 +50,8 @@ def _solve_day_with_patience(tellers: int) -> ArrivalWaits:
     return queue_day([Period(8, 40, tellers)], 6, patience_mean_min=21).day
 
 
-# Of each queue, parts in which its map differs from that of the tests of theory, days of a replication, and
-# the exact day.
+# For each queueing model: its changes to the map of the theory tests, the number of days per replication, and
+# a function that returns the exact solution.
 QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
     "one teller": (
         {
@@ -121,7 +120,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
 
 
 def queues() -> Rows:
-    """Exact formulas of a day that opens empty, beside the simulation of such days."""
+    """Yield the table that compares simulated queues with exact results for a day that starts empty."""
     from journeysim.branch import list_open_days, simulate_replication
     from journeysim.journey import parse_journey
     from journeysim.statistics import estimate_mean
@@ -148,7 +147,7 @@ def queues() -> Rows:
 
 
 def coverage() -> Rows:
-    """How often intervals hold the truth, counted by the test of it."""
+    """Yield the table of how often 95% confidence intervals contain the true value."""
     test = importlib.import_module("tests.theory.test_coverage")
     experiments = test.values_by_experiment()
     yield ["metric", "exact value of the day", "95% intervals that hold it"]
@@ -158,7 +157,7 @@ def coverage() -> Rows:
 
 
 def selection() -> Rows:
-    """How often KN chooses the best where it is hardest, counted by the test of it."""
+    """Yield the table of how often the Kim-Nelson procedure selects the best option in the worst case."""
     test = importlib.import_module("tests.theory.test_selection")
     yield ["case", "luck", "the best chosen", "runs on average"]
     for name, deviations in test.DEVIATIONS.items():
@@ -169,7 +168,7 @@ def selection() -> Rows:
 
 
 def cascades() -> Rows:
-    """Stories on random networks beside branching processes and final sizes."""
+    """Yield the table that compares story cascades on random networks with branching process theory."""
     from tests.support.market.diffusion import cascade_sizes, final_size, mean_cascade_size
     from tests.support.market.networks import random_regular, random_ties
 
@@ -208,7 +207,7 @@ def cascades() -> Rows:
 
 
 def outbreaks() -> Rows:
-    """An event's reach under the well-mixed model beside the Reed-Frost recursion."""
+    """Yield the table that compares a story's reach in the well-mixed model with the Reed-Frost model."""
     from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.support.market.viral_story")
@@ -221,7 +220,7 @@ def outbreaks() -> Rows:
 
 
 def clustering() -> Rows:
-    """A simple and a complex contagion on a clustered and a random network."""
+    """Yield the table of simple and complex contagion on clustered and random networks."""
     from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.support.market.viral_story")
@@ -234,7 +233,7 @@ def clustering() -> Rows:
 
 
 def training() -> Rows:
-    """What service training teaches in numbers, beside a year of the town of the city branch."""
+    """Yield the table that compares figures quoted in service training with a simulated year."""
     from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.theory.test_service_training")
@@ -263,7 +262,7 @@ def training() -> Rows:
 
 
 def presets() -> Rows:
-    """A year of the city branch with the constants of either preset."""
+    """Yield the table of one simulated year of the city branch under each behaviour preset."""
     from journeysim import load_journey, run, what_if
     from journeysim.market.dynamics.churn import BASE_REASONS
 
@@ -334,13 +333,13 @@ TABLES: dict[str, Callable[[], Rows]] = {
 
 
 def render_table(name: str) -> str:
-    """Markdown of a table, computed now."""
+    """Compute the named table and return it as Markdown."""
     head, *rows = (f"| {' | '.join(cells)} |" for cells in TABLES[name]())
     return "\n".join([head, "|" + "---|" * (head.count(" | ") + 1), *rows])
 
 
 def _locate_table(name: str) -> tuple[Path, re.Match[str]]:
-    """The page that has a table, and where on it."""
+    """Return the page that contains the named table, and the match that locates the table."""
     for page in sorted(PAGES.glob("*.md")):
         text = page.read_text(encoding="utf-8")
         if match := re.search(rf"(?<=<!-- table: {name} -->\n\n)(.*?)(?=\n\n<!-- end -->)", text, re.DOTALL):
@@ -349,12 +348,12 @@ def _locate_table(name: str) -> tuple[Path, re.Match[str]]:
 
 
 def read_published_table(name: str) -> str:
-    """Markdown of a table as its page has it."""
+    """Return the Markdown of the named table as it currently appears in the docs."""
     return _locate_table(name)[1][0]
 
 
 def update_table(name: str) -> None:
-    """Put a table computed now in the place of the one on its page."""
+    """Recompute the named table and replace it in its page."""
     new = render_table(name)
     page, place = _locate_table(name)
     page.write_text(place.string[: place.start()] + new + place.string[place.end() :], encoding="utf-8")

@@ -1,10 +1,10 @@
-"""Measure on a real call centre whether customers who wait, or give up, stop calling.
+"""Estimate from real call centre data whether waiting or abandoning makes customers stop calling.
 
     python tools/waiting_and_leaving.py table RECORDS.parquet ../real-data/call-centre-customers.csv
     python tools/waiting_and_leaving.py odds ../real-data/call-centre-customers.csv
 
-``table`` makes the table by customer, without any id, out of the records that ``journeys/data/README.md``
-describes; ``odds`` prints what docs/explanation/waiting-and-leaving.md says.
+``table`` builds an anonymous per-customer table from the records described in ``journeys/data/README.md``.
+``odds`` prints the odds ratios quoted in docs/explanation/waiting-and-leaving.md.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ COVARIATES = ("hung_up", "log_calls", "high_priority", "securities")
 
 @dataclass(frozen=True)
 class OddsRatio:
-    """By how much the odds of silence are multiplied, with the 95% interval."""
+    """An odds ratio for a customer making no further calls, with its 95% confidence interval."""
 
     ratio: float
     low: float
@@ -36,13 +36,15 @@ class OddsRatio:
 
 
 def summarise_by_customer(records: pl.DataFrame) -> pl.DataFrame:
-    """Customers with three queued calls or more until April, and whether they made any in June or July.
+    """Summarise the customers with at least 3 queued calls up to April, and whether they called later.
 
     Returns
     -------
-    Columns ``calls``, ``wait_min`` (mean), ``others_min`` (mean wait of others who called in the same half
-    hours), ``hung_up`` (share of calls), ``high_priority``, ``securities`` (share of calls) and ``silent``;
-    sorted by them, so that nothing says who is who. Calls that were alone in their half hour are left out.
+    A table with the columns ``calls``, ``wait_min`` (mean wait), ``others_min`` (mean wait of other callers
+    in
+    the same half hours), ``hung_up`` (share of calls), ``high_priority``, ``securities`` (share of calls) and
+    ``silent`` (no queued call in June or July). Rows are sorted by these columns, so their order identifies
+    nobody. Calls that were the only one in their half hour are excluded.
     """
     waited = (pl.col("q_exit") - pl.col("q_start")).clip(0, 3600) / 60
     half_hour = ["date", pl.col("q_start") // 1800]
@@ -71,11 +73,12 @@ def summarise_by_customer(records: pl.DataFrame) -> pl.DataFrame:
 
 
 def fit_churn_odds(customers: pl.DataFrame, wait: str = "wait_min") -> dict[str, OddsRatio]:
-    """Logistic regression of silence on what the customer went through, by the names of the columns.
+    """Fit a logistic regression for customers who stop calling; return each predictor's odds ratio.
 
     Parameters
     ----------
-    wait : ``wait_min``, or ``others_min``, which no customer chooses.
+    wait : the column that measures waiting: ``wait_min``, or ``others_min``, which the customer cannot
+        influence.
     """
     names = (wait, *COVARIATES)
     table = customers.with_columns(log_calls=pl.col("calls").log())
@@ -94,7 +97,7 @@ def fit_churn_odds(customers: pl.DataFrame, wait: str = "wait_min") -> dict[str,
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
-    """Write the table, or print the odds."""
+    """Write the per-customer table or print the odds ratios, depending on the subcommand."""
     parser = argparse.ArgumentParser(description="whether customers who wait or give up stop calling")
     commands = parser.add_subparsers(dest="command", required=True)
     table = commands.add_parser("table", help="make the table by customer out of the records")

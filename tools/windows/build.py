@@ -1,7 +1,7 @@
-"""Makes the zip for office PCs with Windows: unpacked anywhere, it runs without Python or a network.
+"""Build the portable Windows zip, which runs from any folder without Python or a network connection.
 
-Run by ``make windows``, on Linux with ``micromamba``. Python comes from conda-forge, packages in the versions
-of requirements.lock, and journeysim from the wheel in dist/.
+Run by ``make windows``, on Linux with ``micromamba``. Python comes from conda-forge, the packages have the
+versions in requirements.lock, and journeysim comes from the wheel in dist/.
 """
 
 from __future__ import annotations
@@ -19,18 +19,19 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build" / "windows"
 FOLDER = WORK / "journeysim"
-"""What a person unpacks."""
+"""The folder that the user gets by unpacking the zip."""
 PYTHON = "3.13"
 _ZIP = f"python{PYTHON.replace('.', '')}.zip"
-"""Where Python looks for its library, as its makers lay it out for embedding."""
+"""Name of the standard library archive, as in Python's embeddable distribution."""
 
 _PROGRAMS = ("python.exe", "python3.dll", f"{_ZIP.removesuffix('zip')}dll")
 _RUNTIME = ("vcruntime140.dll", "vcruntime140_1.dll", "msvcp140.dll")
 _LIBRARIES = ("ffi-8.dll", "libexpat.dll", "libbz2.dll", "liblzma.dll", "libmpdec-4.dll", "zlib.dll")
 _EXCLUDED_FROM_PYTHON = (
-    # Without it Python asks the registry which Windows this is, not a service that may be switched off.
+    # Without this module, Python reads the Windows version from the registry instead of from the WMI service,
+    # which can be disabled.
     "_wmi.pyd",
-    # journeysim opens no connection to anywhere.
+    # journeysim makes no outgoing network connections.
     "_ssl.pyd", "_hashlib.pyd",
     "_sqlite3.pyd", "_tkinter.pyd", "_test*.pyd", "_ctypes_test.pyd", "xxlimited*", "winsound.pyd", "*.ico",
     "ensurepip", "idlelib", "tkinter", "turtledemo", "turtle.py", "test", "site-packages", "sqlite3",
@@ -43,15 +44,15 @@ _EXCLUDED_FROM_PACKAGES = (
 )  # fmt: skip
 _EXCLUDED_FROM_SCIPY = ("cluster", "datasets", "differentiate", "fftpack", "io", "odr", "signal")
 _ALWAYS_INCLUDED = ("numpy/_core/tests/_natype.py",)
-"""Imported, though it lies below a folder of tests."""
+"""Files that are imported at run time although they are in a tests folder."""
 _ZIPPED_PACKAGES = ("tzdata", "pygments", "rich", "markdown_it", "xlsxwriter")
-"""Packages of modules alone, which may lie in the zip with Python's library: fewer files to unpack."""
+"""Pure Python packages that go into the standard library archive, so that there are fewer files to unpack."""
 
 _MAX_TRAINING_PAGE_BYTES = 1_000_000
 
 
 def main() -> None:
-    """Make the folder and the zip beside it."""
+    """Assemble the portable folder and compress it into the zip."""
     wheel = max((ROOT / "dist").glob("*win_amd64.whl"), key=lambda path: path.stat().st_mtime)
     shutil.rmtree(FOLDER, ignore_errors=True)
     windows = _fetch_python("win-64")
@@ -85,7 +86,7 @@ def _run(*command: object, **environment: str) -> None:
 
 
 def _fetch_python(system: str) -> Path:
-    """Python for a system, in a folder of its own."""
+    """Install Python for a conda platform into its own folder, if necessary, and return the folder."""
     folder = WORK / system
     if not (folder / "conda-meta").is_dir():
         if shutil.which("micromamba") is None:
@@ -98,7 +99,7 @@ def _fetch_python(system: str) -> Path:
 
 
 def _install_packages(wheel: Path) -> Path:
-    """The wheel and all that it needs on Windows, in the versions of the lock."""
+    """Install the wheel and its locked Windows dependencies into a folder, and return the folder."""
     folder = WORK / "packages"
     shutil.rmtree(folder, ignore_errors=True)
     options = ("--target", folder, "--python-platform", "windows", "--python-version", PYTHON)
@@ -108,7 +109,7 @@ def _install_packages(wheel: Path) -> Path:
 
 
 def _lay_out_python(windows: Path, program: Path) -> None:
-    """Put Python where nothing but this folder counts: no other installation, no variable, no registry."""
+    """Copy Python into the program folder, isolated from other installations and the environment."""
     for name in (*_PROGRAMS, *_RUNTIME):
         shutil.copy(windows / name, program)
     for name in _LIBRARIES:
@@ -118,7 +119,7 @@ def _lay_out_python(windows: Path, program: Path) -> None:
 
 
 def _copy(source: Path, target: Path, excluded: Sequence[str]) -> None:
-    """Copy a tree without the names that match a pattern."""
+    """Copy a directory tree, skipping names that match any of the ``excluded`` patterns."""
 
     def unwanted(folder: str, names: list[str]) -> set[str]:
         inside = Path(folder).relative_to(source)
@@ -133,7 +134,7 @@ def _copy(source: Path, target: Path, excluded: Sequence[str]) -> None:
 
 
 def _compile(python: Path, folder: Path) -> None:
-    """Put compiled modules in place of their sources: there is nothing left to compile at the first start."""
+    """Replace Python source files with bytecode, so that nothing is compiled on first start."""
     _run(python, "-m", "compileall", "-q", "-b", "-s", folder, folder)
     for source in folder.rglob("*.py"):
         if source.with_suffix(".pyc").exists():
@@ -141,21 +142,21 @@ def _compile(python: Path, folder: Path) -> None:
 
 
 def _copy_launcher_file(file: Path, folder: Path) -> None:
-    """Copy what a person opens, with the line ends that Notepad and cmd.exe want."""
+    """Copy a launcher file, using the line endings and encoding that Notepad and cmd.exe expect."""
     text = file.read_text(encoding="utf-8")
     encoding = "utf-8-sig" if file.suffix == ".txt" else "utf-8"
     (folder / file.name).write_text(text, encoding=encoding, newline="\n" if file.suffix == ".py" else "\r\n")
 
 
 def _write_training(file: Path) -> None:
-    """Make the page for training, which needs neither Windows nor the program."""
+    """Generate the standalone training page, which runs in any browser without journeysim."""
     _run(ROOT / ".venv/bin/journeysim", "demo", "--file", file)
     if file.stat().st_size >= _MAX_TRAINING_PAGE_BYTES:
         sys.exit(f"{file.name} is too large to be sent: {file.stat().st_size} bytes")
 
 
 def _copy_licences(windows: Path, folder: Path) -> None:
-    """Collect the licences of Python and its libraries; those of packages lie beside each."""
+    """Collect the licences of Python and its libraries. Installed packages include their own."""
     folder.mkdir()
     shutil.copy(ROOT / "LICENSE", folder / "journeysim.txt")
     shutil.copy(windows / "LICENSE_PYTHON.txt", folder / "Python.txt")
@@ -178,7 +179,7 @@ def _zip(folder: Path, archive: Path, *, inside: Path, method: int) -> None:
 
 
 def _format_sizes(archive: Path) -> str:
-    """How large the zip is, and what takes the room."""
+    """Describe the size of the zip and of its largest components."""
     packed: Counter[str] = Counter()
     with zipfile.ZipFile(archive) as content:
         files = content.infolist()

@@ -1,8 +1,8 @@
-"""Tries under Wine what `build.py` made: as a person does, and as an office PC does.
+"""Test the Windows zip from `build.py` under Wine, imitating a user on an office PC.
 
-Run by ``make test-windows``. Needs the packages ``wine``, ``gcc-mingw-w64-x86-64-win32`` and ``locales`` of
-Debian. Nobody has run it on a real machine yet: its virus scanners, SmartScreen, AppLocker and shares stay
-unknown.
+Run by ``make test-windows``. Requires the Debian packages ``wine``, ``gcc-mingw-w64-x86-64-win32`` and
+``locales``. The zip has not been tested on a real Windows machine, so the effects of real virus scanners,
+SmartScreen, AppLocker and network shares are unknown.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build" / "windows"
 PREFIX = WORK / "wine"
 WORKING_FOLDER = WORK / "desk"
-"""Where the commands are typed."""
+"""Working directory of the commands."""
 INSTALL_FOLDER = PREFIX / "drive_c" / "Eigene Dateien 网点"
-"""Where the zip is unpacked: people choose such names."""
+"""Folder into which the zip is unpacked. Its name has spaces and non-ASCII characters, as users' often do."""
 PYTHON = INSTALL_FOLDER / "journeysim" / "program" / "python.exe"
 
 _MISSING_IN_WINE = """#include <windows.h>
@@ -36,7 +36,7 @@ __declspec(dllexport) BOOL WINAPI ProcessPrng(PBYTE data, SIZE_T size) {
     return SystemFunction036(data, (ULONG)size);
 }
 """
-"""Windows 10 has this function, Wine 8 does not."""
+"""C source of a function that Windows 10 provides but Wine 8 does not."""
 
 _RUN_COMMANDS_SCRIPT = """
 import json, sys
@@ -98,16 +98,16 @@ while time.monotonic() < ends_at and not os.path.exists("stop-looking"):
     time.sleep(0.001)
 print(f"looked at {looks} files")
 """
-"""Looks at each new file for 30 ms as a virus scanner may, without letting others replace it meanwhile."""
+"""Script that imitates a virus scanner by locking each new file against replacement for 30 ms."""
 
 
 class WineEnvironment:
-    """A Wine of its own, with what Windows 10 has and Wine 8 lacks."""
+    """An isolated Wine prefix, extended with the parts of Windows 10 that Wine 8 lacks."""
 
     def __init__(self) -> None:
         self.environment = {
             **os.environ,
-            "HOME": str(WORK / "home"),  # where Wine has Documents
+            "HOME": str(WORK / "home"),  # Wine puts Documents here
             "WINEPREFIX": str(PREFIX),
             "WINEARCH": "win64",
             "WINEDEBUG": "-all",
@@ -116,7 +116,7 @@ class WineEnvironment:
         }
         if not (PREFIX / "system.reg").exists():
             self.run("wineboot", "--init")
-            # Wine 8 passes for Windows 7 otherwise, and there Python waits for ever for its other processes.
+            # By default Wine 8 reports Windows 7, where Python waits indefinitely for its worker processes.
             self.run("reg", "add", r"HKCU\Software\Wine", "/v", "Version", "/d", "win10", "/f")
             subprocess.run(["wineserver", "-w"], env=self.environment, check=True)
         system = PREFIX / "drive_c" / "windows" / "system32"
@@ -127,7 +127,7 @@ class WineEnvironment:
         shutil.copy(WORK / "win-64" / "ucrtbase.dll", system)
 
     def start(self, *words: object) -> subprocess.Popen[bytes]:
-        """Start a program; it writes to pipes, as Wine gives Python no plain files."""
+        """Start a program under Wine, using pipes because Wine cannot pass Python ordinary files."""
         pipes: dict[str, Any] = {
             "stdin": subprocess.PIPE,
             "stdout": subprocess.PIPE,
@@ -136,17 +136,17 @@ class WineEnvironment:
         return subprocess.Popen(["wine", *map(str, words)], env=self.environment, cwd=WORKING_FOLDER, **pipes)
 
     def run(self, *words: object, typed: str = "") -> str:
-        """Run a program and return what it prints."""
+        """Run a program under Wine and return its output."""
         printed, _ = self.start(*words).communicate(typed.encode(), timeout=900)
         return printed.decode("utf-8", "replace").replace("\r", "")
 
     def run_journeysim(self, *words: object) -> str:
-        """Run a command of journeysim."""
+        """Run a journeysim command under Wine and return its output."""
         return self.run(PYTHON, "-m", "journeysim", *words)
 
 
 def try_every_command(windows: WineEnvironment) -> None:
-    """What planners and trainers use, on records and a map as Excel and Notepad save them in China."""
+    """Check each main command, using input files encoded as Excel and Notepad save them in China."""
     records = (ROOT / "journeys/data/quhao.csv").read_text("utf-8")
     (WORKING_FOLDER / "tickets.csv").write_bytes(records.encode("gbk"))
     branch = (ROOT / "journeys/classic-bank.yaml").read_text("utf-8")
@@ -156,7 +156,7 @@ def try_every_command(windows: WineEnvironment) -> None:
 
 
 def try_numbers(windows: WineEnvironment) -> None:
-    """Several processes, and the numbers of Linux; a run of one system opens on the other."""
+    """Check that a parallel run matches Linux, and that each system can open the other's runs."""
     words = ("run", "vip-window", "--replications", "4", "--jobs", "2", "--json")
     on_windows = windows.run_journeysim(*words, "--out", "there")
     on_linux = _run_on_linux(*words, "--out", "here")
@@ -169,7 +169,7 @@ def try_numbers(windows: WineEnvironment) -> None:
 
 
 def try_virus_scanner(windows: WineEnvironment) -> None:
-    """A run goes on though another program looks at each of its files."""
+    """Check that a run completes while another program briefly locks each of its files."""
     (WORKING_FOLDER / "scanned").mkdir()
     scanner = windows.start(PYTHON, "-c", _SCANNER_SCRIPT, "scanned", 300)
     printed = windows.run_journeysim(
@@ -182,7 +182,7 @@ def try_virus_scanner(windows: WineEnvironment) -> None:
 
 
 def try_kill(windows: WineEnvironment) -> None:
-    """Whoever ends a run in the Task Manager leaves no process behind, and can continue it."""
+    """Check that killing a run leaves no worker processes behind and that the run can be resumed."""
     run, processes = _start_long_run(windows, "killed")
     os.kill(min(processes), signal.SIGKILL)
     run.communicate()
@@ -192,7 +192,7 @@ def try_kill(windows: WineEnvironment) -> None:
 
 
 def try_ctrl_c(windows: WineEnvironment) -> None:
-    """A run that is stopped names the command that continues it, and says nothing else."""
+    """Check that Ctrl-C stops a run with a hint on how to resume it and without a traceback."""
     run, processes = _start_long_run(windows, "stopped")
     os.kill(min(processes), signal.SIGINT)
     printed = run.communicate()[0].decode("utf-8", "replace")
@@ -201,7 +201,7 @@ def try_ctrl_c(windows: WineEnvironment) -> None:
 
 
 def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.Popen[bytes], set[int]]:
-    """A long run that has kept something, and its processes."""
+    """Start a long run, wait until it has saved results, and return it with its process ids."""
     before = _find_python_processes()
     command = ("run", "vip-window", "--replications", "2000", "--jobs", "2", "--out", folder)
     run = windows.start(PYTHON, "-m", "journeysim", *command)
@@ -210,7 +210,7 @@ def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.P
 
 
 def try_start(windows: WineEnvironment) -> None:
-    """A double click on Start, its first choice, and a double click inside the zip."""
+    """Check the first menu item of Start.cmd, and its warning when it is started inside the zip."""
     printed = windows.run("cmd", "/c", INSTALL_FOLDER / "journeysim" / "Start.cmd", typed="1\r\n0\r\n")
     assert "Answer  " in printed, printed
     assert "change this file in Notepad" in printed, printed
@@ -227,7 +227,7 @@ def _run_on_linux(*words: object) -> str:
 
 
 def _find_python_processes() -> set[int]:
-    """Processes of the Python that was unpacked, by their numbers on Linux."""
+    """Return the Linux process ids of all running instances of the unpacked Windows Python."""
     pids = set()
     for folder in Path("/proc").glob("[0-9]*"):
         try:
@@ -247,7 +247,7 @@ def _wait_until(is_true: Any, seconds: float) -> None:
 
 
 def _assert_close(on_windows: object, on_linux: object, path: str = "") -> None:
-    """Numbers may differ in the last digits of what the system's own mathematics works out."""
+    """Assert that two JSON results match, allowing for rounding differences between maths libraries."""
     if isinstance(on_linux, dict) and isinstance(on_windows, dict) and on_linux.keys() == on_windows.keys():
         for key, value in on_linux.items():
             if key not in ("run", "versions", "command"):
@@ -269,7 +269,7 @@ def _report_time(name: str) -> Iterator[None]:
 
 
 def main(names: Sequence[str]) -> None:
-    """Try everything, or what is named; the first failure ends it."""
+    """Run the named checks, or all of them, stopping at the first failure."""
     tries = {
         "every command": try_every_command,
         "the numbers of Linux": try_numbers,

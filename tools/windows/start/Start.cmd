@@ -1,5 +1,5 @@
 @echo off
-rem A double click shows what there is; a map or an export of the ticket machine can be dropped on this file.
+rem Double-click this file to open the menu, or drop a map or a ticket machine export on it.
 title journeysim
 if exist "%~dp0program\python.exe" goto ready
 echo.

@@ -1,6 +1,6 @@
-"""What a double click on Start shows: what journeysim can do, for people who have never seen a terminal.
+"""The text menu that opens when a user double-clicks Start, intended for users new to the terminal.
 
-Each choice calls a command that can also be typed.
+Each menu item runs a journeysim command that can also be typed directly.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ CHOICES = (
   Number or file, then Enter: """
 )
 WEEK_SUFFIX = re.compile(r"-\d{4}-\d\d-\d\d$")
-"""At the end of the name of a map with the roster of one week."""
+"""Date suffix in the file name of a map that holds one week's roster."""
 DRAG_PROMPT = (
     "  把文件拖进这个窗口，按回车：" if ZH else "  Drag the file into this window, then press Enter: "
 )
@@ -75,26 +75,26 @@ SHORT_PROMPT = (
 
 
 def run_journeysim(*words: object) -> bool:
-    """Run a command; whether it went well."""
+    """Run a journeysim command and return whether it succeeded."""
     command = [sys.executable, "-m", "journeysim", *map(str, words)]
     return subprocess.run(command, check=False).returncode == 0
 
 
 def show_answer(question: Path, to_change: Path) -> None:
-    """Run a question or a map, open the report, and name the file in which to try other numbers."""
+    """Run a scenario or map, open its report, and tell the user which file to edit."""
     if run_journeysim("run", question, "--report", "--resume"):
         open_file(max(Path().glob("runs/*/report.html"), key=lambda path: path.stat().st_mtime))
         print(f"{EDIT_HINT}{to_change.resolve()}")
 
 
 def open_file(path: Path) -> None:
-    """Open a file in the program to which it belongs."""
-    with contextlib.suppress(OSError):  # none does
+    """Open a file in its default Windows application."""
+    with contextlib.suppress(OSError):  # no application is associated with the file
         os.startfile(path.resolve())  # type: ignore[attr-defined,unused-ignore]
 
 
 def run_example() -> None:
-    """Copy an example, so that there is something to change."""
+    """Copy an example into the user's folder so that it can be edited, and run it."""
     name = "yanglaojin" if ZH else "vip-window"
     question = Path(name, "scenarios", f"{name}.yaml")
     if question.exists() or run_journeysim("new", "--example", name, name):
@@ -102,19 +102,19 @@ def run_example() -> None:
 
 
 def create_branch() -> None:
-    """Ask about a branch, and answer a first question about it."""
+    """Create a branch from the user's answers to three questions, and run its first scenario."""
     folder = find_unused_path(Path("我的网点" if ZH else "my-branch"))
     if run_journeysim("new", folder, "--lang", "zh" if ZH else "en"):
         show_answer(folder / "what-if.yaml", folder / "branch.yaml")
 
 
 def ask_for_records() -> None:
-    """Ask for an export."""
+    """Prompt for a ticket machine export and process it."""
     process_file(input(DRAG_PROMPT))
 
 
 def process_file(name: str) -> None:
-    """Answer a map or a question; make a map of records."""
+    """Run a map or scenario file, or fit a map to a file of records and run that map."""
     file = Path(name.strip().strip('"'))
     if not file.is_file():
         print(f"{UNKNOWN_CHOICE_MESSAGE}{name}")
@@ -127,7 +127,7 @@ def process_file(name: str) -> None:
 
 
 def plan_next_week() -> None:
-    """Plan next week for the branch that was changed last, and open the page for the wall."""
+    """Plan next week's roster for the most recently edited map, and open the printable page."""
     files = (
         path
         for path in Path().glob("**/*.yaml")
@@ -139,7 +139,7 @@ def plan_next_week() -> None:
         return
     branch = max(maps, key=lambda path: path.stat().st_mtime)
     monday = date.today() + timedelta(7 - date.today().weekday())  # noqa: DTZ011 - as the calendar on the wall
-    # The week is planned in a copy: the branch stays as it is.
+    # Plan in a copy, so that the original map is not changed.
     plan = branch.with_name(f"{branch.stem}-{monday}.yaml")
     shutil.copy(branch, plan)
     page = plan.with_suffix(".html")
@@ -149,27 +149,27 @@ def plan_next_week() -> None:
 
 
 def find_unused_path(path: Path) -> Path:
-    """A name that nothing has yet."""
+    """Return ``path``, with a number appended to its name if the path already exists."""
     numbered = (path.with_name(f"{path.stem}-{number}{path.suffix}") for number in range(2, 1000))
     return path if not path.exists() else next(other for other in numbered if not other.exists())
 
 
 def open_command_window() -> None:
-    """Open a window in which ``journeysim`` is a command."""
+    """Open a command prompt with ``journeysim`` on the PATH."""
     place = Path(__file__).resolve().parents[1]
     paths = {**os.environ, "PATH": f"{place};{os.environ['PATH']}"}
     subprocess.run(["cmd", "/k", "journeysim --help"], env=paths, check=False)
 
 
 def find_documents_folder() -> Path:
-    """The person's folder for documents, which may lie on another drive or in a cloud."""
+    """Return the user's Documents folder, which can be on another drive or in cloud storage."""
     buffer = ctypes.create_unicode_buffer(260)
     ctypes.windll.shell32.SHGetFolderPathW(None, 5, None, 0, buffer)  # type: ignore[attr-defined,unused-ignore]
     return Path(buffer.value or Path.home())
 
 
 def main() -> None:
-    """Use what was dropped on Start, then ask."""
+    """Process any files that were dropped on Start, then show the menu until the user closes it."""
     dropped = [str(Path(word).resolve()) for word in sys.argv[1:]]
     folder = find_documents_folder() / "journeysim"
     folder.mkdir(parents=True, exist_ok=True)
@@ -189,7 +189,7 @@ def main() -> None:
     while True:
         try:
             choice = input(question).strip()
-            question = SHORT_PROMPT if choice else CHOICES  # an answer is to stay in sight
+            question = SHORT_PROMPT if choice else CHOICES  # keep the last answer on screen
             if choice == "0":
                 return
             if choice:
