@@ -1,8 +1,10 @@
-"""What was measured at touchpoints beside what the map gives, and which number of the map would explain it.
+"""Comparison of simulated and measured queue statistics, with possible explanations of any gap.
 
-Each explanation changes one number and leaves all others: how long a service takes there, how many customers
-come, or how many people are on duty. It is found by simulating the map's days again under the same luck: a
-formula would be a second model, to be told of every rule.
+Each explanation changes a single parameter of the map: the service time, the number of customers or the
+number
+of staff on duty. It is found by simulating the map again with common random numbers, because a formula would
+be
+a second model that had to reproduce every rule.
 """
 
 from __future__ import annotations
@@ -24,21 +26,21 @@ from journeysim.units import REFERENCE_MONDAY
 
 _SERVICE_LEVEL_METRIC, _SERVICE_TIME_METRIC = "wait_within_target_fraction", "service_mean_min"
 _OPEN_DAYS_PER_MONTH = 20
-"""Open days of a month, in which such numbers are measured."""
+"""Open days in a month, the period over which measurements are assumed to be taken."""
 _MIN_DAYS, _TARGET_VISITS = 5, 10_000
-"""Where more come in a month, fewer days say as much."""
+"""A busy branch is simulated for fewer days, which give the same precision."""
 _BASELINE_MONTHS, _TRIAL_MONTHS = 8, 3
-"""Months of the map, and of each change that is tried."""
+"""Months simulated for the unchanged map and for each trial change."""
 _CONFIDENCE = 0.95
 _MAX_FACTOR = 3.0
-"""Assumption: nobody is wrong by more than that about services or customers without knowing it."""
+"""Assumption: users do not misjudge service times or customer numbers by more than this factor."""
 _ROOT_TOLERANCE, _MAX_TRIALS = 0.01, 8
 _MAX_STAFF_CHANGE, _STAFF_FIT_TOLERANCE = 3, 0.25
-"""People come whole, so what they explain may be off by that share of what was measured."""
+"""Staff numbers are integers, so a staffing explanation can miss the measured value by this share."""
 
 
 class MeasuredQuantity(StrEnum):
-    """What is measured, such that more work makes it more."""
+    """Queue statistics that can be measured, each defined so that it increases with the workload."""
 
     WAIT = "wait_mean_min"
     ABANDONED = "reneged_fraction"
@@ -47,47 +49,46 @@ class MeasuredQuantity(StrEnum):
 
 @dataclass(frozen=True)
 class TouchpointMeasurement:
-    """A number that somebody measured."""
+    """A queue statistic that the user measured at a touchpoint."""
 
-    touchpoint: str  # where
-    quantity: MeasuredQuantity  # what
+    touchpoint: str
+    quantity: MeasuredQuantity
     value: float  # in minutes, or a share
-    within_min: float = 1.0  # minutes beyond which a customer is late
+    within_min: float = 1.0  # service-level target, in minutes
 
 
 @dataclass(frozen=True)
 class GapExplanation:
-    """One number of the map that would have to be wrong."""
+    """A change to one map parameter that would explain the gap to a measured value."""
 
     parameter: str  # ``service`` in minutes, ``customers`` as a factor, or ``people`` in a staff group
-    # before, after: as the map has it, and as it would have to be; of people, how many more there would
-    # be
+    # before, after: the map's value and the required value; for ``people``, the change in head count
     before: float
     after: float
-    value: float  # of the measured number then
-    group: str = ""  # the staff group; empty for the others
+    value: float  # the simulated statistic after the change
+    group: str = ""  # the staff group for ``people``, otherwise empty
 
 
 @dataclass(frozen=True)
 class MeasurementComparison:
-    """The map's number beside a measured one."""
+    """A measured queue statistic compared with the simulated one."""
 
-    measurement: TouchpointMeasurement  # as it was measured
-    simulated: float  # in the map's mean month; NaN where nobody comes there
-    # low, high: between which 95% of the map's months lie
+    measurement: TouchpointMeasurement
+    simulated: float  # mean over the simulated months; NaN if no customer reaches the touchpoint
+    # low, high: 95% prediction interval for one month
     low: float
     high: float
-    # the most usual mistake first; none where the difference may be chance
+    # most common mistake first; empty if the difference is not statistically significant
     explanations: tuple[GapExplanation, ...] = ()
 
     @property
     def is_consistent(self) -> bool:
-        """Whether a month of the map may well have the measured number."""
+        """Whether the measured value is within the simulation's 95% prediction interval for a month."""
         return self.low <= self.measurement.value <= self.high
 
 
 def compare_with_measurements(journey: Journey) -> tuple[MeasurementComparison, ...]:
-    """Compare a map with all that was measured, in the order in which it stands there."""
+    """Compare each measurement listed in a map with the simulated value, in map order."""
     return _compare_with_measurements(IdentityKey(journey)) if journey.measured else ()
 
 
@@ -120,13 +121,13 @@ def _iter_measurements(journey: Journey) -> Iterator[TouchpointMeasurement]:
 def _compare_measurement(
     journey: Journey, measurement: TouchpointMeasurement, days: Sequence[OpenDay], month_fraction: float
 ) -> MeasurementComparison:
-    """Compare a number with the map's, and explain it where it is not chance.
+    """Compare one measurement with the simulation, and explain any significant difference.
 
     Parameters
     ----------
-    days, month_fraction : simulated in place of a whole month, and their part of it.
+    days, month_fraction : the days simulated in place of a whole month, and their share of a month.
     """
-    from scipy import special  # it loads slowly, and few maps have measured numbers
+    from scipy import special  # imported lazily: it loads slowly, and few maps have measurements
 
     baseline = _simulate_months(journey, measurement, days, _BASELINE_MONTHS)
     values = np.array([month.get(measurement.quantity, math.nan) for month in baseline])
@@ -136,7 +137,7 @@ def _compare_measurement(
     comparison = MeasurementComparison(measurement, mean, max(mean - half_width, 0.0), mean + half_width)
     if comparison.is_consistent or math.isnan(mean):
         return comparison
-    # Under the same luck a change is known better than what it starts from.
+    # With common random numbers, the effect of a change is estimated more precisely than the level.
     correction = mean - float(values[:_TRIAL_MONTHS].mean())
 
     def evaluate(changed: Journey) -> float:
@@ -163,7 +164,7 @@ def _compare_measurement(
 def _simulate_months(
     journey: Journey, measurement: TouchpointMeasurement, days: Sequence[OpenDay], months: int
 ) -> list[dict[str, float]]:
-    """Metrics of a number's touchpoint in some months, each under luck of its own."""
+    """Simulate independent months and return the metrics of the measured touchpoint in each."""
     by_month = []
     for month in range(months):
         simulated = simulate_replication(
@@ -178,12 +179,14 @@ def _simulate_months(
 
 
 def _solve_factor(evaluate: Callable[[float], float], baseline: float, measured: float) -> float | None:
-    """The factor with which a number of the map gives what was measured; None without any that is plausible.
+    """Find the factor on a map parameter that reproduces the measured value.
+
+    Return None if no plausible factor does.
 
     Parameters
     ----------
-    evaluate : the measured number of the map with a factor; it grows with that.
-    baseline : the same with the factor 1.
+    evaluate : returns the simulated statistic for a given factor, and increases with the factor.
+    baseline : the simulated statistic for a factor of 1.
     """
     from scipy import optimize
 
@@ -202,7 +205,7 @@ def _scale_service_time(journey: Journey, touchpoint: str, factor: float) -> Jou
     point, data = journey.touchpoints[touchpoint], journey.document.data["touchpoints"][touchpoint]
     try:
         service = Distribution.model_validate(scale_distribution(point.service, data["service"], factor))
-    except ValueError:  # a file with more values than a map may hold: they stay as they are
+    except ValueError:  # the file has more values than a map can hold, so they are left unscaled
         return journey
     points = {**journey.touchpoints, touchpoint: point.model_copy(update={"service": service})}
     return journey.model_copy(update={"touchpoints": points})
@@ -216,7 +219,10 @@ def _scale_arrivals(journey: Journey, factor: float) -> Journey:
 def _explain_by_staffing(
     journey: Journey, touchpoint: str, evaluate: Callable[[Journey], float], baseline: float, measured: float
 ) -> GapExplanation | None:
-    """How many more or fewer people in the first group there come nearest to what was measured, if any."""
+    """Find the change in head count that best reproduces the measured value, or return None.
+
+    Only the first staff group that serves the touchpoint is changed.
+    """
     groups = journey.groups_serving(journey.lines_of(journey.touchpoints[touchpoint]))
     nearest, step = baseline, -1 if measured > baseline else 1
     best = None

@@ -1,1 +1,1 @@
-"""Cases that take several visits: follow-ups, delays, outcomes, their totals and the warm-up."""
+"""Cases that span several visits: follow-ups, delays, outcomes, totals and the warm-up period."""

@@ -1,4 +1,4 @@
-"""Delays between the contacts of a case: their length, withdrawals, and the acceptable wait."""
+"""Delays between the contacts of a case, and customers' withdrawals during those delays."""
 
 from __future__ import annotations
 
@@ -25,18 +25,16 @@ from journeysim.journey import Journey
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 DELAY_RATIO_SCALE = 1 << 20
-"""The ratio of a delay to the acceptable wait is kept as a whole number of these parts."""
+"""Fixed-point scale of the ratio of a delay to the acceptable wait, which is stored as an integer."""
 
 
 @dataclass(frozen=True)
 class FollowUpDelays(ColumnArrays):
-    """The time until the next contact of some cases; all of shape (cases,)."""
+    """Delays until the next contact of a set of cases, as arrays of shape (cases,)."""
 
     days: IntArray  # calendar days until the contact is due
-    withdrawal_days: IntArray  # calendar days until patience ends; 0 where it lasts until the contact
-    ratio: (
-        IntArray  # elapsed time over the acceptable wait, in `DELAY_RATIO_SCALE`; 0 where the rule has none
-    )
+    withdrawal_days: IntArray  # calendar days until the customer withdraws; 0 if they do not
+    ratio: IntArray  # delay / acceptable wait, times `DELAY_RATIO_SCALE`; 0 if the rule has none
 
 
 def draw_delays(
@@ -48,16 +46,17 @@ def draw_delays(
     contacts: PendingContacts,
     streams: RandomStreams,
 ) -> FollowUpDelays:
-    """Draw the delays that follow some visits of one day, and how the customers take them.
+    """Draw the delay until each visit's follow-up, and whether the customer withdraws before then.
 
-    A delay is rounded up to whole days, at least one. Patience and the acceptable wait are compared with the
-    calendar days until the contact takes place, including a weekend on which it falls due.
+    A delay is rounded up to whole days and lasts at least 1 day. Patience and the acceptable wait are
+    compared
+    with the calendar days until the contact takes place, including any weekend on which it falls due.
 
     Parameters
     ----------
-    origin : the visits.
-    follow_up : shape (visits,), number of the plan's follow-up that each leads to.
-    contacts : has the days on which the run is open.
+    origin : the visits that lead to a follow-up, all on the same day.
+    follow_up : shape (visits,), each visit's index into ``plan.follow_ups``.
+    contacts : provides the open days of the run.
     """
     tables = _build_delay_tables(IdentityKey(plan.follow_ups, plan.touchpoints))
     customer_class = origin.segment * len(plan.needs) + origin.need
@@ -79,7 +78,7 @@ def draw_delays(
     # A gap in a log is missing data, not a closure that customers wait through.
     by_calendar = (elapsed == NONE) | (journey.arrivals.recorded is not None)
     elapsed[by_calendar] = [_count_days_to_opening(journey, today, due) for due in days[by_calendar].tolist()]
-    # Both are NaN where a rule has none, and NaN compares as false.
+    # Both are NaN if the rule does not set them, and comparisons with NaN are false.
     patience_days = draw_minutes(tables.patience) / MINUTES_PER_DAY
     acceptable_days = np.maximum(draw_minutes(tables.acceptable), 1.0) / MINUTES_PER_DAY
     return FollowUpDelays(
@@ -90,7 +89,7 @@ def draw_delays(
 
 
 class _DelayTables(NamedTuple):
-    """The distributions of all follow-ups, and their numbers in arrays of shape (follow-ups, classes)."""
+    """Distributions of all follow-ups, with index arrays of shape (follow-ups, classes)."""
 
     durations: DurationTable
     delay: IntArray
@@ -115,7 +114,7 @@ def _build_delay_tables(key: IdentityKey) -> _DelayTables:
 
 
 def _to_calendar_days(journey: Journey, today: date, working_days: IntArray) -> IntArray:
-    """Convert numbers of working days after today to calendar days, at most `MAX_WARM_UP_DAYS`."""
+    """Convert working days after today to calendar days, capped at `MAX_WARM_UP_DAYS`."""
     calendar_days = _list_working_day_offsets(IdentityKey(journey.calendar), today, int(working_days.max()))
     return np.asarray(calendar_days[np.minimum(working_days, calendar_days.size) - 1])
 

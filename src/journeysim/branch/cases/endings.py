@@ -1,4 +1,4 @@
-"""How cases end: at a named outcome, by withdrawal during a delay, unserved, or at an unnamed exit."""
+"""Endings of cases: a named outcome, withdrawal during a delay, an unserved step or another exit."""
 
 from __future__ import annotations
 
@@ -19,40 +19,44 @@ from journeysim.journey import BUILT_IN_OUTCOMES, Journey
 from journeysim.units import BoolArray, IntArray
 
 WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
-"""Numbers of the built-in outcomes; those of the map follow."""
+"""Indices of the built-in outcomes. The map's own outcomes are numbered after them."""
 
 
 @dataclass(frozen=True)
 class CaseEndings:
-    """What became of the cases of a batch of days."""
+    """Outcomes of the cases in a batch of days, with one row per visit."""
 
-    outcome: IntArray  # shape (visits,), number of the outcome; `NONE` where the case continues
+    outcome: IntArray  # shape (visits,), index of the outcome; `NONE` if the case continues
     step: IntArray  # shape (visits,), row of the step at which the case ends, if it does
     withdrawal_days: IntArray  # shape (visits,), calendar days from the visit to a withdrawal, or 0
-    reached: BoolArray  # shape (visits, touchpoints), where the case has been, in all its contacts
+    reached: BoolArray  # shape (visits, touchpoints), touchpoints reached in any contact of the case
     lapsed: tuple[CasePath, ...]  # cases that were due, but whose customer has left the bank
     cohort: range | None  # see `select_cohort`
 
 
 @dataclass(frozen=True)
 class CaseTracker:
-    """Follows the cases of a map from one contact to the next."""
+    """Tracker that follows cases from one contact to the next and records how they end."""
 
     journey: Journey
     contacts: PendingContacts
     cohort: range | None = None  # see `select_cohort`
 
     def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
-        """Return the cases of the funnel that have a contact on some days; call it before drawing them."""
+        """Return the open cases with a contact due on ``days``.
+
+        Only cases that count in the funnel are listed. Call this before drawing the arrivals of those days.
+        """
         paths = self.contacts.paths
         return [case for case in self.contacts.list_due_cases(days) if case in paths] if paths else []
 
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
     ) -> tuple[StepArrays, CaseEndings | None]:
-        """Schedule the next contacts of a batch of days, and decide how the other cases end.
+        """Schedule the next contacts after a batch of days, and decide how the other cases end.
 
-        Engines record both follow-ups and named outcomes in ``steps.follow_up``; this separates them.
+        The engines record both follow-ups and named outcomes in ``steps.follow_up``. This method separates
+        the two.
 
         Parameters
         ----------
@@ -61,8 +65,8 @@ class CaseTracker:
 
         Returns
         -------
-        The steps, in which ``follow_up`` holds only the contacts that customers wait for, and the ends of the
-        cases; None in a map without outcomes.
+        The steps, with ``follow_up`` limited to the contacts that customers wait for, and the endings of the
+        cases (None for a map without outcomes).
         """
         plan, arrivals = draws.plan, draws.arrivals
         if not plan.follow_ups and not plan.outcomes:
@@ -102,7 +106,7 @@ class CaseTracker:
         outcome = np.where(is_served[deciding], OTHER, UNSERVED)
         number = steps.follow_up[last] - len(plan.follow_ups)
         is_success = np.array([each.kind == "success" for each in plan.outcomes])[np.maximum(number, 0)]
-        # Passing the door after abandoning a queue is no success, but finishing in the app is.
+        # Walking out of the door after abandoning a queue is not a success, but finishing in the app is.
         channels = np.array([self.journey.touchpoints[name].channel for name in plan.touchpoints])
         final, abandoned = channels[steps.touchpoint[last]], channels[steps.touchpoint[deciding]]
         is_completed = is_served[deciding] | ((final != "") & (final != abandoned))
@@ -117,7 +121,7 @@ class CaseTracker:
         last: IntArray,
         continues: BoolArray,
     ) -> BoolArray:
-        """Return the touchpoints that each visit's case has reached, and remember those of open cases."""
+        """Return the touchpoints that each visit's case has reached, and store the paths of open cases."""
         paths = self.contacts.paths
         reached = np.zeros((arrivals.tick.size, len(plan.touchpoints)), dtype=np.bool_)
         reached[steps.visit, steps.touchpoint] = True
@@ -132,7 +136,10 @@ class CaseTracker:
 
 
 def get_reached_touchpoints(path: CasePath, plan: BranchPlan) -> BoolArray:
-    """Return which of a plan's touchpoints a case has reached; it may have begun under another map."""
+    """Return a mask of the plan's touchpoints that a case has reached.
+
+    The case may have begun under another map with different touchpoints.
+    """
     if path.touchpoints == plan.touchpoints:
         return path.reached
     return np.isin(plan.touchpoints, np.array(path.touchpoints)[path.reached])

@@ -18,40 +18,43 @@ from journeysim.compiled import WordArray
 from journeysim.journey import RecordedArrivals
 from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
-# Follow-ups have addresses above all others of a day.
+# Follow-ups get higher ids than all other visits of a day.
 _FOLLOW_UP_ID_BASE = 1 << 41
 
 
 class CasePath(NamedTuple):
     """The touchpoints that an open case has reached so far, for the funnel."""
 
-    touchpoints: tuple[str, ...]  # of the map at its latest contact
+    touchpoints: tuple[str, ...]  # names in the map that applied at the latest contact
     reached: BoolArray  # shape (touchpoints,)
     last: str  # the touchpoint after which the customer now waits
 
 
 class PendingContacts:
-    """Follow-ups that are still to come, by open day.
+    """Schedule of future follow-up contacts, grouped by open day.
 
     Parameters
     ----------
     days : all open days, in order.
-    skipped : numbers between two days that follow each other; no contact waits for them.
+    skipped : a gap in the day numbers between two consecutive dates, which does not count towards delays.
     """
 
     def __init__(self, days: Sequence[OpenDay], skipped: range = range(0)) -> None:
         self._skipped = skipped
         self._day_numbers = np.array([day.number for day in days], dtype=np.int64)
         self._pending: dict[int, list[tuple[BranchPlan, IntArray]]] = {}
-        self.paths: dict[int, CasePath] = {}  # of the open cases that count in the funnel, by case
+        self.paths: dict[int, CasePath] = {}  # paths of the open cases in the funnel, by case id
 
     def _compute_due_days(self, day: IntArray, days: IntArray) -> tuple[IntArray, IntArray]:
-        """Return the numbers of the days that lie ``days`` ahead, and how many numbers were skipped."""
+        """Return the day numbers ``days`` after ``day``, and the size of any numbering gap crossed."""
         skipped = len(self._skipped) * ((day < self._skipped.start) & (day + days >= self._skipped.start))
         return day + days + skipped, skipped
 
     def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
-        """Return the days until the first open day at least ``days`` after ``day``; `NONE` after the run."""
+        """Return the days until the first open day that is at least ``days`` after ``day``.
+
+        The result is `NONE` if that day is after the end of the run.
+        """
         due, _ = self._compute_due_days(day, days)
         opens = np.append(self._day_numbers, 0)[np.searchsorted(self._day_numbers, due)]
         skipped = len(self._skipped) * ((day < self._skipped.start) & (opens >= self._skipped.start))
@@ -66,13 +69,15 @@ class PendingContacts:
         delay_ratio: IntArray,
         streams: RandomStreams,
     ) -> None:
-        """Schedule the next contact of some visits, unless it falls after the last day.
+        """Schedule the next contact of each visit, unless it falls after the last day.
 
         Parameters
         ----------
-        origin : the visits.
-        follow_up : shape (visits,), number of the plan's follow-up that each leads to.
-        days, delay_ratio : shape (visits,), as in `FollowUpDelays`. A contact moves on to the next open day.
+        origin : the visits that lead to a follow-up.
+        follow_up : shape (visits,), each visit's index into ``plan.follow_ups``.
+        days, delay_ratio : shape (visits,), as in `FollowUpDelays`. A contact that is due on a closed day
+            moves
+            to the next open day.
         """
         due, skipped = self._compute_due_days(origin.draw_id.day_number, days)
         low, high = streams.words("follow-up", origin.draw_id)
@@ -91,7 +96,7 @@ class PendingContacts:
         self._schedule(plan, np.array(contacts, dtype=np.int64), due)
 
     def _schedule(self, plan: BranchPlan, contacts: IntArray, due: IntArray) -> None:
-        """Let contacts wait for the open day on or after the one on which each is due."""
+        """Store each contact under the first open day on or after its due day."""
         position = np.searchsorted(self._day_numbers, due)
         by_day = np.argsort(position, kind="stable")[: np.count_nonzero(position < self._day_numbers.size)]
         waiting, day = contacts[:, by_day], self._day_numbers[position[by_day]]
@@ -100,20 +105,22 @@ class PendingContacts:
             self._pending.setdefault(int(day[begin]), []).append((plan, waiting[:, begin:end]))
 
     def has_pending(self) -> bool:
-        """Whether any are left."""
+        """Return whether any follow-up contacts are still scheduled."""
         return bool(self._pending)
 
     def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
-        """Return the cases that have a contact on some days, whether or not the customer will come."""
+        """Return the cases with a contact due on ``days``, whether or not the customer will come."""
         parts = (part for day in days for _, part in self._pending.get(day.number, ()))
         return [case for part in parts for case in _ContactRows(*part).case.tolist()]
 
     def pop_arrivals(
         self, plan: BranchPlan, day: OpenDay, streams: RandomStreams, log: RecordedArrivals | None
     ) -> list[ArrivalArrays]:
-        """Contacts of a day, if there are any, each at a time drawn from the arrival profile of that day.
+        """Remove the contacts due on a day and return them as arrivals.
 
-        The day's map need not be the one that led to them: whoever has no place on it does not come.
+        Arrival times follow that day's arrival profile. The day's map can differ from the map that scheduled
+        a
+        contact, and contacts whose need or touchpoint no longer exists are dropped.
         """
         parts = [_renumber_contacts(part, origin, plan) for origin, part in self._pending.pop(day.number, [])]
         if not parts:
@@ -143,7 +150,7 @@ class PendingContacts:
         ]
 
     def drop_people(self, is_gone: BoolArray) -> None:
-        """Drop the contacts of people who have gone, so that nobody inherits their cases.
+        """Drop the contacts of people who have left the market, so that nobody inherits their cases.
 
         Parameters
         ----------
@@ -155,14 +162,14 @@ class PendingContacts:
             gone = is_gone[contacts.person]
             if not origin.outcomes:
                 return part[:, ~gone]
-            # A stranger never comes in a market, so the case counts as withdrawn on its due day.
+            # Anonymous visitors never come in a market, so the case counts as withdrawn on its due day.
             return np.array(contacts._replace(person=np.where(gone, ANONYMOUS, contacts.person)), np.int64)
 
         for day, parts in self._pending.items():
             self._pending[day] = [(origin, filter_contacts(origin, part)) for origin, part in parts]
 
     def carry_over(self, days: Sequence[OpenDay]) -> PendingContacts:
-        """The same contacts for other open days, each moved to the next of them."""
+        """Return a copy of the schedule for other open days, with each contact on the next open day."""
         other = PendingContacts(days)
         other.paths = dict(self.paths)
         for day, parts in self._pending.items():
@@ -172,9 +179,9 @@ class PendingContacts:
 
 
 class _ContactRows(NamedTuple):
-    """Rows of the arrays in which contacts wait; each of shape (contacts,), as in `ArrivalArrays`.
+    """Fields of pending contacts, each of shape (contacts,) and defined as in `ArrivalArrays`.
 
-    ``low`` and ``high`` are the words of their addresses.
+    ``low`` and ``high`` are the two words of each contact's draw id.
     """
 
     person: IntArray
@@ -190,7 +197,7 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Contacts that another map, ``origin``, led to, with needs and touchpoints numbered as in ``plan``."""
+    """Convert the need and touchpoint indices of contacts from plan ``origin`` to ``plan``."""
     if (origin.touchpoints, origin.needs) == (plan.touchpoints, plan.needs):
         return contacts
     begins = {plan.touchpoints[follow_up.touchpoint] for follow_up in plan.follow_ups}
@@ -209,10 +216,11 @@ def _find_index(name: str, names: Sequence[str], allowed: Collection[str]) -> in
 
 
 def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals | None) -> IntArray:
-    """Times of day distributed like the day's arrivals: the quantiles ``u`` of its rates, or of its log.
+    """Convert uniform numbers ``u`` to times of day, in ticks, that follow the arrival profile.
 
-    A log counts with all its dates, and times lie between those recorded, so that a crowd on one date draws
-    no others. Without rates or a log, all times between opening and closing are equally likely.
+    The profile comes from the day's arrival rates or from a log. All dates of a log are pooled and times are
+    interpolated between recorded arrivals, so that a rush on one date does not attract follow-ups. Without
+    rates or a log, times are uniform between opening and closing.
     """
     ticks, arrivals = plan.day.cumulative_arrivals
     if log is not None:
@@ -228,5 +236,5 @@ def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals
 
 @lru_cache(maxsize=4)
 def _sort_recorded_times(log: RecordedArrivals) -> IntArray:
-    """Times of day of all arrivals of a log, ascending."""
+    """Return the times of day of all arrivals in a log, in ticks, in ascending order."""
     return np.sort(array_to_ticks(log.minute))

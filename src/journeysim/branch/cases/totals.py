@@ -1,4 +1,4 @@
-"""Sums and metrics of cases: outcomes, the funnel, values and step costs."""
+"""Totals and metrics of cases: outcomes, the funnel, values and step costs."""
 
 from __future__ import annotations
 
@@ -19,19 +19,21 @@ from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.units import BoolArray, IntArray
 
 _MICRO = 1_000_000
-"""Money is summed in whole millionths, so that the order of addition does not matter."""
+"""Money is summed in integer millionths, so that the order of addition does not matter."""
 
 
 @dataclass(frozen=True)
 class CaseTotals:
-    """Whole-number sums over days; ``a + b`` are the sums over the days of both, also of different maps.
+    """Integer totals of case outcomes, values and costs over a set of days.
 
-    A case counts on the day of its last contact, with all the touchpoints that it has reached.
+    ``a + b`` gives the totals over the days of both, even if their maps differ. A case counts on the day of
+    its
+    last contact, with all the touchpoints that it has reached.
     """
 
-    # What the maps can report, even if it does not occur:
+    # Everything that the maps can report, even if it never occurs:
     exits: tuple[tuple[str, str], ...] = ()  # see `list_possible_exits`
-    outcomes: tuple[str, ...] = ()  # built in and named
+    outcomes: tuple[str, ...] = ()  # built-in and named outcomes
     has_kinds: bool = False  # whether any outcome is a success or a loss
     has_costs: bool = False  # whether there are outcomes or step costs
     # Cases of tracked needs that have ended:
@@ -40,14 +42,14 @@ class CaseTotals:
     cases_by_touchpoint: Counter[str] = field(default_factory=Counter)  # by touchpoint, each case once
     successes: int = 0
     success_days: int = 0  # from the first contact to the success
-    # Money in millionths; the sums called ``days`` weight each amount by the age of its case:
+    # Money in millionths. The ``_days`` sums weight each amount by the age of its case:
     value_micros: int = 0
     value_micro_days: int = 0
     cost_micros: int = 0
     cost_micro_days: int = 0
-    # Only where a cohort stands for all cases of a log; see `select_cohort`:
+    # Used only if a cohort represents all cases of a log (see `select_cohort`):
     cases_started: int = 0  # all cases of tracked needs
-    cohort_cost_micros: int = 0  # of the cohort's steps; ``cost_micros`` then has only the other needs
+    cohort_cost_micros: int = 0  # the cohort's step costs; ``cost_micros`` then covers untracked needs
 
     def __add__(self, other: CaseTotals) -> CaseTotals:
         if not (self.has_costs and other.has_costs):
@@ -57,26 +59,35 @@ class CaseTotals:
 
     @property
     def value(self) -> float:
-        """Value of all outcomes."""
+        """Total value of all case outcomes."""
         return self.value_micros / _MICRO
 
     @property
     def value_days(self) -> float:
-        """Value times days open; per calendar day, the value of the open cases (Little's law)."""
+        """Sum of each case's value times its days open.
+
+        Divided by the calendar days, this is the mean value of the open cases (Little's law).
+        """
         return self.value_micro_days / _MICRO
 
     @property
     def step_cost(self) -> float:
-        """Cost of all steps."""
+        """Total cost of all steps."""
         return self.cost_micros / _MICRO
 
     @property
     def step_cost_days(self) -> float:
-        """Step cost times the age of its case; per calendar day, what the open cases will still cost."""
+        """Sum of each step's cost times the age of its case, in days.
+
+        Divided by the calendar days, this is the mean remaining cost of the open cases.
+        """
         return self.cost_micro_days / _MICRO
 
     def iter_metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
-        """Yield scope, name, metric and value; nothing for a map without outcomes and step costs."""
+        """Yield the case metrics as (scope, name, metric, value) tuples.
+
+        A map without outcomes or step costs has no case metrics.
+        """
         cases = self.cases_by_outcome.total()
         scale = self.cases_started / cases if self.cases_started and cases else 1.0
         cost = self.step_cost + scale * self.cohort_cost_micros / _MICRO
@@ -106,7 +117,7 @@ class CaseTotals:
 
 
 def _add_field(one: Any, other: Any) -> Any:
-    """Add one field of two totals: flags by ``or``, names by union."""
+    """Add two values of a `CaseTotals` field, using ``or`` for flags and union for names."""
     if isinstance(one, bool):
         return one or other
     if isinstance(one, tuple):
@@ -174,7 +185,7 @@ def sum_cases(
 
 
 def _sum_money(amounts: list[int], index: IntArray, weight: IntArray | None = None) -> int:
-    """Sum ``amounts[which] * weight`` in Python's integers, which cannot overflow."""
+    """Sum ``amounts[index] * weight`` using Python integers, which cannot overflow."""
     counts = np.bincount(index, weight, minlength=len(amounts)).tolist()
     return sum(amount * round(count) for amount, count in zip(amounts, counts, strict=True))
 

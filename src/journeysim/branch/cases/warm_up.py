@@ -1,4 +1,4 @@
-"""Warm-up: the days that a map with delays needs before its later contacts arrive at their steady rate."""
+"""Length of the warm-up period after which follow-up contacts arrive at their steady-state rate."""
 
 from __future__ import annotations
 
@@ -27,21 +27,23 @@ from journeysim.journey import (
 from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 MAX_WARM_UP_DAYS = 3 * 366
-"""Longest warm-up, and longest delay that is followed."""
+"""Upper limit of the warm-up period and of any simulated delay."""
 _MAX_SHORTFALL = 0.02
-"""Share of the contacts after any delay that may be missing on the first day, in a map without outcomes."""
+"""Share of the contacts after any delay that can be missing on the first day, in a map without outcomes."""
 _MAX_SHORTFALL_WITH_OUTCOMES = 0.001
-"""The same with outcomes, where a shortfall would look like a lower success rate."""
+"""Stricter limit for maps with outcomes, where a shortfall would look like a lower success rate."""
 _MAX_SHORTFALL_IN_LOG = 0.01
-"""The same for recorded arrivals, where every day of warm-up is a day of data less."""
+"""Limit for recorded arrivals, where each warm-up day costs one day of data."""
 _HOLIDAY_DAYS = 9
-"""Added to a warm-up, since a holiday week postpones contacts."""
+"""Days added to the warm-up, because a holiday week postpones contacts."""
 _DELAY_SAMPLES = 8192
-"""Draws from which the distribution of a delay is estimated."""
+"""Sample size used to estimate the distribution of a delay."""
 
 
 def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
-    """Return the open days of the warm-up, on which cases begin whose later contacts fall into a run.
+    """Return the open days of the warm-up period that precedes a run.
+
+    Cases that begin on these days supply the follow-up contacts of the run's first days.
 
     Parameters
     ----------
@@ -49,7 +51,7 @@ def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
 
     Returns
     -------
-    In order, with numbers below 0; none where no case has later contacts, or where arrivals are recorded.
+    The days in order, with negative numbers. Empty if no case has follow-ups or if arrivals are recorded.
     """
     if journey.arrivals.recorded is not None:
         return ()
@@ -61,7 +63,7 @@ def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
 
 
 def count_warm_up_days(journey: Journey) -> int:
-    """Return the calendar days of warm-up that the slowest need requires; 0 for a map without delays."""
+    """Return the warm-up length, in calendar days, for the slowest need (0 without delays)."""
     return _count_warm_up_days(IdentityKey(journey))
 
 
@@ -71,7 +73,7 @@ def _count_warm_up_days(key: IdentityKey) -> int:
     if not compile_map(journey).follow_ups:
         return 0
     if not journey.outcomes:
-        # Stored runs used this estimate, so it stays wherever it is long enough.
+        # Saved runs used this estimate, so it is retained whenever it is long enough.
         estimate = _estimate_geometric_warm_up(journey)
         if estimate >= _compute_coverage_days(journey, _MAX_SHORTFALL, closed_days=0):
             return estimate
@@ -80,16 +82,16 @@ def _count_warm_up_days(key: IdentityKey) -> int:
 
 
 class ShortLog(NamedTuple):
-    """Recorded arrivals that end before their cases do."""
+    """Length of an arrival log that is too short, and the time that its slowest cases need."""
 
     log_days: int  # calendar days from the first simulated day to the last, inclusive
     warm_up_days: int  # calendar days that the slowest cases take
 
 
 def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
-    """Return both lengths if recorded arrivals are too short to compare outcomes, otherwise None.
+    """Return a `ShortLog` if the arrival log is too short to compare outcomes, otherwise None.
 
-    Losses come early in a case and successes late, so a short log favours whichever option is faster.
+    Losses occur early in a case and successes late, so a short log favours the faster option.
     """
     if journey.arrivals.recorded is None or not has_outcomes(journey) or not days:
         return None
@@ -98,10 +100,12 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Return the numbers of the recorded days whose new cases stand for all cases of the log.
+    """Return the range of recorded days whose new cases represent all cases of the log.
 
-    These cases begin after the warm-up, as far as the log allows, and early enough to end within it. None
-    means that every case counts: arrivals are generated, no case takes days, or the log is too short.
+    These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
+    None
+    means that every case counts, because arrivals are generated, there are no delays, or the log is too
+    short.
     """
     if journey.arrivals.recorded is None or not journey.outcomes:
         return None
@@ -119,12 +123,15 @@ def _estimate_case_days(key: IdentityKey) -> int:
 
 
 def _count_closed_weekdays(journey: Journey) -> int:
-    """Count the days of a usual week on which no contact takes place."""
+    """Count the days of a typical week on which the branch is closed."""
     return 7 - max(sum(is_open(journey, day) for day in journey.calendar.open_weekdays), 1)
 
 
 def _estimate_geometric_warm_up(journey: Journey) -> int:
-    """Estimate the warm-up from the need with most contacts, each equally likely to be the last."""
+    """Estimate the warm-up days, assuming a geometric number of contacts per case.
+
+    The need with the most contacts determines the estimate.
+    """
     contacts, delay_days = compute_case_contacts(journey)
     if contacts <= 1:
         return 0
@@ -134,7 +141,7 @@ def _estimate_geometric_warm_up(journey: Journey) -> int:
 
 
 def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int) -> int:
-    """Return the age of cases by which all but a share of the contacts after each delay have taken place."""
+    """Return the case age, in days, by which all but ``shortfall`` of the follow-ups have occurred."""
     follow_ups, arriving_classes = compile_map(journey).follow_ups, find_arriving_kinds(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
     cached: dict[tuple[bytes, ...], int] = {}
@@ -153,7 +160,7 @@ def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int)
 def _compute_transitions(
     journey: Journey, follow_ups: Sequence[FollowUp], segment: str, need: str
 ) -> tuple[FloatArray, FloatArray]:
-    """Return the probability that each follow-up comes after the first contact, and after each other one."""
+    """Return the transition probabilities from the first contact to each follow-up, and between them."""
     names = list(journey.touchpoints)
 
     def iter_probabilities(follow_up: FollowUp) -> Iterator[float]:
@@ -173,7 +180,10 @@ def _compute_transitions(
 
 
 def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: int) -> FloatArray:
-    """Return the probability of each number of calendar days up to `MAX_WARM_UP_DAYS`, erring on the long side."""
+    """Estimate the probability mass function of a delay in calendar days, erring on the long side.
+
+    The support ends at `MAX_WARM_UP_DAYS`.
+    """
     samples = np.arange(_DELAY_SAMPLES if delay.constant is None else 1)
     minutes = draw_minutes(
         delay, "warm-up", DrawId.of(samples, 0, np.zeros_like(samples)), RandomStreams(0, 0)
@@ -190,7 +200,10 @@ def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: i
 def _solve_renewal_quantile(
     first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
 ) -> int:
-    """Solve the renewal equation day by day until every follow-up has had enough of its contacts."""
+    """Return the first day by which each follow-up has had all but ``shortfall`` of its contacts.
+
+    The renewal equation is solved day by day.
+    """
     total = np.linalg.solve(np.eye(first.size) - onward.T * (1 - 1e-11), first)
     due, seen = first[:, None] * delays, np.zeros_like(first)
     for day in range(MAX_WARM_UP_DAYS):

@@ -1,8 +1,8 @@
-"""Appointments in an option beside the baseline: how many are wanted, who gets one, and how soon.
+"""Demand for appointments, slot availability and lead times in an option compared with the baseline.
 
-Assumption: as many are wanted as on the baseline, and everybody takes the first free slot. An option that
-says which share of its slots is taken means it. Where all are taken today, more slots are taken as well:
-nobody knows how many more would like one.
+Assumption: demand for appointments is the same as in the baseline, and every customer takes the first free
+slot. If an option sets the share of slots taken, that share applies. If all of the baseline's slots are
+taken, additional slots are taken too, because the unmet demand is unknown.
 """
 
 from __future__ import annotations
@@ -25,25 +25,25 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class AppointmentSlots:
-    """Slots for appointments in some weeks, and how many appointments are wanted."""
+    """Daily supply of appointment slots, and demand for them, over whole weeks."""
 
-    demand: tuple[float, ...]  # appointments that are asked for on each day
-    supply: tuple[int, ...]  # slots on each day, of which there are some
+    demand: tuple[float, ...]  # appointments requested on each day
+    supply: tuple[int, ...]  # slots on each day; at least one day has slots
 
     @property
     def booked_share(self) -> float:
-        """Share of the slots that are taken."""
+        """Share of the appointment slots that are booked."""
         return min(sum(self.demand) / sum(self.supply), 1.0)
 
     @property
     def shortfall(self) -> float:
-        """Appointments that are wanted and find no slot."""
+        """Number of requested appointments for which there is no slot."""
         return max(sum(self.demand) - sum(self.supply), 0.0)
 
     def compute_lead_days(self) -> float:
-        """Mean days from asking for an appointment to the first free slot, where no slots are lacking."""
+        """Return the mean days from a booking request to the first free slot, assuming no shortfall."""
         backlog, days_waited, free = 0.0, 0.0, sum(self.supply)
-        # From the second round on all are alike.
+        # The backlog is periodic from the second pass onwards.
         for _ in range(2):
             days_waited = 0.0
             for today, requests in enumerate(self.demand):
@@ -59,11 +59,11 @@ class AppointmentSlots:
 def compare_slots(
     baseline: Journey, option: Journey, days: Collection[date]
 ) -> tuple[AppointmentSlots, AppointmentSlots] | None:
-    """Slots of the baseline and of an option; None where either has none.
+    """Return the appointment slots of the baseline and of an option, or None if either has none.
 
     Parameters
     ----------
-    days : on which slots are counted; those that are left out are closed.
+    days : the dates on which slots are counted. Other dates are treated as closed.
     """
     return _compare_slots(IdentityKey(baseline, option), tuple(days)) if days else None
 
@@ -96,7 +96,7 @@ def _compare_slots(
 
 
 def _get_slot_interval_min(journey: Journey) -> float | None:
-    """None where a map has no slots."""
+    """Return the minutes between appointment slots, or None if the map has no slots."""
     rule = journey.arrivals.appointments
     return None if rule is None else rule.every_min
 
@@ -109,11 +109,11 @@ def _count_slots(journey: Journey, day: date) -> int:
 
 
 def compile_plan_with_bookings(baseline: Journey, option: Journey, days: Collection[date]) -> BranchPlan:
-    """The plan of an option's map, in which as many slots are taken as appointments are wanted.
+    """Compile an option's map, adjusting the share of booked slots to the demand for appointments.
 
     Parameters
     ----------
-    days : on which slots are counted.
+    days : the dates on which slots are counted.
     """
     return _compile_plan_with_bookings(IdentityKey(baseline, option), tuple(days))
 
@@ -133,12 +133,12 @@ def _compile_plan_with_bookings(maps: IdentityKey, days: tuple[date, ...]) -> Br
 
 @dataclass(frozen=True)
 class BookingComparison:
-    """Who comes by appointment on some days; all of shape (segments,)."""
+    """Expected visits by appointment in the baseline and in an option, each of shape (segments,)."""
 
-    baseline: FloatArray  # on the baseline
-    option: FloatArray  # in the option
-    unmet: FloatArray  # who would come by appointment in the option, and gets none
-    while_closed: FloatArray  # whose appointment, in a file, is when the option is closed
+    baseline: FloatArray  # attended appointments in the baseline
+    option: FloatArray  # attended appointments in the option
+    unmet: FloatArray  # customers who want an appointment in the option but cannot get one
+    while_closed: FloatArray  # appointments from a file that fall when the option's branch is closed
 
 
 def compare_bookings(
@@ -148,12 +148,12 @@ def compare_bookings(
     segment_map: Journey,
     extra_walk_ins: FloatArray,
 ) -> BookingComparison:
-    """Compare who comes by appointment to an option and to the baseline.
+    """Compare the expected visits by appointment in an option with those in the baseline.
 
     Parameters
     ----------
-    segment_map : the map by whose segments the baseline's customers are told apart.
-    extra_walk_ins : shape (segments,), how many more come without an appointment than on the baseline.
+    segment_map : the map whose segments are used to classify the baseline's customers.
+    extra_walk_ins : shape (segments,), the option's walk-ins in excess of the baseline's.
     """
     rule = option.arrivals.appointments
     in_baseline = _count_attended_bookings(baseline, days, segment_map, baseline.arrivals.appointments)
@@ -162,7 +162,7 @@ def compare_bookings(
     )
     fewer, zeros = np.maximum(in_baseline - in_option, 0.0), np.zeros_like(in_baseline)
     if rule is None:
-        # They may come without one.
+        # Customers who lose their appointment can come as walk-ins instead.
         return BookingComparison(in_baseline, in_option, np.maximum(fewer - extra_walk_ins, 0.0), zeros)
     if rule.file is not None:
         return BookingComparison(in_baseline, in_option, zeros, fewer)
@@ -174,7 +174,7 @@ def compare_bookings(
 def _count_attended_bookings(
     journey: Journey, days: Collection[date], segment_map: Journey, rule: Appointments | None
 ) -> FloatArray:
-    """Appointments for which somebody comes, shape (segments of ``segment_map``,)."""
+    """Return the expected number of attended appointments for each segment of ``segment_map``."""
     attended = np.zeros(len(segment_map.segments))
     if rule is None:
         return attended
@@ -202,5 +202,5 @@ def _count_attended_bookings(
 
 
 def get_segment_shares(journey: Journey) -> FloatArray:
-    """Share of each segment, shape (segments,)."""
+    """Return each segment's share of the customers, shape (segments,)."""
     return np.array([segment.share or 0.0 for segment in journey.segments.values()])

@@ -1,8 +1,8 @@
-"""Whom an option's map expects, beside the baseline's: who comes more often, at another time, or no longer.
+"""Expected visits in an option compared with the baseline: extra, rescheduled and lost demand.
 
-A map says who is expected, by segment, day and hour, and an option finds the same people there. So with more
-visits each of them comes more often, and visits that are missing are business that goes elsewhere. But who
-finds the branch closed, or nobody at the counter, may come at another time.
+A map gives the expected arrivals by segment, day and hour, and every option has the same population. More
+visits therefore mean that each customer comes more often, and missing visits are business lost to
+competitors. However, customers who find the branch closed or the counter unstaffed can come at another time.
 """
 
 from __future__ import annotations
@@ -24,32 +24,32 @@ from journeysim.journey import Journey, Span
 from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 _MAX_SHIFT_DAYS = 14
-"""How far from the usual day another one may be: assumption."""
+"""Assumption: customers move a visit by at most this many days."""
 DailyVisitsLookup = Callable[[date], tuple[float, bool]]
 
 
 @dataclass(frozen=True)
 class ExpectedVisits:
-    """Visits that are expected on some days of an option; all of shape (segments,)."""
+    """Expected visits in an option and in the baseline over a set of days, each of shape (segments,)."""
 
-    usual: FloatArray  # walk-ins on the baseline, if customers came as often as in the option
-    spared: FloatArray  # the baseline's walk-ins that a lower `visit_frequency` saves; may be negative
-    met: FloatArray  # those of them who find the branch open in the option
-    walk_ins: FloatArray  # in the option, as its map has them, without those whom nobody would serve all day
-    missed: FloatArray  # who would find the branch closed at their usual time, or nobody who serves them
-    unserved: FloatArray  # those of them who find it open, but nobody who serves them all day
-    lost: FloatArray  # those of them who stay away
-    # those of them who come at other hours of these days, beside whom the map has there itself, or to
+    usual: FloatArray  # the baseline's walk-ins, scaled to the option's visit frequency
+    spared: FloatArray  # baseline walk-ins saved by a lower `visit_frequency`; can be negative
+    met: FloatArray  # the part of ``usual`` that finds the branch open in the option
+    walk_ins: FloatArray  # the option's walk-ins, except those whose touchpoint is unstaffed all day
+    missed: FloatArray  # customers who would find the branch closed or unstaffed at their usual time
+    unserved: FloatArray  # the part of ``missed`` that finds the branch open but unstaffed all day
+    lost: FloatArray  # the part of ``missed`` that stays away
+    # the part of ``missed`` that moves to other hours of these days, on top of the map's arrivals, or to
     # another branch
     moved: FloatArray
-    added: FloatArray  # who comes at times at which the baseline is closed, beside those who move there
-    # those of them who come at times that are not simulated: after these days, because what keeps them
-    # away passes, or to another appointment of a file
+    added: FloatArray  # new visits at times when the baseline is closed, excluding rescheduled ones
+    # the part of ``missed`` that comes at times that are not simulated: after a temporary change has ended,
+    # or at another appointment in a file
     later: FloatArray
-    booked: FloatArray  # appointments on the baseline
+    booked: FloatArray  # appointments in the baseline
     booked_now: FloatArray  # appointments in the option
-    unbooked: FloatArray  # who want an appointment on these days of the option, and get none
-    booked_later: FloatArray  # those of them who have one after these days, because what they lacked passes
+    unbooked: FloatArray  # customers who want an appointment on these days but cannot get one
+    booked_later: FloatArray  # the part of ``unbooked`` that books after a temporary change has ended
 
     @classmethod
     def between(
@@ -61,12 +61,13 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compare the maps of a branch on some days.
+        """Compute the expected visits of an option compared with the baseline on ``days``.
 
         Parameters
         ----------
-        another_time : share who come at another time when theirs is closed, 0..1.
-        passes : whether the option is as the baseline before or after these days.
+        another_time : share of customers who reschedule if the branch is closed at their usual time, 0..1.
+        passes : whether the change is temporary, so that the option equals the baseline before or after these
+            days.
         """
         return _compute_expected_visits(IdentityKey(baseline, option), tuple(days), another_time, passes)
 
@@ -80,63 +81,69 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compare them in a mean week of some days; see `between`."""
+        """Compute the expected visits as `between` does, averaged per week."""
         whole = cls.between(baseline, option, days, another_time, passes=passes)
         weeks = max(round(((max(days) - min(days)).days + 1) / 7), 1)
         return cls(*(getattr(whole, each.name) / weeks for each in fields(cls)))
 
     @classmethod
     def together(cls, parts: Sequence[ExpectedVisits]) -> ExpectedVisits:
-        """Those of all parts, of which there is at least one."""
+        """Return the sum of one or more `ExpectedVisits`."""
         return cls(*(np.sum([getattr(part, each.name) for part in parts], axis=0) for each in fields(cls)))
 
     @property
     def ratio(self) -> FloatArray:
-        """Shape (segments,), expected visits for each one on the baseline; 1 for a segment without any."""
+        """Ratio of the option's expected visits to the baseline's, by segment.
+
+        The shape is (segments,). A segment without visits has a ratio of 1.
+        """
         usual = self.usual + self.booked
         coming = self.walk_ins + self.moved + self.later + self.booked_now + self.booked_later
         return np.divide(coming, usual, out=np.ones_like(usual), where=usual > 0)
 
     @property
     def ratio_by_arrivals(self) -> float:
-        """The same of all segments together, if there were no more appointments."""
+        """Ratio of the option's total visits to the baseline's, ignoring additional appointments."""
         usual = float((self.usual + self.booked).sum())
         coming = self.walk_ins + self.moved + self.later + np.minimum(self.booked, self.booked_now)
         return float(coming.sum()) / usual if usual else 1.0
 
     @property
     def turned_away(self) -> float:
-        """How many want to come and never do: it is closed, nobody serves them, or no appointment is free."""
+        """Number of visits lost because the branch is closed, unstaffed or fully booked."""
         return float((self.lost + self.unbooked - self.booked_later).sum())
 
     @property
     def let_in(self) -> float:
-        """Share who come on these days, of all who want to."""
+        """Share of the customers wanting to visit on these days who are able to."""
         coming = float((self.walk_ins + self.moved + self.booked_now).sum())
         return coming / (coming + self.turned_away) if self.turned_away else 1.0
 
     @property
     def is_closed(self) -> bool:
-        """Whether nobody can walk in any more."""
+        """Whether the option has no walk-ins although the baseline has some."""
         return bool(self.usual.any()) and not self.walk_ins.any()
 
     def beside_another_branch(self, share: float) -> ExpectedVisits:
-        """The same of a closed branch if so many of those whom it loses go to another one of the bank."""
+        """Return a copy in which ``share`` of the lost visits move to another branch of the bank."""
         return replace(self, moved=self.moved + share * self.lost, lost=(1 - share) * self.lost)
 
     def with_part_at_another_time(self, part: float) -> ExpectedVisits:
-        """The same if only a part of those who would come at another time find one."""
+        """Return a copy in which only the fraction ``part`` of the rescheduled visits take place."""
         moved, later = part * self.moved, part * self.later
         return replace(
             self, moved=moved, later=later, lost=self.lost + self.moved - moved + self.later - later
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Factor on the map's walk-ins, with which everybody who still comes does so as often as expected.
+        """Return the factor on the map's walk-in rate that gives the expected number of visits.
+
+        With this factor, the customers who still come do so as often as expected, rescheduled visits
+        included.
 
         Parameters
         ----------
-        kept : shape (segments,) or one for all, share of the customers who still come.
+        kept : share of the customers who still come, either of shape (segments,) or a scalar.
         """
         coming, usual = self.walk_ins + self.moved, self.walk_ins * kept
         return np.divide(coming, usual, out=np.ones_like(usual), where=usual > 0)
@@ -145,7 +152,7 @@ class ExpectedVisits:
 def _iter_closed_days(
     dates: Iterable[date], get_visits: DailyVisitsLookup
 ) -> Iterator[tuple[date, float, list[date]]]:
-    """Dates that an option closes, with the visits missed and the dates near them on which it is open."""
+    """Yield each date that an option closes, its missed visits, and the nearby open dates."""
     cached = {day: get_visits(day) for day in dates}
     for day, (visits, is_open) in cached.items():
         if visits and not is_open:
@@ -154,7 +161,7 @@ def _iter_closed_days(
 
 
 def compute_shiftable_share(dates: Iterable[date], get_visits: DailyVisitsLookup) -> float:
-    """Part of those who find an option closed on some of the dates for whom it is open on a day near."""
+    """Return the share of visits on closed dates that can move to a nearby open date."""
     closed = list(_iter_closed_days(dates, get_visits))
     missed = sum(visits for _, visits, _ in closed)
     return sum(visits for _, visits, nearby_days in closed if nearby_days) / missed if missed else 1.0
@@ -163,18 +170,19 @@ def compute_shiftable_share(dates: Iterable[date], get_visits: DailyVisitsLookup
 def shift_visits_to_open_days(
     months: Sequence[ExpectedVisits], dates: Sequence[Sequence[date]], get_visits: DailyVisitsLookup
 ) -> tuple[list[ExpectedVisits], list[ExpectedVisits]]:
-    """Expected visits where an option closes a branch for some days, weeks or months.
+    """Move the visits of dates on which an option closes the branch to nearby open dates.
 
-    Who finds it closed comes on a day up to two weeks earlier or later; who finds no such day stays away.
+    Customers come up to 2 weeks earlier or later. If the branch is not open in that window, they stay away.
 
     Parameters
     ----------
-    months, dates : consecutive months, and the dates of each.
-    get_visits : expected visits of a date on the baseline, and whether the option is open on it.
+    months, dates : expected visits of consecutive months, and the dates of each month.
+    get_visits : returns a date's expected visits in the baseline, and whether the option is open on that
+        date.
 
     Returns
     -------
-    The months in which people would usually come, then those in which they do.
+    The expected visits by the month in which customers would usually come, and by the month in which they do.
     """
     month_index = {day: index for index, days in enumerate(dates) for day in days}
     missed, shifted = np.zeros(len(months)), np.zeros((len(months), len(months)))
@@ -202,7 +210,7 @@ def _compute_expected_visits(
     maps: IdentityKey, days: tuple[date, ...], reschedule_share: float, is_temporary: bool
 ) -> ExpectedVisits:
     baseline, option = maps.objects
-    # With other segments an option has the same people, told apart otherwise.
+    # An option with different segments has the same customers, classified differently.
     segment_map = baseline if list(baseline.segments) == list(option.segments) else option
     equivalent = [
         (_compare_day(maps, day), number) for day, number in _group_equivalent_days(baseline, option, days)
@@ -218,18 +226,18 @@ def _compute_expected_visits(
         served += number * comparison.served_share * overlap
         served_now += number * comparison.served_share * comparison.option_overlap * option_shares
         walk_ins += number * comparison.served_share * comparison.walk_ins * option_shares
-    # Customers who come less often have lost nothing, so the baseline is taken at the option's frequency.
+    # Customers who need fewer visits lose nothing, so the baseline is scaled to the option's frequency.
     frequency = option.arrivals.visit_frequency / baseline.arrivals.visit_frequency
     spared = (1 - frequency) * usual
     usual, met, served = frequency * usual, frequency * met, frequency * served
-    # Who no longer comes at the hours that are left does not come at them in place of others either.
+    # Customers who stop coming during the remaining hours do not reschedule to those hours either.
     retained = np.divide(served_now, served, out=np.ones_like(served), where=served > 0)
     missed = retained * (usual - served)
-    # Where no hour is left, or nobody ever serves them, there is no other time.
+    # Rescheduling is impossible if no opening hours remain or the touchpoint is never staffed.
     can_move = np.where(
         walk_ins > 0, missed - retained * usual * compute_reach_share(option, never_served), 0.0
     )
-    # The map may have them at other hours itself, beside others whom these hours suit.
+    # The option's arrival rates may already include rescheduled visits, along with new demand.
     elsewhere = np.clip(walk_ins - served_now, 0.0, reschedule_share * can_move)
     moved = reschedule_share * can_move - elsewhere
     bookings = compare_bookings(baseline, option, days, segment_map, np.maximum(walk_ins - usual, 0.0))
@@ -255,11 +263,13 @@ def _compute_expected_visits(
 
 @dataclass(frozen=True)
 class _DayComparison:
-    """What `_compute_expected_visits` needs to know of a date; visits are those of all segments.
+    """Expected walk-ins of the baseline and of an option on one date, summed over all segments.
 
-    ``baseline_walk_ins`` and ``walk_ins`` are expected on the baseline and in the option, ``baseline_overlap`` and
-    ``option_overlap`` those of them who come while the other one is open, too; ``served_share`` is the share of
-    each segment that is not led to a touchpoint that is ``unstaffed``.
+    ``baseline_walk_ins`` and ``walk_ins`` are the totals of the baseline and the option. ``baseline_overlap``
+    and
+    ``option_overlap`` count only the hours in which the other map is open too. ``served_share`` is the share
+    of
+    each segment whose route avoids the ``unstaffed`` touchpoints.
     """
 
     is_open: bool
@@ -289,7 +299,7 @@ def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
 def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
-    """A date of each kind that both maps tell apart, and how many there are of it."""
+    """Group the dates that are equivalent in both maps, and return one date and a count per group."""
     cached = get_calendar_cache(IdentityKey(baseline.calendar, option.calendar))
     if days not in cached:
         equivalent = Counter[date]()
@@ -297,7 +307,7 @@ def _group_equivalent_days(
             plans = plan_day(baseline, day), plan_day(option, day)
             kind: tuple[Hashable, ...] = (IdentityKey(*plans), day.weekday())
             if _get_opening_ticks(baseline, plans[0]) != _get_opening_ticks(option, plans[1]):
-                # Who finds a night open hangs on the days beside it, too.
+                # The overlap of overnight opening hours also depends on the adjacent days.
                 kind += (
                     _count_overlap_arrivals(baseline, option, day),
                     _count_overlap_arrivals(option, baseline, day),
@@ -309,32 +319,35 @@ def _group_equivalent_days(
 
 
 def _get_opening_ticks(journey: Journey, plan: DayPlan | None) -> tuple[object, ...]:
-    """What `_get_open_spans` says, in ticks, of a date whose plan is at hand."""
+    """Return a day plan's opening time, closing time and pauses in ticks, or () if it is closed."""
     return () if plan is None or journey.arrivals.scale == 0 else (plan.opens, plan.closes, plan.pauses)
 
 
 def is_accepting_customers(journey: Journey, day: date) -> bool:
-    """Whether anybody may come on a date."""
+    """Return whether the branch is open to walk-in customers on a date."""
     return bool(_get_open_spans(journey, day))
 
 
 def _get_open_spans(journey: Journey, day: date) -> tuple[Span, ...]:
-    """When anybody may come on a date; ``arrivals.scale: 0`` closes a branch."""
+    """Return the opening periods of a date, treating ``arrivals.scale: 0`` as closed."""
     hours = journey.hours_on(day)
     return () if hours is None or journey.arrivals.scale == 0 else hours.spans
 
 
 def _count_overlap_arrivals(journey: Journey, other: Journey, day: date) -> float:
-    """Walk-ins whom a map has on a date, and in its night, while another one is open."""
+    """Return a map's expected walk-ins on a date during the opening hours of the ``other`` map.
+
+    Opening hours that continue past midnight count as part of the date.
+    """
     if _get_opening_ticks(other, plan_day(other, day)) == _get_opening_ticks(journey, plan_day(journey, day)):
         return compute_expected_arrivals(journey, day)
-    # The same hours of a night may be of this day in one map and of the next in the other.
+    # The same night hours can belong to this day in one map and to the next day in the other.
     around = [
         (opened + number * MINUTES_PER_DAY, closed + number * MINUTES_PER_DAY)
         for number in (-1, 0, 1)
         for opened, closed in _get_open_spans(other, day + timedelta(days=number))
     ]
     ends = to_ticks(1) * np.array(around, dtype=np.int64).reshape(-1, 2)
-    # Where a day begins before the last night has ended, nobody comes twice.
+    # If a day opens before the previous night has ended, count the overlap only once.
     ends[1:, 0] = np.maximum(ends[1:, 0], ends[:-1, 1])
     return compute_expected_arrivals(journey, day, ends)

@@ -1,8 +1,8 @@
-"""A fixed number who come again and again, such as machines that break down and are mended.
+"""Finite-source arrivals: a fixed population that keeps returning, such as machines needing repair.
 
-Each has a clock that stands still while they are in the branch. When they come by this clock is drawn
-beforehand; the engines add the time that their visits take, and `iter_realised_visits` leaves those that took place.
-As a loop on the map a machine would be one visit a day, whose waits add up to hours.
+Each member has a clock that stops while the member is in the branch. Arrival times on this clock are drawn in
+advance, the engines add the duration of each visit, and `iter_realised_visits` selects the visits that took
+place. Modelling a machine as a loop in the map would instead give one visit per day with hours of total wait.
 """
 
 from __future__ import annotations
@@ -39,9 +39,11 @@ def draw_population_arrivals(
     journey: Journey,
     population: Population,
 ) -> ArrivalArrays:
-    """When each of them comes on a batch of days by their own clock, which goes on from day to day.
+    """Draw the arrivals of a finite population on a batch of days, ignoring time spent in the branch.
 
-    There are as many of each segment as its share says. ``person`` is the number of each, from 0.
+    Each member's clock continues from one day to the next. The population is split by the segments' shares,
+    and
+    ``person`` is the zero-based index of the member.
     """
     begins = np.array([count_prior_open_ticks(journey, day) for day in days], dtype=np.int64)
     opened = plan.day.closes - plan.day.opens
@@ -84,12 +86,14 @@ def draw_population_arrivals(
 def iter_realised_visits(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], steps: Iterable[StepArrays]
 ) -> Iterator[tuple[Draws, StepArrays]]:
-    """The visits that took place, in the batch of their day and at their time, with their steps.
+    """Yield each batch's draws and steps, limited to the visits that actually took place.
+
+    The visits of a finite population are moved to their actual day and time.
 
     Parameters
     ----------
-    batches : all days that go on from one to the next.
-    steps : of each batch.
+    batches : all days that are simulated together without a break.
+    steps : the steps of each batch.
     """
     if batches[0][1].plan.population is None:
         yield from zip((draws for _, draws in batches), steps, strict=True)

@@ -1,4 +1,4 @@
-"""The ways that visits take if nothing fails: to which touchpoints they lead, and whether to a queue."""
+"""Touchpoints and queues that visits reach when no service fails."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 def mask_visits_avoiding(
     plan: BranchPlan, arrivals: ArrivalArrays, streams: RandomStreams, touchpoints: frozenset[str]
 ) -> BoolArray:
-    """Which visits lead to none of some touchpoints if nothing fails, shape (visits,)."""
+    """Return a mask of the visits whose route avoids ``touchpoints``, assuming no failures."""
     draws, avoided = Draws(plan, arrivals, (), streams), _find_touchpoint_indices(plan, touchpoints)
     onward = [draws.get_step_draws(number, 0).destination[0] for number in range(len(plan.touchpoints))]
-    # Who has left, at the last place, stays away.
+    # The last row represents having left the branch, which is an absorbing state.
     destination = np.array([*map(_decode_touchpoint, onward), np.full(arrivals.start.size, LEAVE)])
     current, visit = arrivals.start, np.arange(arrivals.start.size)
     avoids = ~np.isin(current, avoided)
@@ -33,7 +33,7 @@ def mask_visits_avoiding(
 
 
 def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatArray:
-    """Share of each segment's visits that lead to one of some touchpoints if nothing fails."""
+    """Return each segment's share of visits that reach any of ``touchpoints``, assuming no failures."""
     if not touchpoints:
         return np.zeros(len(journey.segments))
     shares = np.diff(compile_map(journey).need_shares, axis=1, prepend=0.0)
@@ -41,7 +41,7 @@ def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatA
 
 
 def compute_queueing_share(journey: Journey) -> float:
-    """Share of all visits that come to a queue if nothing fails."""
+    """Return the share of all visits that reach a queue, assuming no failures."""
     plan, log = compile_map(journey), journey.arrivals.recorded
     segments, needs = plan.segment_share, np.diff(plan.need_shares, axis=1, prepend=0.0)
     if log is not None and log.segment is not None:
@@ -56,11 +56,11 @@ def compute_queueing_share(journey: Journey) -> float:
 
 @lru_cache(maxsize=64)
 def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> FloatArray:
-    """The same of each kind of customer, shape (segments, needs)."""
+    """Return the probability of reaching any of ``touchpoints``, shape (segments, needs)."""
     plan = compile_map(key.objects[0])
     segments, needs = plan.need_shares.shape
     targets = _find_touchpoint_indices(plan, touchpoints)
-    # By kind of customer and place; the last place is having left.
+    # Indexed by customer class and touchpoint. The last column represents having left the branch.
     reach = np.zeros((segments * needs, len(plan.touchpoints) + 1))
     reach[:, targets] = 1.0
     kind = np.arange(segments * needs)[:, None]
@@ -76,7 +76,7 @@ def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> Fl
 
 
 def _decode_touchpoint(target: IntArray) -> IntArray:
-    """The touchpoints of targets (see `Route`); `LEAVE` where the visit ends."""
+    """Convert `RouteTable` targets to touchpoint indices, or `LEAVE` if the visit ends."""
     return np.where(target < 0, LEAVE, target % HOLDS_SERVER)
 
 

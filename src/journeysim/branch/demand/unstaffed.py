@@ -1,6 +1,8 @@
-"""Touchpoints at which nobody works all day in an option, though somebody does on the baseline.
+"""Touchpoints that are staffed in the baseline but unstaffed all day in an option.
 
-People learn that, and no longer come for them. Whoever is still led there by a failure is turned away.
+Customers learn about the change and stop coming for these touchpoints. A customer who is routed to one after
+a
+failed service is turned away.
 """
 
 from __future__ import annotations
@@ -15,7 +17,7 @@ from journeysim.journey import Journey
 
 
 def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) -> frozenset[str]:
-    """Touchpoints that somebody serves at some time of a date on the baseline, and nobody in an option."""
+    """Return the touchpoints that are staffed on a date in the baseline but not in the option."""
     if plan_day(option, day) is None:
         return frozenset()
     return frozenset(option.touchpoints) & _find_staffed_touchpoints(
@@ -24,8 +26,8 @@ def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) ->
 
 
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
-    """Whether any touchpoint is `find_unstaffed_touchpoints` on some of the dates."""
-    # Plausible worlds change numbers of a map, and neither its rosters nor its document.
+    """Return whether the option leaves any of the baseline's touchpoints unstaffed on any of ``days``."""
+    # Parameter sampling changes only a map's numbers, so its rosters and document identify the result.
     cached = _get_result_cache(
         IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days
     )
@@ -36,12 +38,12 @@ def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[da
 
 @lru_cache(maxsize=256)
 def _get_result_cache(maps: IdentityKey, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
-    """Where the answer is kept for the next replication."""
+    """Return the list in which `has_unstaffed_touchpoints` caches its result across replications."""
     return []
 
 
 def _find_staffed_touchpoints(journey: Journey, day: date) -> frozenset[str]:
-    """Touchpoints where customers are served on a date: without a queue, or with staff at some time."""
+    """Return the touchpoints that have staff at some time on a date, or that need no staff."""
     day_plan = plan_day(journey, day)
     return (
         frozenset()

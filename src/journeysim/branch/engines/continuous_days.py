@@ -1,7 +1,7 @@
-"""Days without a break between them, simulated as one: who waits at midnight still waits at 00:01.
+"""Simulation of consecutive days as one period, so that queues carry over at midnight.
 
-A visit belongs to the day on which it began; its steps are in ticks after the midnight of that day.
-Who comes for a follow-up is known only when a day is over, so with follow-ups days stay apart.
+A visit belongs to the day on which it began, and its steps are timed in ticks after that day's midnight.
+Maps with follow-ups are still simulated day by day, because follow-ups are known only at the end of a day.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from journeysim.branch.sampling.draws import Draws
 
 
 class _BatchDay(NamedTuple):
-    """A day by its number, with the draws of its batch and its place there."""
+    """A day's number, the draws of its batch and its position in that batch."""
 
     number: int
     draws: Draws
@@ -30,7 +30,7 @@ class _BatchDay(NamedTuple):
 def simulate_continuous_days(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], engine: Callable[[BranchPlan, Draws], StepArrays]
 ) -> Iterator[StepArrays]:
-    """Simulate days, those without a break between them as one; yields the steps of each batch."""
+    """Simulate each unbroken stretch of days as one period, and yield the steps of each batch."""
     all_arrivals = ArrivalArrays.together([draws.arrivals for _, draws in batches])
     steps = StepArrays.together(
         [_simulate_stretch(stretch, all_arrivals, engine) for stretch in _group_continuous_days(batches)]
@@ -45,7 +45,7 @@ def simulate_continuous_days(
 
 
 def _group_continuous_days(batches: Sequence[tuple[Sequence[OpenDay], Draws]]) -> list[list[_BatchDay]]:
-    """All days in order, those without a break between them together."""
+    """Sort the days of all batches and group them into stretches with no closure in between."""
     days = [
         _BatchDay(day.number, draws, position)
         for batch_days, draws in batches
@@ -65,12 +65,15 @@ def _simulate_stretch(
     all_arrivals: ArrivalArrays,
     engine: Callable[[BranchPlan, Draws], StepArrays],
 ) -> StepArrays:
-    """Steps of the visits of a stretch, numbered as among ``all_arrivals``, in ticks of their own days."""
+    """Simulate one unbroken stretch of days and return its steps.
+
+    Visits are indices into ``all_arrivals``, and times are ticks after the midnight of each visit's own day.
+    """
     first, last = stretch[0], stretch[-1]
     number = all_arrivals.draw_id.day_number
     visit = np.flatnonzero((number >= first.number) & (number <= last.number))
     moment = all_arrivals.tick[visit] + number[visit] * TICKS_PER_DAY
-    visit = visit[np.argsort(moment, kind="stable")]  # which is quick, as each batch is in order
+    visit = visit[np.argsort(moment, kind="stable")]  # fast, because each batch is already sorted
     arrivals = all_arrivals[visit]
     midnight = (number[visit] - first.number) * TICKS_PER_DAY
     order = np.empty_like(visit)

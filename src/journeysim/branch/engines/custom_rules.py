@@ -1,16 +1,16 @@
-"""An analyst's own rules: where customers go, who is next, and how long things take, as functions in Python.
+"""Custom rules: Python methods that override routing, priorities, service times and patience.
 
 ::
 
     class ToTheMachine(OwnRules):
-        asked_at = ("door",)                # elsewhere the map decides, as fast as ever
+        asked_at = ("door",)                # other touchpoints follow the map at full speed
 
         def goes_to(self, visit, touchpoint):
             if visit.queue_length("counter_line") > 5 and visit.free("machines"):
                 return "machine"
-            return None                     # the map decides
+            return None                     # follow the map
 
-See `OwnRules` for what a rule may depend on.
+See `OwnRules` for the information that a rule can use.
 """
 
 from __future__ import annotations
@@ -24,39 +24,39 @@ from journeysim.journey import Journey
 from journeysim.language import lazy_format
 
 
-@dataclass(unsafe_hash=True)  # not frozen, which would make it slow to create
+@dataclass(unsafe_hash=True)  # not frozen, because frozen dataclasses are slow to create
 class CompletedStep:
-    """One step that a visit has taken."""
+    """A finished step of a visit, as seen by a custom rule."""
 
-    touchpoint: str  # its name
+    touchpoint: str  # name of the touchpoint
     # joined_min, ended_min: minutes after midnight
     joined_min: float
-    started_min: float | None  # minutes after midnight; None where nobody served
+    started_min: float | None  # minutes after midnight; None if the customer was not served
     ended_min: float
-    outcome: str  # one of the outcomes of the steps table
+    outcome: str  # a value of the steps table's ``outcome`` column
 
 
 def _return_zero(name: str) -> int:  # noqa: ARG001
     return 0
 
 
-@dataclass(unsafe_hash=True)  # not frozen, which would make it slow to create
+@dataclass(unsafe_hash=True)  # not frozen, because frozen dataclasses are slow to create
 class VisitSoFar:
-    """A visit, and the branch around it, at the moment when a rule is called.
+    """State of a visit and of the branch at the moment a custom rule is called.
 
     Attributes
     ----------
-    segment, need : names.
-    now_min, arrived_min : minutes after midnight.
-    waited_min : total wait so far in this visit, minutes.
+    segment, need : names of the customer's segment and need.
+    now_min, arrived_min : current time and arrival time, in minutes after midnight.
+    waited_min : total wait so far in this visit, in minutes.
     has_failed : whether a service has failed in this visit.
-    steps : the steps that are over, in order, each with ``touchpoint``, ``outcome``, ``joined_min``,
-        ``started_min`` (None where nobody served) and ``ended_min``.
-    luck : a number in (0, 1) by name, the visit's own: the same name gives the same number again, in every
-        option, whatever else is drawn.
-    queue_length : how many others wait in a queue, by its name.
-    on_duty : how many of a staff group are on duty, by its name; broken machines are not.
-    free : how many of them have nothing to do.
+    steps : the completed steps in order, each with ``touchpoint``, ``outcome``, ``joined_min``,
+        ``started_min`` (None if the customer was not served) and ``ended_min``.
+    luck : returns this visit's uniform random number in (0, 1) for a name of your choice. The same name gives
+        the same number in every option, regardless of other draws (common random numbers).
+    queue_length : returns the number of other customers waiting in the named queue.
+    on_duty : returns the number of servers on duty in the named staff group, excluding broken machines.
+    free : returns the number of idle servers in the named staff group.
     """
 
     segment: str
@@ -73,52 +73,63 @@ class VisitSoFar:
 
 
 class OwnRules:
-    """Rules in place of the map's; each returns None where the map decides. Override what you need.
+    """Base class for custom rules that override the journey map's behaviour.
 
-    An answer must depend on nothing but what the rule sees and the visit's luck: replications are shared out
-    among processes, each with a copy of the rules, and what a copy counts or collects is gone after the run.
-    Methods of your own begin with an underscore; any other is refused when a run begins.
+    Override the methods that you need, and return None to follow the map. A result must depend only on the
+    method's arguments, including `VisitSoFar.luck`. Replications run in several processes, each with its own
+    copy
+    of the rules, so any state that a copy collects is lost after the run. Helper methods must begin with an
+    underscore, and any other unknown method is rejected when the run starts.
 
     Attributes
     ----------
-    asked_at : touchpoints at which the rules are asked, such as ``("counter",)``: fewer take less time. None
-        stands for all.
+    asked_at : the touchpoints at which the rules are called, such as ``("counter",)``, or None for all. Fewer
+        touchpoints make the run faster.
     """
 
     asked_at: Collection[str] | None = None
-    _is_for_market = False  # whether `MARKET_RULE_NAMES` may be overridden as well
+    _is_for_market = False  # whether `MARKET_RULE_NAMES` can be overridden as well
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
-        """Where a customer goes after a service that succeeded: a touchpoint, or ``leave``."""
+        """Return the customer's next touchpoint, or ``leave``, after a successful service."""
         return None
 
     def priority(self, visit: VisitSoFar, touchpoint: str) -> int | None:  # noqa: ARG002
-        """Priority in place of the segment's, where a queue goes by it; lower is served first."""
+        """Return the customer's priority in a priority queue, where lower values are served first.
+
+        The result replaces the segment's priority.
+        """
         return None
 
     def service_min(self, visit: VisitSoFar, touchpoint: str) -> float | None:  # noqa: ARG002
-        """Minutes that the service which starts now takes, 0 or more, whoever serves."""
+        """Return the duration, in minutes, of the service that starts now.
+
+        The duration must be at least 0, and applies regardless of who serves.
+        """
         return None
 
     def patience_min(self, visit: VisitSoFar, touchpoint: str) -> float | None:  # noqa: ARG002
-        """Minutes after which a customer who joins a queue now gives up; ``math.inf``: never."""
+        """Return the minutes after which a customer who joins a queue now abandons it.
+
+        Return ``math.inf`` for a customer who never abandons.
+        """
         return None
 
     def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
-        """Touchpoint at which a customer who comes in begins, in place of ``touchpoint``."""
+        """Return the touchpoint at which an arriving customer starts, instead of ``touchpoint``."""
         return None
 
 
 RULE_NAMES = tuple(name for name, value in vars(OwnRules).items() if isinstance(value, FunctionType))
-"""Names of the methods that may be overridden, in the order in which C knows them."""
+"""Names of the methods that can be overridden, in the order of `enum Rule` in branch_day.h."""
 MARKET_RULE_NAMES = ("spread", "churn_hazard")
 """Names of the methods that `journeysim.MarketRules` adds."""
 
 
 def list_overridden_rules(rules: OwnRules) -> list[str]:
-    """Names of the rules that somebody wrote; all others leave everything to the map.
+    """Return the names of the rule methods that a subclass overrides.
 
-    A number by such a name is none: ``self.patience_min = 10`` may be what other rules go by.
+    Attributes that are not callable are ignored: ``self.patience_min = 10`` may be a setting for other rules.
     """
     methods = {name: getattr(rules, name) for name in RULE_NAMES}
     return [
@@ -131,10 +142,10 @@ def list_overridden_rules(rules: OwnRules) -> list[str]:
 def check_custom_rules(
     rules: object, journeys: Iterable[Journey], *, in_market: bool = True
 ) -> list[Problem]:
-    """Problems with an analyst's rules.
+    """Validate custom rules and return the problems found.
 
-    They are not a subclass of `OwnRules`, have a method that is no rule, have market rules without a market,
-    or are asked at a touchpoint that no map has.
+    The rules must be an instance of `OwnRules` with no unknown public methods. Market rules require a market,
+    and every touchpoint in ``asked_at`` must exist in at least one map.
     """
     if not isinstance(rules, OwnRules):
         problem = "an instance of a class made from OwnRules is required"

@@ -1,6 +1,6 @@
-"""How both engines call an analyst's own rules: whole numbers in, a whole number out."""
+"""Adapter through which both engines call custom rules, with integer inputs and an integer result."""
 
-# A rule can set nothing of its visit, while a visit made by hand has plain attributes.
+# `_LazyVisitView` overrides the writable attributes of `VisitSoFar` with read-only properties.
 # mypy: disable-error-code="override"
 
 from __future__ import annotations
@@ -29,26 +29,26 @@ from journeysim.language import lazy_format
 from journeysim.units import MINUTES_PER_DAY, NEVER, TICKS_PER_MINUTE, IntArray, to_ticks
 
 USE_DEFAULT = -(1 << 63)
-"""Stands for an answer of None."""
+"""Encoding of a rule's result of None."""
 _MAX_DURATION_MIN = 10 * MINUTES_PER_DAY
 _MAX_PRIORITY = 1 << 62
-"""Priority beyond which all are equal."""
+"""Priorities are clipped to this magnitude."""
 
-# Places of the facts that an engine hands to a rule, as `ask_rule` in branch_day.c writes them. From QUEUES
-# on: the length of each queue; how many of each staff group are on duty, and how many are free; then
-# `VALUES_PER_STEP` for each step that is over, the latest first.
+# Positions of the inputs that an engine passes to a rule, as written by `invoke_rule` in branch_day.c.
+# From QUEUES onwards come the length of each queue, the servers on duty in each staff group, the free
+# servers in each group, and `VALUES_PER_STEP` values for each completed step, latest first.
 RULE, VISIT, TOUCHPOINT, NOW, JOINED, WAITED, HAS_FAILED, QUEUES = range(8)
 VALUES_PER_STEP = 5
-"""Touchpoint, times of joining, start and end, and outcome."""
+"""Touchpoint, joining time, start time, end time and outcome."""
 
 
 class RuleAdapter:
-    """What an analyst's rules answer for the visits of a batch.
+    """Adapter that evaluates custom rules for the visits of a batch.
 
     Attributes
     ----------
-    rule_mask : by touchpoint, a bit for each of `RULE_NAMES` that is asked there.
-    steps_offset : place among the facts at which the steps begin.
+    rule_mask : by touchpoint, one bit for each of `RULE_NAMES` that is called there.
+    steps_offset : position in the inputs at which the completed steps begin.
     """
 
     def __init__(self, rules: OwnRules, draws: Draws) -> None:
@@ -70,12 +70,14 @@ class RuleAdapter:
         self.rule_mask: IntArray = np.array([mask if name in enabled else 0 for name in plan.touchpoints])
 
     def evaluate(self, inputs: Sequence[int]) -> int:
-        """The answer of a rule to such facts, as they stand above; `USE_DEFAULT` for None.
+        """Call the custom rule selected by ``inputs`` and return its result encoded as an integer.
+
+        A result of None is encoded as `USE_DEFAULT`.
 
         Raises
         ------
         RuleError
-            if it cannot be followed.
+            if the rule returns an invalid value.
         """
         rule, touchpoint = inputs[RULE], self.touchpoints[inputs[TOUCHPOINT]]
         result: object = self.rules[rule](_LazyVisitView(self, inputs), touchpoint)
@@ -83,22 +85,22 @@ class RuleAdapter:
 
     @cached_property
     def segments(self) -> list[str]:
-        """Segment of each visit."""
+        """Segment name of each visit."""
         return [self.draws.plan.segments[number] for number in self.draws.arrivals.segment.tolist()]
 
     @cached_property
     def needs(self) -> list[str]:
-        """Need of each visit."""
+        """Need name of each visit."""
         return [self.draws.plan.needs[number] for number in self.draws.arrivals.need.tolist()]
 
     def get_arrival_tick(self, inputs: Sequence[int]) -> int:
-        """Tick at which a visit began."""
+        """Return the tick at which the current visit began."""
         if not self._is_population_member(inputs[VISIT]):
             return int(self.draws.arrivals.tick[inputs[VISIT]])
         return inputs[1 - VALUES_PER_STEP] if len(inputs) > self.steps_offset else inputs[JOINED]
 
     def get_midnight_tick(self, inputs: Sequence[int]) -> int:
-        """Tick of the midnight by which the times of a visit count."""
+        """Return the tick of the midnight from which the current visit's times are measured."""
         if self.draws.midnight is None:
             return 0
         if not self._is_population_member(inputs[VISIT]):
@@ -106,11 +108,11 @@ class RuleAdapter:
         return self.get_arrival_tick(inputs) // TICKS_PER_DAY * TICKS_PER_DAY
 
     def _is_population_member(self, visit: int) -> bool:
-        """Whether it is one of a population, of whom only the day itself shows when they come."""
+        """Return whether a visit belongs to a finite population, whose arrival times are not fixed."""
         return self.draws.plan.population is not None and self.draws.arrivals.person[visit] != ANONYMOUS
 
     def get_completed_steps(self, inputs: Sequence[int]) -> tuple[CompletedStep, ...]:
-        """The steps that are over; each is made once."""
+        """Return the current visit's completed steps, decoding each step only once."""
         steps, count = self.steps[inputs[VISIT]], (len(inputs) - self.steps_offset) // VALUES_PER_STEP
         for later in range(count - len(steps) - 1, -1, -1):
             first = self.steps_offset + later * VALUES_PER_STEP
@@ -138,7 +140,7 @@ class RuleAdapter:
         return self.targets[result]
 
     def _encode_start(self, touchpoint: str, result: object) -> int:
-        # Who came and took no step would be missing in all counts.
+        # A visit without any step would be missing from all counts.
         if result == "leave":
             raise RuleError(
                 lazy_format("starts_at at {}: a touchpoint is required, found 'leave'", touchpoint)
@@ -175,7 +177,7 @@ def _index_names(names: Sequence[str], first: int) -> dict[str, int]:
 
 
 class _LazyVisitView(VisitSoFar):
-    """A visit that works out what a rule looks at, and nothing else: most rules look at little."""
+    """A `VisitSoFar` that computes its attributes on demand, because most rules read only a few."""
 
     __slots__ = ("_adapter", "_inputs")
 
@@ -221,7 +223,7 @@ class _LazyVisitView(VisitSoFar):
         return self._look_up_count("on_duty", self._adapter.on_duty, name)
 
     def free(self, name: str) -> int:
-        # A group is short of people where its roster has fallen and all are busy.
+        # The count is negative if the roster has dropped below the number of busy servers.
         return max(self._look_up_count("free", self._adapter.free, name), 0)
 
     def _look_up_count(self, method: str, positions: Mapping[str, int], name: str) -> int:

@@ -1,4 +1,4 @@
-"""The compiled engine: hands plan and draws to the C library, which simulates the days by the same rules."""
+"""The compiled engine: packs the plan and draws for the C library, which simulates the days."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ from journeysim.journey import Queue
 from journeysim.units import IntArray
 
 DISCIPLINES = get_args(Queue.model_fields["discipline"].annotation)
-"""Words of the map, which C knows by their places."""
+"""Names of the queue disciplines, in the order of `enum Discipline` in branch_day.c."""
 _INITIAL_OCCURRENCES = 4
-"""Times at a touchpoint that the first keys of a batch cover."""
+"""Number of steps at the same touchpoint for which stream keys are initially prepared."""
 _STEP_BUFFER_FACTOR = 1.5
-"""Steps for which a batch has room at first, for each that is expected."""
+"""Initial size of the step buffer, as a multiple of the expected number of steps."""
 
 
 def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None) -> StepArrays:
-    """Simulate the branch days of a batch, as `engine.simulate_days` and `simulate_days_with_rules` do."""
+    """Simulate a batch of days in C, with the same results as the reference engine."""
     callback = None if rules is None else _RuleBridge(RuleAdapter(rules, draws))
     visits = draws.arrivals.tick.size
     occurrences, buffer_size, day, parts = (
@@ -63,10 +63,12 @@ def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None)
 
 
 class _RuleBridge:
-    """Calls an analyst's rules for C, which writes the facts into `rule_inputs` and calls `call_rule`.
+    """Callback through which the C engine evaluates custom rules.
 
-    A day is simulated again where keys or room were missing. It then gets the same answers again, so that
-    every question comes to a rule once.
+    C writes the inputs to `rule_inputs` and then calls `call_rule`. If a day has to be repeated because
+    stream keys
+    or buffer space ran out, the earlier results are replayed, so each rule is evaluated only once per
+    decision.
     """
 
     def __init__(self, adapter: RuleAdapter) -> None:
@@ -81,10 +83,11 @@ class _RuleBridge:
         self.call_rule = compiled.RuleCallback(calls.send)
 
     def _serve_calls(self, adapter: RuleAdapter) -> Generator[int, int, None]:
-        """Take the number of facts, and yield the answer of the rule that they are for.
+        """Receive the number of inputs from C and yield the custom rule's result, repeatedly.
 
-        An interrupt arrives as soon as C calls Python: in a generator that is inside the ``try``, while in a
-        function it would be before, and lost.
+        A pending interrupt is raised as soon as C calls Python. A generator resumes inside the ``try`` block
+        and
+        catches it, whereas a function would receive it before the ``try`` and lose it.
         """
         result, inputs = USE_DEFAULT, self._inputs
         evaluate, remember = adapter.evaluate, self._results.append
@@ -103,7 +106,7 @@ class _RuleBridge:
         yield _RULE_ERROR
 
     def prepare_retry(self, done: int) -> None:
-        """Raise what a rule has raised; else get ready for the day that follows ``done`` answers."""
+        """Re-raise any error from a rule, or prepare to replay the results after the first ``done``."""
         if self._error is not None:
             raise self._error
         del self._results[:done]
@@ -163,7 +166,7 @@ def _build_engine_inputs(
 
 
 def _pack_service_quantiles(draws: Draws) -> dict[str, Any]:
-    """Where the recorded lengths of each touchpoint begin, and all of them."""
+    """Return the recorded service-time quantiles as one array, with each touchpoint's offset."""
     visits, quantiles = draws.arrivals.tick.size, draws.service_quantiles
     begin = np.full(len(draws.plan.touchpoints), NO_DURATION)
     begin[[*quantiles]] = visits * np.arange(len(quantiles))
@@ -177,7 +180,7 @@ def _make_stream_keys(seed: int, key: IdentityKey, occurrences: int) -> StructAr
 
 
 class _CapacityChanges:
-    """Changes of capacity in order; days with equal capacities share them."""
+    """Time-ordered capacity changes of a batch, shared among days with equal schedules."""
 
     def __init__(self, capacity: Sequence[tuple[ServerSchedule | MultiDaySchedule, ...]]) -> None:
         bounds: dict[tuple[ServerSchedule | MultiDaySchedule, ...], tuple[int, int]] = {}
@@ -197,7 +200,7 @@ class _CapacityChanges:
 
 @lru_cache(maxsize=64)
 def _build_capacity_changes(key: IdentityKey) -> _CapacityChanges:
-    """Replications share their changes where nothing breaks down."""
+    """Return the capacity changes of a batch, cached across replications without breakdowns."""
     return _CapacityChanges(*key.objects)
 
 
@@ -207,7 +210,7 @@ def _to_columns(rows: Sequence[tuple[int, ...]], width: int) -> IntArray:
 
 @lru_cache(maxsize=64)
 def _pack_rules(key: IdentityKey) -> dict[str, Any]:
-    """The rules of a map, as the fields of `EngineInputs` that hold them."""
+    """Return the fields of `EngineInputs` that describe a map's touchpoints, queues and groups."""
     points, queues, groups, durations = key.objects
     point_queues = _RaggedArray(point.queues for point in points)
     limits = _RaggedArray(point.route.waited_limits for point in points)
@@ -275,12 +278,12 @@ def _pack_rules(key: IdentityKey) -> dict[str, Any]:
 
 
 def _to_struct_rows(kind: np.dtype[np.void], rules: Iterable[Mapping[str, Any]]) -> StructArray:
-    """Rows of a C struct, each with the rules that have the names of its fields."""
+    """Build an array of C structs, taking each field from the mapping entry of the same name."""
     return np.array([tuple(row[name] for name in kind.names or ()) for row in rules], dtype=kind)
 
 
 class _RaggedArray:
-    """Sequences laid end to end, with the start and end of each."""
+    """Sequences of different lengths, concatenated, with the start and end offset of each."""
 
     def __init__(self, parts: Iterable[Sequence[object]]) -> None:
         sequences = [tuple(part) for part in parts]
@@ -291,7 +294,7 @@ class _RaggedArray:
         return self._ends[number], self._ends[number + 1]
 
     def get_bounds(self, name: str, number: int) -> dict[str, int]:
-        """Start and end of a sequence as fields of a row."""
+        """Return a sequence's offsets as the struct fields ``<name>_begin`` and ``<name>_end``."""
         return dict(zip((f"{name}_begin", f"{name}_end"), self[number], strict=True))
 
     @property

@@ -1,8 +1,23 @@
-"""The reference engine: branch days on SimPy, by the numbered rules of the branch day.
+"""The SimPy reference engine, which simulates branch days by event scheduling.
 
-``(plan, draws) -> steps``, deterministic. All times are whole ticks. It is written to be read, beside
-docs/explanation/branch-day.md; the compiled engine, compiled/branch_day.c, has the same functions in the same
-order and gives the same steps many times as fast.
+The engine is a deterministic function ``(plan, draws) -> steps``, and all times are integer ticks. It is
+written
+for readability and follows the numbered rules in docs/explanation/branch-day.md. The C engine,
+compiled/branch_day.c, mirrors its functions and produces the same steps many times faster.
+
+Notes
+-----
+The engine schedules events directly on SimPy's event queue instead of using processes and resources, for two
+reasons:
+
+- Both engines must break ties identically. Simultaneous events are ordered by type and then by visit id
+  (rule 11), whereas SimPy processes resume in the order in which their events happened to be scheduled.
+- ``simpy.Resource`` has a fixed capacity and a single queue. Here a staff group serves several queues and
+  changes
+  size with its roster, customers jockey between the lines of a line group, and a server who is held for one
+  customer can help another in the meantime.
+
+bench/textbook_simpy.py shows the conventional style, with processes and resources, for simpler models.
 """
 
 from __future__ import annotations
@@ -30,9 +45,10 @@ from journeysim.language import lazy_format
 from journeysim.units import NEVER
 
 MAX_STEPS = 1_000
-"""A visit that takes more steps than this is going round in circles."""
+"""A visit with more steps than this is assumed to be in an endless loop."""
 
-# 11. Kinds of events in their order at one tick; the visit's address is added.
+# Rule 11: priorities of the event types within one tick. The visit's id within its day is added to break
+# ties.
 CLOSING = 0
 CAPACITY = 1 << 48
 END_OF_SERVICE = 2 << 48
@@ -41,11 +57,11 @@ ARRIVAL = 4 << 48
 
 
 def simulate_days(plan: BranchPlan, draws: Draws) -> StepArrays:
-    """Simulate the branch days of a batch.
+    """Simulate a batch of branch days with SimPy.
 
     Returns
     -------
-    Every step of every visit, by visit, then step; visits numbered as in ``draws``.
+    Every step of every visit, ordered by visit and then by step. Visits are numbered as in ``draws``.
 
     Raises
     ------
@@ -58,7 +74,10 @@ def simulate_days(plan: BranchPlan, draws: Draws) -> StepArrays:
 
 @contextmanager
 def gc_disabled() -> Iterator[None]:
-    """Spare Python the search for unused rings of objects, a sixth of the time: visits form none."""
+    """Disable the cyclic garbage collector, which would take about 17% of the run time.
+
+    Visits contain no reference cycles.
+    """
     was_enabled = gc.isenabled()
     gc.disable()
     try:
@@ -69,16 +88,18 @@ def gc_disabled() -> Iterator[None]:
 
 
 QueuePosition = tuple[int, int, int]
-"""Level, time of joining less the head start, and real time of joining."""
+"""Sort key in a queue: priority level, joining time minus the head start, and actual joining time."""
 
 
 @dataclass(slots=True, eq=False)
 class StepState:
-    """One step of a visit; see `StepArrays` for the fields.
+    """Mutable state of one step of a visit, with fields as in `StepArrays`.
 
-    ``draws`` holds the draws for it. A server who is kept for a customer may serve others meanwhile;
-    ``lending_step`` is then the step for which the server is kept. Of that step, ``is_lent`` says that its server
-    is helping elsewhere, and ``departed_visit`` which customer has gone meanwhile.
+    ``draws`` holds the step's random inputs. A server who is held for one customer can serve another in the
+    meantime, and ``lending_step`` is then the step that holds the server. On the lending step, ``is_lent`` is
+    true
+    while its server helps elsewhere, and ``departed_visit`` is its customer if they have left in the
+    meantime.
     """
 
     touchpoint: int
@@ -100,10 +121,10 @@ class StepState:
 
 @dataclass(slots=True, eq=False)
 class VisitState:
-    """A customer in the branch.
+    """Mutable state of a customer in the branch.
 
-    Waits count from ``wait_start`` on, the arrival or a later appointment. Who waits has a ``position`` in line:
-    the lowest is served first. ``held`` is a step whose server the customer keeps while others work.
+    Waiting time counts from ``wait_start``, which is the arrival or a later appointment time. In a queue, the
+    lowest ``position`` is served first. ``held`` is an earlier step whose server is waiting for the customer.
     """
 
     number: int
@@ -121,12 +142,17 @@ class VisitState:
 
 @dataclass(slots=True, eq=False)
 class GroupState:
-    """A staff group; ``free`` is negative after its roster has dropped below those who are busy.
+    """Mutable state of a staff group during a day.
 
-    ``busy`` are the numbers of those who serve, wrap up or are kept, ``down`` those of broken machines;
-    ``held`` are the steps whose server waits for the customer to come back. ``is_off_roster`` says that nobody is
-    on the roster any more today, ``stays_late`` that the last one is still there for those who wait.
-    ``from_length`` is, by queue, how long it gets before the group serves it.
+    Attributes
+    ----------
+    from_length : by queue, the length at which the group starts to serve it.
+    free : idle servers; negative if the roster has dropped below the number of busy servers.
+    busy : numbers of the servers who are serving, wrapping up or held.
+    down : numbers of the broken machines.
+    held : the steps whose server is waiting for the customer to return.
+    is_off_roster : whether the group has no more shifts today.
+    stays_late : whether the last server is staying on for the customers who are still waiting.
     """
 
     number: int
@@ -143,17 +169,19 @@ class GroupState:
     stays_late: bool = False
 
     def is_serving(self, queue: QueueState) -> bool:
-        """Whether the group serves a queue now: some only do while it is long."""
+        """Return whether the group serves a queue now, given the queue's length threshold."""
         return self.from_length[queue.number] <= queue.peak_length
 
 
 @dataclass(slots=True, eq=False)
 class QueueState:
-    """A queue: who waits, in the order in which they are served, and the groups that serve it.
+    """Mutable state of a queue: the waiting customers in service order, and the groups serving them.
 
-    ``peak_length`` is how many have waited at once since nobody did while a server was free. It is ``peak_floor`` at
-    least: where all who always serve the queue are away today, whoever helps where it is long stands in.
-    ``is_closed`` says that all who serve the queue have gone for the day.
+    ``peak_length`` is the greatest length since the queue was last empty with a server free. It never drops
+    below
+    ``peak_floor``, which is raised so that overflow staff cover the queue if its regular staff are away all
+    day.
+    ``is_closed`` is true once all of the queue's staff have left for the day.
     """
 
     number: int
@@ -167,17 +195,17 @@ class QueueState:
 
     @property
     def is_unstaffed(self) -> bool:
-        """Whether nobody is on duty who ever serves it."""
+        """Whether none of the queue's staff groups has a server on duty."""
         return not any(group.on_duty for group in self.groups)
 
     @property
     def on_duty(self) -> int:
-        """Servers on duty in all groups that serve the queue now."""
+        """Number of servers on duty in the groups that currently serve the queue."""
         return sum(group.on_duty for group in self.groups if group.is_serving(self))
 
     @property
     def effective_servers(self) -> float:
-        """The same as servers who take as long as the touchpoints say."""
+        """Number of servers currently on duty for the queue, weighted by their speed."""
         pace = 0.0
         for group in self.groups:  # not sum(), which rounds differently from C
             if group.is_serving(self):
@@ -186,7 +214,10 @@ class QueueState:
 
 
 class ScheduledCall(Event):
-    """Something that happens to a visit or a step; SimPy's own Timeout has no precedence."""
+    """A SimPy event that calls a function at a given tick.
+
+    SimPy's own ``Timeout`` cannot be given a priority.
+    """
 
     _ok, _value = True, None
 
@@ -197,13 +228,13 @@ class ScheduledCall(Event):
         self.day, self.tick, self.action, self.args = day, tick, action, args
 
     def fire(self, _: Event) -> None:
-        """Let it happen."""
+        """Advance the day's clock to the event's tick and call the scheduled function."""
         self.day.now = self.tick
         self.action(*self.args)
 
 
 class BranchDay:
-    """The branch on one day; methods stand in the order of the rules."""
+    """Simulation of one day in a branch, with methods grouped by the numbered rules."""
 
     def __init__(self, plan: BranchPlan, draws: Draws, day: int) -> None:
         self.plan = plan
@@ -241,11 +272,11 @@ class BranchDay:
     def schedule(
         self, tick: int, priority: int, action: Callable[..., None], *args: VisitState | StepState
     ) -> None:
-        """Let something happen at a tick, after what has a lower precedence."""
+        """Schedule a call of ``action`` at a tick, where lower priorities run first."""
         self.env.schedule(ScheduledCall(self, tick, action, args), EventPriority(priority), tick - self.now)
 
     def run(self) -> list[VisitState]:
-        """Run the day to its end; returns its visits."""
+        """Simulate the day to its end and return its visits."""
         if self.visits:
             self.schedule(self.plan.day.closes, CLOSING, self.close_doors)
             self.schedule_capacity_changes()
@@ -257,13 +288,13 @@ class BranchDay:
     # -- 1. arrivals ---------------------------------------------------------------------------------------
 
     def schedule_next_arrival(self) -> None:
-        """Let the next customer come."""
+        """Schedule the arrival of the next customer, if there is one."""
         for visit in self.upcoming:
             self.schedule(visit.arrival_tick, ARRIVAL + visit.order, self.arrive, visit)
             return
 
     def schedule_return(self, visit: VisitState) -> None:
-        """Let one of a fixed number, who leaves now, come again after a time, if that is before closing."""
+        """Schedule the next visit of a departing member of a finite population, if before closing."""
         later = self.next_visit.get(visit)
         if later is not None:
             tick = self.now + later.arrival_tick - visit.arrival_tick
@@ -271,16 +302,16 @@ class BranchDay:
                 self.schedule(tick, END_OF_SERVICE + later.order, self.enter, later)
 
     def first_touchpoint(self, visit: VisitState) -> int:
-        """The touchpoint at which a customer begins."""
+        """Return the touchpoint at which a customer starts."""
         return visit.start
 
     def arrive(self, visit: VisitState) -> None:
-        """Come in, and let the next customer come."""
+        """Handle a customer's arrival and schedule the next arrival."""
         self.schedule_next_arrival()
         self.enter(visit)
 
     def enter(self, visit: VisitState) -> None:
-        """Take the first step; whoever comes at closing or later finds the doors shut."""
+        """Start a customer's first step, or record the visit as closed if the doors are shut."""
         if self.now < self.plan.day.closes:
             self.advance_visit(visit, self.first_touchpoint(visit))
             return
@@ -291,7 +322,7 @@ class BranchDay:
     # -- 2. steps ------------------------------------------------------------------------------------------
 
     def begin_step(self, visit: VisitState, touchpoint: int) -> StepState:
-        """Begin a step at a touchpoint, with the draws for this time there."""
+        """Start a new step at a touchpoint, using the draws for this repetition of the touchpoint."""
         if len(visit.steps) == MAX_STEPS:
             raise make_endless_route_error(
                 self.plan, [step.touchpoint for step in visit.steps[-REPORTED_STEPS:]]
@@ -304,7 +335,7 @@ class BranchDay:
         return step
 
     def advance_visit(self, visit: VisitState, touchpoint: int) -> None:
-        """Take steps until one takes time or the customer leaves."""
+        """Route a customer through touchpoints until they wait, start a service or leave."""
         while touchpoint > LEAVE:
             point = self.plan.touchpoint_plans[touchpoint]
             step = self.begin_step(visit, touchpoint)
@@ -342,11 +373,15 @@ class BranchDay:
     def find_first_waiting(
         self, queue: QueueState, predicate: Callable[[VisitState], bool]
     ) -> VisitState | None:
-        """Who is next of those who ``predicate``."""
+        """Return the first waiting customer who satisfies ``predicate``, or None."""
         return next(filter(predicate, queue.waiting), None)
 
     def select_next_customer(self, group: GroupState) -> VisitState | None:
-        """The first of the group's first queue in which anybody waits, or whoever has waited longest."""
+        """Return the customer whom a staff group serves next, or None if nobody is waiting.
+
+        Depending on the group's setting, this is the head of its first non-empty queue, or the head that has
+        waited longest.
+        """
         heads = [
             queue.waiting[0]
             for queue in group.queues
@@ -357,7 +392,7 @@ class BranchDay:
         return heads[0] if heads else None
 
     def dispatch(self, group: GroupState) -> None:
-        """A group uses its free capacity until it is full or its queues are empty; then kept servers help."""
+        """Assign waiting customers to a group's free servers, and then to its held servers."""
         while group.free > 0:
             visit = self.select_next_customer(group) or self.jockey_to_idle_server(group)
             if visit is None:
@@ -376,7 +411,7 @@ class BranchDay:
     # -- 4. rosters and 9. machines ------------------------------------------------------------------------
 
     def skip_unstaffed_courtesies(self) -> None:
-        """Let people who wait for a courtesy go on where nobody is left to do it."""
+        """Move on the customers who are waiting for an optional touchpoint that is now unstaffed."""
 
         def waits_for_courtesy(visit: VisitState) -> bool:
             return self.plan.touchpoint_plans[visit.steps[-1].touchpoint].is_courtesy
@@ -395,7 +430,10 @@ class BranchDay:
             self.schedule(tick, CAPACITY, self.change_capacity)
 
     def change_capacity(self) -> None:
-        """All counts that change now first, then people move over, then groups take work in map order."""
+        """Apply the roster changes and breakdowns of this tick, and reassign waiting customers.
+
+        All server counts change first, then customers switch lines, then groups take customers in map order.
+        """
         for group, change in self.changes[self.now]:
             group.is_off_roster = change.is_off_roster
             stays_late = group.is_off_roster and (group.stays_late or group.on_duty > 0)
@@ -406,7 +444,7 @@ class BranchDay:
         if self.now == min(self.changes):
             self.cover_absences()
         for queue in self.queues:
-            # A window for a long line keeps it open only where there is no other today.
+            # An overflow window keeps a queue open only if the queue has no regular staff today.
             first = max(queue.plan.from_length, queue.peak_floor)
             queue.is_closed = all(
                 group.is_off_roster or group.from_length[queue.number] > first for group in queue.groups
@@ -417,7 +455,7 @@ class BranchDay:
         self.skip_unstaffed_courtesies()
 
     def cover_absences(self) -> None:
-        """Where all who always serve a queue are away today, those who help where it is long serve it."""
+        """Assign overflow staff to any queue whose regular staff are all absent today."""
         for queue in self.queues:
             thresholds = [
                 group.from_length[queue.number] for group in queue.groups if not group.is_off_roster
@@ -427,30 +465,36 @@ class BranchDay:
                 queue.peak_length = max(queue.peak_length, queue.peak_floor)
 
     def is_still_serving(self, group: GroupState, queue: QueueState) -> bool:
-        """Whether a group takes from a queue: the last to go only where nobody else will today."""
+        """Return whether a group still takes customers from a queue.
+
+        A server who stays late does so only for queues that nobody else will serve today.
+        """
         return not group.stays_late or queue.is_closed
 
     # -- 5. joining ----------------------------------------------------------------------------------------
 
     def get_rank(self, visit: VisitState, queue: QueueState) -> Rank:
-        """A customer's rank in a queue."""
+        """Return a customer's priority level and head start in a queue."""
         return queue.plan.ranks[visit.steps[-1].touchpoint][self.draws.customer_class.item(visit.number)]
 
     def is_expected_wait_too_long(self, visit: VisitState, queue: QueueState) -> bool:
-        """Whether the wait that the line suggests is longer than acceptable (in whole ticks, so exact)."""
+        """Return whether the wait expected from the queue's length exceeds the acceptable wait.
+
+        The comparison is in integer ticks, so it is exact.
+        """
         acceptable = self.draws.acceptable_wait.item(visit.number)
         level = self.get_rank(visit, queue).level
         ahead = sum(other.position[0] <= level for other in queue.waiting)
         if acceptable >= NEVER:
             return False
         acceptable += max(visit.wait_start - self.now, 0)
-        # Where nobody is on duty the wait has no end, however short a service is.
+        # With no server on duty the expected wait is infinite, however short the service.
         return (
             queue.on_duty == 0 or (ahead + 1) * queue.plan.mean_service > acceptable * queue.effective_servers
         )
 
     def balk_or_reject(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Why a customer does not join: rejected or balked; None for one who does."""
+        """Return REJECTED or BALKED if a customer does not join a queue, otherwise None."""
         plan, waiting = queue.plan, len(queue.waiting)
         if waiting >= plan.capacity or queue.is_closed:
             return StepOutcome.REJECTED
@@ -461,29 +505,29 @@ class BranchDay:
         return StepOutcome.BALKED if balks else None
 
     def get_patience_ticks(self, visit: VisitState) -> int:
-        """How long a customer who joins a queue now would wait."""
+        """Return the patience, in ticks, of a customer who joins a queue now."""
         return visit.steps[-1].draws.patience.item(visit.number)
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
-        """Take the place in a line that rank and time of joining give."""
+        """Insert a customer into a queue, ordered by rank and joining time."""
         rank, joined = self.get_rank(visit, queue), visit.steps[-1].joined
         visit.position = rank.level, joined - rank.head_start, joined
         insort(queue.waiting, visit, key=attrgetter("position"))
         queue.peak_length = max(queue.peak_length, len(queue.waiting))
 
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Stand in line, and give up when patience ends."""
+        """Add a customer to a queue and schedule their abandonment for when patience runs out."""
         visit.reneges_at = max(self.now, visit.wait_start) + self.get_patience_ticks(visit)
         self.enqueue(visit, queue)
         if visit.reneges_at < NEVER:
             self.schedule(visit.reneges_at, END_OF_PATIENCE + visit.order, self.renege, visit)
         length = len(queue.waiting)
         for group in queue.groups:
-            if group.from_length[queue.number] == length:  # a window that opens now
+            if group.from_length[queue.number] == length:  # an overflow window opens now
                 self.dispatch(group)
 
     def dequeue(self, visit: VisitState) -> None:
-        """Leave the line."""
+        """Remove a customer from their queue and add the wait to their total."""
         step = visit.steps[-1]
         self.queues[step.queue].waiting.remove(visit)
         visit.reneges_at = NEVER
@@ -491,9 +535,9 @@ class BranchDay:
         visit.waited += self.now - step.joined
 
     def renege(self, visit: VisitState) -> None:
-        """Give up, if still waiting."""
+        """Remove a customer whose patience has run out from the queue, and route them onwards."""
         if visit.reneges_at != self.now:
-            return  # served meanwhile
+            return  # stale event: the customer has already left the queue
         self.dequeue(visit)
         self.end_unserved(visit, StepOutcome.RENEGED)
         self.advance_visit(visit, visit.steps[-1].draws.destination.item(RENEGED_SITUATION, visit.number))
@@ -501,9 +545,10 @@ class BranchDay:
     # -- 6. lines ------------------------------------------------------------------------------------------
 
     def choose_line(self, visit: VisitState, point: TouchpointPlan) -> QueueState:
-        """The best line of a touchpoint; of equals the first named.
+        """Return the least loaded line of a touchpoint, breaking ties in map order.
 
-        Who stood in one at opening leaves it only for a free server, or because nobody serves it.
+        A customer who was already in a line at opening switches only to a free server, or if their line is
+        unstaffed.
         """
         if len(point.queues) == 1:
             return self.queues[point.queues[0]]
@@ -515,9 +560,11 @@ class BranchDay:
         return best
 
     def compute_line_load(self, line: QueueState) -> tuple[int, float]:
-        """The lowest is joined: where a server is free, then by people for each server.
+        """Return the sort key by which customers choose a line, where the lowest is best.
 
-        Lines that nobody serves come last, by when they open.
+        Lines with a free server come first, then lines by customers per server, then unstaffed lines by the
+        time
+        at which they open.
         """
         people = len(line.waiting) + line.in_service
         if line.on_duty == 0:
@@ -526,7 +573,7 @@ class BranchDay:
         return 0 if is_free else 1, people / line.on_duty
 
     def find_opening_tick(self, line: QueueState) -> int:
-        """When somebody will serve a line that nobody serves now."""
+        """Return the tick at which an unstaffed line next gets a server, or `NEVER`."""
         opens = (
             tick
             for tick, changes in self.changes.items()
@@ -536,18 +583,18 @@ class BranchDay:
         return min(opens, default=NEVER)
 
     def can_jockey(self, visit: VisitState) -> bool:
-        """Whether a customer waits for a touchpoint that has several lines."""
+        """Return whether a waiting customer's touchpoint has other lines to switch to."""
         return len(self.plan.touchpoint_plans[visit.steps[-1].touchpoint].queues) > 1
 
     def jockey(self, visit: VisitState, line: QueueState) -> None:
-        """Stand in another line, with the same time of joining and the same patience."""
+        """Move a customer to another line, preserving their joining time and patience."""
         step = visit.steps[-1]
         self.queues[step.queue].waiting.remove(visit)
         step.queue = line.number
         self.enqueue(visit, line)
 
     def jockey_from_unstaffed_lines(self) -> None:
-        """Move people from lines that nobody serves to one that is served, if there is one."""
+        """Move customers from unstaffed lines to a staffed line, if there is one."""
         for line in self.queues:
             while line.on_duty == 0 and (visit := self.find_first_waiting(line, self.can_jockey)):
                 point = self.plan.touchpoint_plans[visit.steps[-1].touchpoint]
@@ -557,7 +604,7 @@ class BranchDay:
                 self.jockey(visit, other)
 
     def jockey_to_idle_server(self, group: GroupState) -> VisitState | None:
-        """The customer who comes over to idle staff: the first in the longest line next to theirs."""
+        """Move the first customer of the longest adjacent line to an idle group, and return them."""
         adjacent = [line for line in group.adjacent if self.is_still_serving(group, line)]
         lines = [line for line in adjacent if any(map(self.can_jockey, line.waiting))]
         if not lines:
@@ -573,16 +620,16 @@ class BranchDay:
         self.jockey(visit, served)
         return visit
 
-    # -- 7. service, failure and what follows --------------------------------------------------------------
+    # -- 7. service, failure and routing -------------------------------------------------------------------
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """How long the service that starts now takes."""
+        """Return the duration, in ticks, of the service that starts now."""
         return round(visit.steps[-1].draws.service.item(visit.number) * group.time_factor)
 
     def start_service(
         self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
     ) -> None:
-        """A server of the group serves, a free one or a kept ``lending_step``; nothing interrupts that."""
+        """Start an uninterruptible service with a free server or the one held by ``lending_step``."""
         step = visit.steps[-1]
         if lending_step is None:
             group.free -= 1
@@ -605,19 +652,22 @@ class BranchDay:
         self.schedule(step.ended, END_OF_SERVICE + visit.order, self.end_service, visit)
 
     def next_touchpoint(self, visit: VisitState) -> int:
-        """Where a served customer goes: by class, earlier failures and the total wait so far."""
+        """Return a served customer's routing target, given their class, failures and total wait."""
         step = visit.steps[-1]
         route = self.plan.touchpoint_plans[step.touchpoint].route
         return step.draws.destination.item(route.find_situation(visit.has_failed, visit.waited), visit.number)
 
     def skip_courtesy(self, visit: VisitState) -> int:
-        """Where a customer goes on to who passes a courtesy by: as if served, without a step."""
-        target = BranchDay.next_touchpoint(self, visit)  # an analyst's rule is asked after a service
+        """Skip an unstaffed optional touchpoint and return the customer's next target.
+
+        The customer is routed as if served, but no step is recorded.
+        """
+        target = BranchDay.next_touchpoint(self, visit)  # custom rules apply only after a real service
         visit.steps.pop()
         return target - HOLDS_SERVER if target >= HOLDS_SERVER else target
 
     def end_service(self, visit: VisitState) -> None:
-        """The server is free, wraps up or is kept, and the customer moves on."""
+        """Finish a service, release or hold the server, and route the customer onwards."""
         step, held = visit.steps[-1], visit.held
         if step.outcome == StepOutcome.FAILED:
             visit.has_failed = True
@@ -643,7 +693,7 @@ class BranchDay:
         self.schedule_return(visit)
 
     def end_unserved(self, visit: VisitState, outcome: StepOutcome) -> None:
-        """End a step in which nobody served."""
+        """End a step without service, and release any server held for the customer."""
         step, held = visit.steps[-1], visit.held
         step.ended = step.released = self.now
         step.outcome = outcome
@@ -652,7 +702,7 @@ class BranchDay:
             self.release_server(visit, held)
 
     def free_server(self, step: StepState, wrap_up: int = 0) -> None:
-        """The server of a step is free and takes the next customer; one who was kept goes back there."""
+        """Free a step's server for the next customer, or return a lent server to being held."""
         lending_step = step.lending_step
         if lending_step is None:
             step.released = self.now + wrap_up
@@ -667,7 +717,10 @@ class BranchDay:
         self.dispatch(step.group)
 
     def release_server(self, visit: VisitState, step: StepState) -> None:
-        """The server of a step wraps up, or is free at once; one who helps elsewhere does so afterwards."""
+        """Release a step's server after any wrap-up time.
+
+        A server who is helping another customer is released when that service ends.
+        """
         if step.is_lent:
             step.departed_visit = visit
             return
@@ -680,14 +733,14 @@ class BranchDay:
             self.free_server(step, wrap_up)
 
     def hold_server(self, step: StepState) -> None:
-        """The server of a step waits for the customer, and helps meanwhile."""
+        """Hold a step's server for the customer, leaving the server available for back-office work."""
         step.group.held.append(step)
         self.dispatch_held_servers(step.group)
 
     def find_held_server(self, visit: VisitState, group: GroupState) -> StepState | None:
-        """A kept server who may do what a customer waits for on the back lane.
+        """Return the step of a held server who can do a customer's back-office work, or None.
 
-        Never the customer's own, unless that one is alone on duty.
+        The customer's own server is eligible only if no other server is on duty.
         """
         step = visit.steps[-1]
         if not self.plan.touchpoint_plans[step.touchpoint].is_back:
@@ -696,7 +749,7 @@ class BranchDay:
         return next((held for held in group.held if is_alone or held is not visit.held), None)
 
     def dispatch_held_servers(self, group: GroupState) -> None:
-        """Kept servers take work of the back lane from the queues of their group."""
+        """Assign waiting back-office work to a group's held servers."""
         if not group.held:
             return
 
@@ -712,7 +765,11 @@ class BranchDay:
     # -- 8. closing ----------------------------------------------------------------------------------------
 
     def send_home(self) -> None:
-        """Everybody who waits leaves at once, so that a server kept by one of them does not take another."""
+        """End the visits of all waiting customers with the outcome CLOSED.
+
+        All queues are emptied first, so that a server released by one customer does not start serving
+        another.
+        """
         waiting = [visit for queue in self.queues for visit in queue.waiting]
         for visit in waiting:
             self.dequeue(visit)
@@ -720,13 +777,13 @@ class BranchDay:
             self.end_unserved(visit, StepOutcome.CLOSED)
 
     def close_doors(self) -> None:
-        """Everybody inside is served, or those who wait are sent home, as the map says."""
+        """Close the branch, sending waiting customers home unless the map serves them after closing."""
         self.is_sending_home = not self.plan.day.serves_after_close
         if self.is_sending_home:
             self.send_home()
 
     def end_day(self) -> None:
-        """When no event is left, whoever still waits leaves as closed, at the end of all that was done."""
+        """Send home any customers who are still waiting after the day's last event."""
         if any(queue.waiting for queue in self.queues):
             steps = [step for visit in self.visits for step in visit.steps]
             ends = [max(step.joined, step.ended, step.released) for step in steps]
@@ -736,7 +793,7 @@ class BranchDay:
 
 
 def make_endless_route_error(plan: BranchPlan, latest: Sequence[int]) -> RouteError:
-    """The error of a visit that goes round in circles, with the touchpoints at which it was last."""
+    """Build the error for a visit that is stuck in a routing loop, naming its latest touchpoints."""
     names = " -> ".join(plan.touchpoints[touchpoint] for touchpoint in latest)
     return RouteError(
         lazy_format(
@@ -749,7 +806,7 @@ def make_endless_route_error(plan: BranchPlan, latest: Sequence[int]) -> RouteEr
 
 
 def collect_steps(days: Iterable[Sequence[VisitState]]) -> StepArrays:
-    """The steps of all visits as arrays."""
+    """Convert the steps of all simulated visits to `StepArrays`."""
     rows = [
         (
             visit.number, index, step.touchpoint, step.queue, step.joined, step.started, step.ended,

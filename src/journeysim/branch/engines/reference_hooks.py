@@ -1,4 +1,4 @@
-"""Branch days that follow an analyst's own rules, simulated by the reference engine."""
+"""Extension of the SimPy reference engine that applies custom rules."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from journeysim.branch.sampling.draws import Draws
 
 
 def simulate_days_with_rules(plan: BranchPlan, draws: Draws, rules: OwnRules) -> StepArrays:
-    """Simulate branch days as the reference engine does, with an analyst's rules.
+    """Simulate a batch of branch days with the reference engine, applying custom rules.
 
     Raises
     ------
     RuleError
-        if a rule gives an answer that cannot be followed.
+        if a rule returns an invalid value.
     """
     adapter = RuleAdapter(rules, draws)
     return collect_steps(
@@ -25,14 +25,17 @@ def simulate_days_with_rules(plan: BranchPlan, draws: Draws, rules: OwnRules) ->
 
 
 class _CustomRulesDay(BranchDay):
-    """A day that follows an analyst's rules; where they answer None, the map decides."""
+    """A branch day that consults custom rules first and follows the map when they return None."""
 
     def __init__(self, plan: BranchPlan, draws: Draws, day: int, adapter: RuleAdapter) -> None:
         super().__init__(plan, draws, day)
         self.adapter = adapter
 
     def call_rule(self, rule: str, visit: VisitState, touchpoint: int) -> int | None:
-        """What a rule answers for a visit at a touchpoint; rule_answers.py says how the facts stand."""
+        """Return a custom rule's result for a visit at a touchpoint, or None to follow the map.
+
+        hook_adapter.py describes the layout of the inputs.
+        """
         number = RULE_NAMES.index(rule)
         if not self.adapter.rule_mask[touchpoint] >> number & 1:
             return None
@@ -51,14 +54,17 @@ class _CustomRulesDay(BranchDay):
         return None if result == USE_DEFAULT else result
 
     def first_touchpoint(self, visit: VisitState) -> int:
-        """A rule's first touchpoint; who stood in a line at opening has begun already."""
+        """Return a customer's first touchpoint, applying the custom ``starts_at`` rule.
+
+        The rule does not apply to customers who are already in a line at opening.
+        """
         default = super().first_touchpoint(visit)
         has_starting_line = self.draws.arrivals.line[visit.number] != NONE
         custom = None if has_starting_line else self.call_rule("starts_at", visit, default)
         return default if custom is None else custom
 
     def get_rank(self, visit: VisitState, queue: QueueState) -> Rank:
-        """A rule's priority in place of the segment's, where a queue goes by it."""
+        """Return a customer's rank, applying the custom ``priority`` rule in priority queues."""
         default = super().get_rank(visit, queue)
         if queue.plan.discipline != "priority":
             return default
@@ -66,16 +72,16 @@ class _CustomRulesDay(BranchDay):
         return default if custom is None else Rank(custom, default.head_start)
 
     def get_patience_ticks(self, visit: VisitState) -> int:
-        """A rule's patience in place of the drawn one."""
+        """Return a customer's patience in ticks, applying the custom ``patience_min`` rule."""
         custom = self.call_rule("patience_min", visit, visit.steps[-1].touchpoint)
         return super().get_patience_ticks(visit) if custom is None else custom
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """A rule's service time in place of the drawn one, whoever serves."""
+        """Return the service time in ticks, applying the custom ``service_min`` rule."""
         custom = self.call_rule("service_min", visit, visit.steps[-1].touchpoint)
         return super().get_service_ticks(visit, group) if custom is None else custom
 
     def next_touchpoint(self, visit: VisitState) -> int:
-        """A rule's target in place of the map's."""
+        """Return a served customer's routing target, applying the custom ``goes_to`` rule."""
         custom = self.call_rule("goes_to", visit, visit.steps[-1].touchpoint)
         return super().next_touchpoint(visit) if custom is None else custom

@@ -1,4 +1,4 @@
-"""Steps and visits: what engines return, as arrays of ticks, and the tables made of it."""
+"""The step arrays that the engines return, and the step and visit tables built from them."""
 
 from __future__ import annotations
 
@@ -17,65 +17,67 @@ from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.units import BoolArray, FloatArray, IntArray, to_minutes
 
 NONE = -1
-"""Stands for no staff group, no start of service, no queue seen."""
+"""Marker for a missing value, such as no staff group, no service start or no queue."""
 
 OUTCOMES = tuple(outcome.name.lower() for outcome in StepOutcome)
 
 
 @dataclass(frozen=True)
 class StepArrays(ColumnArrays):
-    """Steps, by visit, then step; all of shape (steps,)."""
+    """Simulated steps as arrays of shape (steps,), ordered by visit and then by step."""
 
-    visit: IntArray  # number of the visit in the draws
-    step: IntArray  # from 1
-    # touchpoint, queue: numbers in map order; the queue is `NONE` where nobody waits
+    visit: IntArray  # index of the visit in the draws
+    step: IntArray  # position in the visit, from 1
+    # touchpoint, queue: indices in map order; ``queue`` is `NONE` for a touchpoint without a queue
     touchpoint: IntArray
     queue: IntArray
-    # joined, started, ended: ticks after midnight; ``started`` is `NONE` for a step that never was.
-    # ``joined`` is when the customer stood before the queue, also for one who did not join it; who
-    # waits before an appointment joins at its time.
+    # joined, started, ended: ticks after midnight; ``started`` is `NONE` if no service began.
+    # ``joined`` is when the customer reached the queue, even if they did not join it. For a customer who
+    # waits before an appointment, it is the appointment time.
     joined: IntArray
     started: IntArray
     ended: IntArray
     group: IntArray  # the staff group that served, or `NONE`
-    server: IntArray  # which of its people or machines, from 1, or `NONE`; never one at two services at once
-    # people waiting when the customer came; `NONE` where there was no queue to see
+    server: IntArray  # number within the group, from 1, or `NONE`; serves one customer at a time
+    # customers waiting on arrival at the queue; `NONE` if no queue was seen
     queue_length_seen: IntArray
     outcome: IntArray  # `StepOutcome`
-    # ticks at which the server was free again; later than ``ended`` after a wrap-up or while the server
-    # was kept. Equal to ``ended`` where nobody served, and to ``started`` where the server was being
-    # kept for another customer: busy time counts once.
+    # Tick at which the server became free, which is after ``ended`` if the server wrapped up or was held.
+    # It equals ``ended`` if there was no service, and ``started`` if the server was being held for
+    # another customer, so that busy time is counted only once.
     released: IntArray
-    follow_up: IntArray  # number of the plan's follow-up that the visit leads to after this step, or `NONE`
+    follow_up: IntArray  # index of the plan's follow-up that this step leads to, or `NONE`
 
     def shift_earlier(self, ticks: IntArray) -> StepArrays:
-        """The same steps, each so many ticks earlier; shape (steps,)."""
+        """Return a copy with each step's times reduced by ``ticks``, which has shape (steps,)."""
         started = np.where(self.started == NONE, NONE, self.started - ticks)
         shifted = {name: getattr(self, name) - ticks for name in ("joined", "ended", "released")}
         return replace(self, started=started, **shifted)
 
     @property
     def joined_queue(self) -> BoolArray:
-        """Whether the customer joined a queue in this step, starting at once included."""
+        """Mask of the steps in which the customer joined a queue, even if served immediately."""
         turned_away = (self.outcome == StepOutcome.BALKED) | (self.outcome == StepOutcome.REJECTED)
         joined: BoolArray = (self.queue != NONE) & (self.queue_length_seen != NONE) & ~turned_away
         return joined
 
     def compute_waits(self) -> IntArray:
-        """Ticks from joining to service or, where there was none, to leaving the queue."""
+        """Return each step's wait in ticks, until the service starts or the customer leaves."""
         return np.where(self.started != NONE, self.started, self.ended) - self.joined
 
 
 def build_steps_table(
     plan: BranchPlan, days: Sequence[OpenDay], arrivals: ArrivalArrays, steps: StepArrays
 ) -> pl.DataFrame:
-    """The steps table of a batch of days, without the columns ``option`` and ``replication``.
+    """Build the steps table of a batch of days, without the ``option`` and ``replication`` columns.
 
     Returns
     -------
-    One row a step, by day, then arrival, then step, with the columns of `STEPS_COLUMNS`. Times are minutes
-    after midnight. ``case_id`` is that of the case's first visit; ``customer_id`` is null for a stranger.
-    Names are categories, quicker to write than text and in a quarter of the memory; see `cast_names_to_text`.
+    One row per step, ordered by day, arrival and step, with the columns of `STEPS_COLUMNS`. Times are minutes
+    after midnight. ``case_id`` is the id of the case's first visit, and ``customer_id`` is null for an
+    anonymous
+    visitor. Names are categorical, which is faster to write than text and needs 25% of the memory (see
+    `cast_names_to_text`).
     """
     visit = steps.visit
     day, person = arrivals.day[visit], arrivals.person[visit]
@@ -105,12 +107,12 @@ def build_steps_table(
 
 
 def build_case_outcome_column(plan: BranchPlan, outcome: IntArray) -> pl.Series:
-    """Return the names of case outcomes by their numbers; null for `NONE`."""
+    """Convert case outcome indices to a column of names, with null for `NONE`."""
     return _to_categorical((*BUILT_IN_OUTCOMES, *(each.name for each in plan.outcomes)), outcome)
 
 
 def cast_names_to_text(steps: pl.DataFrame) -> pl.DataFrame:
-    """The same steps for whoever compares names with others or joins tables by them."""
+    """Convert the categorical columns of a steps table to strings, for comparisons and joins."""
     return steps.cast({pl.Categorical: pl.String})
 
 
@@ -123,19 +125,20 @@ STEPS_COLUMNS = (
 
 
 def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """One row a visit from a steps table.
+    """Aggregate a steps table to one row per visit.
 
     Parameters
     ----------
-    steps : rows of a visit together and in order of ``step``, as every steps table has them.
+    steps : a steps table, in which the rows of each visit are contiguous and ordered by ``step``.
 
     Returns
     -------
-    The columns of ``steps`` that say whose visit it was, and at which branch where there are several, then
-    ``arrival_min`` and ``departure_min`` (minutes after midnight), ``steps`` (their number), ``wait_min``
-    (over all its queues, NaN-free: 0 where none was joined), ``service_min`` (over all its services),
-    ``outcome`` (see `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``: how the case
-    ended with this visit; null while it continues, and in a map or a saved run without outcomes.
+    The columns of ``steps`` that identify the visit, including the branch if there are several, followed by
+    ``arrival_min`` and ``departure_min`` (minutes after midnight), ``steps`` (their count), ``wait_min``
+    (total
+    over all queues, 0 if none was joined), ``service_min`` (total over all services), ``outcome`` (see
+    `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``. The case outcome is null
+    while the case continues, and for a map or saved run without outcomes.
     """
     first = np.flatnonzero(steps["step"].to_numpy() == 1)
     last = np.append(first, steps.height)[1:] - 1
@@ -167,13 +170,15 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def find_deciding_steps(step: IntArray, has_queue: BoolArray, is_served: BoolArray) -> NDArray[np.intp]:
-    """Row of the step that gives each visit its outcome: the last, or the last line where that did not serve.
+    """Return the row index of the step that determines each visit's outcome.
 
-    A touchpoint without a queue, passed on the way out, makes nothing good.
+    This is the last step, unless the customer was not served at the last queue. Passing a touchpoint without
+    a
+    queue on the way out does not turn an unserved visit into a served one.
 
     Parameters
     ----------
-    step, has_queue, is_served : shape (steps,), by visit; the number of each step in its visit is from 1.
+    step, has_queue, is_served : shape (steps,), ordered by visit. ``step`` counts from 1 within each visit.
     """
     first = np.flatnonzero(step == 1)
     last = np.append(first, step.size)[1:] - 1
@@ -183,12 +188,12 @@ def find_deciding_steps(step: IntArray, has_queue: BoolArray, is_served: BoolArr
 
 
 def _sum_by_visit(values: FloatArray, first: NDArray[np.intp]) -> FloatArray:
-    """Sum of each run of values that starts at one of ``first``."""
+    """Sum the step values of each visit, given the index of each visit's first step."""
     return np.add.reduceat(values, first) if first.size else np.zeros(0)
 
 
 def _to_categorical(names: Sequence[str], indices: IntArray) -> pl.Series:
-    """Names by number; null for -1."""
+    """Convert indices to a categorical column of names, with null for -1."""
     return pl.Series([*names, None], dtype=pl.Categorical).gather(indices)
 
 

@@ -1,4 +1,4 @@
-"""Kinds of days that a map tells apart, such as pay days; each has results of its own."""
+"""Classification of dates into day types, such as pay days, for which results are reported separately."""
 
 from __future__ import annotations
 
@@ -12,25 +12,27 @@ from journeysim.journey import Journey, format_weekdays_key, group_weekdays, is_
 
 _DATE_PATTERN = re.compile(r"\d{4}-\d\d-\d\d.*")
 _TAG_SEPARATOR = "\x1f"
-"""Separates a kind from its tags; no name in a map contains a control character."""
+"""Separator between a day type and its tags. Names in a map never contain control characters."""
 
 
 def classify_dates(
     journey: Journey, dates: Iterable[date], *, by_arrivals: bool = True, extra_keys: Iterable[str] = ()
 ) -> dict[date, str]:
-    """Return the kind of each open date, by the map's own word for it: ``pay day``, ``10th``, ``mon-fri``.
+    """Return the day type of each open date, such as ``pay day``, ``10th`` or ``mon-fri``.
 
-    Of several words that name a date the last one counts. Dates without any are of one kind with those of all
-    weekdays that have the same hours, arrivals and rosters; a change on a single date makes no kind.
+    The types use the map's own terms, and the last matching term wins. Other dates are grouped by weekdays
+    that
+    have the same hours, arrivals and rosters. A change on a single date does not create a type.
 
     Parameters
     ----------
-    by_arrivals : whether weekdays also differ by their arrivals.
-    extra_keys : keys for days that the map itself does not use, such as those of a usual day beside recorded ones.
+    by_arrivals : whether weekdays with different arrival rates are different types.
+    extra_keys : day keys that the map itself does not use, such as those of a typical day that is compared
+        with recorded days.
 
     Returns
     -------
-    Nothing where all dates are of one kind.
+    The type of each date, or an empty dictionary if all dates are of the same type.
     """
     calendar, open_dates = journey.calendar, [day for day in dates if journey.hours_on(day) is not None]
     terms = dict.fromkeys(
@@ -59,16 +61,16 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Return the kinds, tagged with the names of other sets of days that contain each date."""
+    """Append tags to each date's day type, naming the other sets of days that contain the date."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 
 def split_kind(kind: str) -> tuple[str, list[str]]:
-    """Return the map's own kind of a day, which may be empty, and the names that `tag_kinds` added."""
+    """Split a tagged day type into the base type, which can be empty, and its tags."""
     base_kind, *tags = kind.split(_TAG_SEPARATOR)
     return base_kind, tags
 
 
 def with_kinds(days: Sequence[OpenDay], kinds: Mapping[date, str]) -> tuple[OpenDay, ...]:
-    """The same days with their kinds, as `classify_dates` gives them."""
+    """Return the open days with their ``kind`` set from the result of `classify_dates`."""
     return tuple(day._replace(kind=kinds.get(day.date, "")) for day in days)

@@ -1,4 +1,4 @@
-"""Days of a branch: hours, rates and rosters of a date, and which days of a run are open."""
+"""Opening hours, arrival rates and rosters for each date, and the open days of a run."""
 
 from __future__ import annotations
 
@@ -20,13 +20,14 @@ TICKS_PER_DAY = to_ticks(MINUTES_PER_DAY)
 
 
 class CapacityChange(NamedTuple):
-    """A change in the number of servers.
+    """A change in the number of servers on duty in a staff group.
 
     Attributes
     ----------
-    tick, servers : from when on how many there are.
-    machine : number of one that breaks down or is up again, or 0; where several do at once, each has a row.
-    is_off_roster : whether nobody is on the roster any more that day.
+    tick, servers : the time of the change and the new number of servers.
+    machine : number of the machine that breaks down or is repaired, or 0. Simultaneous events get one row
+        each.
+    is_off_roster : whether the group has no more shifts that day.
     """
 
     tick: int
@@ -37,16 +38,16 @@ class CapacityChange(NamedTuple):
 
 @dataclass(frozen=True)
 class ServerSchedule:
-    """Number of servers over the day: a roster, or what breakdowns leave of it."""
+    """Number of servers on duty over one day, as a step function that allows for any breakdowns."""
 
-    # ticks, counts: of equal length; each count holds from its tick on, the first from opening
+    # ticks, counts: equal in length; each count applies from its tick onwards, the first from opening
     ticks: tuple[int, ...]
     counts: tuple[int, ...]
-    # likewise the numbers, from 1, of machines that would be on duty and are broken; () for a roster
+    # by tick, the numbers (from 1) of the rostered machines that are broken; () for a plain roster
     down: tuple[frozenset[int], ...] = ()
 
     def sum_server_ticks(self, closes: int) -> int:
-        """Ticks of all servers together until closing."""
+        """Return the total on-duty time of all servers until closing, in ticks."""
         ends = (*self.ticks[1:], closes)
         return sum(
             count * (end - tick) for tick, count, end in zip(self.ticks, self.counts, ends, strict=True)
@@ -54,22 +55,22 @@ class ServerSchedule:
 
     @property
     def rostered(self) -> tuple[int, ...]:
-        """The counts with broken machines."""
+        """Number of rostered servers at each tick, including broken machines."""
         broken = self.down or (frozenset(),) * len(self.counts)
         return tuple(count + len(down) for count, down in zip(self.counts, broken, strict=True))
 
     @property
     def is_off_roster(self) -> tuple[bool, ...]:
-        """Whether from each tick on nobody is on the roster any more that day."""
+        """Flag for each tick that is true once the group has no more shifts that day."""
         last = max((index for index, servers in enumerate(self.rostered) if servers), default=-1)
         return tuple(index > last for index in range(len(self.counts)))
 
     def iter_changes(self, was_down: frozenset[int] = frozenset()) -> Iterator[CapacityChange]:
-        """Yield every change, from the first count on.
+        """Yield every capacity change of the day, starting with the count at opening.
 
         Parameters
         ----------
-        was_down : machines that were broken before.
+        was_down : the machines that were broken before the day began.
         """
         for index, (tick, count, is_off_roster) in enumerate(
             zip(self.ticks, self.counts, self.is_off_roster, strict=True)
@@ -82,12 +83,15 @@ class ServerSchedule:
 
 @dataclass(frozen=True)
 class MultiDaySchedule:
-    """Number of servers over days without a break between them."""
+    """Number of servers on duty over consecutive days with no closure in between."""
 
     days: tuple[ServerSchedule, ...]
 
     def iter_changes(self) -> Iterator[CapacityChange]:
-        """Yield every change in ticks after the first midnight; who goes at midnight has gone for the day."""
+        """Yield every capacity change, timed in ticks after the first midnight.
+
+        Staff whose shift ends at midnight count as having left for the day.
+        """
         rostered, was_down = 0, frozenset[int]()
         for number, counts in enumerate(self.days):
             leaves_at_midnight = rostered > 0 == counts.rostered[0]
@@ -101,41 +105,44 @@ class MultiDaySchedule:
 
 @dataclass(frozen=True)
 class DayPlan:
-    """Hours, rates and rosters of a date; equal for dates that are alike."""
+    """Opening hours, arrival rates and rosters of one date.
+
+    Equivalent dates have equal plans.
+    """
 
     # opens, closes: ticks after midnight
     opens: int
     closes: int
-    # from when to when the doors are shut in between, in ticks after midnight
+    # start and end of each closure during the day, in ticks after midnight
     pauses: tuple[tuple[int, int], ...]
-    serves_after_close: bool  # whether people inside at closing are served; else those who wait are sent home
-    # rate_ticks, rates: of equal length; arrivals an hour of all segments from each tick on, scaled
+    serves_after_close: bool  # whether customers still waiting at closing are served or sent home
+    # rate_ticks, rates: equal in length; scaled arrivals per hour of all segments from each tick onwards
     rate_ticks: tuple[int, ...]
     rates: tuple[float, ...]
-    # by staff group; between two parts of a day whoever was there stays, for those who are inside
+    # by staff group; staff stay on through a pause to serve the customers who are inside
     rosters: tuple[ServerSchedule, ...]
-    paid_rosters: tuple[ServerSchedule, ...]  # by staff group, without that time
-    absent_ticks: tuple[int, ...]  # by staff group, ticks of those who are paid though they are missing
+    paid_rosters: tuple[ServerSchedule, ...]  # by staff group, without the extension through pauses
+    absent_ticks: tuple[int, ...]  # by staff group, ticks of paid absence
 
     def sum_paid_ticks(self, index: int) -> int:
-        """For how long a staff group, given by its place in the map, is paid: the absent too, no overtime."""
+        """Return a staff group's paid time in ticks, including absence but excluding overtime."""
         return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index]
 
     def is_open(self, tick: IntArray) -> BoolArray:
-        """Whether the doors are open at each tick."""
+        """Return a mask of the ticks at which the doors are open."""
         is_open: BoolArray = (tick >= self.opens) & (tick < self.closes)
         for shut, opened in self.pauses:
             is_open &= (tick < shut) | (tick >= opened)
         return is_open
 
     def get_rate(self, tick: IntArray) -> FloatArray:
-        """Arrivals an hour of all segments at each tick; 0 before the first rate of the day."""
+        """Return the arrivals per hour of all segments at each tick (0 before the day's first rate)."""
         rates = np.concatenate([[0.0], self.rates])
         return rates[np.searchsorted(np.array(self.rate_ticks), tick, side="right")]
 
     @cached_property
     def cumulative_arrivals(self) -> tuple[IntArray, FloatArray]:
-        """Ticks from opening to closing where the rate changes, and the arrivals expected until each."""
+        """Breakpoints of the arrival rate, in ticks, and the cumulative expected arrivals at each."""
         inside = [tick for tick in self.rate_ticks if self.opens < tick < self.closes]
         ticks = np.array([self.opens, *inside, self.closes])
         arrivals = self.get_rate(ticks[:-1]) * np.diff(ticks) / to_ticks(60)
@@ -143,11 +150,11 @@ class DayPlan:
 
 
 NO_DAY = DayPlan(0, 0, (), True, (), (), (), (), ())
-"""Stands for the day in a plan that belongs to no date."""
+"""Placeholder day for a `BranchPlan` that is not tied to a date."""
 
 
 def plan_day(journey: Journey, day: date) -> DayPlan | None:
-    """Hours, rates and rosters of a date; None where the branch is closed."""
+    """Return the opening hours, arrival rates and rosters of a date, or None if the branch is closed."""
     plans = _get_plan_cache(IdentityKey(journey))
     if day not in plans:
         kind = journey.kind_of(day)
@@ -158,19 +165,22 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
 
 
 def is_open_overnight(journey: Journey, day: date) -> bool:
-    """What `Journey.goes_on` says, from plans that are known."""
+    """Return whether the next day opens at the moment this day closes.
+
+    This is equivalent to `Journey.goes_on`, but uses the cached day plans.
+    """
     today, tomorrow = plan_day(journey, day), plan_day(journey, day + timedelta(days=1))
     return today is not None and tomorrow is not None and today.closes == tomorrow.opens + TICKS_PER_DAY
 
 
 @lru_cache(maxsize=256)
 def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
-    """Plans by date and by kind of day: a market asks for the same ones again and again."""
+    """Return a map's cache of day plans, keyed by date and by day type."""
     return {}
 
 
 def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple[date, int], ...]:
-    """The first of some dates with each plan, and how many have it; closed ones are left out."""
+    """Group open dates by day plan, and return the first date and the size of each group."""
     cached, key = get_calendar_cache(IdentityKey(journey.calendar)), tuple(days)
     if key not in cached:
         plans = {day: plan for day in key if (plan := plan_day(journey, day)) is not None}
@@ -184,7 +194,10 @@ def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple
 
 @lru_cache(maxsize=256)
 def get_calendar_cache(calendars: IdentityKey) -> dict[Hashable, Any]:  # noqa: ARG001
-    """What was worked out of days, for all maps that differ in numbers alone: these share their calendars."""
+    """Return a cache of date calculations that is shared by all maps with the same calendar.
+
+    Maps that differ only in parameter values share their calendar.
+    """
     return {}
 
 
@@ -194,18 +207,18 @@ def _build_day_plan(journey: Journey, day: date) -> DayPlan | None:
         return None
     groups = journey.staff.values()
     rosters = full_rosters = tuple(group.roster_on(journey.calendar, day, hours) for group in groups)
-    if any(group.absent for group in groups):  # who is on leave in one group is missing in others, too
+    if any(group.absent for group in groups):  # an employee on leave is absent from all of their groups
         full_rosters = tuple(
             group.roster_on(journey.calendar, day, hours, with_absent=True) for group in groups
         )
     if journey.has_other_hours:
-        # Nobody said that people work on behind doors that an option shuts.
+        # Staff are not assumed to keep working during hours that an option closes.
         rosters, full_rosters = (tuple(map(hours.while_open, steps)) for steps in (rosters, full_rosters))
     arrivals = journey.arrivals
     rates = tuple(arrivals.per_hour_on(journey.calendar, day, hours))
     plan = _intern_day_plan(hours.spans, hours.at_close == "serve", rates, rosters, full_rosters)
     if arrivals.scale == 0 and arrivals.appointments is None and arrivals.population is None:
-        # Closed, as by its hours.
+        # A branch with no arrivals counts as closed, so its staff are not paid.
         empty_schedule = ServerSchedule((plan.opens,), (0,))
         return replace(plan, paid_rosters=(empty_schedule,) * len(rosters), absent_ticks=(0,) * len(rosters))
     return plan
@@ -219,7 +232,7 @@ def _intern_day_plan(
     rosters: tuple[StepFunction, ...],
     full_rosters: tuple[StepFunction, ...],
 ) -> DayPlan:
-    """Dates that are alike share one plan, and so are drawn together."""
+    """Build a day plan, cached so that equivalent dates share one object and are batched together."""
     opens, closes = to_ticks(spans[0][0]), to_ticks(spans[-1][1])
     pauses = [(span[1], next_span[0]) for span, next_span in pairwise(spans)]
     continuous = [_bridge_roster_gaps(roster, pauses, spans[-1][1]) for roster in rosters]
@@ -244,7 +257,10 @@ def _intern_day_plan(
 def build_roster_with_absences(
     journey: Journey, group: str, day: date, get_absentees: Callable[[date], Collection[StaffMemberId]]
 ) -> ServerSchedule:
-    """Servers of a group on duty on an open date while some are ill; see `StaffGroup.roster_on`."""
+    """Return a group's roster on an open date without the staff who are off sick.
+
+    See `StaffGroup.roster_on`.
+    """
     hours = journey.hours_on(day)
     if hours is None:
         raise ValueError(f"the branch is closed on {day}")
@@ -255,11 +271,13 @@ def build_roster_with_absences(
 
 
 _CLOSING_GRACE_MIN = 5
-"""Assumption: the last of a group to go stays for those inside if closing is at most so many minutes away."""
+"""Assumption: a group's last server stays for the customers inside if closing is at most this many minutes
+away.
+"""
 
 
 def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int) -> StepFunction:
-    """The roster if nobody came or went between two parts of a day, and nobody left who is still needed."""
+    """Extend a roster through daytime closures and through a short gap before closing."""
     inside = [step for step in steps if step[0] < closes]
     if inside and inside[-1][1] == 0 and inside[-1][0] >= closes - _CLOSING_GRACE_MIN:
         steps = tuple(inside[:-1])
@@ -270,7 +288,7 @@ def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int
 
 
 def _clip_roster(steps: Iterable[tuple[int, float]], opens: int, closes: int) -> ServerSchedule:
-    """The roster from opening on: what holds at opening, then each change before closing."""
+    """Clip a roster to the opening hours and convert it to a `ServerSchedule`."""
     at_opening = 0
     ticks, counts = [opens], []
     for minute, count in steps:
@@ -286,36 +304,36 @@ def _clip_roster(steps: Iterable[tuple[int, float]], opens: int, closes: int) ->
 class OpenDay(NamedTuple):
     """A day on which the branch is open."""
 
-    # days since the first day of the run; the address of the day's luck, so that an option with other
-    # opening days leaves the luck of every date as it was
+    # Days since the first day of the run. This is part of every draw id, so an option with different opening
+    # days leaves each date's random numbers unchanged.
     number: int
     date: date  # the calendar date
-    # which date of the recorded arrivals it repeats; None where arrivals are generated
+    # index of the recorded date that this day replays; None if arrivals are generated
     log_day: int | None = None
-    kind: str = ""  # the kind of day that has results of its own; empty for none
-    part: int = 0  # of the run, whose sums are kept apart from those of others
+    kind: str = ""  # day type for which separate results are reported; empty for none
+    part: int = 0  # block of the run whose totals are accumulated separately
 
 
 _MAX_SEARCH_DAYS = 366
 _DEFAULT_DAYS, _MIN_OPEN_DAYS = 28, 20
-"""Whole weeks have each weekday equally often, so that a mean day is a seventh or a sixth of a week."""
+"""Whole weeks contain each weekday equally often, so that the mean day is representative of a week."""
 
 
 def list_open_days(
     journey: Journey, first_day: date, days: int | None = None, closed: Collection[date] = ()
 ) -> tuple[OpenDay, ...]:
-    """The open days of one replication.
+    """Return the open days of one replication.
 
     Parameters
     ----------
-    first_day : where the calendar starts; for recorded arrivals the log's own first date counts instead.
-    days : how many open days; None for all dates of the log or, where arrivals are generated, for whole
-        weeks: four, and more until 20 days are open.
-    closed : dates on which the branch is shut.
+    first_day : the first date of the calendar. Recorded arrivals start on the log's first date instead.
+    days : number of open days. None means all dates of the log or, for generated arrivals, at least 4 whole
+        weeks with at least 20 open days.
+    closed : dates on which the branch is closed.
 
     Returns
     -------
-    In date order; fewer than ``days`` where a log has no more dates, or where the branch is never open.
+    The days in date order. There are fewer than ``days`` if the log runs out or the branch never opens.
     """
     log = journey.arrivals.recorded
     if log is not None:
@@ -344,12 +362,15 @@ def list_open_days(
 
 
 def is_open(journey: Journey, day: date) -> bool:
-    """Whether the branch is open on a date."""
+    """Return whether the branch is open on a date."""
     return plan_day(journey, day) is not None
 
 
 def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
-    """Ticks of opening time from the first day of the run until a day; below 0 for days before the run."""
+    """Return the total opening time, in ticks, from the start of the run to the start of a day.
+
+    The result is negative for days before the run.
+    """
     years_before = max(-(day.number // _MAX_SEARCH_DAYS), 0)
     index = years_before * _MAX_SEARCH_DAYS
     start = day.date - timedelta(days=day.number + index)
@@ -368,7 +389,10 @@ def _accumulate_open_ticks(key: IdentityKey, first: date, years: int) -> IntArra
 
 
 def compute_daily_staff_cost(journey: Journey, day: date) -> dict[str, float]:
-    """Cost of each staff group on a date, of the absent too and without overtime; empty if it is closed."""
+    """Return each staff group's cost on a date, including paid absence but excluding overtime.
+
+    The result is empty if the branch is closed.
+    """
     plan = plan_day(journey, day)
     if plan is None:
         return {}
@@ -379,9 +403,9 @@ def compute_daily_staff_cost(journey: Journey, day: date) -> dict[str, float]:
 
 
 def compute_weekly_paid_hours(journey: Journey, dates: Iterable[date]) -> dict[str, float]:
-    """Hours for which each staff group is paid in a week: overtime left out, the absent included.
+    """Return each staff group's paid hours per week, including absence but excluding overtime.
 
-    Each weekday counts once, with the mean of its open dates, however often it is among ``dates``.
+    Each weekday counts once, as the mean of its open dates, however often it occurs in ``dates``.
     """
     by_weekday: dict[int, list[DayPlan]] = {}
     for day in dates:
@@ -396,11 +420,14 @@ def compute_weekly_paid_hours(journey: Journey, dates: Iterable[date]) -> dict[s
 
 
 def compute_expected_arrivals(journey: Journey, day: date, within: IntArray | None = None) -> float:
-    """Arrivals that a map expects on a day: recorded ones as on a mean day of its weekday.
+    """Return the expected number of walk-in arrivals on a date.
+
+    For recorded arrivals, this is the mean over the log's dates with the same weekday.
 
     Parameters
     ----------
-    within : shape (parts, 2), from which tick to which they count, ascending; None: all day.
+    within : shape (intervals, 2), ascending start and end ticks of the intervals to count; None for the whole
+        day.
     """
     plan, log = plan_day(journey, day), journey.arrivals.recorded
     if plan is None:

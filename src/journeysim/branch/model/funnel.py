@@ -1,4 +1,4 @@
-"""The places and causes at which cases end, and the names under which the funnel's metrics are stored."""
+"""Touchpoints and causes at which cases end, and their names in the funnel metrics."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _QUEUE_OUTCOMES = ("balked", "reneged", "rejected", "closed", "in_progress")
 
 
 def format_unserved_cause(step_outcome: str) -> str:
-    """Return the cause of a case that ends with an unserved step, such as ``unserved (reneged)``."""
+    """Return the exit cause for an unserved step, such as ``unserved (reneged)``."""
     return f"{_UNSERVED} ({step_outcome})"
 
 
@@ -19,10 +19,10 @@ def format_exit_name(touchpoint: str, cause: str) -> str:
 
 
 def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
-    """List the touchpoints of the funnel in map order, with each cause by which a case may end there.
+    """List every (touchpoint, cause) pair at which a case can end, in map order.
 
-    A cause is an outcome of the map, ``withdrawn``, ``other`` or an `format_unserved_cause`. Every replication
-    reports all of them, so that one in which a cause does not occur counts as 0 in the mean.
+    A cause is an outcome of the map, ``withdrawn``, ``other`` or a result of `format_unserved_cause`. Every
+    replication reports all pairs, so a cause that does not occur in a replication counts as 0 in the mean.
     """
     causes: dict[str, list[str]] = {}
     for need, is_tracked in zip(journey.needs, flag_tracked_needs(journey), strict=True):

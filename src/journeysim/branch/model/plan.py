@@ -1,7 +1,8 @@
-"""The plan: a journey map compiled to flat arrays, which is all that draws and engines know of it.
+"""The branch plan: a journey map compiled to the flat arrays that sampling and the engines use.
 
-Segments, needs, touchpoints, queues and staff groups are numbered in map order; a *class* is one segment with
-one need, ``segment * needs + need``. Here too are the outcomes of a step.
+Segments, needs, touchpoints, queues and staff groups are numbered in map order. A customer *class* combines
+one
+segment with one need and has the index ``segment * needs + need``.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ from journeysim.units import MAX_DURATION_TICKS, BoolArray, FloatArray, IntArray
 
 
 class StepOutcome(IntEnum):
-    """Outcome of a step."""
+    """Possible outcomes of a customer's step at a touchpoint."""
 
     SERVED = 0
     FAILED = 1
@@ -48,80 +49,80 @@ class StepOutcome(IntEnum):
 
 
 NO_LIMIT = 1 << 30
-"""Stands for an absent capacity or balking length; more people than any branch holds."""
+"""Queue capacity or balking length that means no limit, because no branch holds this many people."""
 
 
 _MAX_EXPECTED_STEPS = 1000.0
-"""Expected of a visit that may go round in circles."""
+"""Cap on the expected steps of a visit, for routes that can loop."""
 
 
 class Rank(NamedTuple):
-    """What goes before the time of joining in a queue."""
+    """A customer's priority level and head start in a queue."""
 
-    level: int  # lower is served first, whatever the times of joining
-    # ticks by which they count as having joined earlier than they did, beside others of the level
+    level: int  # lower is served first, regardless of joining time
+    # ticks subtracted from the joining time when customers of the same level are ordered
     head_start: int
 
 
 @dataclass(frozen=True)
 class QueuePlan:
-    """Rules of one queue."""
+    """Compiled capacity, balking and priority rules of one queue."""
 
-    # capacity, balk_length: people waiting at which an arrival is rejected, or may balk
+    # capacity, balk_length: queue lengths at which an arrival is rejected, or considers balking
     capacity: int
     balk_length: int
-    balks_at_expected_wait: bool  # whether an arrival compares the expected with its acceptable wait
-    balk_probability: float  # share of those who consider balking that does
-    discipline: str  # by what customers are ranked, in the map's word
+    balks_at_expected_wait: bool  # whether an arrival compares the expected wait with the acceptable wait
+    balk_probability: float  # probability that a customer who considers balking does so
+    discipline: str  # name of the queue discipline, as in the map
     ranks: tuple[tuple[Rank, ...], ...]  # by touchpoint, then class
-    # ticks, over the touchpoints that share the queue, weighted by expected visits. With the services
-    # of the day so far, who balks would depend on the luck of others.
+    # Mean service time in ticks over the touchpoints that share the queue, weighted by expected visits. A
+    # running mean would make balking depend on other customers' random draws.
     mean_service: int
-    groups: tuple[int, ...]  # staff groups that serve the queue, in the order in which a newcomer tries them
-    from_length: int  # people waiting from which on any of them serves it; 0 where one always does
-    line_group: int  # number of the line group that the queue belongs to; -1 for none
+    groups: tuple[int, ...]  # staff groups that serve the queue, in the order in which an arrival tries them
+    from_length: int  # queue length at which the first group starts to serve; 0 if one always serves
+    line_group: int  # index of the queue's line group; -1 for none
 
 
 @dataclass(frozen=True)
 class GroupPlan:
-    """One staff group."""
+    """Compiled queue assignments, speed and cost of one staff group."""
 
     serves: tuple[int, ...]  # queues in order of preference
-    # by queue, people waiting from which on it serves there, until nobody waits; 0: always
+    # by queue, the length at which the group starts to serve it until it is empty; 0 means always
     from_length: tuple[int, ...]
-    # lines of the same line groups that it does not serve; people come over from them
+    # other lines of the same line groups, from which customers can jockey to this group
     adjacent: tuple[int, ...]
-    takes_longest_wait: bool  # whether it takes whoever has waited longest, and not by preference
-    is_machine: bool  # machines are left out of the utilisation of people
-    time_factor: float  # on the touchpoints' services and wrap-up
-    cost_per_hour: float  # of one server
-    # opening time until a machine breaks down, and until it is up again; None: never
+    takes_longest_wait: bool  # whether the longest wait goes first, instead of the preferred queue
+    is_machine: bool  # machines are excluded from staff utilisation
+    time_factor: float  # factor on service and wrap-up times
+    cost_per_hour: float  # per server
+    # distributions of uptime and repair time, both in opening time; None if there are no breakdowns
     breakdown: tuple[Distribution, Distribution] | None
 
 
 @dataclass(frozen=True)
 class TouchpointPlan:
-    """Rules of one touchpoint."""
+    """Compiled queues, service times and routing of one touchpoint."""
 
-    # its queue, or the lines of which the shortest is joined; empty where nobody waits
+    # its queue, or several lines of which the shortest is joined; empty if there is no queue
     queues: tuple[int, ...]
     service: tuple[Distribution, ...]  # by class
-    # by class, the server's work after the customer has gone; None where there is none
+    # by class, the server's work after the customer has left; None if there is none
     wrap_up: tuple[Distribution | None, ...]
-    patience: tuple[Distribution | None, ...]  # by class; None where nobody gives up
-    is_back: bool  # whether it is on the back lane, where servers who are kept may help
-    is_courtesy: bool  # whether people go on where nobody serves it: it delights and is not missed
+    patience: tuple[Distribution | None, ...]  # by class; None if customers never abandon
+    is_back: bool  # whether this is back-office work, with which held servers can help
+    is_courtesy: bool  # whether this is an optional extra, which customers skip if it is unstaffed
     fails: float  # probability that a service fails
-    # if_failed, if_balked, if_rejected: touchpoint gone to, or `LEAVE`
+    # if_failed, if_balked, if_rejected: the next touchpoint, or `LEAVE`
     if_failed: int
     if_balked: int
     if_rejected: int
-    route: RouteTable  # where a served customer goes, and one who gave up waiting
-    cost: float = 0.0  # of each service that starts
+    route: RouteTable  # routing after a service and after abandonment
+    cost: float = 0.0  # per service started
 
 
 class NamedOutcome(NamedTuple):
-    """A way in which a case can end."""
+    """A case outcome that is defined in the map, with its kind and value."""
 
     name: str
     kind: str | None  # ``success`` or ``loss``; None counts as unnamed
@@ -130,17 +131,17 @@ class NamedOutcome(NamedTuple):
 
 @dataclass(frozen=True)
 class StartingLine:
-    """Customers who wait in a queue when the doors open."""
+    """Customers who are already waiting in a queue when the doors open."""
 
-    # queue, touchpoint: where they stand and what for
+    # queue, touchpoint: the queue that they are in and the touchpoint that they are waiting for
     queue: int
     touchpoint: int
-    count: int  # how many
+    count: int  # number of customers
 
 
 @dataclass(frozen=True)
 class BranchPlan:
-    """One kind of branch day."""
+    """A journey map compiled for simulation, with the hours and rosters of one type of day."""
 
     # segments, needs, touchpoints, queues, groups: names in map order
     segments: tuple[str, ...]
@@ -149,39 +150,38 @@ class BranchPlan:
     queues: tuple[str, ...]
     groups: tuple[str, ...]
     day: DayPlan  # hours, rates and rosters
-    is_open_overnight: bool  # whether the next day opens as this one closes
-    follow_ups: tuple[FollowUp, ...]  # contacts on later days, by the number that stands for them in routes
+    is_open_overnight: bool  # whether the next day opens at the moment this one closes
+    follow_ups: tuple[FollowUp, ...]  # contacts on later days, indexed as in the routing tables
     outcomes: tuple[NamedOutcome, ...]  # in map order
-    is_tracked: BoolArray  # shape (needs,), whether its cases count in success rate and funnel
-    exits: tuple[tuple[str, str], ...]  # the touchpoints of the funnel, with each way to end there
-    starting_lines: tuple[StartingLine, ...]  # who waits when the doors open
-    # appointments, booked: how punctual customers with appointments are, and who they are; None without
-    # any
+    is_tracked: BoolArray  # shape (needs,), whether the need's cases count in the success rate and funnel
+    exits: tuple[tuple[str, str], ...]  # the funnel's (touchpoint, cause) pairs
+    starting_lines: tuple[StartingLine, ...]  # customers waiting when the doors open
+    # appointments, booked: the punctuality rules and the list of bookings; None without appointments
     appointments: Appointments | None
     booked: BookedArrivals | None
-    recorded: RecordedArrivals | None  # who came on record; None where arrivals are generated
-    population: Population | None  # a fixed number who come again and again; None without any
-    scale: float  # how many for each of those on record, and how often for once that the population comes
-    day_cv: float  # coefficient of variation of the days' rates
-    steadiness: int  # gaps between arrivals are the sum of so many gaps by chance
+    recorded: RecordedArrivals | None  # the arrival log; None if arrivals are generated
+    population: Population | None  # a finite population that keeps returning; None if there is none
+    scale: float  # factor on the recorded arrivals and on the population's visit rate
+    day_cv: float  # coefficient of variation of the daily arrival rate
+    steadiness: int  # Erlang shape of the interarrival times; 1 gives Poisson arrivals
     segment_share: FloatArray  # shape (segments,)
     need_shares: FloatArray  # shape (segments, needs), cumulative
-    acceptable_wait: tuple[Distribution | None, ...]  # by class; None where the map gives none
+    acceptable_wait: tuple[Distribution | None, ...]  # by class; None if the map gives none
     start: IntArray  # shape (needs,), the first touchpoint
     touchpoint_plans: tuple[TouchpointPlan, ...]
     queue_plans: tuple[QueuePlan, ...]
     group_plans: tuple[GroupPlan, ...]
-    steps_per_visit: float  # expected mean, at least 1; later contacts count in the first visit
+    steps_per_visit: float  # expected mean, at least 1; follow-up contacts count towards the first visit
 
     def with_day(
         self, day: DayPlan, booked: BookedArrivals | None, *, is_open_overnight: bool = False
     ) -> BranchPlan:
-        """The same map on a day."""
+        """Return a copy of the plan with the hours, rosters and bookings of a given day."""
         return replace(self, day=day, booked=booked, is_open_overnight=is_open_overnight)
 
     @cached_property
     def candidates_key(self) -> Hashable:
-        """All that the points of arrivals depend on: plans with equal keys have equal points."""
+        """Cache key that is equal for plans with identical candidate arrivals."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
@@ -189,7 +189,7 @@ class BranchPlan:
 
     @cached_property
     def arrivals_key(self) -> Hashable:
-        """Likewise for all first contacts: points, appointments and those who wait at opening."""
+        """Cache key that is equal for plans with identical walk-ins, appointments and opening queues."""
         booked = None if self.booked is None else self.booked.content
         at_opening = [(self.queues[line.queue], line) for line in self.starting_lines]
         needs = self.need_shares.tobytes(), self.start.tobytes()
@@ -197,7 +197,10 @@ class BranchPlan:
 
 
 def compile_map(journey: Journey) -> BranchPlan:
-    """Compile the parts of a map that are the same on all days, once; ``day`` is `NO_DAY`."""
+    """Compile the date-independent parts of a journey map to a `BranchPlan`.
+
+    The result is cached, and its ``day`` is `NO_DAY`.
+    """
     return _compile_map(IdentityKey(journey))
 
 
@@ -273,7 +276,7 @@ def _compile_touchpoints(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> 
 
 
 def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need: str) -> Distribution | None:
-    """A queue's own patience goes before the segment's."""
+    """Return the patience distribution in a queue, preferring the queue's setting to the segment's."""
     if queue is None or queue.never_reneges:
         return None
     patience = queue.patience or journey.segments[segment].patience
@@ -281,7 +284,7 @@ def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need:
 
 
 def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
-    """Rules of all queues, given the ``expected`` visits by touchpoint and class."""
+    """Compile all queues, given the ``expected`` visits by touchpoint and class."""
     plans: list[QueuePlan] = []
     groups = list(journey.staff.values())
     line_groups = list(dict.fromkeys(queue.line_group for queue in journey.queues.values()))
@@ -309,7 +312,7 @@ def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, 
 
 
 def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
-    """The rank of each kind of customer at each touchpoint."""
+    """Return the rank in a queue for each touchpoint and customer class."""
 
     def compute_ranks(point: Touchpoint) -> tuple[Rank, ...]:
         return tuple(
@@ -323,7 +326,7 @@ def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ..
 
 
 def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
-    """The rank of a kind of customer, by the queue's discipline."""
+    """Return the rank of a customer class under the queue's discipline."""
     match queue.discipline:
         case "fifo":
             level = 0
@@ -335,7 +338,7 @@ def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: st
 
 
 def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
-    """The queue that a touchpoint names, or all lines of the line group that it names."""
+    """Return the indices of a touchpoint's queue, or of all lines in its line group."""
     return tuple(
         number
         for number, (name, queue) in enumerate(journey.queues.items())
@@ -344,10 +347,11 @@ def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
 
 
 def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected: FloatArray) -> int:
-    """Mean service in ticks of a queue's customers, given the ``expected`` visits by touchpoint and class.
+    """Return a queue's mean service time in ticks, weighted by the ``expected`` visits.
 
-    ``uses_queue`` says of each touchpoint whether it has the queue. Where none are expected
-    (only people turned away elsewhere come), all services count alike.
+    ``expected`` is indexed by touchpoint and class, and ``uses_queue`` by touchpoint. If no visits are
+    expected,
+    because only customers turned away elsewhere come, all services have equal weight.
     """
     points = list(journey.touchpoints.values())
     sharing = np.flatnonzero(uses_queue).tolist()

@@ -1,8 +1,10 @@
-"""Where a customer goes next: a touchpoint's ``next`` rules, compiled.
+"""Routing tables compiled from each touchpoint's ``next`` rules.
 
-A route depends on the customer's class and on the *situation*: whether something failed before in this visit
-and which of the touchpoint's ``waited_over`` limits the visit has passed. For each class and situation
-the rules become a split of the unit interval, so that one number per step decides.
+A route depends on the customer's class and *situation*: whether a service has already failed in this visit,
+and
+which of the touchpoint's ``waited_over`` limits the visit has exceeded. For each class and situation, the
+rules
+become a partition of the unit interval, so one random number per step selects the target.
 """
 
 from __future__ import annotations
@@ -18,70 +20,70 @@ from journeysim.units import FloatArray, IntArray, to_ticks
 
 LEAVE = -1
 HOLDS_SERVER = 1 << 20
-"""Added to a target where the server waits while the customer is there."""
+"""Offset added to a routing target if the server is held while the customer is at that touchpoint."""
 RENEGED_SITUATION = -1
-"""Place, among the situations of a route, of customers who were not served as they gave up waiting."""
+"""Index of the routing situation for customers who abandoned the queue."""
 
 
 @dataclass(frozen=True)
 class FollowUp:
-    """A rule by which the visit ends and the case's next contact comes on a later day."""
+    """A routing rule that ends the visit and schedules the case's next contact on a later day."""
 
-    # origin, rule: touchpoint by name, and the place of the rule in its list
+    # origin, rule: the name of the touchpoint, and the rule's position in its ``next`` list
     origin: str
     rule: int
     touchpoint: int  # where the next contact starts
     delay: tuple[Distribution, ...]  # by class
     in_working_days: bool = False
-    # patience, acceptable: by class, both in calendar time; empty where the rule has none
+    # patience, acceptable: by class, both in calendar time; empty if the rule does not set them
     patience: tuple[Distribution, ...] = ()
     acceptable: tuple[Distribution, ...] = ()
 
     @staticmethod
     def encode_target(number: int) -> int:
-        """The target that stands in routes for the follow-up of that number; below `LEAVE`."""
+        """Encode a follow-up index as a routing target, which is less than `LEAVE`."""
         return LEAVE - 1 - number
 
     @staticmethod
     def decode_target(target: int) -> int:
-        """Number of the follow-up that a target below `LEAVE` stands for."""
+        """Decode a routing target that is less than `LEAVE` to its follow-up index."""
         return LEAVE - 1 - target
 
 
 @dataclass(frozen=True)
 class RouteTable:
-    """The compiled rules of one touchpoint."""
+    """Compiled routing rules of one touchpoint."""
 
-    checks_failure: bool  # whether any rule asks for an earlier failure
-    waited_limits: tuple[int, ...]  # ticks, ascending; the limits that rules ask for
-    # shape (classes, situations + 1, branches), upper ends of the split; infinite from the last branch
-    # on. The last situation is that of customers who `RENEGED_SITUATION` waiting.
+    checks_failure: bool  # whether any rule depends on an earlier failure
+    waited_limits: tuple[int, ...]  # the rules' ``waited_over`` limits in ticks, ascending
+    # shape (classes, situations + 1, branches), upper bounds of the partition, infinite from the last branch
+    # onwards. The last situation is `RENEGED_SITUATION`.
     bounds: FloatArray
-    # like ``bounds``, touchpoint numbers (`HOLDS_SERVER` added where it does), `LEAVE`, or the target
-    # of a `FollowUp`
+    # same shape as ``bounds``: a touchpoint index (plus `HOLDS_SERVER` if the server is held), `LEAVE`, or an
+    # encoded `FollowUp`
     targets: IntArray
 
     @property
     def situations(self) -> int:
-        """Number of situations that the rules tell apart."""
+        """Number of situations that the routing rules distinguish."""
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Number of the situation of a visit that has waited for so many ticks in all."""
+        """Return a visit's situation index, given any earlier failure and its total wait in ticks."""
         passed = bisect_left(self.waited_limits, waited)
         return (len(self.waited_limits) + 1) * (self.checks_failure and has_failed) + passed
 
     def choose(self, u: FloatArray, classes: IntArray, situation: int) -> IntArray:
-        """Next touchpoint of each customer, were they in the given situation.
+        """Return each customer's routing target in the given situation.
 
         Parameters
         ----------
-        u : shape (people,), each one's number.
+        u : shape (people,), each customer's uniform random number.
         classes : shape (people,).
 
         Returns
         -------
-        shape (people,), as in ``targets``.
+        shape (people,), encoded as in ``targets``.
         """
         branch = (u[:, None] >= self.bounds[classes, situation]).sum(axis=1)
         chosen: IntArray = self.targets[classes, situation, branch]
@@ -89,7 +91,7 @@ class RouteTable:
 
 
 def find_follow_ups(journey: Journey) -> tuple[FollowUp, ...]:
-    """All rules with ``after``, one for each of their targets, in map order."""
+    """Return one `FollowUp` for each target of each rule that has an ``after`` delay, in map order."""
     number = {name: i for i, name in enumerate(journey.touchpoints)}
     classes = list(product(journey.segments, journey.needs))
 
@@ -120,7 +122,7 @@ def _to_distribution(after: float | Distribution) -> Distribution:
 def compile_route(
     name: str, touchpoint: Touchpoint, journey: Journey, follow_ups: tuple[FollowUp, ...]
 ) -> RouteTable:
-    """Compile a touchpoint's rules for every class and situation."""
+    """Compile a touchpoint's routing rules for every customer class and situation."""
     number = {target: i for i, target in enumerate(journey.touchpoints)}
     follow_up_targets = {
         (f.origin, f.rule, f.touchpoint): FollowUp.encode_target(i) for i, f in enumerate(follow_ups)
@@ -168,7 +170,10 @@ def compile_route(
 
 
 def _partition_unit_interval(rules: list[tuple[float, list[tuple[int, float]]]]) -> list[tuple[float, int]]:
-    """Rules, each taking its probability of those left, as (upper bound, target) in order."""
+    """Convert sequential routing rules to an ordered list of (cumulative probability, target).
+
+    Each rule's probability applies to the customers that earlier rules have not routed.
+    """
     split: list[tuple[float, int]] = []
     cumulative = 0.0
     remaining = 1.0
@@ -183,6 +188,6 @@ def _partition_unit_interval(rules: list[tuple[float, list[tuple[int, float]]]])
             break
     if remaining > 0:
         split.append((np.inf, LEAVE))
-    # Rounding must not leave a sliver beyond the last share.
+    # Rounding errors must not leave a gap after the last interval.
     split[-1] = (np.inf, split[-1][1])
     return split

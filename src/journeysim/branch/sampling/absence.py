@@ -1,6 +1,6 @@
-"""Who is ill by chance, and who is on duty then.
+"""Random sick leave, and the rosters that result from it.
 
-Luck belongs to a person of a group, by shift and number: who is ill is ill in every option.
+Draws are keyed by the employee's group, shift and number, so the same employees are off sick in every option.
 """
 
 from __future__ import annotations
@@ -21,18 +21,19 @@ def rosters_after_absence(
     days: Sequence[OpenDay],
     streams: RandomStreams,
 ) -> dict[str, list[ServerSchedule]]:
-    """Rosters of groups on some days without those who are ill.
+    """Return each staff group's daily rosters without the employees who are off sick.
 
-    Where all of a group are ill, a colleague takes the place of the first of them: from the group in which
-    most are well, if that leaves somebody there.
+    If a whole group is off sick, its first member is replaced by a colleague from the group with the most
+    staff
+    present, provided that this leaves at least one person there.
 
     Parameters
     ----------
-    full_rosters : roster of each group, the same on all the days, if nobody is ill.
+    full_rosters : each group's roster without sickness, which is the same on all ``days``.
 
     Returns
     -------
-    By group of people, then day; nothing where nobody is ever ill.
+    The rosters by group (machines excluded) and day, or an empty dictionary if the map has no sickness.
     """
     groups = [name for name, group in journey.staff.items() if group.kind == "person"]
     if not any(journey.staff[name].sick for name in groups):
@@ -46,7 +47,7 @@ def rosters_after_absence(
         return cached[day]
 
     def build_roster(group: str, day: date) -> ServerSchedule:
-        # Who began last night may still be at work.
+        # A shift that began last night can still be running.
         if not get_absentees(day)[group] and not get_absentees(day - timedelta(days=1))[group]:
             return full_rosters[group]
         return build_roster_with_absences(journey, group, day, lambda date_: get_absentees(date_)[group])
@@ -57,11 +58,11 @@ def rosters_after_absence(
 def _draw_absentees(
     journey: Journey, groups: Sequence[str], day: date, number: int, streams: RandomStreams
 ) -> dict[str, set[StaffMemberId]]:
-    """Who of each group is missing on a date: the ill, and colleagues who stand in for a whole group."""
+    """Draw each group's absentees on a date: staff off sick, and staff covering for another group."""
     hours = journey.hours_on(day)
     people = {name: journey.staff[name].people_on(journey.calendar, day, hours) for name in groups}
     all_staff = [(name, person) for name in groups for person in people[name]]
-    # Who has a name is the same person in every group and shift.
+    # A named employee is the same person in every group and shift.
     identities = [
         (f"\0{person}", 1) if isinstance(person, str) else (f"{name}\0{shift}", person)
         for name, (shift, person) in all_staff

@@ -1,9 +1,11 @@
-"""Who comes to the branch and when: generated, recorded and booked arrivals, and who waits at opening.
+"""Sampling of generated, recorded and booked arrivals, and of the queues at opening time.
 
-Generated arrivals: each segment, clock hour and layer of ten arrivals an hour holds Poisson(10) points, each
-with a time in the hour and a rate mark in the layer; a point arrives when its mark lies under the rate of its
-moment. That is a Poisson process of exactly the map's rate, by thinning (Lewis & Shedler 1979), and more
-demand adds people without moving anybody else.
+Generated arrivals use thinning (Lewis & Shedler 1979). A *strip* is one segment, one clock hour and one layer
+of
+10 arrivals per hour. It holds Poisson(10) candidate points, each with a time in the hour and a rate mark in
+the
+layer. A point arrives if its mark is below the arrival rate at its time. This gives a Poisson process with
+exactly the map's rate, and higher demand adds customers without changing the existing ones.
 """
 
 from __future__ import annotations
@@ -26,28 +28,28 @@ from journeysim.units import BoolArray, FloatArray, IntArray, array_to_ticks
 
 _ANY_NEED = -1
 ANONYMOUS = -1
-"""Stands for a visitor who is nobody in the market; without a market all are strangers."""
+"""Person index of a visitor who is not part of a market. Without a market, all visitors are anonymous."""
 
 
 @dataclass(frozen=True)
 class ArrivalArrays(ColumnArrays):
-    """The visits of a batch of days, by day, then arrival, then address."""
+    """The visits of a batch of days as column arrays, ordered by day, arrival time and id."""
 
     day: IntArray  # shape (visits,), position of the day in the batch
     tick: IntArray  # shape (visits,), ticks after midnight
-    # segment, need: shape (visits,), numbers in map order
+    # segment, need: shape (visits,), indices in map order
     segment: IntArray
     need: IntArray
     start: IntArray  # shape (visits,), touchpoint where the visit starts
-    # shape (visits,), the queue in which a customer already waits at opening; -1 for all others
+    # shape (visits,), the queue in which the customer is already waiting at opening; otherwise -1
     line: IntArray
-    order: IntArray  # shape (visits,), below 2**42, the address within the day; ties between visits go by it
-    draw_id: DrawId  # whose luck each visit has
+    order: IntArray  # shape (visits,), id within the day, below 2**42; used to break ties
+    draw_id: DrawId  # selects each visit's random numbers
     case: IntArray  # shape (visits,), `make_visit_ids` of the case's first visit
     contact: IntArray  # shape (visits,), 1 for the first visit of a case, 2 for the second, and so on
     case_day: IntArray  # shape (visits,), number of the day on which the case began
-    person: IntArray  # shape (visits,), who it is in the market; `ANONYMOUS` without one
-    # shape (visits,), ticks by which a customer comes before their appointment; 0 for all others
+    person: IntArray  # shape (visits,), the person's index in the market, or `ANONYMOUS`
+    # shape (visits,), ticks by which the customer is early for an appointment; otherwise 0
     early_ticks: IntArray
     delay_ratio: IntArray  # shape (visits,), see `FollowUpDelays.ratio`; 0 for a first contact
 
@@ -63,7 +65,7 @@ class ArrivalArrays(ColumnArrays):
         draw_id: DrawId,
         person: IntArray | None = None,
     ) -> ArrivalArrays:
-        """Visits that each begin a case of their own, where their need starts."""
+        """Build visits that each open a new case at the first touchpoint of their need."""
         number = draw_id.day_number
         return cls(
             day=day,
@@ -84,24 +86,27 @@ class ArrivalArrays(ColumnArrays):
 
     @classmethod
     def merge(cls, parts: Sequence[ArrivalArrays]) -> ArrivalArrays:
-        """The visits of all parts in their order."""
+        """Combine several sets of visits, sorted by day, arrival time and id."""
         visits = cls.together(parts)
         moment = visits.day << 40 | visits.tick
         return visits if (moment[1:] > moment[:-1]).all() else visits[argsort_arrivals(visits)]
 
     @property
     def wait_start(self) -> IntArray:
-        """Shape (visits,), ticks from which a wait counts: the arrival or a later appointment."""
+        """Tick from which each visit's wait counts: the arrival, or a later appointment time."""
         return self.tick + self.early_ticks
 
     @property
     def visit_id(self) -> IntArray:
-        """Shape (visits,), `make_visit_ids` of each visit."""
+        """Id of each visit, which is the same in every option (see `make_visit_ids`)."""
         return make_visit_ids(self.draw_id.day_number, self.order)
 
 
 def argsort_arrivals(arrivals: ArrivalArrays) -> IntArray:
-    """Places of visits by day, then arrival, then address; quick where parts are in order already."""
+    """Return the indices that sort visits by day, arrival time and id.
+
+    The sort is fast if the input consists of sorted runs.
+    """
     moment = arrivals.day << 40 | arrivals.tick
     index = np.argsort(moment, kind="stable")
     now, order = moment[index], arrivals.order[index]
@@ -110,31 +115,31 @@ def argsort_arrivals(arrivals: ArrivalArrays) -> IntArray:
 
 
 def make_visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
-    """A number for each visit that is the same in every option: its day and address packed together."""
+    """Pack day numbers and within-day ids into visit ids that are the same in every option."""
     return (day_number << 42) | order
 
 
 @dataclass(frozen=True)
 class CandidateArrivals(ColumnArrays):
-    """Moments at which somebody may come, on a batch of days; whoever does becomes one of its `ArrivalArrays`."""
+    """Candidate arrivals on a batch of days, from which the actual visits are selected."""
 
     day: IntArray  # shape (points,), position of the day in the batch
     tick: IntArray  # shape (points,), ticks after midnight
-    segment: IntArray  # shape (points,), number in map order
-    person: IntArray  # shape (points,), who it is in the market; `ANONYMOUS` without one
-    # order, luck_address: as those of `ArrivalArrays`
+    segment: IntArray  # shape (points,), index in map order
+    person: IntArray  # shape (points,), the person's index in the market, or `ANONYMOUS`
+    # order, draw_id: as in `ArrivalArrays`
     order: IntArray
     draw_id: DrawId
-    need: IntArray  # shape (points,), number in map order; `_ANY_NEED` where it is still to be drawn
+    need: IntArray  # shape (points,), index in map order; `_ANY_NEED` if not yet drawn
 
     @classmethod
     def empty(cls) -> CandidateArrivals:
-        """No moment at all."""
+        """Return an empty set of candidate arrivals."""
         blank = np.zeros(0, dtype=np.int64)
         return cls(blank, blank, blank, blank, blank, DrawId.of(blank, 0, blank), blank)
 
     def to_arrivals(self, plan: BranchPlan, streams: RandomStreams) -> ArrivalArrays:
-        """The visits, if everybody comes."""
+        """Convert all candidates to visits, drawing their needs if necessary."""
         need = self.need
         if (need == _ANY_NEED).any():
             need = draw_needs(plan, self.segment, self.draw_id, streams)
@@ -144,19 +149,21 @@ class CandidateArrivals(ColumnArrays):
 
 
 LAYER_HEIGHT = 10
-"""Arrivals an hour in one layer, and the mean number of points in it."""
+"""Height of a layer in arrivals per hour, which is also the mean number of points in a strip."""
 _MAX_POINTS_PER_LAYER = 63
-"""No layer ever holds more points: P(Poisson(10) > 63) < 1e-28; six bits of an address."""
+"""Cap on the points in a strip, so that their index fits in 6 bits: P(Poisson(10) > 63) < 1e-28."""
 _TICKS_PER_HOUR = 60 << 20
 
 
 def generate_arrivals(
     plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, rate_factor: FloatArray | float = 1.0
 ) -> ArrivalArrays:
-    """Draw the arrivals of a batch of days, by day, then arrival; see `generate_candidates`.
+    """Draw the walk-in arrivals of a batch of days, ordered by day and time.
 
-    Where they are steadier than chance, so many times as many points are drawn, and one of so many arrives.
-    Gaps with any coefficient of variation would need a second generator beside this one.
+    With a ``steadiness`` of k, `generate_candidates` draws k times as many points and every k-th point
+    arrives,
+    which gives Erlang interarrival times. An arbitrary coefficient of variation would need a second
+    generator.
     """
     points = generate_candidates(plan, days, streams, rate_factor=rate_factor * plan.steadiness)
     if plan.steadiness > 1:
@@ -174,13 +181,13 @@ def generate_candidates(
     branch: str = "",
     rate_factor: FloatArray | float = 1.0,
 ) -> CandidateArrivals:
-    """Draw the points of a batch of days that share a plan, by day, then arrival.
+    """Draw Poisson candidate arrivals for a batch of days that share a plan, in time order.
 
     Parameters
     ----------
-    days : in order.
-    branch : name of the branch, where there are several.
-    rate_factor : factor on the rates, one or that of each segment.
+    days : the days, in order.
+    branch : name of the branch, if there are several.
+    rate_factor : factor on the arrival rates, either a scalar or one per segment.
     """
     day_number = np.array([day.number for day in days], dtype=np.int64)
     factor = _draw_day_factors(plan, day_number, streams)
@@ -221,9 +228,10 @@ def generate_candidates(
 
 
 def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStreams) -> FloatArray:
-    """Factor on the rates of each day: gamma with mean 1, the same in every option.
+    """Draw each day's factor on the arrival rates from a gamma distribution with mean 1.
 
-    Assumption: the gamma family, which makes the counts of days negative binomial (Jongbloed & Koole 2001).
+    The factors are the same in every option. Assumption: the gamma family, which makes daily counts negative
+    binomial (Jongbloed & Koole 2001).
     """
     if plan.day_cv == 0:
         return np.ones(day_number.size)
@@ -237,11 +245,11 @@ def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStr
 def _list_strips(
     key: IdentityKey, shares: tuple[float, ...], factors: tuple[float, ...]
 ) -> tuple[IntArray, IntArray, IntArray]:
-    """Segment, hour and layer of every strip into which the rates of a day's plan reach.
+    """Return the segment, hour and layer of every sampling strip needed to cover a day's rates.
 
     Parameters
     ----------
-    shares, factors : by segment, on the rates.
+    shares, factors : by segment, both multiplied into the arrival rates.
     """
     day: DayPlan = key.objects[0]
     hours = range(day.opens // _TICKS_PER_HOUR, -(-day.closes // _TICKS_PER_HOUR))
@@ -261,7 +269,7 @@ def _list_strips(
 
 
 def _poisson_cdf(mean: float, size: int) -> FloatArray:
-    """P(N <= k) for k below ``size``; the number of a ``u`` is its place among them."""
+    """Return the Poisson cumulative probabilities P(N <= k) for k from 0 to ``size - 1``."""
     term, terms = exp(-mean), []
     for k in range(size):
         terms.append(term)
@@ -273,9 +281,9 @@ _POISSON_CDF = _poisson_cdf(LAYER_HEIGHT, _MAX_POINTS_PER_LAYER)
 
 
 _GOLDEN_FRACTION = (5**0.5 - 1) / 2
-"""Multiples of it, less their whole part, lie evenly in 0 to 1."""
+"""The fractional parts of this number's multiples are spread evenly over 0..1."""
 _MAX_JITTER_MIN = 15.0
-"""Most minutes between a recorded customer and one who is added beside him."""
+"""Largest offset, in minutes, between a recorded arrival and an added copy of it."""
 
 
 def replay_candidates(
@@ -286,15 +294,15 @@ def replay_candidates(
     branch: str,
     scale: FloatArray,
 ) -> CandidateArrivals:
-    """Take the arrivals of a batch of days from a log; segments that it lacks are drawn.
+    """Read the candidate arrivals of a batch of days from a log, drawing any missing segments.
 
-    An arrival outside the opening hours does not enter. The address of a recorded visit is its row.
+    Arrivals outside the opening hours are dropped. The id of a recorded visit is its row in the log.
 
     Parameters
     ----------
-    branch : name of the branch, where there are several.
-    scale : shape (segments,), customers for each recorded one. At 1.1 every tenth is followed or preceded by
-        another of his kind some minutes apart, who has luck of his own; at 0.9 every tenth stays away.
+    branch : name of the branch, if there are several.
+    scale : shape (segments,), customers per recorded arrival. At 1.1, 10% of the arrivals get a copy a few
+        minutes earlier or later, with its own random numbers. At 0.9, 10% of the arrivals are dropped.
     """
     rows = [np.flatnonzero(log.day == (-1 if day.log_day is None else day.log_day)) for day in days]
     row, in_batch = (
@@ -327,17 +335,23 @@ def replay_candidates(
 
 
 def find_log_rows(case: IntArray, rows: int) -> IntArray:
-    """Row in a log of so many rows of each case; -1 of who is not in it, also of one who was added beside."""
+    """Return each case's row in an arrival log of ``rows`` rows, or -1 if it was not recorded.
+
+    Copies that were added by scaling count as not recorded.
+    """
     draw_index = case & ((1 << 42) - 1)
     return np.where(draw_index < rows, draw_index, -1)
 
 
 def count_row_copies(row: IntArray, scale: FloatArray) -> IntArray:
-    """How many customers each row of a log stands for, evenly spread: more of the same as the scale grows."""
+    """Return the number of customers that each row of an arrival log represents at a given scale.
+
+    Copies are spread evenly over the rows, and a larger scale retains all customers of a smaller one.
+    """
     return np.ceil(scale - row * _GOLDEN_FRACTION % 1).astype(np.int64).clip(0)
 
 
-# These have such numbers in an address where others have a segment's, below 509.
+# These prefixes take the place of the segment index, which is below 509, in a visit's id.
 POPULATION_ID_BASE = 509 << 32
 _BOOKED_ID_BASE = 510 << 32
 _STARTING_ID_BASE = 511 << 32
@@ -348,11 +362,11 @@ _STARTING_TAG = "starting line"
 def draw_scheduled_arrivals(
     plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, branch: str = ""
 ) -> list[ArrivalArrays]:
-    """Customers with appointments, and those who wait in each line when the doors open.
+    """Draw the customers with appointments and the customers already queuing at opening time.
 
     Parameters
     ----------
-    branch : name of the branch, where there are several.
+    branch : name of the branch, if there are several.
     """
     parts = []
     if plan.appointments is not None and plan.booked is not None:
@@ -369,10 +383,10 @@ def _draw_booked_arrivals(
     booked: BookedArrivals,
     branch: str,
 ) -> ArrivalArrays:
-    """The booked customers of a batch of days who do come, early or late.
+    """Draw the arrivals of booked customers on a batch of days, with lateness and no-shows.
 
-    Who comes before opening waits for the doors; who comes at closing or later finds them shut. Bookings
-    without dates hold on every day. The address of a booking is its row, at the branch ``branch``.
+    Customers who come before opening wait for the doors to open, and those who come at or after closing are
+    turned away. Bookings without dates apply on every day. A booking's draw id is its row and ``branch``.
     """
     if booked.day is None:
         in_batch, row = np.divmod(np.arange(len(days) * booked.minute.size), max(booked.minute.size, 1))
@@ -409,7 +423,7 @@ def _draw_opening_queue(
     line: StartingLine,
     branch: str,
 ) -> ArrivalArrays:
-    """Customers who wait in a line when the doors open; their segments and needs go by the shares."""
+    """Draw the customers who are already in a queue at opening, with random segments and needs."""
     day = np.repeat(np.arange(len(days)), line.count)
     index: IntArray = np.tile(np.arange(line.count), len(days))
     day_number = np.array([d.number for d in days], dtype=np.int64)[day]
@@ -424,13 +438,13 @@ def _draw_opening_queue(
 
 
 def is_booked_visit(visit_id: IntArray) -> BoolArray:
-    """Shape (visits,), whether each first visit of a case had an appointment; its number shows that."""
+    """Return a mask of the visit ids that belong to appointments (first visits of a case only)."""
     booked: BoolArray = (visit_id & ((1 << 42) - 1)) >> 32 == _BOOKED_ID_BASE >> 32
     return booked
 
 
 def draw_segments(plan: BranchPlan, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-    """Segment of each visit by the segments' shares."""
+    """Draw each visit's segment according to the segments' shares."""
     u = streams.uniforms("arrivals/segment", draw_id)
     return compiled.sample_categories(
         u, np.cumsum(plan.segment_share)[None, :], np.zeros(u.size, dtype=np.int64)
@@ -438,5 +452,5 @@ def draw_segments(plan: BranchPlan, draw_id: DrawId, streams: RandomStreams) -> 
 
 
 def draw_needs(plan: BranchPlan, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-    """Need of each visit by the shares that hold for its segment."""
+    """Draw each visit's need according to the need shares of its segment."""
     return compiled.sample_categories(streams.uniforms("arrivals/need", draw_id), plan.need_shares, segment)

@@ -1,4 +1,7 @@
-"""Which of a market's people come to a branch: anybody near it may, and customers of its bank do."""
+"""Selection of a branch's visitors from the market population in its catchment area.
+
+Candidate visits are drawn for everybody who lives nearby, and only those of the bank's customers take place.
+"""
 
 from __future__ import annotations
 
@@ -28,51 +31,51 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 class DrawCache:
-    """Draws of a month that serve all options of a replication."""
+    """Cache of one month's random draws, shared by all options of a replication."""
 
     def __init__(self) -> None:
         self._results: dict[Hashable, Any] = {}
 
     def get_or_compute(self, key: Hashable, compute: Callable[[], Any]) -> Any:
-        """Result of ``compute``, made once for each key."""
+        """Return the cached value for ``key``, calling ``compute`` on first use."""
         if key not in self._results:
             self._results[key] = compute()
         return self._results[key]
 
     def clear(self) -> None:
-        """Forget everything, at a month's end."""
+        """Empty the cache at the end of a month."""
         self._results.clear()
 
 
 @dataclass(frozen=True)
 class PotentialVisits:
-    """Everybody who may come on a batch of days; the customers among them do."""
+    """Potential visits of everybody in a catchment area, of which only customers' visits take place."""
 
-    arrivals: ArrivalArrays  # their visits, in any order
-    sort_order: IntArray  # shape (visits,), places of the visits by day, then arrival
-    scheduled_count: (
-        int  # how many of them, the first, are places on a list of the branch that nobody has taken yet
-    )
+    arrivals: ArrivalArrays  # the visits, unsorted
+    sort_order: IntArray  # shape (visits,), indices that sort the visits by day and time
+    scheduled_count: int  # number of leading rows that are scheduled visits with no person assigned yet
 
 
 @dataclass(frozen=True)
 class Catchment:
-    """The people of a market who live near a branch."""
+    """The people in a market who live near a branch."""
 
-    branch_name: str  # name of the branch, in the addresses of its arrivals; empty where there is only one
-    members: IntArray  # who they are, by segment of the map
-    segment_offsets: IntArray  # shape (segments + 1,), where each segment begins among them, and the end
-    # shape (segments,), members per customer of the branch at the start. The map's arrivals are those
-    # of the branch's customers; the crowd comes so many times as often, to this branch or another
-    # bank's.
+    branch_name: str  # part of the arrivals' draw ids; empty if there is only one branch
+    members: IntArray  # person indices, grouped by the map's segments
+    segment_offsets: IntArray  # shape (segments + 1,), start of each segment in ``members``, then the end
+    # shape (segments,), members per initial customer of the branch. The map's rates describe the branch's own
+    # customers, so the whole catchment visits this or another bank that many times as often.
     members_per_customer: FloatArray
-    # the same people by segment, those first who were customers on the recorded days
+    # the members grouped by segment, starting with those who were customers on the recorded days
     customers_first: IntArray = field(default_factory=lambda: np.zeros(0, np.int64))
-    # shape (segments,), share of the members who were
+    # shape (segments,), share of the members who were customers on the recorded days
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
-        """The same people, with who was a customer on the recorded days: shape (people of the market,)."""
+        """Return a copy that records which members were customers on the days of the arrival log.
+
+        ``is_customer`` has shape (people in the market,).
+        """
         size, was_customer = np.diff(self.segment_offsets), is_customer[self.members]
         segment = np.repeat(np.arange(size.size), size)
         customers = np.bincount(segment, was_customer, size.size) / np.maximum(size, 1)
@@ -82,7 +85,7 @@ class Catchment:
     def draw_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> CandidateArrivals:
-        """When these people may come on a batch of days, and who: all of a segment are equally likely."""
+        """Draw candidate arrivals for a batch of days, assigning each to a random segment member."""
 
         def draw() -> CandidateArrivals:
             if plan.recorded is not None:
@@ -100,10 +103,11 @@ class Catchment:
     def _replay_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, log: RecordedArrivals
     ) -> CandidateArrivals:
-        """Those of a log, who were customers, and beside them those of other banks, in the same proportion.
+        """Replay an arrival log for the bank's customers, and add proportional arrivals for other people.
 
-        So the market begins with the recorded days. Were all drawn from the whole crowd, chance would come on
-        top of what the log has of it, and waits would grow.
+        The market therefore starts with exactly the recorded days. Sampling all visits from the whole
+        catchment
+        would add random variation to that already in the log, which would inflate the waits.
         """
         scale = plan.scale * self.members_per_customer
         points = replay_candidates(plan, days, streams, log, self.branch_name, scale)
@@ -118,7 +122,7 @@ class Catchment:
     def draw_potential_visits(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> PotentialVisits:
-        """All who may come on a batch of days, with appointments or without."""
+        """Draw all potential visits on a batch of days, both scheduled visits and walk-ins."""
 
         def draw() -> PotentialVisits:
             scheduled = draw_scheduled_arrivals(plan, days, streams, self.branch_name)
@@ -138,9 +142,10 @@ class Catchment:
 
 
 def assign_log_day(day: OpenDay, log: RecordedArrivals | None, streams: RandomStreams) -> OpenDay:
-    """The day with the recorded date of its weekday that it repeats; without one nobody comes.
+    """Assign a day a random recorded date with the same weekday, whose arrivals it replays.
 
-    Which week that is goes by luck, the same for all days of a week and in every option.
+    All days of a week use the same random number, as do all options. If the log has no such date, the day is
+    returned unchanged and has no arrivals.
     """
     matching_days = () if log is None else log.dates_like(day.date)
     if not matching_days:
@@ -152,18 +157,18 @@ def assign_log_day(day: OpenDay, log: RecordedArrivals | None, streams: RandomSt
 
 _DAYS_PER_WEEK = 7
 _MAX_BOOKING_ATTEMPTS = 200
-"""A booking names up to so many people in turn; if none of them is a customer, nobody takes it."""
+"""Number of random people to whom a booking is offered. If none is a customer, the slot stays empty."""
 
 
 @dataclass(frozen=True)
 class BranchCustomers:
-    """The customers of a branch among the people who live near it."""
+    """The customers of a branch among the people in its catchment area."""
 
-    catchment: Catchment  # everybody who lives near
-    is_customer: BoolArray  # shape (people of the market,), who is with the branch's bank
+    catchment: Catchment  # everybody who lives nearby
+    is_customer: BoolArray  # shape (people in the market,), true for customers of the branch's bank
 
     def select_arrivals(self, potential: PotentialVisits, streams: RandomStreams) -> ArrivalArrays:
-        """The visits of customers, by day, then arrival."""
+        """Select the potential visits that belong to customers, ordered by day and time."""
         all_arrivals, person = potential.arrivals, potential.arrivals.person.copy()
         scheduled = slice(potential.scheduled_count)
         person[scheduled] = self._draw_bookers(
@@ -175,21 +180,22 @@ class BranchCustomers:
     def draw_walk_ins(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> ArrivalArrays:
-        """The visits of customers without an appointment, by day, then arrival."""
+        """Draw the customers' visits without an appointment, ordered by day and time."""
         all_arrivals = self.catchment.draw_candidates(plan, days, streams, cache).to_arrivals(plan, streams)
         return all_arrivals[np.flatnonzero(self.has_customer(all_arrivals.person))]
 
     def has_customer(self, person: IntArray) -> BoolArray:
-        """Whether each is a customer of the branch, shape of ``person``."""
+        """Return a mask of the person indices that are customers of the branch."""
         comes: BoolArray = self.is_customer[person] & (person >= 0)
         return comes
 
     def _draw_bookers(self, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-        """Customers who take the places on a list, or `ANONYMOUS` where nobody does.
+        """Draw the customer who takes each scheduled slot, or `ANONYMOUS` if the slot stays empty.
 
-        The list is that of the branch at the start: with fewer customers some places stay free, with more it
-        grows no longer. Each place names people in turn, and the first customer among them takes it, so that
-        the others keep theirs when one customer leaves.
+        The list of slots is fixed at the start. With fewer customers some slots stay empty, and with more the
+        list
+        does not grow. Each slot is offered to random people in turn and goes to the first customer, so other
+        bookings are unaffected when one customer leaves.
         """
         return compiled.find_bookers(
             (segment, draw_id.low, draw_id.high, draw_id.day),
@@ -202,6 +208,6 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Keys of whether a booking is taken, and of each person that it names."""
+    """Return the stream keys that decide whether a slot is booked and who is offered it."""
     stream_names = [f"arrivals/person\0{nth}" for nth in range(1, _MAX_BOOKING_ATTEMPTS + 1)]
     return RandomStreams(seed, 0).keys(["arrivals/booking", *stream_names])

@@ -1,8 +1,9 @@
-"""All that is drawn for a batch of days, each number when it is first needed.
+"""Random inputs of a batch of days, each drawn when it is first needed.
 
-An engine decides nothing by chance. For a visit's k-th time at a touchpoint it looks up how long the service
-takes, how long the customer would wait, whether the service fails, whether the customer would balk, and where
-to go next. Luck has an address, so neither the order of these questions nor other draws matter.
+The engines draw no random numbers. For a visit's k-th step at a touchpoint they look up the service time, the
+patience, whether the service fails, whether the customer balks, and the next target. The draws are
+counter-based,
+so they depend neither on the order of these look-ups nor on other draws.
 """
 
 from __future__ import annotations
@@ -45,30 +46,31 @@ from journeysim.units import (
 )
 
 STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
-"""Numbers drawn for a step, each from a stream of its own."""
+"""Names of the random streams of a step, one per quantity."""
 
 
 @dataclass(frozen=True)
 class StepDraws:
-    """Draws for the k-th time at a touchpoint, for every visit of the batch."""
+    """Random inputs for the k-th step at one touchpoint, for every visit in a batch."""
 
-    service: IntArray  # shape (visits,), ticks; `MAX_DURATION_TICKS` where a heavy tail gave more
-    wrap_up: IntArray  # shape (visits,), ticks for which the server is busy after the customer has gone
-    patience: IntArray  # shape (visits,), ticks until the customer gives up; `NEVER` where nobody does
-    # fails, balks: shape (visits,), whether the service fails, whether one who considers balking does
+    service: IntArray  # shape (visits,), ticks, capped at `MAX_DURATION_TICKS`
+    wrap_up: IntArray  # shape (visits,), ticks for which the server is busy after the customer has left
+    patience: IntArray  # shape (visits,), ticks until the customer abandons, or `NEVER`
+    # fails, balks: shape (visits,), whether the service fails, and whether a customer who considers balking
+    # does so
     fails: BoolArray
     balks: BoolArray
-    # shape (situations + 1, visits), the target (see `Route`) if the service succeeds, and at last of
-    # who gives up waiting
+    # shape (situations + 1, visits), the target (see `RouteTable`) after a successful service. The last row
+    # is the target after abandonment.
     destination: IntArray
 
 
 @dataclass(frozen=True)
 class TouchpointDurations:
-    """Numbers of a touchpoint's distributions and streams in a `DurationTable`."""
+    """Indices of a touchpoint's distributions and random streams in a `DurationTable`."""
 
-    first_stream: int  # number of the first of its `STEP_STREAMS`
-    # service, wrap_up, patience: by class, number of the distribution or `NO_DURATION`
+    first_stream: int  # index of the first of its `STEP_STREAMS`
+    # service, wrap_up, patience: by class, the index of the distribution or `NO_DURATION`
     service: list[int]
     wrap_up: list[int]
     patience: list[int]
@@ -76,36 +78,39 @@ class TouchpointDurations:
 
 @dataclass(frozen=True)
 class Draws:
-    """All that is drawn for a batch of days."""
+    """All random inputs for simulating a batch of days: arrivals, capacities and step draws."""
 
-    plan: BranchPlan  # what the days are like
-    arrivals: ArrivalArrays  # who comes and when
+    plan: BranchPlan  # the compiled map and day plan
+    arrivals: ArrivalArrays  # the visits of the batch
     # number of servers over the day, by day of the batch, then staff group
     capacity: tuple[tuple[ServerSchedule | MultiDaySchedule, ...], ...]
-    streams: RandomStreams  # whose luck it is
-    # shape (visits,), where days in a row are simulated as one: ticks from the first midnight to that
-    # of the day on which each visit began
+    streams: RandomStreams  # the replication's random streams
+    # shape (visits,), ticks from the first midnight to the midnight of each visit's own day; set only if
+    # consecutive days are simulated as one
     midnight: IntArray | None = None
 
     @cached_property
     def customer_class(self) -> IntArray:
-        """Class of each visit."""
+        """Customer class index of each visit, which combines its segment and need."""
         return self.arrivals.segment * len(self.plan.needs) + self.arrivals.need
 
     @cached_property
     def acceptable_wait(self) -> IntArray:
-        """Acceptable wait of each visit in ticks; `NEVER` where the map says nothing."""
+        """Acceptable wait of each visit in ticks, or `NEVER` if the map gives none."""
         table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
         return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
 
     @cached_property
     def next_visit(self) -> IntArray:
-        """With which visit the same of a `Population` comes again that day, or -1; empty without one."""
+        """Index of the same population member's next visit on the same day, or -1.
+
+        The array is empty if the map has no finite `Population`.
+        """
         if self.plan.population is None:
             return np.zeros(0, dtype=np.int64)
         day, person = self.arrivals.day, self.arrivals.person
         later = np.full_like(person, -1)
-        by_person = np.lexsort((person, day))  # and in order of time, as visits are
+        by_person = np.lexsort((person, day))  # a stable sort, so each person's visits stay in time order
         visit, following = by_person[:-1], by_person[1:]
         same = (person[visit] == person[following]) & (day[visit] == day[following])
         same &= person[visit] != ANONYMOUS
@@ -114,10 +119,11 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """By touchpoint, how long the first service there was of each visit, where the log has that.
+        """Recorded duration of each visit's first service as a quantile level, by touchpoint.
 
-        It is the share of such services that are shorter, NaN where nobody noted it. So a length keeps its
-        place among the others, whatever a map says of them.
+        The level is the share of recorded services that are shorter, or NaN if the log has no duration. A
+        service
+        therefore keeps its rank among the others, whatever distribution the map specifies.
         """
         log = self.plan.recorded
         if log is None:
@@ -131,13 +137,13 @@ class Draws:
         }
 
     def get_step_draws(self, touchpoint: int, occurrence: int) -> StepDraws:
-        """Draws for everybody's first time at a touchpoint (0), second time (1), and so on."""
+        """Return all visits' draws for their first (0), second (1) or a later step at a touchpoint."""
         if (touchpoint, occurrence) not in self._step_cache:
             self._step_cache[touchpoint, occurrence] = self._draw_step(touchpoint, occurrence)
         return self._step_cache[touchpoint, occurrence]
 
     def get_named_uniforms(self, name: str) -> FloatArray:
-        """A number on (0, 1) for each visit, by name: luck for an analyst's own rules."""
+        """Return one uniform number in (0, 1) per visit from a stream named by a custom rule."""
         if name not in self._named_cache:
             self._named_cache[name] = self.streams.uniforms(f"own rule\0{name}", self.arrivals.draw_id)
         return self._named_cache[name]
@@ -148,7 +154,7 @@ class Draws:
 
     @cached_property
     def _key_cache(self) -> dict[int, StructArray]:
-        """Of the durations at all touchpoints, by occurrence."""
+        """Cache of the stream keys for all touchpoints' durations, by occurrence."""
         return {}
 
     @cached_property
@@ -192,7 +198,7 @@ class Draws:
         return array_to_ticks(draw_table_minutes(table, number, keys, self.arrivals.draw_id, self.streams))
 
     def _get_balk_probability(self, point: TouchpointPlan) -> float:
-        """Share that balks of those who consider it; all lines of a line group have the same."""
+        """Return the balking probability at a touchpoint, which is the same for all of its lines."""
         return self.plan.queue_plans[point.queues[0]].balk_probability if point.queues else 0.0
 
     def _draw_bernoulli(self, stream: str, probability: float) -> BoolArray:
@@ -211,7 +217,7 @@ def _compile_acceptable_waits(by_class: IdentityKey) -> tuple[DurationTable, lis
 
 
 def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
-    """The durations of all touchpoints, worked out once for all days of a map."""
+    """Compile the duration distributions of all touchpoints, cached for all days of a map."""
     return _compile_durations(IdentityKey(plan.touchpoints, plan.touchpoint_plans))
 
 
@@ -229,14 +235,15 @@ def _compile_durations(names_and_plans: IdentityKey) -> tuple[DurationTable, tup
 def draw_capacities(
     plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, journey: Journey
 ) -> tuple[tuple[ServerSchedule, ...], ...]:
-    """Capacity of every staff group on every day of a batch: those of its roster that are up.
+    """Draw each staff group's server schedule for a batch of days, with sickness and breakdowns.
 
-    People may be ill. Machines run and are repaired in opening time, which goes on from one day to the next.
-    Of a group with a roster of n, its first n machines are on duty.
+    Machines run and are repaired in opening time, which continues from one day to the next. If a group's
+    roster
+    has n machines, its first n machines are on duty.
 
     Returns
     -------
-    By day, then group.
+    The schedules by day and then by group.
     """
     full_rosters = dict(zip(plan.groups, plan.day.rosters, strict=True))
     after_absence = rosters_after_absence(journey, full_rosters, days, streams)
@@ -254,7 +261,7 @@ def draw_capacities(
 
 @lru_cache(maxsize=1024)
 def _repeat_rosters(rosters: IdentityKey, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
-    """The same rosters on all days: one object for all replications."""
+    """Repeat the rosters for each day, cached so that all replications share one object."""
     return (rosters.objects,) * days
 
 
@@ -266,7 +273,10 @@ def _draw_machine_capacities(
     begins: Sequence[int],
     streams: RandomStreams,
 ) -> list[ServerSchedule]:
-    """Capacity of one group on days that begin after so much opening time."""
+    """Draw the daily server schedules of a group of machines that can break down.
+
+    ``begins`` is the cumulative opening time, in ticks, at the start of each day.
+    """
     machines = max(roster.counts)
     changes = draw_machine_transitions(
         name, breakdown, machines, max(begins) + day.closes - day.opens, streams
@@ -290,25 +300,24 @@ def _draw_machine_capacities(
 
 
 _WARM_UP_CYCLES = 20
-"""Breakdowns that a machine has had, on average, when a run begins."""
+"""Mean number of breakdown cycles that a machine has completed when a run begins."""
 
 
 def draw_machine_transitions(
     name: str, breakdown: tuple[Distribution, Distribution], machines: int, until: int, streams: RandomStreams
 ) -> list[IntArray]:
-    """When machines break down and are up again, in turn, in ticks of opening time of the run.
+    """Draw each machine's alternating breakdown and repair times, in ticks of opening time.
 
-    A run begins in the steady state: each machine was new so many mean cycles before, at a moment of its own,
-    that it does not matter any more.
+    The run starts in the steady state, because each machine starts at a random phase many cycles earlier.
 
     Parameters
     ----------
-    name : of the staff group.
-    until : ticks of opening time that are needed; below 0 for days before the run.
+    name : name of the staff group.
+    until : ticks of opening time to cover; negative for days before the run.
 
     Returns
     -------
-    By machine; ascending.
+    One ascending array per machine.
     """
     uptime, repair = breakdown
     cycle = (uptime.mean_min() + repair.mean_min()) * TICKS_PER_MINUTE
@@ -326,7 +335,7 @@ def draw_machine_transitions(
                 draw_minutes(repair, "repair", draw_id, streams),
             )
         )
-        # At least a tick, or a machine that is always up again at once would never get further.
+        # A repair takes at least one tick, so that time always advances.
         lengths = np.stack([up, np.maximum(down, 1)], axis=2).reshape(machines, 2 * cycles)
         changes = start_tick[:, None] + np.cumsum(lengths, axis=1)
         if machines == 0 or changes[:, -1].min() >= until:

@@ -1,7 +1,9 @@
-"""Durations: distributions of a map as arrays for the compiled library, and draws from them.
+"""Duration distributions encoded for the C library, and sampling from them by inversion.
 
-A quantity is its distribution's quantile at the person's own number. So whoever is slow under one service
-time is slow under every other; a rejection sampler would scramble that as soon as a parameter moved.
+Each duration is the distribution's quantile at the customer's own uniform number. A customer who is slow
+under one
+service-time distribution is therefore slow under any other. Rejection sampling would lose this correlation as
+soon as a parameter changed.
 """
 
 from __future__ import annotations
@@ -20,14 +22,15 @@ from journeysim.journey import Distribution
 from journeysim.units import FloatArray, IntArray
 
 NO_DURATION = -1
-"""Stands for the number of a distribution where there is none."""
+"""Distribution index that means no distribution."""
 
 
 class DurationTable:
-    """Distributions by number, and the streams from which their numbers are drawn.
+    """Indexed table of duration distributions and their random streams.
 
-    A stream has a name in two halves, between which stands, if anything, how many times the visit has been at
-    the touchpoint before.
+    A stream's name has a prefix and a suffix. The number of earlier steps at the same touchpoint, if
+    relevant,
+    is inserted between them.
     """
 
     def __init__(self) -> None:
@@ -38,19 +41,19 @@ class DurationTable:
         self._size = 0
 
     def add_stream(self, prefix: str, suffix: str = "") -> int:
-        """Number of a new stream."""
+        """Register a random stream and return its index."""
         self.stream_names.append((prefix, suffix))
         return len(self.stream_names) - 1
 
     def add(self, distribution: Distribution, stream: int) -> int:
-        """Number of a distribution that is resolved for segment and need."""
+        """Add a distribution that is already resolved for a segment and need, and return its index."""
         number = len(self._rows)
         self._rows.append(())
         self._fill_row(number, distribution, stream)
         return number
 
     def add_by_class(self, by_class: Sequence[Distribution | None], stream: int) -> list[int]:
-        """Number of each class's distribution; equal ones are kept once."""
+        """Add one distribution per customer class and return their indices, storing duplicates once."""
         numbers: list[int] = []
         for position, distribution in enumerate(by_class):
             if distribution is None:
@@ -63,11 +66,11 @@ class DurationTable:
 
     @cached_property
     def arrays(self) -> tuple[StructArray, FloatArray]:
-        """The distributions for the compiled library, and the values that some of them have."""
+        """The distributions as C structs, and the array of values that some of them refer to."""
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Keys of all streams, for each of ``occurrences`` between the halves of their names."""
+        """Return the keys of all random streams for each of ``occurrences``."""
         return streams.keys(
             [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
         )
@@ -78,7 +81,8 @@ class DurationTable:
             begin = self._add_values(values)
             self._rows[number] = (family, stream, begin, values.size, 0, *parameters)
             return
-        # Which part by a stream of its own, so that a person keeps their number within each part.
+        # A separate stream selects the component, so that a customer's quantile within each component is
+        # fixed.
         prefix, suffix = self.stream_names[stream]
         shares = np.cumsum([part.share for part in distribution.mixture])
         first = len(self._rows)
@@ -90,7 +94,10 @@ class DurationTable:
             self._fill_row(first + position, part.of, self.add_stream(prefix, f"{suffix}\0{position}"))
 
     def _add_values(self, values: FloatArray) -> int:
-        """Where they begin; distributions of one shape share them, and so a processor's cache."""
+        """Store an array of values and return its offset.
+
+        Distributions with the same shape share their values, which saves processor cache.
+        """
         key = IdentityKey(values)
         if key not in self._offsets:
             self._offsets[key] = self._size
@@ -104,7 +111,7 @@ FamilyParameters = tuple[float, float, float]
 
 
 def _encode_distribution(distribution: Distribution) -> tuple[Family, FamilyParameters, FloatArray]:
-    """Family, parameters and values of a distribution that is no mixture, in the form of durations.c."""
+    """Encode a non-mixture distribution as the family, parameters and values used by durations.c."""
     d = distribution
     if d.exponential is not None:
         return Family.EXPONENTIAL, (d.exponential.mean_min, 0.0, 0.0), _NO_VALUES
@@ -135,16 +142,18 @@ def _encode_distribution(distribution: Distribution) -> tuple[Family, FamilyPara
 
 
 _GRID_MAX_Z = 8.5
-"""Standard normal deviate beyond which no number of `RandomStreams` can lie (its smallest is 2**-53)."""
+"""Bound on the normal deviate of any number from `RandomStreams`, whose smallest value is 2**-53."""
 _GRID_PIECES = 2047
 
 
 def encode_gamma(mean: float, shape: float) -> tuple[Family, FamilyParameters, FloatArray]:
-    """The gamma distribution with the given mean and shape (1 / cv**2).
+    """Encode a gamma distribution with the given mean and shape (1 / cv**2) for the C library.
 
-    Its quantile is read from a table of its logarithm over the normal deviate, where it is smooth, joined by
-    cubic splines: relative error below 1e-9 for shapes from 0.05 to 1,000 (tested against SciPy's inverse of
-    the incomplete gamma function, which takes a hundred times as long).
+    The log quantile is a smooth function of the normal deviate and is tabulated as a cubic spline. The
+    relative
+    error is below 1e-9 for shapes from 0.05 to 1,000, tested against SciPy's inverse incomplete gamma
+    function,
+    which is 100 times slower.
     """
     width = 2 * _GRID_MAX_Z / _GRID_PIECES
     table = _gamma_table(shape, _GRID_PIECES, -_GRID_MAX_Z, width)
@@ -157,7 +166,7 @@ _gamma_table = lru_cache(maxsize=256)(compiled.tabulate_gamma)
 def draw_minutes(
     distribution: Distribution, stream: str, draw_id: DrawId, streams: RandomStreams
 ) -> FloatArray:
-    """Durations in minutes, each person's from their number of the stream."""
+    """Draw one duration in minutes per draw id from a distribution, using the named stream."""
     table = DurationTable()
     number = table.add(distribution, table.add_stream(stream))
     return draw_table_minutes(
@@ -168,26 +177,29 @@ def draw_minutes(
 def draw_table_minutes(
     table: DurationTable, number: IntArray, keys: StructArray, draw_id: DrawId, streams: RandomStreams
 ) -> FloatArray:
-    """Durations in minutes from a table's distributions by ``number``; NaN where that is `NO_DURATION`."""
+    """Draw durations in minutes from the table's distributions with the indices ``number``.
+
+    The result is NaN where the index is `NO_DURATION`.
+    """
     return compiled.draw_minutes(
         *table.arrays, keys, number, (draw_id.low, draw_id.high, draw_id.day), streams.replication
     )
 
 
 def look_up_minutes(table: DurationTable, number: IntArray, u: FloatArray) -> FloatArray:
-    """Durations in minutes from a table's distributions by ``number``, of which a share is shorter."""
+    """Return the ``u`` quantiles, in minutes, of the table's distributions with indices ``number``."""
     return compiled.look_up_minutes(u, *table.arrays, number)
 
 
 def compute_quantiles(distribution: Distribution, u: FloatArray) -> FloatArray:
-    """Quantiles in minutes of a distribution that is no mixture."""
+    """Return the ``u`` quantiles, in minutes, of a non-mixture distribution."""
     return compute_family_quantiles(_encode_distribution(distribution), u)
 
 
 def compute_family_quantiles(
     encoded: tuple[Family, FamilyParameters, FloatArray], u: FloatArray
 ) -> FloatArray:
-    """Quantiles of a family with its parameters and values."""
+    """Return the ``u`` quantiles of a distribution encoded as (family, parameters, values)."""
     family, parameters, values = encoded
     row = np.array([(family, 0, 0, values.size, 0, *parameters)], dtype=DISTRIBUTION_DTYPE)
     return compiled.look_up_minutes(u, row, np.append(values, 0.0), np.zeros(u.size, np.int64))

@@ -1,9 +1,11 @@
-"""The only random numbers in journeysim.
+"""Counter-based random streams, the only source of random numbers in journeysim.
 
-Every number is a pure function of its address: seed, name of the stream, replication, day and person. Nothing
-is drawn in sequence, so no draw can move another: an option that adds a touchpoint, a segment or a customer
-leaves everybody else's luck as it was. The function is Philox4x32-10 [1]_, a counter-based generator: its key
-is a digest of seed and stream, its counter is the rest of the address.
+Every number is a pure function of the seed, stream name, replication, day and person. Nothing is drawn in
+sequence, so no draw affects another: an option that adds a touchpoint, a segment or a customer leaves all
+other
+random numbers unchanged (common random numbers). The generator is Philox4x32-10 [1]_. Its key is a hash of
+the
+seed and stream name, and its counter consists of the replication, day and person.
 
 References
 ----------
@@ -26,7 +28,10 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 class ColumnArrays:
-    """Base of dataclasses whose fields are arrays of one length, or an `DrawId`."""
+    """Base class for dataclasses whose fields are equal-length arrays that can be indexed together.
+
+    A field can also be a `DrawId`.
+    """
 
     def __getitem__(self, which: IntArray | BoolArray | slice) -> Self:
         if isinstance(which, slice):
@@ -35,12 +40,12 @@ class ColumnArrays:
         return type(self)(*(column.take(rows) for column in vars(self).values()))
 
     def take(self, rows: IntArray) -> Self:
-        """Some rows, as `numpy.take` has them, which is quicker than an index."""
+        """Select rows by index, like `numpy.take`, which is faster than fancy indexing."""
         return self[rows]
 
     @classmethod
     def together(cls, parts: Sequence[Self]) -> Self:
-        """The rows of all parts, one part after the other."""
+        """Concatenate the rows of several instances."""
         if len(parts) == 1:
             return parts[0]
         columns = zip(*(vars(part).values() for part in parts), strict=True)
@@ -49,39 +54,39 @@ class ColumnArrays:
 
 @dataclass(frozen=True)
 class DrawId(ColumnArrays):
-    """Who a number belongs to."""
+    """Counters that identify the person and day to which each random draw belongs."""
 
-    # low, high: shape (people,), the person's 64-bit address in two words
+    # low, high: shape (people,), the person's 64-bit id as two 32-bit words
     low: WordArray
     high: WordArray
     day: WordArray  # shape (people,), days since the first day of the run
 
     @classmethod
     def of(cls, low: IntArray, tag: int | IntArray | WordArray, day: IntArray) -> DrawId:
-        """Addresses from whole numbers of 32 bits; one ``tag`` stands for the high word of all."""
+        """Build draw ids from 32-bit integers, with ``tag`` broadcast as the high word."""
         high = np.broadcast_to(np.asarray(tag, dtype=np.uint32), low.shape)
         return cls(low.astype(np.uint32), np.ascontiguousarray(high), day.astype(np.uint32))
 
     @property
     def day_number(self) -> IntArray:
-        """Shape (people,), ``day`` as a number that is below 0 before the first day of the run."""
+        """Signed day number of each draw id, which is negative before the first day of the run."""
         return self.day.view(np.int32).astype(np.int64)
 
 
 @dataclass(frozen=True)
 class RandomStreams:
-    """All the luck of one replication."""
+    """The named random streams of one replication."""
 
-    seed: int  # any whole number >= 0
-    replication: int  # from 0
+    seed: int  # any integer >= 0
+    replication: int  # zero-based index
 
     def uniforms(self, stream: str, address: DrawId) -> FloatArray:
-        """One number per person from a named stream.
+        """Draw one uniform random number per person from a named stream.
 
         Parameters
         ----------
-        stream : what the number decides, such as ``service/counter/0``.
-        address : whose it is.
+        stream : name of the quantity being drawn, such as ``service/counter/0``.
+        address : the draw id of each person.
 
         Returns
         -------
@@ -90,11 +95,11 @@ class RandomStreams:
         return compiled.draw_uniforms(*self._build_counter(address), self._get_key_words(stream))
 
     def pairs(self, stream: str, address: DrawId) -> tuple[FloatArray, FloatArray]:
-        """Two independent numbers per person; the first is what `uniforms` gives."""
+        """Draw two independent uniform numbers per person, the first being that of `uniforms`."""
         return compiled.draw_uniform_pairs(*self._build_counter(address), self._get_key_words(stream))
 
     def words(self, stream: str, address: DrawId) -> tuple[WordArray, WordArray]:
-        """Two 32-bit words per person from a named stream: new addresses for visitors who have none.
+        """Draw two random 32-bit words per person, to use as the draw ids of new visits.
 
         Returns
         -------
@@ -104,13 +109,13 @@ class RandomStreams:
         return first, second
 
     def keys(self, streams: Iterable[str]) -> StructArray:
-        """Keys of several streams, for the compiled library."""
+        """Return the Philox keys of several named streams, as an array for the C library."""
         return np.frombuffer(
             b"".join(_hash_stream_key(self.seed, stream) for stream in streams), dtype=KEY_DTYPE
         )
 
     def key(self, stream: str) -> Key:
-        """The replication and the two words of a stream's key, for the compiled library."""
+        """Return the replication index and the two words of a stream's key, for the C library."""
         return self.replication, *self._get_key_words(stream)
 
     def _get_key_words(self, stream: str) -> tuple[int, int]:
@@ -125,20 +130,20 @@ class RandomStreams:
 
 @lru_cache(maxsize=1 << 16)
 def _hash_stream_key(seed: int, stream: str) -> bytes:
-    """Key of a stream: eight bytes."""
+    """Hash a seed and a stream name to an 8-byte Philox key."""
     return blake2b(f"{seed}\0{stream}".encode(), digest_size=8).digest()
 
 
 def hash_name(name: str) -> int:
-    """A 32-bit number that stands for a name in an address, the same wherever the name is used."""
+    """Hash a name to a stable 32-bit integer for use in draw ids."""
     return int.from_bytes(blake2b(name.encode(), digest_size=4).digest(), "little")
 
 
 def normal_quantile(u: FloatArray, mean: float, sd: float) -> FloatArray:
-    """Quantile of the normal distribution; negative values are allowed."""
+    """Return the ``u`` quantiles of a normal distribution, without truncation at 0."""
     return mean + sd * compiled.normal_deviates(u)
 
 
 def lognormal_quantile(u: FloatArray, median: float, sigma: float) -> FloatArray:
-    """Quantile of the lognormal distribution; ``sigma`` is the deviation of its logarithm."""
+    """Return the ``u`` quantiles of a lognormal distribution with log standard deviation ``sigma``."""
     return median * np.exp(sigma * compiled.normal_deviates(u))

@@ -1,12 +1,14 @@
 """Queueing formulas: Erlang B, C and A, M/M/c/K, M/G/1 and priority classes.
 
-They describe the steady state, that of a queue which has been running for ever. On a day that opens empty
-people wait less: `queue_day` and `single_server_day` follow it from its opening.
+These formulas describe the steady state. Waits are shorter on a day that starts empty, which `queue_day` and
+`single_server_day` solve from opening time.
 
-Arrivals are Poisson, and *offered load* is arrivals times mean service (in servers).
-"Joined" includes those who start at once (wait 0) and excludes those who found no room.
+Arrivals are Poisson. The *offered load* is the arrival rate times the mean service time, in servers
+(erlangs).
+*Joined* includes customers who are served immediately and excludes those who are rejected.
 
-Each function raises ``ValueError`` naming the argument, what is required and what was found.
+For invalid input, each function raises a ``ValueError`` that names the argument, the requirement and the
+value.
 """
 
 from __future__ import annotations
@@ -79,17 +81,17 @@ _REMOVED_NAMES = [
     "priority_day",
     "traffic_equations",
 ]
-"""Names of former formulas, for what `journeysim.run` simulates."""
+"""Names of removed formulas, whose queues can be simulated with `journeysim.run` instead."""
 
 
 @dataclass(frozen=True)
 class Loss:
-    """Servers without a waiting room (M/G/c/c).
+    """Steady-state results for a loss system with no waiting room (M/G/c/c).
 
     Parameters
     ----------
-    offered_load : arrivals times mean service, in servers.
-    rejected_fraction : share of arrivals that find every server busy and go, 0..1.
+    offered_load : arrival rate times mean service time, in servers.
+    rejected_fraction : share of arrivals that find all servers busy and are lost, 0..1.
     utilisation : share of the servers' time that is busy, 0..1.
     """
 
@@ -100,14 +102,14 @@ class Loss:
 
 @dataclass(frozen=True)
 class Waiting:
-    """Servers with room for everyone and customers who never give up.
+    """Steady-state results for a queue with unlimited capacity and no abandonment.
 
     Parameters
     ----------
-    offered_load : arrivals times mean service, in servers.
-    waited_fraction : share of arrivals with a wait above 0, 0..1.
-    wait_mean_min : mean wait over all arrivals, minutes.
-    queue_length_mean : mean number waiting, over time.
+    offered_load : arrival rate times mean service time, in servers.
+    waited_fraction : share of arrivals that have to wait, 0..1.
+    wait_mean_min : mean wait over all arrivals, in minutes.
+    queue_length_mean : time-average number of customers waiting.
     utilisation : share of the servers' time that is busy, 0..1.
     """
 
@@ -120,17 +122,17 @@ class Waiting:
 
 @dataclass(frozen=True)
 class ExponentialWaiting(Waiting):
-    """An M/M/c queue, served in order of arrival: its whole distribution of waits is known.
+    """Steady-state results for a first-come-first-served M/M/c queue, with its wait distribution.
 
     Parameters
     ----------
-    wait_if_waiting_mean_min : mean wait of those who wait, minutes; their wait is exponential.
+    wait_if_waiting_mean_min : mean of the exponential wait of customers who have to wait, in minutes.
     """
 
     wait_if_waiting_mean_min: float
 
     def within_fraction(self, wait_min: float) -> float:
-        """Share of arrivals whose wait is at most ``wait_min`` minutes (>= 0): the service level.
+        """Return the service level: the share of arrivals that wait at most ``wait_min`` (>= 0) minutes.
 
         References
         ----------
@@ -140,7 +142,7 @@ class ExponentialWaiting(Waiting):
         return 1.0 - self.waited_fraction * math.exp(-wait_min / self.wait_if_waiting_mean_min)
 
     def wait_quantile_min(self, probability: float) -> float:
-        """Wait in minutes that a share ``probability`` (0..1, below 1) of arrivals does not exceed."""
+        """Return the ``probability`` quantile of the wait, in minutes, for 0 <= probability < 1."""
         if not 0.0 <= probability < 1.0:
             raise ValueError(f"probability: must be at least 0 and below 1, found {probability}")
         longer = 1.0 - probability
@@ -151,15 +153,15 @@ class ExponentialWaiting(Waiting):
 
 @dataclass(frozen=True)
 class LimitedWaiting:
-    """Servers with a limited number of places to wait in (M/M/c/K).
+    """Steady-state results for a queue with limited waiting room (M/M/c/K).
 
     Parameters
     ----------
-    offered_load : arrivals times mean service, in servers.
-    rejected_fraction : share of arrivals that find no room, 0..1.
-    waited_fraction : share of those who joined with a wait above 0, 0..1.
-    wait_mean_min : mean wait over those who joined, minutes.
-    queue_length_mean : mean number waiting, over time.
+    offered_load : arrival rate times mean service time, in servers.
+    rejected_fraction : share of arrivals that find the queue full, 0..1.
+    waited_fraction : share of the customers who joined that have to wait, 0..1.
+    wait_mean_min : mean wait of the customers who joined, in minutes.
+    queue_length_mean : time-average number of customers waiting.
     utilisation : share of the servers' time that is busy, 0..1.
     """
 
@@ -173,16 +175,16 @@ class LimitedWaiting:
 
 @dataclass(frozen=True)
 class ImpatientWaiting:
-    """A queue whose customers give up after an exponential patience (Erlang A, M/M/c+M).
+    """Steady-state results for a queue with exponential abandonment (Erlang A, M/M/c+M).
 
     Parameters
     ----------
-    offered_load : arrivals times mean service, in servers.
-    waited_fraction : share of arrivals with a wait above 0, 0..1.
-    reneged_fraction : share of arrivals that give up before service, 0..1.
-    wait_mean_min : mean wait over all arrivals, until service or giving up, minutes.
-    wait_served_mean_min : mean wait of those who are served, minutes.
-    queue_length_mean : mean number waiting, over time.
+    offered_load : arrival rate times mean service time, in servers.
+    waited_fraction : share of arrivals that have to wait, 0..1.
+    reneged_fraction : share of arrivals that abandon before service, 0..1.
+    wait_mean_min : mean wait over all arrivals, until service or abandonment, in minutes.
+    wait_served_mean_min : mean wait of the customers who are served, in minutes.
+    queue_length_mean : time-average number of customers waiting.
     utilisation : share of the servers' time that is busy, 0..1.
     """
 
@@ -196,17 +198,19 @@ class ImpatientWaiting:
 
 
 def erlang_b(arrivals_per_hour: float, service_mean_min: float, servers: int) -> Loss:
-    """Share of arrivals lost when nobody can wait, whatever the service distribution.
+    """Compute the Erlang B blocking probability of a system with no waiting room.
+
+    The result holds for any service-time distribution.
 
     Parameters
     ----------
     arrivals_per_hour : > 0.
     service_mean_min : minutes, > 0.
-    servers : >= 0; without servers everyone is lost.
+    servers : >= 0. With no servers, all arrivals are lost.
 
     References
     ----------
-    Erlang (1917), by the recursion B(n) = a B(n-1) / (n + a B(n-1)), B(0) = 1, a the offered load.
+    Erlang (1917), by the recursion B(n) = a B(n-1) / (n + a B(n-1)), B(0) = 1, where a is the offered load.
     """
     load = offered_load(arrivals_per_hour, service_mean_min)
     require_integer("servers", servers, 0)
@@ -217,7 +221,7 @@ def erlang_b(arrivals_per_hour: float, service_mean_min: float, servers: int) ->
 
 
 def erlang_c(arrivals_per_hour: float, service_mean_min: float, servers: int) -> ExponentialWaiting:
-    """Waits of an M/M/c queue whose customers never give up (M/M/1 with one server).
+    """Compute the steady-state waits of an M/M/c queue without abandonment (Erlang C).
 
     Parameters
     ----------
@@ -248,14 +252,14 @@ def erlang_c(arrivals_per_hour: float, service_mean_min: float, servers: int) ->
 def limited_queue(
     arrivals_per_hour: float, service_mean_min: float, servers: int, waiting_places: int
 ) -> LimitedWaiting:
-    """Waits of an M/M/c/K queue: whoever finds every place to wait in taken goes away.
+    """Compute the steady-state waits of an M/M/c/K queue, which rejects arrivals when it is full.
 
     Parameters
     ----------
     arrivals_per_hour : > 0.
     service_mean_min : minutes, > 0.
     servers : >= 1.
-    waiting_places : >= 0, those in service not counted (K = servers + waiting_places).
+    waiting_places : >= 0, excluding customers in service (K = servers + waiting_places).
 
     References
     ----------
@@ -282,20 +286,21 @@ def limited_queue(
 def erlang_a(
     arrivals_per_hour: float, service_mean_min: float, servers: int, patience_mean_min: float
 ) -> ImpatientWaiting:
-    """Waits and losses of an M/M/c queue whose customers give up after an exponential patience.
+    """Compute the waits and abandonment of an M/M/c queue with exponential patience (Erlang A).
 
     Parameters
     ----------
     arrivals_per_hour : > 0.
     service_mean_min : minutes, > 0.
-    servers : >= 1; may be fewer than the offered load, for giving up keeps the queue finite.
-    patience_mean_min : minutes, > 0; infinity gives `erlang_c`.
+    servers : >= 1. It can be less than the offered load, because abandonment keeps the queue finite.
+    patience_mean_min : minutes, > 0. Infinity gives `erlang_c`.
 
     References
     ----------
     Palm (1957); Mandelbaum & Zeltyn (2007), "Service engineering in action: the Palm/Erlang-A queue".
-    A customer with j ahead is served with probability c m / (c m + (j+1) t), m and t being the rates of
-    service and of giving up; the mean wait follows from the same first-step argument.
+    A customer with j others ahead is served with probability c m / (c m + (j+1) t), where m is the service
+    rate
+    and t the abandonment rate. The mean wait follows from the same first-step argument.
     """
     if not patience_mean_min > 0.0:
         raise ValueError(f"patience_mean_min: must be above 0, found {patience_mean_min}")
@@ -336,7 +341,7 @@ def erlang_a(
 
 
 def single_server(arrivals_per_hour: float, service_mean_min: float, service_cv: float) -> Waiting:
-    """Mean wait of an M/G/1 queue, by the mean and spread of its service alone.
+    """Compute the mean wait of an M/G/1 queue with the Pollaczek-Khinchine formula.
 
     Parameters
     ----------
@@ -355,7 +360,7 @@ def single_server(arrivals_per_hour: float, service_mean_min: float, service_cv:
 
 
 def _compute_stable_load(arrivals_per_hour: float, service_mean_min: float, servers: int) -> float:
-    """Offered load, refused when the queue would grow for ever."""
+    """Return the offered load, or raise ``ValueError`` if the queue would be unstable."""
     load = offered_load(arrivals_per_hour, service_mean_min)
     require_integer("servers", servers, 1)
     if load >= servers:
@@ -367,14 +372,17 @@ def _compute_stable_load(arrivals_per_hour: float, service_mean_min: float, serv
 
 
 def _solve_birth_death(ratios: FloatArray) -> FloatArray:
-    """Steady state of a birth-death chain from birth rate of each state over death rate of the next."""
+    """Return the stationary distribution of a birth-death chain.
+
+    Each ratio is a state's birth rate divided by the next state's death rate.
+    """
     logarithms = np.concatenate(([0.0], np.cumsum(np.log(ratios))))
     weights = np.exp(logarithms - logarithms.max())
     return np.asarray(weights / weights.sum(), dtype=np.float64)
 
 
 def _find_truncation_length(arrivals_per_min: float, served_per_min: float, reneging_per_min: float) -> int:
-    """Waiting places beyond which the steady state of an impatient queue holds a share near 1e-20."""
+    """Return the queue length beyond which an Erlang A queue has a probability of about 1e-20."""
     places, logarithm, peak = 0, 0.0, 0.0
     while logarithm > peak - 46.0:
         places += 1
@@ -385,13 +393,13 @@ def _find_truncation_length(arrivals_per_min: float, served_per_min: float, rene
 
 @dataclass(frozen=True)
 class PriorityWaiting:
-    """A queue that serves the better class first and interrupts no service.
+    """Steady-state results for a non-preemptive priority queue.
 
     Parameters
     ----------
-    wait_mean_by_class_min : mean wait of each class, best class first, minutes.
-    queue_length_mean_by_class : mean number waiting of each class, over time.
-    wait_mean_min : mean wait over all arrivals, minutes.
+    wait_mean_by_class_min : mean wait of each class, highest priority first, in minutes.
+    queue_length_mean_by_class : time-average number of customers waiting in each class.
+    wait_mean_min : mean wait over all arrivals, in minutes.
     utilisation : share of the servers' time that is busy, 0..1.
     """
 
@@ -404,12 +412,12 @@ class PriorityWaiting:
 def single_server_priorities(
     arrivals_per_hour: Sequence[float], service_mean_min: Sequence[float], service_cv: Sequence[float]
 ) -> PriorityWaiting:
-    """Mean wait of each class of a non-preemptive M/G/1 priority queue.
+    """Compute the mean wait of each class in a non-preemptive M/G/1 priority queue.
 
     Parameters
     ----------
-    arrivals_per_hour : of each class, best class first, > 0.
-    service_mean_min : of each class, minutes, > 0; the offered loads must sum to less than 1.
+    arrivals_per_hour : by class, highest priority first, > 0.
+    service_mean_min : by class, minutes, > 0; the offered loads must sum to less than 1.
     service_cv : standard deviation of each class's service divided by its mean, >= 0.
 
     References
@@ -435,12 +443,12 @@ def single_server_priorities(
 def many_server_priorities(
     arrivals_per_hour: Sequence[float], service_mean_min: float, servers: int
 ) -> PriorityWaiting:
-    """Mean wait of each class of a non-preemptive M/M/c priority queue, one service mean for all classes.
+    """Compute the mean wait of each class in a non-preemptive M/M/c priority queue.
 
     Parameters
     ----------
-    arrivals_per_hour : of each class, best class first, > 0.
-    service_mean_min : minutes, > 0.
+    arrivals_per_hour : by class, highest priority first, > 0.
+    service_mean_min : minutes, > 0, the same for all classes.
     servers : >= 1, more than the offered load of all classes.
 
     References
@@ -459,7 +467,7 @@ def many_server_priorities(
 def _compute_priority_waits(
     arrivals_per_hour: Sequence[float], loads: Sequence[float], servers: int, until_free_min: float
 ) -> PriorityWaiting:
-    """Cobham's waits from each class's load and the mean time until the first server falls free."""
+    """Apply Cobham's formula to the class loads and the mean time until a server becomes free."""
     require_integer("servers", servers, 1)
     cumulative_load = np.concatenate(([0.0], np.cumsum(loads))) / servers
     if cumulative_load[-1] >= 1.0:
@@ -475,11 +483,11 @@ def _compute_priority_waits(
 
 
 def __getattr__(name: str) -> object:
-    """Load the formulas of a day when one is first used, as SciPy takes a while."""
+    """Import the transient formulas on first use, because SciPy is slow to load."""
     if name in __all__:
-        from journeysim.branch.theory import transient as of_a_day
+        from journeysim.branch.theory import transient
 
-        return getattr(of_a_day, name)
+        return getattr(transient, name)
     message = f"module 'journeysim.formulas' has no attribute {name!r}"
     if name in _REMOVED_NAMES:
         message += (

@@ -1,8 +1,9 @@
-"""The exact truth of a day that opens empty: one queue, hour by hour, until the last customer has gone.
+"""Exact transient solution of a single queue over a day that starts empty.
 
-Erlang's formulas are not the truth of an eight-hour day. Here the chance of every state of the queue is
-followed through the day by uniformisation (Jensen 1953, Grassmann 1977); tests hold simulated days to it.
-`journeysim.formulas` offers what is public here.
+Erlang's steady-state formulas are inaccurate for an 8-hour day. This module follows the state probabilities
+through the day by uniformisation (Jensen 1953, Grassmann 1977), and the simulation is tested against the
+results.
+The public names are available from `journeysim.formulas`.
 """
 
 from __future__ import annotations
@@ -28,29 +29,29 @@ from journeysim.branch.theory.offered_load import (
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 _TERMS_PER_BLOCK = 16
-"""Terms that are summed together; `evolve` checks after each block whether the vector has settled."""
+"""Number of series terms that `evolve` sums between two convergence checks."""
 
 
 @dataclass(frozen=True)
 class ChainTransitions:
-    """Transitions of one kind: from each ``source`` to the ``target`` at the same place."""
+    """Markov chain transitions of one type, as parallel arrays of source, target and rate."""
 
-    # source, target: shape (moves,), numbers of states
+    # source, target: shape (transitions,), state indices
     source: IntArray
     target: IntArray
-    per_min: FloatArray  # shape (moves,), rates >= 0, per minute
+    per_min: FloatArray  # shape (transitions,), rates >= 0, per minute
 
 
 @dataclass(frozen=True)
 class TransientSolution:
-    """What `evolve` returns, both of the shape of its vector."""
+    """Final state vector and its time integral, as returned by `evolve`."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes
 
 
 def build_generator(states: int, transitions: Sequence[ChainTransitions]) -> sparse.csr_array:
-    """Generator of a chain: rates off the diagonal, minus each state's total rate on it, per minute."""
+    """Build the sparse generator matrix of a continuous-time Markov chain, in rates per minute."""
     source = np.concatenate([transition.source for transition in transitions])
     target = np.concatenate([transition.target for transition in transitions])
     per_min = np.concatenate([transition.per_min for transition in transitions])
@@ -62,7 +63,7 @@ def build_generator(states: int, transitions: Sequence[ChainTransitions]) -> spa
 
 
 def count_series_terms(matrix: sparse.csr_array, minutes: float, deviations: float = 10.0) -> int:
-    """Products of matrix and vector that `evolve` takes."""
+    """Return the number of matrix-vector products that `evolve` needs."""
     expected = _find_max_exit_rate(matrix) * minutes
     return int(expected + deviations * (math.sqrt(expected) + 4.0))
 
@@ -74,21 +75,23 @@ def evolve(
     deviations: float = 10.0,
     tolerance: float = 0.0,
 ) -> TransientSolution:
-    """Solve y' = matrix y from ``vector`` over ``minutes``, exactly but for rounding.
+    """Solve the linear system y' = matrix y over ``minutes`` by uniformisation.
 
-    Uniformisation: the matrix exponential becomes a Poisson mixture of powers of I + matrix / r, r the
-    largest total rate. Nothing negative is ever added, so small probabilities keep their relative accuracy;
-    the mixture ends where what is left is below 1e-18, or below 1e-9 with 6 ``deviations``.
+    The matrix exponential is written as a Poisson mixture of powers of I + matrix / r, where r is the largest
+    exit
+    rate. No negative terms are added, so small probabilities keep their relative accuracy. The series is
+    truncated
+    when the remainder is below 1e-18, or below 1e-9 with 6 ``deviations``.
 
     Parameters
     ----------
-    matrix : square, off-diagonal entries >= 0, diagonal <= 0, per minute: the transpose of a generator for
-        probabilities (forwards), a generator for expected rewards (backwards).
-    vector : shape (states,), >= 0.
+    matrix : square, off-diagonal entries >= 0, diagonal <= 0, per minute. Pass a transposed generator for
+        probabilities (forwards), or a generator for expected rewards (backwards).
+    vector : shape (states,), the initial value, >= 0.
     minutes : >= 0.
-    deviations : standard deviations of the Poisson mixture that are taken in.
-    tolerance : for probabilities: change still to come, summed over the states, below which the vector is taken
-        to have settled. The bound holds, for a step of a chain never makes a difference larger.
+    deviations : number of standard deviations of the Poisson mixture to include.
+    tolerance : for probabilities, the remaining change, summed over the states, below which the vector counts
+        as converged. The bound is valid because a step of a Markov chain never increases a difference.
 
     References
     ----------
@@ -128,23 +131,26 @@ def _find_max_exit_rate(matrix: sparse.csr_array) -> float:
 
 
 class QueueChain:
-    """One period as a Markov chain over (busy servers, customers waiting).
+    """Markov chain of a queue during one period, with states (busy servers, customers waiting).
 
-    While fewer servers are busy than on duty nobody waits. More can be busy than on duty after the roster
-    fell, for service is not interrupted; whoever then finishes leaves, and takes no next customer.
+    No customer waits while a server on duty is free. After the roster drops, more servers can be busy than
+    are on
+    duty, because service is not interrupted. A server who finishes in that state leaves without taking a
+    customer.
 
     Parameters
     ----------
-    servers : on duty, >= 0.
-    max_busy : servers that can be busy at once, >= servers.
-    places : customers who can wait, >= 0.
+    servers : servers on duty, >= 0.
+    max_busy : maximum number of busy servers, >= servers.
+    places : maximum number of waiting customers, >= 0.
     arrivals_per_min : >= 0.
-    service_mean_min, patience_mean_min : means of exponentials, minutes, > 0; patience may be infinite.
+    service_mean_min, patience_mean_min : exponential means in minutes, > 0. Patience can be infinite.
 
     Notes
     -----
-    The same states follow one customer who waits last in line and whom no later arrival concerns: the number
-    waiting then counts those ahead and the customer; 0 means that the customer's service has started.
+    The same states also describe a tagged customer at the back of the queue, who is unaffected by later
+    arrivals.
+    The number waiting then counts that customer and those ahead, and 0 means that their service has started.
     """
 
     def __init__(
@@ -172,17 +178,17 @@ class QueueChain:
         self.starts_next_service = self.has_waiting & (self.busy == self.servers)
 
     def get_state_index(self, busy: IntArray, waiting: IntArray) -> IntArray:
-        """Number of the state with so many busy and waiting."""
+        """Return the state indices for the given numbers of busy servers and waiting customers."""
         full = self.servers + (busy - self.servers) * (self.places + 1) + waiting
         return np.where(busy < self.servers, busy, full)
 
     def map_to_next_period(self, following: QueueChain) -> IntArray:
-        """State of the ``following`` period that each becomes: servers who come on duty take customers."""
+        """Map each state to its successor in the next period, where new servers take customers."""
         taken = np.clip(following.servers - self.busy, 0, self.waiting)
         return following.get_state_index(self.busy + taken, self.waiting - taken)
 
     def build_queue_generator(self) -> sparse.csr_array:
-        """Rates of the queue."""
+        """Build the generator matrix of the whole queue."""
         arriving = np.full(self.states, self.arrivals_per_min)
         transitions = [
             self._build_transitions(self.has_free, arriving, busy=1),
@@ -196,7 +202,10 @@ class QueueChain:
         return build_generator(self.states, transitions)
 
     def build_tagged_generator(self) -> sparse.csr_array:
-        """Rates of the line up to one waiting customer; the customer's own giving up only drains."""
+        """Build the generator matrix for a tagged customer and the customers ahead of them.
+
+        The tagged customer's own abandonment only removes probability mass.
+        """
         transitions = [
             self._build_transitions(self.starts_next_service, self.service_per_min, waiting=-1),
             self._build_transitions(
@@ -210,24 +219,28 @@ class QueueChain:
         return sparse.csr_array(build_generator(self.states, transitions) - own_reneging)
 
     def _compute_reneging_rate(self, customers: IntArray) -> FloatArray:
-        """Rate at which so many waiting customers lose one, per minute."""
+        """Return the total abandonment rate per minute for the given numbers of waiting customers."""
         return customers.astype(np.float64) * self.reneging_per_min
 
     def _build_transitions(
         self, where: BoolArray, per_min: FloatArray, busy: int = 0, waiting: int = 0
     ) -> ChainTransitions:
-        """Transitions from the states ``where`` that change the numbers busy and waiting by so much."""
+        """Build transitions from the states in ``where`` that add ``busy`` and ``waiting`` to the state."""
         source = np.flatnonzero(where)
         target = self.get_state_index(self.busy[source] + busy, self.waiting[source] + waiting)
         return ChainTransitions(source, target, per_min[source])
 
 
 def solve_after_closing(chain: QueueChain) -> FloatArray:
-    """Value of the last in line, by state, once nobody comes any more and the servers stay.
+    """Compute the expected outcomes of the last customer in the queue after closing, by state.
+
+    There are no further arrivals, and the servers stay until the queue is empty.
 
     Returns
     -------
-    shape (3, states): expected wait in minutes, probability of service, expected wait times whether served.
+    shape (3, states): the expected wait in minutes, the probability of service, and the expectation of the
+    wait
+    times the indicator of service.
     """
     values = np.zeros((3, chain.states))
     values[1, ~chain.has_waiting] = 1.0
@@ -242,12 +255,14 @@ def solve_after_closing(chain: QueueChain) -> FloatArray:
 
 
 def build_backward_matrix(chain: QueueChain) -> sparse.csr_array:
-    """Backward equations of a period.
+    """Build the matrix of the Kolmogorov backward equations for one period.
 
     Returns
     -------
-    shape (6 states + 1, 6 states + 1): for each state the three values of `solve_after_closing` summed over the
-    arrivals still to come in the period, then the three values themselves, then the constant 1.
+    shape (6 states + 1, 6 states + 1). For each state, the variables are the 3 values of
+    `solve_after_closing`
+    summed over the period's remaining arrivals, then the 3 values themselves. The last variable is the
+    constant 1.
     """
     queue, line = chain.build_queue_generator(), chain.build_tagged_generator()
     waits = sparse.diags_array(chain.has_waiting.astype(np.float64))
@@ -267,18 +282,18 @@ def build_backward_matrix(chain: QueueChain) -> sparse.csr_array:
 
 
 TRUNCATION_TOLERANCE = 1e-13
-"""Share of arrivals that may fall off the end of a cut-off queue before it is made longer."""
+"""Share of arrivals that a truncated queue can lose before the truncation length is increased."""
 
 
 @dataclass(frozen=True)
 class Period:
-    """A part of the day in which arrivals and servers stay the same.
+    """A part of the day with a constant arrival rate and number of servers.
 
     Parameters
     ----------
-    hours : its length, > 0.
+    hours : length of the period, > 0.
     arrivals_per_hour : >= 0.
-    servers : on duty, >= 0.
+    servers : servers on duty, >= 0.
     """
 
     hours: float
@@ -288,21 +303,22 @@ class Period:
 
 @dataclass(frozen=True)
 class ArrivalWaits:
-    """Expected values for the customers who arrive within some part of a day.
+    """Expected queueing statistics for the customers who arrive during part of a day.
 
-    Their waits are followed until service or giving up, even beyond that part or beyond closing. A share is
-    a ratio of expectations; NaN where nobody can have been observed.
+    Waits are followed until service or abandonment, even after that part of the day or after closing. Each
+    share
+    is a ratio of expectations, and is NaN if its denominator is 0.
 
     Parameters
     ----------
-    arrivals_mean : expected arrivals.
-    rejected_fraction : of arrivals: found no place to wait in.
-    waited_fraction : of those who joined: wait above 0.
-    reneged_fraction : of arrivals: joined and gave up.
-    wait_mean_min : over those who joined, until service or giving up, minutes.
-    wait_served_mean_min : over those who are served, minutes.
-    queue_length_mean : number waiting, averaged over that part of the day.
-    utilisation : busy servers within the roster, over servers on the roster.
+    arrivals_mean : expected number of arrivals.
+    rejected_fraction : share of arrivals that found the queue full.
+    waited_fraction : share of the customers who joined that had to wait.
+    reneged_fraction : share of arrivals that joined and then abandoned.
+    wait_mean_min : mean wait of the customers who joined, until service or abandonment, in minutes.
+    wait_served_mean_min : mean wait of the customers who were served, in minutes.
+    queue_length_mean : number of customers waiting, averaged over that part of the day.
+    utilisation : busy time within the roster divided by rostered time.
     """
 
     arrivals_mean: float
@@ -317,13 +333,14 @@ class ArrivalWaits:
 
 @dataclass(frozen=True)
 class QueueDay:
-    """A day of one queue.
+    """Expected results of one queue over a day, by period and overall.
 
     Parameters
     ----------
-    periods : of each period, the customers who arrive in it.
-    day : all customers of the day.
-    overtime_min : expected server-minutes worked above the roster before closing, and any after closing.
+    periods : statistics of the customers who arrive in each period.
+    day : statistics of all customers of the day.
+    overtime_min : expected server-minutes worked beyond the roster before closing, plus all work after
+        closing.
     """
 
     periods: tuple[ArrivalWaits, ...]
@@ -333,13 +350,13 @@ class QueueDay:
 
 @dataclass(frozen=True)
 class SingleServerDay:
-    """A day of an M/G/1 queue.
+    """Expected results of an M/G/1 queue over a day that starts empty.
 
     Parameters
     ----------
-    arrivals_mean : expected arrivals.
-    waited_fraction : share of arrivals with a wait above 0.
-    wait_mean_min : mean wait over all arrivals of the day, minutes.
+    arrivals_mean : expected number of arrivals.
+    waited_fraction : share of arrivals that have to wait.
+    wait_mean_min : mean wait over all arrivals of the day, in minutes.
     """
 
     arrivals_mean: float
@@ -349,7 +366,7 @@ class SingleServerDay:
 
 @dataclass(frozen=True)
 class _PeriodSums:
-    """Expected totals over the customers of a period, and over its time."""
+    """Expected totals of one period, summed over its customers or integrated over its duration."""
 
     minutes: float = 0.0
     arrivals: float = 0.0
@@ -388,23 +405,25 @@ def queue_day(
     patience_mean_min: float = math.inf,
     waiting_places: int | None = None,
 ) -> QueueDay:
-    """Follow an M/M/c queue through a day that opens empty and serves all who are inside at closing.
+    """Solve an M/M/c queue with time-varying arrivals and staffing over a day that starts empty.
 
-    Customers are served in order of arrival. With a patience this is Erlang A, with a number of places
-    M/M/c/K. When the roster falls, services in hand finish first; the last period's servers stay until
-    nobody is inside. Where all have gone before, one of them first serves who waits, and nobody joins after.
+    Customers are served first come, first served, including those inside at closing. A finite patience gives
+    Erlang A, and a limit on waiting places gives M/M/c/K. When the roster drops, services in progress finish
+    first, and the last period's servers stay until the branch is empty. If the roster ends before closing,
+    one
+    server stays for the waiting customers and no further customers join.
 
-    Accuracy: the queue is followed by uniformisation in the states (busy, waiting), which is exact; a queue
-    without limit is cut off where less than 1e-13 of the arrivals fall off. A customer's wait is the expected
-    time from its arrival until service or giving up, given what it finds, later rosters included. Values are
-    good to about 1e-9.
+    The states (busy, waiting) are solved exactly by uniformisation. An unlimited queue is truncated so that
+    less
+    than 1e-13 of the arrivals are lost. A customer's wait is the expected time from arrival until service or
+    abandonment, given the state on arrival and all later rosters. Results are accurate to about 1e-9.
 
     Parameters
     ----------
-    periods : from opening to closing, at least one.
-    service_mean_min : mean of an exponential service, minutes, > 0.
-    patience_mean_min : mean of an exponential patience, minutes, > 0; infinity: nobody gives up.
-    waiting_places : who finds so many waiting goes away, >= 0; None: no limit.
+    periods : at least one period, from opening to closing.
+    service_mean_min : mean of the exponential service time, minutes, > 0.
+    patience_mean_min : mean of the exponential patience, minutes, > 0. Infinity means no abandonment.
+    waiting_places : queue length at which arrivals are rejected, >= 0, or None for no limit.
 
     References
     ----------
@@ -439,7 +458,7 @@ def queue_day(
 def _check_day(
     periods: Sequence[Period], service_mean_min: float, patience_mean_min: float, waiting_places: int | None
 ) -> None:
-    """Refuse a day that cannot be."""
+    """Raise ``ValueError`` if any argument of `queue_day` is invalid."""
     if not periods:
         raise ValueError("periods: must be at least one, found none")
     for number, period in enumerate(periods):
@@ -456,7 +475,7 @@ def _check_day(
 def _build_chains(
     periods: Sequence[Period], places: int, service_mean_min: float, patience_mean_min: float
 ) -> list[QueueChain]:
-    """Each period's chain, with room for the busy servers that earlier periods may leave behind."""
+    """Build each period's Markov chain, allowing for servers still busy from earlier periods."""
     max_busy = accumulate((period.servers for period in periods), max)
     return [
         QueueChain(
@@ -474,7 +493,7 @@ def _build_chains(
 def _solve_forward(
     periods: Sequence[Period], chains: Sequence[QueueChain]
 ) -> tuple[list[FloatArray], list[_PeriodSums]]:
-    """Distribution at the start of each period, and what can be summed while the clock runs."""
+    """Return the state distribution at the start of each period, and each period's time integrals."""
     probabilities: FloatArray = np.eye(1, chains[0].states)[0]
     initial, sums = [], []
     for number, (period, chain) in enumerate(zip(periods, chains, strict=True)):
@@ -508,11 +527,14 @@ def _solve_forward(
 def _solve_backward(
     periods: Sequence[Period], chains: Sequence[QueueChain], initial: Sequence[FloatArray]
 ) -> list[_PeriodSums]:
-    """What becomes of those who had to wait, by period of arrival.
+    """Return the expected waits and services of the customers who queue, by period of arrival.
 
-    Three values are carried back from closing for the customer last in line: expected wait, probability of
-    service, expected wait times whether served. Within a period their sums over its arrivals obey linear
-    equations with constant coefficients together with them, so that one exponential gives both.
+    Three values for the last customer in the queue are propagated backwards from closing: the expected wait,
+    the
+    probability of service, and the expected wait times the indicator of service. Within a period, these
+    values and
+    their sums over arrivals satisfy linear equations with constant coefficients, so one exponential gives
+    both.
     """
     sums: list[_PeriodSums] = []
     values = solve_after_closing(chains[-1])
@@ -531,25 +553,26 @@ def _solve_backward(
 def single_server_day(
     hours: float, arrivals_per_hour: float, service_mean_min: float, service_cv: float
 ) -> SingleServerDay:
-    """Follow an M/G/1 queue with gamma service through a day that opens empty and serves all who came.
+    """Solve an M/G/1 queue with gamma service times over a day that starts empty.
 
-    The wait of an arrival is the work in the system, whose mean is the work that has come less the time the
-    server was busy. The probability of an empty system at minute t is E[max(0, 1 - S/t)], S the work that
-    comes in t minutes.
+    All arrivals are served. An arrival's wait equals the work in the system, whose mean is the work that has
+    arrived minus the server's busy time. The system is empty at minute t with probability E[max(0, 1 - S/t)],
+    where S is the work that arrives in t minutes.
 
-    Accuracy: a sum over the number of arrivals and Gauss-Legendre quadrature, together good to about 1e-9.
+    A sum over the number of arrivals and Gauss-Legendre quadrature give results accurate to about 1e-9.
 
     Parameters
     ----------
-    hours : from opening to closing, > 0.
+    hours : time from opening to closing, > 0.
     arrivals_per_hour : > 0.
-    service_mean_min : minutes, > 0; the offered load may exceed 1.
-    service_cv : standard deviation of the service divided by its mean, >= 0 (constant 0, exponential 1).
+    service_mean_min : minutes, > 0. The offered load can exceed 1.
+    service_cv : coefficient of variation of the service time, >= 0 (0 for constant, 1 for exponential).
 
     References
     ----------
     Takacs (1962), Introduction to the Theory of Queues, chapter 3; Benes (1963). Assumption: gamma service
-    (constant for cv 0): in a day, unlike in the steady state, mean and cv alone do not fix the mean wait.
+    times
+    (constant for cv 0). Unlike in the steady state, the mean and cv alone do not determine a day's mean wait.
     """
     require_positive("hours", hours)
     require_non_negative("service_cv", service_cv)
@@ -571,7 +594,10 @@ def single_server_day(
 
 
 def _compute_panel_edges(minutes: float, service_mean_min: float) -> FloatArray:
-    """Quadrature panels: kinks of a constant service fall on edges, and the first panels shrink towards 0."""
+    """Return the edges of the quadrature panels, in minutes.
+
+    The kinks caused by a constant service time fall on edges, and the first panels shrink towards 0.
+    """
     regular = np.arange(1.0, math.ceil(2.0 * minutes / service_mean_min)) * service_mean_min / 2.0
     first = min(service_mean_min / 2.0, minutes) * 0.5 ** np.arange(40.0, 0.0, -1.0)
     return np.concatenate(([0.0], first, regular[regular < minutes], [minutes]))
@@ -580,7 +606,10 @@ def _compute_panel_edges(minutes: float, service_mean_min: float) -> FloatArray:
 def _empty_probability(
     minutes: FloatArray, arrivals_per_min: float, service_mean_min: float, service_cv: float
 ) -> FloatArray:
-    """Chance that an M/G/1 queue with gamma service, empty at 0, is empty at each of ``minutes``."""
+    """Return the probability that an initially empty M/G/1 queue is empty at each of ``minutes``.
+
+    Service times are gamma distributed.
+    """
     expected = arrivals_per_min * minutes
     max_expected = expected.max()
     probabilities = np.exp(-expected)
