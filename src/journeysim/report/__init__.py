@@ -106,7 +106,7 @@ __all__ = [
 def __getattr__(name: str) -> NoReturn:
     message = f"module {__name__!r} has no attribute {name!r}"
     if name == "erlang_against_simulated":
-        message += " any more: journeysim.formulas has the values to set beside run.summary"
+        message += " any more: use journeysim.formulas to compute the values to compare with run.summary"
     raise AttributeError(message)
 
 

@@ -132,7 +132,7 @@ def retention_curve(
             axes,
         ):
             _draw_retention(axes, lines)
-            axes.set_ylabel(_("still customers"))
+            axes.set_ylabel(_("customers retained"))
     return figure
 
 
@@ -201,7 +201,7 @@ def _draw_retention_panels(groups: Mapping[str, Curves], title: str, ax: AxesLik
         for axes in grid[:-columns]:
             axes.set_xlabel("")
         for axes in grid[::columns]:
-            axes.set_ylabel(_("still customers"))
+            axes.set_ylabel(_("customers retained"))
         options = list(next(iter(groups.values())))
         add_option_legend(figure, options, make_line_styles(len(options)), linewidth=1.8)
     return figure

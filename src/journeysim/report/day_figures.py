@@ -187,7 +187,7 @@ def queue_lengths_by_time(
     waiting = _select_queued_steps(steps).filter(pl.col("queue") == queue)
     if waiting.is_empty():
         known = ", ".join(str(name) for name in steps["queue"].drop_nulls().unique(maintain_order=True))
-        raise ValueError(f"queue: one that somebody joined is required, found {queue!r}; there are {known}")
+        raise ValueError(f"queue: no customer joined {queue!r}; the queues are {known}")
     options = list_unique_names(steps)
     first = steps.select(pl.col("joined_min").min() // 60 * 60).item()
     last = waiting.select(pl.coalesce("started_min", "ended_min").max()).item()
@@ -216,7 +216,7 @@ def queue_lengths_by_time(
             Patch(color=COLOURS[0], alpha=0.45, linewidth=0),
             Patch(color=COLOURS[0], alpha=0.18, linewidth=0),
         ]
-        add_legend_below(figure, handles, ["median of the days", "half of the days", "9 days in 10"])
+        add_legend_below(figure, handles, ["median across days", "middle 50% of days", "middle 90% of days"])
     return figure
 
 
@@ -266,7 +266,9 @@ def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_
     if touchpoint is not None:
         joined = joined.filter(pl.col("touchpoint") == touchpoint)
     if joined.is_empty():
-        raise ValueError(f"touchpoint: one with waits is required, found {touchpoint!r}")
+        raise ValueError(
+            f"touchpoint: a touchpoint with a queue that customers joined is required, found {touchpoint!r}"
+        )
     return joined.with_columns(
         wait=pl.coalesce("started_min", "ended_min") - pl.col("joined_min"),
         slot=(pl.col("joined_min") // slot_min * slot_min).cast(pl.Int32),
@@ -336,7 +338,9 @@ def utilisation_by_hour(
     """
     if rosters is None:
         if not isinstance(steps, Run):
-            raise TypeError("rosters: required beside a table of steps; hint: pass the run, or run.rosters")
+            raise TypeError(
+                "rosters: required when a table of steps is given; hint: pass the run, or run.rosters"
+            )
         rosters = steps.rosters
     steps = require_table(
         steps, "steps", ("option", "replication", "day", "date", "staff_group", "started_min", "ended_min")
@@ -348,7 +352,9 @@ def utilisation_by_hour(
     options = list_unique_names(steps)
     missing = [option for option in options if option not in rosters["option"].unique()]
     if missing:
-        raise ValueError(f"rosters: every option of the steps is required, not found {', '.join(missing)}")
+        raise ValueError(
+            f"rosters: every option in the steps needs a roster, but there is none for {', '.join(missing)}"
+        )
     groups = list_unique_names(rosters, "staff_group")
     first = int(rosters.select(pl.col("from_min").min() // _HOUR_MIN).item())
     last = int(rosters.select((pl.col("until_min").max() / _HOUR_MIN).ceil()).item())
@@ -364,7 +370,7 @@ def utilisation_by_hour(
             )
             draw_heat_map(axes, shares * 100, names, heads, vmax=100.0, number_format="{:.0f}")
             axes.axvline(len(heads) - 1.5, color=TEXT_COLOUR, linewidth=1.2)
-        grid[-1].set_xlabel("hour from, and the whole day; % of rostered time")
+        grid[-1].set_xlabel("starting hour; % of rostered time")
     return figure
 
 
@@ -427,10 +433,10 @@ def plot_backtest(verdict: Verdict) -> Figure:
     """
     test = verdict.test
     unit = _(verdict.wait_unit)
-    title = _("waiting in a line") if test.of_displays else _("mean wait, {}").format(unit)
+    title = _("people in the queue") if test.of_displays else _("mean wait, {}").format(unit)
     measures = [(WAIT_S, title, 1 / 60 if verdict.wait_unit == "min" else 1.0)]
     if test.gives_up:
-        measures.append((GAVE_UP, _("gave up, %"), 100.0))
+        measures.append((GAVE_UP, _("abandoned, %"), 100.0))
     by_hour, by_need = ([sums.sum(axis=axis) for sums in (test.observed, test.simulated)] for axis in (3, 2))
     many_needs = len(test.needs) > 1
     with open_figure(translate_lazy(verdict.sentence), 2.3 * len(measures)) as figure:
@@ -456,7 +462,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
             for axes in row:
                 axes.tick_params(labelsize=9)
         handles = [*grid[0][0].containers[:1], *grid[0][0].lines[-2:-1], dashes]
-        labels = [_("happened, 95% interval over days"), _("simulated"), _("stationary Erlang A")]
+        labels = [_("observed, 95% confidence interval"), _("simulated"), _("stationary Erlang A")]
         add_legend_below(figure, handles, labels)
     return figure
 
@@ -470,10 +476,10 @@ def plot_case_backtest(verdict: CaseVerdict) -> Figure:
         axes = figure.subplots(squeeze=False)[0][0]
         shown = _draw_backtest_panel(axes, 1, 1.0, observed, simulated, line="none")
         axes.set_xticks(shown, [wrap_label(test.activities[row], 14, lines=3) for row in shown])
-        axes.set(ylim=(0, None), ylabel=_("times a case"))
+        axes.set(ylim=(0, None), ylabel=_("times per case"))
         axes.tick_params(labelsize=9)
         handles = [*axes.containers[:1], *axes.lines[-1:]]
-        add_legend_below(figure, handles, [_("happened, 95% interval over days"), _("simulated")])
+        add_legend_below(figure, handles, [_("observed, 95% confidence interval"), _("simulated")])
     return figure
 
 

@@ -113,7 +113,7 @@ class ExportedLog:
 
     @property
     def name(self) -> str:
-        """The log's title, made up of the scenario, option and replication."""
+        """The log's title, which names the scenario, option and replication."""
         return f"{self.run.scenario.name}: {self.option.name}, replication {self.replication + 1}"
 
     def iter_steps(self) -> Iterator[ExportedStep]:
@@ -219,9 +219,9 @@ def scan_steps(run: Run) -> pl.LazyFrame:
         If the run did not save its steps.
     """
     if not run.has_steps:
-        problem = "an export of steps needs a run that kept them"
+        problem = "this run did not save its steps, which the export needs"
         hint = (
-            "journeysim run SCENARIO --steps keeps them; choose another --out than for the run without them"
+            "save them with journeysim run SCENARIO --steps, using a different --out folder from this run's"
         )
         raise InputError.at(_get_run_location(run), problem, "", hint)
     if run.folder is None:

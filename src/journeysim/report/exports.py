@@ -133,7 +133,7 @@ def export(
         return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
-        problem = lazy_format("the format {} holds a single variant", to)
+        problem = lazy_format("the {} format can hold only one variant", to)
         raise InputError.at("--format", problem, "", lazy_format("export one variant, such as {}", first))
     if to == "mermaid":
         text = format_mermaid_journey(run, find_option(run, option))
@@ -169,9 +169,11 @@ def check_export_options(to: str, **values: object) -> None:
 
 
 def _make_unused_option_problem(to: str, name: str, value: object) -> Problem:
-    hint = lazy_format("leave it out; formats that use it: {}", ", ".join(_FORMATS_BY_PARAMETER[name]))
+    hint = lazy_format("remove this flag; it applies only to: {}", ", ".join(_FORMATS_BY_PARAMETER[name]))
     text = "" if value is True else str(value)
-    return Problem("", 0, 0, f"--{name}", lazy_format("the format {} does not use it", to), text, hint)
+    return Problem(
+        "", 0, 0, f"--{name}", lazy_format("this flag does not apply to the {} format", to), text, hint
+    )
 
 
 def _write_atomically(file: Path, write: Callable[[Path], object]) -> Path:
@@ -185,7 +187,7 @@ def _choose_export_path(run: Run | VariantComparison, to: str, path: str | Path 
     if path is not None:
         return Path(path)
     if run.folder is None:
-        raise JourneySimError("path: a file is required for a run that is not kept in a folder")
+        raise JourneySimError("path: required for a run that is not saved in a folder")
     stem = table if to in ("csv", "parquet") else "journey" if to == "mermaid" else "log"
     return run.folder / EXPORTS_FOLDER / f"{stem}{FORMATS[to]}"
 
@@ -248,7 +250,7 @@ def _select_export_table(run: Run, name: str, option: str | None, replication: i
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
     if option is not None:
-        problem, hint = "only the roster is that of one option", "leave it out, or add --table roster"
+        problem, hint = "this flag applies only to the roster table", "remove the flag, or add --table roster"
         raise InputError.at("--option", problem, option, hint)
     if name in (STEPS_TABLE, "visits"):
         steps = scan_steps(run)
@@ -585,7 +587,7 @@ def _format_mermaid_stages(journey: Journey, result: OptionResult) -> Iterator[s
         for name in names:
             score = result.estimates.get(MetricKey("touchpoint", name, "score_mean"))
             if score is None or math.isnan(score.mean):
-                yield f"      %% nobody scored {_escape_mermaid(name)}"
+                yield f"      %% no score for {_escape_mermaid(name)}"
                 continue
             groups = journey.groups_serving(journey.lines_of(journey.touchpoints[name]))
             staff = ", ".join(_escape_mermaid(group) for group in groups)

@@ -73,14 +73,16 @@ def told_by_month(
     with use_language(language):
         labels = {"told_good": _("good"), "told_bad": _("bad")}
         parts = {label: people.filter(pl.col("metric") == metric) for metric, label in labels.items()}
-        return _plot_monthly_panels(people, parts, 2, 2.9, _(title), _("people told a month"), ax, lowest=0.0)
+        return _plot_monthly_panels(
+            people, parts, 2, 2.9, _(title), _("people told per month"), ax, lowest=0.0
+        )
 
 
 def customers_by_rung(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = gettext_noop("Customers by rung of loyalty"),
+    title: str = gettext_noop("Customers by loyalty tier"),
     language: Language | None = None,
 ) -> Figure:
     """Plot the number of customers in each loyalty tier at the end of each month, for each option.
@@ -206,7 +208,7 @@ def bank_flows(
     summary: Run | pl.DataFrame,
     *,
     ax: AxesLike | None = None,
-    title: str = "From bank to bank over the horizon",
+    title: str = "Switching between banks over the horizon",
 ) -> Figure:
     """Plot a matrix of the people who switched between banks over the horizon, for each option.
 
@@ -229,7 +231,10 @@ def bank_flows(
         If there are no flows, because the scenario has no market or the run predates the recording of flows.
     """
     flows = select_estimates(
-        summary, "flow", ("went",), missing_reason="the scenario has no market, or an older run"
+        summary,
+        "flow",
+        ("went",),
+        missing_reason="the scenario has no market, or the run is from an older version",
     )
     moves = select_estimates(summary, "bank", ("gained", "lost"), missing_reason="the scenario has no market")
     options = list_unique_names(flows)

@@ -106,13 +106,14 @@ def option_differences(
     differences = require_table(differences, "differences", needed)
     overall = differences.filter((pl.col("scope") == "all") & (pl.col("month") == 0))
     if overall.is_empty():
-        raise ValueError("differences: at least two options are required, found one alone")
+        raise ValueError("differences: at least two options are required, found only one")
     known = overall["metric"].unique().to_list()
     missing = [metric for metric in metrics or () if metric not in known]
     shown = [metric for metric in metrics or _DEFAULT_METRICS if metric in known]
     if missing or not shown:
         reasons = "".join(
-            f"; {metric}: {explain_missing(metric, overall, 'the run lacks it')}" for metric in missing
+            f"; {metric}: {explain_missing(metric, overall, 'the run does not have it')}"
+            for metric in missing
         )
         raise ValueError(f"differences: metrics {', '.join(metrics or _DEFAULT_METRICS)} are required, "
                          f"{', '.join(missing) or 'none'} not found{reasons}")  # fmt: skip
@@ -147,7 +148,7 @@ def option_differences(
             axes.xaxis.set_major_locator(MaxNLocator(nbins=3, min_n_ticks=2))
             label_rows(axes, names)
         handles = [Line2D([], [], **_make_dot_style(face)) for face in (COLOURS[0], "white")]
-        add_legend_below(figure, handles, [_("real: p < .05 by Holm's adjustment"), _("may be chance")])
+        add_legend_below(figure, handles, [_("clear difference (Holm, p < 0.05)"), _("no clear difference")])
     return figure
 
 
@@ -184,13 +185,13 @@ def retention_against_staffing(
     """
     currency = choose_currency(summary, currency)
     summary = require_table(summary, "summary", ("scope", "metric", "month"))
-    reason = explain_missing(metric, summary, "the scenario has no market, or nothing was seen")
+    reason = explain_missing(metric, summary, "the scenario has no market, or the metric was never observed")
     retention = select_estimates(summary, "all", (metric,), missing_reason=reason)
     costs = select_estimates(
         summary, "all", (cost,), missing_reason=explain_missing(cost, summary, _NO_MARKET)
     )
     if not _find_max_abs(costs, "mean") > 0.0:
-        raise ValueError(f"summary: {cost} above 0 is required, found 0; hint: staff.GROUP.cost_per_hour")
+        raise ValueError(f"summary: {cost} above 0 is required, found 0; hint: set staff.GROUP.cost_per_hour")
     both = costs.join(retention, on="option", suffix="_held", maintain_order="left")
     options = list_unique_names(both)
     x_axis = build_metric_label(cost, currency, _find_max_abs(costs, "mean"))
@@ -252,12 +253,12 @@ def tornado(
         currency, language = choose_currency(table.run, currency), language or table.language
         metric, table = metric or table.metric, table.table
     if metric is None or not hasattr(table, "columns"):
-        raise TypeError("tornado: the result of search.sensitivity, or its table and a metric, is required")
+        raise TypeError("tornado: pass the result of search.sensitivity, or its table and a metric name")
     with use_language(language):
         table = require_table(table, "table", ("parameter", "end", "value", "difference", "low", "high"))
         unknown = [end for end in table["end"].unique().to_list() if end not in ("low", "high")]
         if unknown:
-            raise ValueError(f"table: end low or high is required, found {unknown[0]!r}")
+            raise ValueError(f"table: the column end must be low or high, found {unknown[0]!r}")
         effects = table.with_columns(pl.col("difference", "low", "high").fill_nan(None)).drop_nulls(
             "difference"
         )
@@ -271,7 +272,7 @@ def tornado(
         )
         parameters = [str(name) for name in ranked["parameter"]]
         display = build_metric_label(metric, currency, _find_max_abs(effects, "difference"))
-        heading = title or _("What changes {metric} most").format(metric=display.label)
+        heading = title or _("What affects {metric} most").format(metric=display.label)
         with open_figure(heading, 0.8 + 0.34 * len(parameters), ax) as figure:
             (axes,) = create_panels(figure, 1)
             for end, style in _RANGE_END_STYLES.items():
@@ -292,7 +293,7 @@ def tornado(
             axes.axvline(0, color=TEXT_COLOUR, linewidth=0.8)
             label_rows(axes, [wrap_label(name, 32) for name in parameters])
             axes.margins(x=0.18)
-            axes.set_xlabel(_("change of {metric}").format(metric=display.format_for_difference()))
+            axes.set_xlabel(_("change in {metric}").format(metric=display.format_for_difference()))
             handles = [
                 Patch(edgecolor=TEXT_COLOUR, linewidth=0.6, **style) for style in _RANGE_END_STYLES.values()
             ]
@@ -384,7 +385,7 @@ def is_yearly_money(metric: str) -> bool:
     return metric in METRICS and METRICS[metric].unit == "money"
 
 
-DOT_NOTE = gettext_noop("Each dot is one simulation, filled where the change is better than the baseline")
+DOT_NOTE = gettext_noop("Each dot is one simulation; filled dots are better than the baseline")
 """Caption that explains the dot plots of gains."""
 
 _ROW_IN, _DOTS_IN, _PLOT_IN = 0.52, 0.42, 3.9

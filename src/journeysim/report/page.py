@@ -192,7 +192,7 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
             comparison.difference.difference for comparison in comparisons.values()
         ):
             subject = METRICS[metric].phrases[get_language()]
-            sentence = _("{metric}, of {n} options: {counts}.")
+            sentence = _("{metric}, across {n} options: {counts}.")
             counts = _format_effect_counts(comparisons, run.scenario.baseline)
             sentences.append(
                 sentence.format(
@@ -218,7 +218,7 @@ def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> 
         if names
     ]
     if unclear := len(comparisons) - len(lower) - len(higher):
-        parts.append(_("not clearly different from {baseline} in {n}").format(baseline=baseline, n=unclear))
+        parts.append(_("no clear difference from {baseline} in {n}").format(baseline=baseline, n=unclear))
     return _(", ").join(parts)
 
 
@@ -227,15 +227,15 @@ def _collect_run_metadata(run: Run) -> dict[str, str]:
     header = get_run_header(run)
     facts = {
         _("run"): header.id[:16],
-        _("seed"): str(run.scenario.seed),
+        _("random seed"): str(run.scenario.seed),
         _("replications"): str(run.options[0].replications),
         _("engine"): header.engine,
-        _("numbers"): _("RESULTS {n}: versions with another number give other results").format(
-            n=header.results
-        ),
+        _("results version"): _(
+            "RESULTS {n} (releases with a different number give different results)"
+        ).format(n=header.results),
         _("versions"): ", ".join(f"{name} {version}" for name, version in header.versions.items()),
     }
-    return facts if run.folder is None else {**facts, _("kept in"): run.folder.resolve().name}
+    return facts if run.folder is None else {**facts, _("saved in"): run.folder.resolve().name}
 
 
 _MIN_EFFECTS_FOR_TABLE = 2
@@ -280,6 +280,6 @@ def _build_effects_table(effects: Sequence[EffectSummary]) -> ChangesTable:
         )
         for effect in effects
     ]
-    title = _("What each change did: customers served in time, of 100")
-    head = (_("Change"), _("promised"), _("came true"), _("likely range"), "")
+    title = _("Effect of each change on the service level, in percentage points")
+    head = (_("Change"), _("predicted"), _("observed"), _("likely range"), "")
     return ChangesTable(title, head, tuple(rows), x(0.0), (), width, height)

@@ -91,8 +91,8 @@ def render_journey_image(run: Run) -> ReportImage | None:
     sheets = render_sheets(replace(content, title="", description="", caption="", notes=()))
     source, *further = _encode_figures(sheets, _MAX_DRAWING_BYTES)
     caption = _(
-        "{option}: the map as planned (hollow) and as simulated (solid). The emotion curve is the mean "
-        "score of what customers go through, with its 95% interval."
+        "{option}: values expected from the map (outlined bars) and simulated values (solid bars). The "
+        "emotion curve shows the mean customer experience score with its 95% confidence interval."
     ).format(option=option.name)
     width, height = sheets[0].get_size_inches()
     return ReportImage(
@@ -119,8 +119,8 @@ def _iter_report_figures(run: Run) -> Iterator[ReportImage]:
             lambda: waits_by_hour(steps),
             lambda: _describe_waits(steps),
             _(
-                "How long customers wait who join a queue in each hour, over all queues. Where the 90th "
-                "percentile lies far above the mean, a few wait very long."
+                "Waiting times by the hour in which customers join a queue, across all queues. A 90th "
+                "percentile far above the mean shows that a few customers wait a very long time."
             ),
             others,
         )
@@ -128,14 +128,14 @@ def _iter_report_figures(run: Run) -> Iterator[ReportImage]:
         yield from _try_render(
             lambda: emotion_curve(summary, run.scenario.baseline_option.journey),
             lambda: _describe_emotion_curve(lines),
-            _("Mean score of what customers go through at each touchpoint, from −1 to 1."),
+            _("Mean customer experience score at each touchpoint, from −1 to 1."),
             others,
         )
     if in_market:
         yield from _try_render(
             lambda: told_by_month(summary),
             lambda: _describe_word_of_mouth(lines),
-            _("How many people hear of good and bad visits, month by month."),
+            _("Number of people told about good and bad visits each month."),
             others,
         )
         yield from _try_render(
@@ -143,15 +143,15 @@ def _iter_report_figures(run: Run) -> Iterator[ReportImage]:
             lambda: _describe_metric_by_scope(
                 _("Customers lost over the horizon, by reason"), lines, "reason", "lost"
             ),
-            _("Why customers leave, over the whole horizon."),
+            _("Reasons for churn over the whole horizon."),
             others,
         )
         yield from _try_render(
             lambda: customers_by_rung(summary),
             lambda: _describe_metric_by_scope(
-                _("Customers at the end, by rung of loyalty"), lines, "rung", "customers_end"
+                _("Customers at the end, by loyalty tier"), lines, "rung", "customers_end"
             ),
-            _("Customers on each rung of loyalty at the end of each month."),
+            _("Customers in each loyalty tier at the end of each month."),
             others,
         )
 
@@ -184,8 +184,8 @@ def _render_differences(run: Run) -> ReportImage:
         title=_("Difference from {baseline}").format(baseline=baseline),
     )
     caption = _(
-        "Each dot is an option's difference from {baseline}, each line its 95% interval. A filled dot is a "
-        "real difference, a hollow one may be chance."
+        "Each dot is an option's difference from {baseline}, and each line is its 95% confidence interval. "
+        "A filled dot marks a clear difference; a hollow dot could be due to random variation."
     ).format(baseline=baseline)
     text = _describe_differences(others, metrics, baseline, currency, amount)
     return ReportImage(
@@ -282,7 +282,7 @@ def _describe_differences(
         display = build_metric_label(metric, currency, amount)
         texts = [
             f"{option.name} {_format_difference(versus.difference, display.factor)}"
-            f"{_(', real') if versus.real else ''}"
+            f"{_(', clear difference') if versus.real else ''}"
             for option in others[:_MAX_DESCRIBED_OPTIONS]
             if (versus := option.versus_baseline.get(metric)) is not None
             and not math.isnan(versus.difference.difference)
@@ -293,7 +293,7 @@ def _describe_differences(
                     subject=display.format_for_difference(), text=_("; ").join(texts)
                 )
             )
-    title = _("Differences from {baseline} with 95% intervals").format(baseline=baseline)
+    title = _("Differences from {baseline} with 95% confidence intervals").format(baseline=baseline)
     return _(". ").join([title, *parts]) + _(".") + _describe_remaining_options(others)
 
 
@@ -315,15 +315,15 @@ def _describe_waits(steps: pl.DataFrame) -> str:
         if hours:
             low, high = min(hours, key=hours.__getitem__), max(hours, key=hours.__getitem__)
             texts[option] = _(
-                "the mean wait is shortest from {quiet}, {shortest} min, and longest from {busy}, {longest} "
-                "min"
+                "the mean wait is shortest in the hour from {quiet} ({shortest} min) and longest in the "
+                "hour from {busy} ({longest} min)"
             ).format(
                 quiet=format_time(low),
                 shortest=f"{hours[low]:.1f}",
                 busy=format_time(high),
                 longest=f"{hours[high]:.1f}",
             )
-    return _join_option_texts(_("Waits by hour of joining"), texts)
+    return _join_option_texts(_("Waits by hour of joining the queue"), texts)
 
 
 def _describe_emotion_curve(options: Sequence[OptionResult]) -> str:
@@ -365,10 +365,10 @@ def _describe_word_of_mouth(options: Sequence[OptionResult]) -> str:
         months = option.by_month()
         good, bad = months.get("told_good", []), months.get("told_bad", [])
         if good and bad:
-            texts[option.name] = _("of good visits {good}; of bad visits {bad}").format(
+            texts[option.name] = _("good visits {good}; bad visits {bad}").format(
                 good=_format_first_and_last_month(good), bad=_format_first_and_last_month(bad)
             )
-    return _join_option_texts(_("People told of visits, a month"), texts)
+    return _join_option_texts(_("People told about visits per month"), texts)
 
 
 def _describe_metric_by_scope(title: str, options: Sequence[OptionResult], scope: str, metric: str) -> str:

@@ -74,12 +74,12 @@ def _get_wait_change_min(option: OptionResult) -> float:
 
 
 LISTED_OPTIONS_NOTE = gettext_noop(
-    "This lists {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
-    "in the run's folder have all options."
+    "Only {baseline} and the {n} of {others} options that change the wait most are listed. The tables in "
+    "the run's folder include all options."
 )
 SHOWN_OPTIONS_NOTE = gettext_noop(
-    "This shows {baseline} and those {n} of {others} options whose waits differ most from it. The tables "
-    "have all options."
+    "Only {baseline} and the {n} of {others} options that change the wait most are shown. The tables "
+    "include all options."
 )
 
 
@@ -158,7 +158,7 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
             (parameter.path, parameter.text, _(parameter.meaning), format_source(parameter.source))
             for parameter in parameters
         )
-        head = (_("constant"), _("value"), _("meaning"), _("where the value comes from"))
+        head = (_("parameter"), _("value"), _("meaning"), _("source"))
         return DataTable(caption, head, rows, words=True)
 
     set_by_scenario = [
@@ -167,9 +167,9 @@ def build_assumptions_section(run: Run) -> AssumptionsSection:
     return AssumptionsSection(
         _(assumptions.name),
         _(assumptions.description),
-        DataTable(_("Constants of behaviour by kind of source"), (_("source"), _("constants")), kinds),
-        table(_("Constants that this scenario has set"), set_by_scenario) if set_by_scenario else None,
-        table(_("Every constant of behaviour that this run uses"), used),
+        DataTable(_("Behaviour parameters by type of source"), (_("source"), _("parameters")), kinds),
+        table(_("Parameters set by this scenario"), set_by_scenario) if set_by_scenario else None,
+        table(_("All behaviour parameters used in this run"), used),
         _tabulate_sampled_parameters(run.scenario) if run.worlds.height else None,
         (counts[SourceKind.ASSUMPTION] + counts[SourceKind.NONE]) / len(used),
     )
@@ -180,17 +180,17 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
     rows = tuple(
         (
             number.path,
-            _("entered")
+            _("set by the scenario")
             if number.entered
             else _("{low} to {high}").format(low=f"{number.low:g}", high=f"{number.high:g}"),
             _(number.source),
         )
         for number in list_sampled_parameters(scenario)
     )
-    head = (_("number"), _("range"), _("where the range comes from"))
+    head = (_("parameter"), _("range"), _("source of the range"))
     caption = _(
-        "What each replication draws. Those that begin with map are factors by which its numbers are "
-        "multiplied"
+        'Assumptions sampled in each simulation. Entries that start with "map" are multipliers of the '
+        "map's values"
     )
     return DataTable(caption, head, rows, words=True)
 
@@ -207,15 +207,15 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
     ]
     columns = {
         _("option"): labels,
-        _("what it means"): [" ".join(option.description.split()) for option in chosen],
-        _("what it changes"): [
+        _("description"): [" ".join(option.description.split()) for option in chosen],
+        _("changes"): [
             "\n".join(_describe_option_changes(option, option_documents.get(option.name) or {}))
             for option in chosen
         ],
     }
     non_empty = {heading: cells for heading, cells in columns.items() if any(cells)}
     rows = tuple(zip(*non_empty.values(), strict=True))
-    return DataTable(_("Options, what they mean and what they change"), tuple(non_empty), rows, words=True)
+    return DataTable(_("Options and their changes"), tuple(non_empty), rows, words=True)
 
 
 def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> list[str]:
@@ -227,14 +227,14 @@ def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> lis
         *(f"{path}: {format_inline_value(value)}" for path, value in (document.get("set") or {}).items()),
         *(_("{path}: removed").format(path=path) for path in document.get("remove") or ()),
         _("only {days}").format(days=_format_period(period)) if period else "",
-        _("half of the training is forgotten after {n} months").format(n=f"{months:g}") if months else "",
+        _("the effect of training halves every {n} months").format(n=f"{months:g}") if months else "",
         f"{newcomers} {_format_period(document.get('new_customers_come') or {})}"
         if option.new_customers
         else "",
         _("costs {amount} a year").format(amount=amount(option.cost_per_year))
         if option.cost_per_year
         else "",
-        _("costs {amount} once").format(amount=amount(option.cost_once)) if option.cost_once else "",
+        _("one-off cost of {amount}").format(amount=amount(option.cost_once)) if option.cost_once else "",
     ]
     return [line.rstrip() for line in lines if line] or [_("nothing")]
 
@@ -265,11 +265,11 @@ def collect_report_caveats(
     """
     remarks = {
         _("The model"): [*_describe_model_limits(run, assumed_fraction)],
-        _("Chance"): [*_describe_sampling_error(run)],
-        _("Several options at once"): [*_describe_multiple_comparisons(run, columns)],
+        _("Random variation"): [*_describe_sampling_error(run)],
+        _("Comparing several options"): [*_describe_multiple_comparisons(run, columns)],
         _("The horizon"): [*_describe_horizon_limits(run)],
-        _("Compared with records"): [*_describe_log_agreement(run)],
-        _("What looks doubtful in the input"): [*_describe_input_warnings(run.scenario.warnings)],
+        _("Comparison with the records"): [*_describe_log_agreement(run)],
+        _("Warnings about the input"): [*_describe_input_warnings(run.scenario.warnings)],
         _("About this run"): [_to_sentence(translate_lazy(note)) for note in run.notes],
     }
     return {subject: sentences for subject, sentences in remarks.items() if sentences}
@@ -279,25 +279,25 @@ def _describe_model_limits(run: Run, assumed_fraction: float) -> Iterator[str]:
     option = run.scenario.baseline_option
     if option.market is not None:
         yield _(
-            "No public data show whether a customer who waited long later left the bank. So what happens "
-            "in the branch, above all how long people wait, is more certain than who stays."
+            "No public data link a customer's waiting time to whether they later left the bank. Results for "
+            "the branch, especially waiting times, are therefore more certain than results for retention."
         )
         yield _to_sentence(describe_behaviour(run.scenario))
     else:
         yield _(
-            "The run has no market: nobody leaves the bank or tells others about it, and however today "
-            "goes, just as many customers come tomorrow."
+            "This run has no market, so it does not model churn or word of mouth. Service on one day does "
+            "not affect how many customers come on later days."
         )
-    yield _("Of the constants of behaviour that it uses, {share} are assumptions.").format(
+    yield _("{share} of the behaviour parameters used are assumed rather than measured.").format(
         share=f"{assumed_fraction:.0%}"
     )
     if option.journey.arrivals.recorded is not None:
-        yield _("Who comes, and when, is read from a log, so the run says nothing about other days.")
+        yield _("Arrivals are replayed from a log, so the results apply only to the recorded days.")
     if run.has_own_rules:
-        yield _("An analyst's own rules replace some of the map's.")
+        yield _("Custom rules replace some of the map's rules.")
     yield _(
-        "The people of a staff group are all alike in the model, and customers know nothing of the "
-        "queue before they come."
+        "The model treats all members of a staff group as identical, and customers do not know the queue "
+        "length before they arrive."
     )
 
 
@@ -305,10 +305,10 @@ def _describe_sampling_error(run: Run) -> Iterator[str]:
     count = run.options[0].replications
     if run.recorded_days:
         yield _(
-            "Every number is a mean over the {n} recorded days. Intervals come from how these days differ: "
-            "about 9 of 10 contain the mean of many more such days, and fewer where a few bad days decide "
-            "the result. More days make them narrower, but more replications do not. They do not say "
-            "whether the model is right."
+            "Each result is a mean over the {n} recorded days, and the confidence intervals reflect the "
+            "variation between those days. About 90% of the intervals contain the long-run mean for similar "
+            "days, or fewer if a few bad days dominate the result. More days narrow the intervals, but more "
+            "simulations do not. The intervals do not show whether the model itself is right."
         ).format(n=run.recorded_days)
         yield from map(_to_sentence, run.stop.lines() if run.stop is not None else ())
         return
@@ -316,25 +316,25 @@ def _describe_sampling_error(run: Run) -> Iterator[str]:
         yield _to_sentence(warn_few_replications(count))
         return
     yield _(
-        "Every number is a mean over {n} replications. If the whole study were repeated many times with "
-        "other luck, about 95 of 100 intervals would contain the model's long-run mean. They do not say "
-        "whether the model is right."
+        "Each result is a mean over {n} simulations. If the study were repeated many times with different "
+        "random seeds, about 95% of the confidence intervals would contain the model's long-run mean. The "
+        "intervals do not show whether the model itself is right."
     ).format(n=count)
     wait = run.baseline.metrics.get(WAIT.metric)
     if wait is not None and wait.half_width > 0 and wait.mean > 0:
         yield _(
-            "The mean wait of {option} is known to within ±{share} of its value. Four times as many "
-            "replications halve an interval."
+            "The mean wait for {option} is estimated to within ±{share}. Halving the width of an interval "
+            "takes 4 times as many simulations."
         ).format(option=run.scenario.baseline, share=f"{wait.half_width / wait.mean:.1%}")
     if warning := warn_few_replications(count):
         yield _to_sentence(warning)
     elif count < _FEW_REPLICATIONS_THRESHOLD:
         yield _(
-            "{n} replications are few: with another seed, the intervals could look quite different. Before "
-            "you spend money on this answer, ask for 30 or more."
+            "With only {n} simulations, a different random seed could give quite different intervals. Run "
+            "at least 30 before committing money to this answer."
         ).format(n=count)
     if run.asked > count:
-        yield _("You asked for {asked} replications; the time was enough for {n}.").format(
+        yield _("You requested {asked} simulations, but there was only time for {n}.").format(
             asked=run.asked, n=count
         )
     for line in run.stop.lines() if run.stop is not None else ():
@@ -354,13 +354,14 @@ def _describe_multiple_comparisons(run: Run, columns: Sequence[MetricColumn]) ->
     ]
     significant = sum(comparison.real for comparison in comparisons)
     yield _(
-        "Of {n} differences from {baseline} in the table, {real} are real. The others are chance or nothing "
-        "at all, as far as this run can tell; their intervals say how large they could be."
+        "Of the {n} differences from {baseline} in the table, {real} are clear. This run cannot distinguish "
+        "the others from random variation; their confidence intervals show how large they could be."
     ).format(n=len(comparisons), baseline=run.scenario.baseline, real=significant)
     if len(others) > 1:
         yield _(
-            "A difference counts as real after Holm's adjustment over {n} options, each metric by itself. "
-            "Intervals are not adjusted: about one in twenty misses the true value."
+            "A difference counts as clear if it is statistically significant after Holm's adjustment for "
+            "{n} options, applied to each metric separately. The confidence intervals are not adjusted, so "
+            "about 1 in 20 misses the true value."
         ).format(n=len(others))
 
 
@@ -369,19 +370,19 @@ def _describe_horizon_limits(run: Run) -> Iterator[str]:
     if market is None:
         return
     if len(run.options) > 1:
-        unknown = _("This run cannot tell how much of the final effect shows after {n} months")
+        unknown = _("This run cannot estimate how much of the long-term effect appears within {n} months")
         text = describe_horizon(list_permanent_options(run), market.months) or unknown.format(n=market.months)
         yield _to_sentence(text)
         yield _(
-            "Almost all of the effect on satisfaction shows within a year, but the effect on who stays has "
-            "only begun by then. The worth over three years assumes that losses and gains go on as in the "
-            "last year."
+            "Almost all of the effect on satisfaction appears within a year, but the effect on retention "
+            "takes much longer. The 3-year NPV assumes that customers continue to be lost and gained as in "
+            "the final year."
         )
     if text := describe_annualisation(market.months):
         yield _to_sentence(text)
     temporary = [option.name for option in run.scenario.options if option.passes]
     if temporary:
-        yield _("These changes last only for some days, so they have no final effect: {options}.").format(
+        yield _("These changes are temporary, so they have no long-term effect: {options}.").format(
             options=format_name_preview(temporary)
         )
 
@@ -392,18 +393,18 @@ def _describe_log_agreement(run: Run) -> Iterator[str]:
     for metric, label, factor in (
         ("wait_mean_min", _("Mean wait, min"), 1.0),
         ("waited_fraction", _("Share who waited"), 100.0),
-        ("reneged_fraction", _("Share who gave up"), 100.0),
+        ("reneged_fraction", _("Abandonment rate"), 100.0),
     ):
         observed = run.observed.metrics.get(metric, math.nan)
         simulated = run.baseline.metrics.get(metric)
         if simulated is None or math.isnan(observed) or math.isnan(simulated.mean):
             continue
         verdict = {
-            True: _("that may be chance"),
-            False: _("that is more than chance"),
-            None: _("there is no interval with which to compare the log"),
+            True: _("there is no clear difference"),
+            False: _("this is a clear difference"),
+            None: _("there is no confidence interval for the comparison"),
         }[run.agrees_with_log(metric)]
-        yield _("{metric}: the log says {observed}, the simulation {simulated}; {verdict}.").format(
+        yield _("{metric}: {observed} in the log and {simulated} in the simulation; {verdict}.").format(
             metric=label,
             observed=f"{observed * factor:,.2f}{'%' if factor == 100 else ''}",
             simulated=format_with_interval(simulated, factor),
@@ -425,7 +426,7 @@ def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
             text += _(" ({n} times, in different options)").format(n=len(repeated))
         yield _to_sentence(text)
     if (more := len(by_problem) - _MAX_WARNINGS) > 0:
-        yield _("And {n} more, which `journeysim check` lists.").format(n=more)
+        yield _("There are {n} more warnings; run `journeysim check` to list them.").format(n=more)
 
 
 def _to_sentence(text: str) -> str:

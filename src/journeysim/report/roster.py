@@ -127,7 +127,7 @@ def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
     week = _find_typical_duties(chosen[0])
     if week == _find_typical_duties(scenario.baseline_option):
         return None
-    title = _("Who works when: {option}").format(option=chosen[0].name)
+    title = _("Roster: {option}").format(option=chosen[0].name)
     if chosen[0].journey.people:
         return _build_named_roster(title, build_roster_week(chosen[0].journey, chosen[0].days[0].date))
     rows = [
@@ -137,7 +137,7 @@ def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
     days = tuple(
         format_days_heading(key)
         if all(map(is_weekday_term, key.split(", ")))
-        else _("{day}: in addition").format(day=format_days_heading(key))
+        else _("{day}: additional staff").format(day=format_days_heading(key))
         for key in week
     )
     return WallRoster(title, days, tuple(row for row in rows if any(row[1])))
@@ -390,7 +390,7 @@ def _limit_notes(notes: Sequence[str]) -> list[str]:
     more = len(notes) - fits
     return [
         *notes[:fits],
-        *([_("{n} more: see the answer of journeysim staff.").format(n=more)] if more else []),
+        *([_("{n} more notes: see the output of journeysim staff.").format(n=more)] if more else []),
     ]
 
 
@@ -400,7 +400,7 @@ def _mark_changes(now: RosterCell, before: RosterCell) -> RosterCell:
     A different lunch time does not count as a change.
     """
     if now.kind == "leave" != before.kind:
-        return replace(now, note=_("ill"))
+        return replace(now, note=_("off sick"))
     return replace(now, is_new=(now.hours, now.other_group) != (before.hours, before.other_group))
 
 

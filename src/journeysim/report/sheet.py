@@ -155,20 +155,22 @@ def describe_missing_fonts(text: str) -> str:
     letters = "".join(missing[:8])
     if any(unicodedata.east_asian_width(letter) in "WF" for letter in missing):
         return lazy_format(
-            "no installed font has {}, so boxes are drawn instead: install Noto Sans CJK (Debian and "
-            "Ubuntu have fonts-noto-cjk, others noto-sans-cjk)",
+            "no installed font has the characters {}, so they appear as boxes: install Noto Sans CJK "
+            "(fonts-noto-cjk on Debian and Ubuntu, noto-sans-cjk elsewhere)",
             letters,
         )
     script = unicodedata.name(missing[0], "").partition(" ")[0].title()
     if f"Noto Sans {script}" in _FONTS:
         return lazy_format(
-            "no installed font has {}, so boxes are drawn instead: install Noto Sans {} (Debian and Ubuntu "
-            "have fonts-noto-core)",
+            "no installed font has the characters {}, so they appear as boxes: install Noto Sans {} "
+            "(fonts-noto-core on Debian and Ubuntu)",
             letters,
             script,
         )
     return lazy_format(
-        "none of the fonts used ({}) has {}, so boxes are drawn instead", ", ".join(families), letters
+        "none of the fonts used ({}) has the characters {}, so they appear as boxes",
+        ", ".join(families),
+        letters,
     )
 
 
@@ -184,7 +186,8 @@ def get_image_format(path: Path) -> str:
     if kind not in _REPRODUCIBLE_METADATA:
         hint = lazy_format("for example {}.svg", path.stem or "picture")
         problem = lazy_format(
-            "a name that ends in {} is required", ", ".join(f".{ending}" for ending in _REPRODUCIBLE_METADATA)
+            "the file name must end in one of {}",
+            ", ".join(f".{ending}" for ending in _REPRODUCIBLE_METADATA),
         )
         raise InputError.at(str(path), problem, path.suffix, hint)
     return kind
@@ -412,7 +415,7 @@ def check_single_branch(steps: pl.DataFrame) -> None:
     """Raise ValueError if the steps come from several branches, whose queue and staff names would clash."""
     if "branch" in steps.columns and steps["branch"].n_unique() > 1:
         names = ", ".join(str(name) for name in steps["branch"].unique(maintain_order=True))
-        raise ValueError(f"steps: those of one branch are required, found {names}; hint: filter by branch")
+        raise ValueError(f"steps: a single branch is required, found {names}; hint: filter by branch")
 
 
 def list_unique_names(table: pl.DataFrame, column: str = "option") -> list[str]:
@@ -447,7 +450,7 @@ def select_estimates(
         & pl.col("mean").is_not_null()
     )
     if estimates.is_empty():
-        raise ValueError(f"summary: {', '.join(metrics)} of {scope} required, none found: {missing_reason}")
+        raise ValueError(f"summary: no rows for {', '.join(metrics)} in the scope {scope}: {missing_reason}")
     return estimates
 
 

@@ -178,7 +178,7 @@ def _place_people(
         by_text = {str(node): position for node, position in positions.items()}
         points = np.array([by_text.get(str(node), (np.nan, np.nan)) for node in ids], dtype=np.float64)
         if np.isnan(points).all():
-            raise ValueError("positions: no key is the id of a person, hint: see run.network")
+            raise ValueError("positions: none of the keys is a person's id, hint: see run.network")
         return points
     if isinstance(market.network, NetworkForm) and market.network.small_world is not None:
         return place_on_disc(np.arange(market.people))  # already in ring order
@@ -257,7 +257,7 @@ def _draw_reach(axes: Axes, exposures: pl.DataFrame, market: Market) -> None:
 def _draw_effect(axes: Axes, run: Run, option: str) -> None:
     draw_curves(axes, select_curves(run.differences.filter(option=option), "customers"))
     axes.axhline(0, color=TEXT_COLOUR, linewidth=0.8)
-    axes.set_title(_("Our customers, against the baseline\n(mean of all simulations)"))
+    axes.set_title(_("Our customers, change from baseline\n(mean of all simulations)"))
 
 
 def _add_legend(figure: Figure, sign: int) -> None:
@@ -267,7 +267,7 @@ def _add_legend(figure: Figure, sign: int) -> None:
         _("hears it this month"): now,
         _("heard earlier"): earlier,
     }
-    link_colours = {_("told along a tie"): now, _("told to a stranger"): "#888888"}
+    link_colours = {_("told by a contact"): now, _("told by a stranger"): "#888888"}
     handles = [
         *(Line2D([], [], marker="o", linestyle="none", color=colour) for colour in people.values()),
         *(Line2D([], [], linewidth=1, color=colour) for colour in link_colours.values()),

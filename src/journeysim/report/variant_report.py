@@ -53,7 +53,7 @@ def _describe_variant(changes: Mapping[str, Any]) -> str:
         for path, text in values.items()
     ]
     parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]
-    written = _("; ").join(parts) or _("The scenario as it is written.")
+    written = _("; ").join(parts) or _("The scenario without changes.")
     return " ".join(filter(None, (changes.get("description"), written)))
 
 

@@ -53,7 +53,7 @@ def emotion_curve(
     journey: Journey | None = None,
     *,
     ax: AxesLike | None = None,
-    title: str = gettext_noop("How the journey feels"),
+    title: str = gettext_noop("Customer experience by touchpoint"),
     language: Language | None = None,
 ) -> Figure:
     """Plot the emotion curve: the mean score at each touchpoint, with one line per option.
@@ -81,10 +81,10 @@ def emotion_curve(
     language = choose_language(summary, language)
     if journey is None:
         if not isinstance(summary, Run):
-            raise TypeError("journey: required beside a summary; hint: pass the run, or its map")
+            raise TypeError("journey: required when a summary table is given; hint: pass the run, or its map")
         journey = summary.scenario.baseline_option.journey
     scores = select_estimates(
-        summary, "touchpoint", ("score_mean",), missing_reason="nobody came to any touchpoint"
+        summary, "touchpoint", ("score_mean",), missing_reason="no customer reached any touchpoint"
     )
     options = list_unique_names(scores)
     points = list_unique_names(scores, "name")
@@ -127,7 +127,7 @@ def emotion_curve(
 
 
 def wait_against_score(
-    visits: Run | pl.DataFrame, *, ax: AxesLike | None = None, title: str = "What waiting does to the score"
+    visits: Run | pl.DataFrame, *, ax: AxesLike | None = None, title: str = "Visit score by waiting time"
 ) -> Figure:
     """Plot the mean and spread of visit scores against the time spent waiting.
 
@@ -153,7 +153,7 @@ def wait_against_score(
     visits = require_table(visits, "visits", ("option", "wait_min", "score"))
     scored = visits.select("option", "wait_min", pl.col("score").fill_nan(None)).drop_nulls()
     if scored.is_empty():
-        raise ValueError("visits: at least one with a score is required, found none")
+        raise ValueError("visits: at least one visit with a score is required, found none")
     options = list_unique_names(scored)
     waits = scored.filter(pl.col("wait_min") > 0)["wait_min"].to_numpy()
     cuts = np.unique(np.quantile(waits, np.arange(1, _WAIT_BINS) / _WAIT_BINS)) if waits.size else np.zeros(0)
@@ -186,12 +186,12 @@ def wait_against_score(
         for axes in grid[::columns]:
             axes.set_ylabel("score, −1…1")
         for axes in grid[-columns:]:
-            axes.set_xlabel("wait of the visit, min")
+            axes.set_xlabel("total wait per visit, min")
         handles = [
             Line2D([], [], color=COLOURS[0], marker="o", markersize=4, linewidth=1.6),
             Patch(color=COLOURS[0], alpha=0.2, linewidth=0),
         ]
-        add_legend_below(figure, handles, ["mean", "8 visits in 10"])
+        add_legend_below(figure, handles, ["mean", "middle 80% of visits"])
     return figure
 
 
@@ -213,12 +213,12 @@ _LAYOUT_ITERATIONS = 30
 _OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "served": ("served", {"facecolor": "#C9D3DA"}),
     "failed": ("service failed", {"facecolor": COLOURS[5], "hatch": "///"}),
-    "balked": ("saw the line and went", {"facecolor": COLOURS[4], "hatch": "..."}),
-    "reneged": ("gave up waiting", {"facecolor": COLOURS[1], "hatch": "\\\\\\"}),
-    "rejected": ("found no room", {"facecolor": COLOURS[3], "hatch": "xxx"}),
+    "balked": ("did not join the queue", {"facecolor": COLOURS[4], "hatch": "..."}),
+    "reneged": ("abandoned the queue", {"facecolor": COLOURS[1], "hatch": "\\\\\\"}),
+    "rejected": ("found the queue full", {"facecolor": COLOURS[3], "hatch": "xxx"}),
     "closed": ("sent home at closing", {"facecolor": "#555555"}),
     "in_progress": ("still inside", {"facecolor": "#FFFFFF", "hatch": "---"}),
-    "": ("takes further steps", {"facecolor": "#FFFFFF"}),
+    "": ("has further steps", {"facecolor": "#FFFFFF"}),
 }
 """Legend label and style of each outcome. The last entry is for visits with more than `MAX_STEPS` steps."""
 _CONTINUES = ""
@@ -295,13 +295,11 @@ def outcome_flows(
     known = list_unique_names(steps)
     chosen = option if option is not None else (known or ["?"])[0]
     if chosen not in known:
-        raise ValueError(
-            f"option: one with steps is required, found {chosen!r}; there are {', '.join(known)}"
-        )
+        raise ValueError(f"option: there are no steps for {chosen!r}; the options are {', '.join(known)}")
     flows = _count_flows(steps.filter(pl.col("option") == chosen))
     columns = _arrange_columns(flows)
     boxes, tallest, height_in = _place_nodes(columns)
-    heading = title or "Ways through a visit" + (f": {chosen}" if len(known) > 1 else "")
+    heading = title or "Routes through a visit" + (f": {chosen}" if len(known) > 1 else "")
     with open_figure(heading, height_in + 0.4, ax) as figure:
         (axes,) = create_panels(figure, 1)
         outcomes = _draw_flows(axes, flows, boxes)

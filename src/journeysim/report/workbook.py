@@ -143,11 +143,14 @@ class _SheetWriter:
         self._write_cell(sheet, 0, 0, run.scenario.name, "title")
         row = 2
         for label, sentences in (
-            (_("Answer"), (*advice.sentences, *advice.lines)),
+            (
+                _("Recommendation") if len(run.options) > 1 else _("Answer"),
+                (*advice.sentences, *advice.lines),
+            ),
             (_("Notes"), collect_answer_notes(run)),
-            (_("Hurts today"), describe_bottlenecks(run)),
+            (_("Bottlenecks"), describe_bottlenecks(run)),
             (_("Worse off"), describe_adverse_effects(run, advice.option)),
-            (_("Rests on"), describe_basis(run, advice.option, "page")),
+            (_("Based on"), describe_basis(run, advice.option, "page")),
         ):
             for number, sentence in enumerate(sentences):
                 self._write_cell(sheet, row, 0, "" if number else label, "label")
@@ -245,7 +248,15 @@ class _SheetWriter:
                 formats.append(_choose_number_style(metric))
         difference_heading = _("Difference from {baseline}").format(baseline=self.run.scenario.baseline)
         ends = [_("Low"), _("High")]
-        headings = [_("Option"), _("Metric"), _("Mean"), *ends, difference_heading, *ends, _("Beyond chance")]
+        headings = [
+            _("Option"),
+            _("Metric"),
+            _("Mean"),
+            *ends,
+            difference_heading,
+            *ends,
+            _("Clear difference"),
+        ]
         self._write_table(_("Options"), headings, rows, formats)
 
     def _build_difference_cells(self, comparison: Comparison | None) -> Iterable[str | float | None]:

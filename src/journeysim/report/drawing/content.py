@@ -174,9 +174,8 @@ def build_drawing_content(
         if any(rule.after is not None for point in journey.touchpoints.values() for rule in point.next):
             sentences.append(
                 _(
-                    "The simulated customers are those within the run. Those of the map belong to whole "
-                    "cases, which continue on later days, so a run of a few days sees mostly first "
-                    "contacts."
+                    "Simulated counts cover only the days of the run. The map's counts cover whole cases, "
+                    "which continue on later days, so a short run shows mostly first contacts."
                 )
             )
     stages = list(dict.fromkeys(format_display_name(point.stage) for point in journey.touchpoints.values()))
@@ -215,7 +214,7 @@ def _find_run_mismatches(
     if result is None:
         names = ", ".join(option.name for option in run.options)
         yield Problem(
-            "", 0, 0, "option", "an option of the run is required", name, lazy_format("it has {}", names)
+            "", 0, 0, "option", "one of the run's options is required", name, lazy_format("it has {}", names)
         )
         return
     simulated = result.by("touchpoint")
@@ -239,7 +238,7 @@ def _format_caption(run: Run, result: OptionResult) -> str:
     count = result.replications
     return _("{option}: {replications} of {length}, seed {seed}, {visits} visits a day").format(
         option=_(DEFAULT_OPTION_NAME) if result.name == DEFAULT_OPTION_NAME else result.name,
-        replications=translate_plural("{n} replication", "{n} replications", count).format(n=count),
+        replications=translate_plural("{n} simulation", "{n} simulations", count).format(n=count),
         length=length,
         seed=run.scenario.seed,
         visits=f"{result.metrics['visits_per_day'].mean:,.0f}",
@@ -300,7 +299,7 @@ def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
     group = journey.staff[key]
     least = min(group.from_length(line) for line in lines if line in group.serves)
     return (
-        _("{group}, from {n} waiting").format(group=format_display_name(key), n=least)
+        _("{group}, if {n}+ waiting").format(group=format_display_name(key), n=least)
         if least
         else format_display_name(key)
     )
@@ -390,26 +389,28 @@ def find_worst_touchpoint(
     is_clear = gap.low > 0
     if has_unserved and means[second] == 0:
         template = _(
-            "Worst point: {worst}, where {n} of 100 customers leave unserved; nobody does anywhere else."
+            "Worst point: {worst}, where {n} in 100 customers leave unserved. Nobody leaves unserved "
+            "anywhere else."
         )
     elif has_unserved and is_clear:
         template = _(
-            "Worst point: {worst}, where {n} of 100 customers leave unserved, {gap} more than at {second}, "
-            "the next."
+            "Worst point: {worst}, where {n} in 100 customers leave unserved, {gap} more than at the next "
+            "worst, {second}."
         )
     elif has_unserved:
         template = _(
-            "Worst point: {worst}, where {n} of 100 customers leave unserved; that may be no "
-            "more than at {second}, the next."
+            "Worst point: {worst}, where {n} in 100 customers leave unserved. There is no clear difference "
+            "from the next worst, {second}."
         )
     elif is_clear:
         template = _(
-            "Worst point: {worst}, with a mean score of {score}, {gap} below {second}, the next lowest."
+            "Worst point: {worst}, with a mean score of {score}, which is {gap} below the next lowest, "
+            "{second}."
         )
     else:
         template = _(
-            "Worst point: {worst}, with a mean score of {score}; that may be no "
-            "lower than at {second}, the next."
+            "Worst point: {worst}, with a mean score of {score}. There is no clear difference from the next "
+            "lowest, {second}."
         )
     sentence = template.format(
         worst=format_display_name(worst),
@@ -432,9 +433,9 @@ def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]
 
 
 _OUTCOME_LABELS = {
-    "balked": gettext_noop("did not join the line"),
-    "reneged": gettext_noop("gave up after {time}"),
-    "rejected": gettext_noop("found no room"),
+    "balked": gettext_noop("did not join the queue"),
+    "reneged": gettext_noop("abandoned after {time}"),
+    "rejected": gettext_noop("found the queue full"),
     "closed": gettext_noop("was sent home at closing"),
 }
 
@@ -447,8 +448,8 @@ def describe_visit_outcome(visit: LostVisit) -> str:
 def _describe_lost_visit(visit: LostVisit) -> str:
     """Return the note that describes the example of a lost visit and how it was chosen."""
     template = _(
-        "In red: a customer who came on {day} at {time} and {ending}. Of the {n} who left {touchpoint} "
-        "unserved on {days} simulated days, this one has the middle wait."
+        "In red: a customer who arrived on {day} at {time} and {ending}. This is the median wait of the {n} "
+        "customers who left {touchpoint} unserved in {days} simulated days."
     )
     return template.format(
         day=f"{visit.day:%Y-%m-%d}",
@@ -478,7 +479,7 @@ def read_golden_point(file: Path) -> SavedGoldenPoint:
     """
 
     def refused(problem: str, value: str = "") -> InputError:
-        hint = "keep one with: journeysim golden SCENARIO --json > golden.json"
+        hint = "create the file with: journeysim golden SCENARIO --json > golden.json"
         return InputError.at(str(file), problem, value, hint)
 
     try:
@@ -486,15 +487,15 @@ def read_golden_point(file: Path) -> SavedGoldenPoint:
     except OSError as error:
         raise refused("the file cannot be read", describe_os_error(error)) from error
     except ValueError as error:
-        raise refused("JSON is required") from error
+        raise refused("the file must contain JSON") from error
     if not isinstance(document, dict) or not isinstance(document.get("answer"), str):
-        raise refused("an answer of `journeysim golden --json` is required")
+        raise refused("the file must contain the output of `journeysim golden --json`")
     if "golden_point" not in document:
-        raise refused("an answer that names its golden point is required")
+        raise refused("the file does not name a golden point")
     point: Any = document["golden_point"]
     names = [] if point is None else point.get("touchpoints") if isinstance(point, dict) else None
     if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
-        raise refused("a golden point with its touchpoints is required")
+        raise refused("the golden point must list its touchpoints")
     return SavedGoldenPoint(tuple(names), document["answer"])
 
 

@@ -134,14 +134,14 @@ def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
         yield place_text(label, SMALL_FONT, MARGIN, above, ink=TextRole.FAINT)
         if back:
             note = wrap_to_width(
-                _("work out of sight, for which the customer waits"), SMALL_FONT, GUTTER - 0.28, 3
+                _("back-office work that the customer waits for"), SMALL_FONT, GUTTER - 0.28, 3
             )
             title = (_("Behind the scenes"),), LANE_FONT, TextRole.STRONG
             yield from stack_texts(
                 [title, (note, SMALL_FONT, TextRole.FAINT)], MARGIN, y + levels.back, gap=0.02
             )
 
-    return Lane(_("Touchpoints"), _("what the customer sees and meets"), levels.height, build_shapes)
+    return Lane(_("Touchpoints"), _("what the customer experiences"), levels.height, build_shapes)
 
 
 def build_row_links_lane(row: CardRow) -> Lane:

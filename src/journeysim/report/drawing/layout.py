@@ -201,13 +201,13 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
     kinds = {group.is_machine for card in cards for group in card.groups}
     has_star = any(card.has_star for card in cards)
     onward = _(
-        "way on: the wider, the more customers; the number is the share of those served who "
-        "take it (no number: all)"
+        "route: wider means more customers; the label is the share of those served who take it (no label: "
+        "all)"
     )
-    moment = _("most visited moments of truth: they weigh more in what is remembered")
+    moment = _("most visited moments of truth, which weigh more in customers' memory")
     entries: tuple[tuple[object, IconKind | StrokeKind | PanelKind, str], ...] = (
         (has_star, IconKind.MOMENT_OF_TRUTH, moment),
-        (content.golden, IconKind.GOLDEN, _("golden point: improving it is worth most for its cost")),
+        (content.golden, IconKind.GOLDEN, _("golden point: the improvement with the best return")),
         (False in kinds, IconKind.PERSON, _("staff")),
         (True in kinds, IconKind.MACHINE, _("machines")),
         (RouteKind.DIRECT in route_kinds, StrokeKind.ROUTE, onward),
@@ -215,10 +215,10 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
         (
             RouteKind.OCCASIONAL in route_kinds,
             StrokeKind.OCCASIONAL,
-            _("only when a wait is too long, or there is no room"),
+            _("only after a long wait or at a full queue"),
         ),
-        (True, PanelKind.PLANNED, _("as the map expects")),
-        (content.has_results, PanelKind.SIMULATED, _("as simulated")),
+        (True, PanelKind.PLANNED, _("expected from the map")),
+        (content.has_results, PanelKind.SIMULATED, _("simulated")),
     )
     return ((key, text) for is_there, key, text in entries if is_there)
 
@@ -295,7 +295,7 @@ def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
             yield _build_face(point, IconKind.LOST_FACE, lost[name])
             yield place_text(lost_numbers[name], SMALL_FONT, x, below, align=Align.CENTRE, ink=TextRole.WORST)
 
-    note = _("mean score of what is felt, −1 to 1, with its 95% interval")
+    note = _("mean score, −1 to 1, with 95% confidence interval")
     if lost_numbers:
         note = _("{mean}; red: one customer who left unserved").format(mean=note)
     return Lane(
@@ -405,9 +405,9 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
     lane = partial(_build_bar_lane, content, row)
     accepted = any(not math.isnan(card.planned.acceptable_min) for card in content.cards)
     if content.has_results or accepted:
-        note = _("mean") if content.has_results else _("mean acceptable in a visit")
+        note = _("mean") if content.has_results else _("mean acceptable per visit")
         if content.has_results and accepted:
-            note = _("hollow: acceptable in a visit; solid: mean")
+            note = _("outline: acceptable per visit; solid: mean")
         yield lane(
             _("Wait"),
             note,
@@ -422,7 +422,7 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
     )
     yield lane(
         _("Customers"),
-        _("of 100 visits"),
+        _("per 100 visits"),
         format_mean_count,
         lambda plan, run: (plan.per_hundred, run.per_hundred, math.nan),
     )
