@@ -81,7 +81,7 @@ def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Itera
     for name in frozenset[str]().union(*(answer.recommended for answer in answers)):
         against = sum(name in answer.ruled_out for answer in answers)
         if against:
-            yield f"{name}: recommended by some of the answers, ruled out by {against}"
+            yield f"{name}: recommended by some answers but ruled out by {against}"
     advisers = [Adviser(full_run) for full_run in runs]
     if not advisers[0].has_market:
         return
@@ -92,17 +92,22 @@ def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Itera
         ):
             silent = sum(not answer.recommended for answer in answers)
             if silent:
-                yield f"{option.name}: a clear winner, and answers that recommend nothing: {silent}"
+                yield f"{option.name}: a clear winner, but {silent} of the answers recommend nothing"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Simulate any missing runs, print a table for each scenario, and return the exit code."""
     shipped = sorted(path.stem for path in (ROOT / "scenarios").glob("*.yaml"))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("scenarios", nargs="*", default=shipped, help="names or files; default: all shipped")
+    parser.add_argument(
+        "scenarios",
+        nargs="*",
+        default=shipped,
+        help="scenario names or files (default: all shipped scenarios)",
+    )
     parser.add_argument("--seeds", nargs="+", type=int, default=[1, 2, 3, 4, 5])
-    parser.add_argument("--jobs", type=int, default=1, help="processes")
-    parser.add_argument("--runs", type=Path, default=RUNS, help="folder that keeps the runs")
+    parser.add_argument("--jobs", type=int, default=1, help="number of worker processes")
+    parser.add_argument("--runs", type=Path, default=RUNS, help="folder in which the runs are saved")
     args = parser.parse_args(arguments)
     contradictions = 0
     for name in args.scenarios:
@@ -129,7 +134,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             contradictions += 1
             print(f"WRONG: {fault}")
         sys.stdout.flush()
-    print(f"\n{contradictions} wrong" if contradictions else "\nNo answer contradicts another.")
+    print(f"\nContradictions: {contradictions}" if contradictions else "\nNo answer contradicts another.")
     return int(contradictions > 0)
 
 

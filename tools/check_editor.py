@@ -108,7 +108,7 @@ class LanguageClient:
         try:
             return self._incoming.get(timeout=RESPONSE_TIMEOUT_S)
         except queue.Empty:
-            message = f"no answer from the server within {RESPONSE_TIMEOUT_S:.0f} s: {awaited}"
+            message = f"no response from the server within {RESPONSE_TIMEOUT_S:.0f} s: {awaited}"
             raise EditorError(message) from None
 
     def _listen(self, output: IO[bytes]) -> None:
@@ -154,12 +154,12 @@ def expect_no_diagnostics(client: LanguageClient, path: Path) -> None:
     """Check that a shipped file declares its schema and produces no diagnostics."""
     text = path.read_text(encoding="utf-8")
     if not text.startswith("# yaml-language-server: $schema="):
-        raise EditorError(f"{path.relative_to(ROOT)}:1: names no schema")
+        raise EditorError(f"{path.relative_to(ROOT)}:1: the file does not declare a schema")
     diagnostics = client.wait_for_diagnostics(client.open(path.parent, text))
     if diagnostics:
         line = diagnostics[0]["range"]["start"]["line"] + 1
         raise EditorError(f"{path.relative_to(ROOT)}:{line}: {diagnostics[0]['message']}")
-    print(f"  no complaint about {path.relative_to(ROOT)}")
+    print(f"  no diagnostics for {path.relative_to(ROOT)}")
 
 
 def expect_diagnostic(client: LanguageClient, path: Path, right: str, wrong: str) -> None:
@@ -169,8 +169,8 @@ def expect_diagnostic(client: LanguageClient, path: Path, right: str, wrong: str
     lines[at] = wrong + lines[at].removeprefix(right)
     diagnostics = client.wait_for_diagnostics(client.open(path.parent, "\n".join(lines) + "\n"))
     if at not in [diagnostic["range"]["start"]["line"] for diagnostic in diagnostics]:
-        raise EditorError(f"{path.relative_to(ROOT)}:{at + 1}: no complaint about {wrong.strip()!r}")
-    print(f"  a complaint about {wrong.strip()!r}")
+        raise EditorError(f"{path.relative_to(ROOT)}:{at + 1}: no diagnostic for {wrong.strip()!r}")
+    print(f"  diagnostic found for {wrong.strip()!r}")
 
 
 def expect_completion(client: LanguageClient, path: Path, written: Sequence[str], wanted: set[str]) -> None:
@@ -190,7 +190,7 @@ def expect_completion(client: LanguageClient, path: Path, written: Sequence[str]
         cursor = section + len(written) - 1
     uri = client.open(path.parent, "\n".join(lines) + "\n")
     offered = client.request_completions(uri, cursor, len(written[-1]))
-    where = " > ".join(line.strip(" :") for line in written[:-1]) or "the map itself"
+    where = " > ".join(line.strip(" :") for line in written[:-1]) or "top level"
     if missing := wanted - offered:
         found = ", ".join(sorted(offered)) or "nothing"
         raise EditorError(f"{where}: not offered: {', '.join(sorted(missing))}; offered: {found}")
@@ -222,7 +222,7 @@ def main() -> int:
     """Install the language server, run the checks, and return the exit code."""
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
-        print("check-editor: node and npm are not here, so the YAML language server was not tried")
+        print("check-editor: skipped, because node and npm are not installed")
         return 0
     install_server(npm)
     print(f"check-editor: {SERVER_PACKAGE}")

@@ -24,8 +24,8 @@ from journeysim import calibration, formulas, report, search
 
 INTERFACE_FILE = Path(__file__).resolve().parent.parent / "docs/reference/interface.txt"
 HEADER = """\
-# What programs may use of journeysim. Nothing goes from this list; `make reference` adds what is new.
-# 1 and 2 are arguments in order; ! marks what is required, = what has a value, * names of your own.
+# The public interface of journeysim. Entries are never removed; `make reference` adds new ones.
+# Numbers are argument positions. ! means required, = marks a value, and * is any user-defined name.
 """
 DOCUMENTED = {"Journey": {"patched"}}
 """Classes of which only these members are public. A map's fields are listed as YAML keys instead."""
@@ -227,9 +227,8 @@ def _list_document_keys(node: Any, place: str, metrics: Container[str]) -> Entri
 
 def read_interface() -> Interface:
     """Read the recorded public interface from interface.txt."""
-    lines = (
-        INTERFACE_FILE.read_text(encoding="utf-8").removeprefix(HEADER).replace("\n    ", " ").splitlines()
-    )
+    text = INTERFACE_FILE.read_text(encoding="utf-8").replace("\n    ", " ")
+    lines = (line for line in text.splitlines() if not line.startswith("#"))
     return {place: set(words.split()) for place, words in (line.split(": ", 1) for line in lines)}
 
 
@@ -267,8 +266,8 @@ def _strip_required_marks(words: set[str]) -> set[str]:
 
 
 BREAKING_CHANGE_HINT = (
-    "Programs use this, so it goes on working: put back what is gone, if only as another name for what "
-    "replaced it, and give a default to what is required."
+    "These changes would break existing programs. Restore each removed name, if necessary as an alias of "
+    "its replacement, and give each newly required name a default."
 )
 
 if __name__ == "__main__":

@@ -75,7 +75,7 @@ def save_figure(figure: Figure, path: Path) -> None:
         few_colours.save(path, optimize=True)
     figure.savefig(ROOT / "build" / f"{path.stem}.png", dpi=110)
     if path.stat().st_size > MAX_BYTES:
-        raise SystemExit(f"{path}: at most {MAX_BYTES} bytes are wanted, found {path.stat().st_size}")
+        raise SystemExit(f"{path}: the limit is {MAX_BYTES} bytes, found {path.stat().st_size}")
 
 
 def draw_first_page() -> None:

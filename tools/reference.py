@@ -52,9 +52,9 @@ def render_schema_reference(schema: Schema) -> str:
     parts = dict(_iter_models(schema))
     titles = _build_titles(schema, parts)
     lines = [
-        f"# Keys of a {schema['title'].removeprefix('journeysim ')}",
+        f"# {schema['title'].removeprefix('journeysim ').capitalize()} keys",
         "",
-        "Each key stands here with an example. **Bold** ones are required; links lead to the keys within.",
+        "Each key is shown with an example. **Bold** keys are required, and links lead to nested keys.",
         "",
     ]
     for name, part in parts.items():
@@ -67,7 +67,7 @@ def render_schema_reference(schema: Schema) -> str:
             inner: dict[str, str] = {}
             for form in _list_variants(part):
                 inner |= _format_keys(kinds[form] | {"required": []}, kinds, titles)
-            lines += ["", "Their keys:", ""]
+            lines += ["", "Keys used in these forms:", ""]
             lines += [line for key, line in inner.items() if key.split(":")[0] not in SELF_EXPLANATORY_KEYS]
     return "\n".join(lines).replace("``", "`") + "\n"
 
@@ -90,20 +90,22 @@ def _build_titles(schema: Schema, parts: Container[str]) -> dict[str, str]:
 
 
 _BEHAVIOUR_INTRO = """\
-# Keys of a behaviour
+# Behaviour keys
 
-How people judge, tell, leave and choose. A scenario names a preset (`behaviour: evidence`), a file beside it
-(`behaviour: our-customers.yaml`), or either with changes
-(`behaviour: {preset: evidence, set: {telling.told_bad: 12}}`).
+A behaviour holds the parameters for satisfaction, word of mouth, churn and choice of bank. A scenario can use
+a preset (`behaviour: evidence`), a file in its own folder (`behaviour: our-customers.yaml`), or either of
+these with changes (`behaviour: {preset: evidence, set: {telling.told_bad: 12}}`).
 
-A file has its name under `behaviour`, the `preset` that it starts from, and the constants that differ. Write
-where a number comes from as a comment at the end of its line: `journeysim assumptions our-customers.yaml`
-prints these sources, and `journeysim check` counts the numbers without one.
+A behaviour file contains a name (under `behaviour`), the `preset` that it is based on, and the parameters
+that differ from that preset. Give each value's source in a comment at the end of its line.
+`journeysim assumptions our-customers.yaml` prints these sources, and `journeysim check` counts the values
+that have none.
 
-Any path below can also be set as `behaviour.PATH`, in `set` of a scenario or an option, in `grid` and with
-`--set`. Where two values stand, the first is that of `rules-of-thumb`, the second that of `evidence`; [one
-page](../explanation/training-and-evidence.md) explains why. Numbers without a source are assumptions, and so
-is in `evidence` what only service training teaches. Scores and satisfaction run from −1 to 1.
+You can also set any parameter below as `behaviour.PATH`: under `set` in a scenario or an option, under
+`grid`, or with `--set`. Where two values are shown, the first is from `rules-of-thumb` and the second from
+`evidence` ([why the presets differ](../explanation/training-and-evidence.md)). Values without a source are
+assumptions. In `evidence`, values whose only source is service training also count as assumptions. Scores and
+satisfaction range from −1 to 1.
 """
 
 
@@ -137,15 +139,17 @@ def render_behaviour_reference() -> str:
 _METRICS_INTRO = """\
 # Metrics
 
-The names used by `--metric`, by `replications: {until: …}`, in `--json` and in tables in Python. `journeysim
-run --details` prints most of them, also by segment, touchpoint and staff group. Each comes from all days of a
-replication together, and is then a mean over replications. `_fraction` is a share, `_min` are minutes.
+These metric names are used by `--metric`, by `replications: {until: …}`, in `--json` output and in Python
+tables. `journeysim run --details` prints most of the metrics, including breakdowns by segment, touchpoint and
+staff group. Each metric is computed over all days of a replication and then averaged across replications.
+Names that end in `_fraction` are shares, and names that end in `_min` are in minutes.
 """
 _METRIC_GROUP_INTROS = {
-    "visits": 'Waits of a visit are added up over its queues. For a touchpoint, read "step" for "visit".',
-    "customers": "With a `market` in the scenario. `lost` and `acquired` leave out whom an option loses or "
-    "wins [on its first day](../explanation/market.md#who-comes-in-an-option).",
-    "money": "With a `market`, in the map's currency.",
+    "visits": 'A visit\'s wait is the total over all its queues. For a touchpoint, read "step" for "visit".',
+    "customers": "These metrics require a `market` in the scenario. `lost` and `acquired` exclude the "
+    "customers that an option loses or gains "
+    "[on its first day](../explanation/market.md#who-comes-in-an-option).",
+    "money": "These metrics require a `market` and are in the map's currency.",
 }
 """Introductory text for each group of metrics."""
 
@@ -248,9 +252,9 @@ def _format_flow_yaml(example: Any) -> str:
 _COMMANDS_INTRO = """\
 # Commands
 
-`journeysim --help` lists them, and `journeysim COMMAND --help` says what stands here. What is **bold** is
-required, and what follows "also" is [explained at the end](#options-of-several-commands). Tables go to
-stdout, progress and messages to stderr.
+`journeysim --help` lists the commands, and `journeysim COMMAND --help` prints the same information as this
+page. **Bold** arguments are required. Options listed after "also" are described under [Shared
+options](#shared-options). Tables are written to stdout, and progress and messages to stderr.
 """
 
 
@@ -271,7 +275,7 @@ def render_command_reference() -> str:
         lines += ["", f"## {name}", "", *_format_help(command), ""]
         lines += [line for line in usages[name].values() if line not in shared]
         lines += [f"- also {', '.join(also)}"] if also else []
-    return "\n".join([*lines, "", "## Options of several commands", "", *shared]) + "\n"
+    return "\n".join([*lines, "", "## Shared options", "", *shared]) + "\n"
 
 
 def _format_help(command: Any) -> Iterator[str]:

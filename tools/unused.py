@@ -69,7 +69,7 @@ def collect_executed_lines() -> set[str]:
         python = [sys.executable, "-m", "pytest", "-q", *TESTS]
         environment = os.environ | {"PYTHONPATH": os.pathsep.join((folder, str(ROOT), str(SOURCE.parent)))}
         if subprocess.run(python, cwd=ROOT, env=environment, stdout=sys.stderr, check=False).returncode:
-            sys.exit("a page fails: see above")
+            sys.exit("a traced test failed; see the output above")
         return set(file.read_text(encoding="utf-8").splitlines())
 
 

@@ -62,7 +62,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
         200,
         lambda: queue_day([Period(8, 10, 1)], 4).day,
     ),
-    "one teller, every service equally long": (
+    "one teller, constant service time": (
         {
             "arrivals": {"per_hour": 9},
             "staff": _make_tellers(1),
@@ -71,7 +71,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
         200,
         lambda: single_server_day(8, 9, 4, 0),
     ),
-    "one teller, services that vary much (cv 1.5)": (
+    "one teller, highly variable service time (cv 1.5)": (
         {
             "arrivals": {"per_hour": 9},
             "staff": _make_tellers(1),
@@ -81,7 +81,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
         lambda: single_server_day(8, 9, 4, 1.5),
     ),
     "five tellers": ({"staff": _make_tellers(5)}, 100, lambda: queue_day([Period(8, 40, 5)], 6).day),
-    "three tellers, room for four": (
+    "three tellers, four waiting places": (
         {"staff": _make_tellers(3), "queues": {"line": {"capacity": 4}}},
         80,
         lambda: queue_day([Period(8, 40, 3)], 6, waiting_places=4).day,
@@ -94,7 +94,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
         )
         for count in (3, 4, 5)
     },
-    "arrivals and roster that change, patience of 15 min": (
+    "time-varying arrivals and staffing, patience of 15 min": (
         {
             "segments": _make_segments("15 min"),
             "arrivals": {"per_hour": {"09:00": 24, "10:30": 60, "12:30": 30}},
@@ -105,7 +105,7 @@ QUEUES: dict[str, tuple[dict[str, Any], int, Callable[[], Any]]] = {
             queue_day([Period(1.5, 24, 3), Period(2, 60, 5), Period(4.5, 30, 3)], 6, patience_mean_min=15).day
         ),
     ),
-    "a tenth come back to the same queue": (
+    "10% rejoin the same queue": (
         {
             "touchpoints": {
                 "counter": _make_touchpoint(
@@ -150,7 +150,7 @@ def coverage() -> Rows:
     """Yield the table of how often 95% confidence intervals contain the true value."""
     test = importlib.import_module("tests.theory.test_coverage")
     experiments = test.values_by_experiment()
-    yield ["metric", "exact value of the day", "95% intervals that hold it"]
+    yield ["metric", "true value", "coverage of 95% confidence intervals"]
     for metric in test.METRICS:
         share = test.covered_share(experiments, metric)
         yield [f"`{metric}`", f"{test.truth_of(metric):.4f}", f"{share:.1%}"]
@@ -159,7 +159,7 @@ def coverage() -> Rows:
 def selection() -> Rows:
     """Yield the table of how often the Kim-Nelson procedure selects the best option in the worst case."""
     test = importlib.import_module("tests.theory.test_selection")
-    yield ["case", "luck", "the best chosen", "runs on average"]
+    yield ["case", "random numbers", "correct selections", "mean replications"]
     for name, deviations in test.DEVIATIONS.items():
         for common in (False, True):
             correct, runs = test.compare(test.MACRO_RUNS, deviations, common=common)
@@ -175,7 +175,7 @@ def cascades() -> Rows:
     from journeysim.branch import RandomStreams
     from journeysim.statistics import estimate_mean
 
-    yield ["each hearer passes it on to", "theory", "simulated"]
+    yield ["reproduction number R", "theory", "simulated"]
     for probability in (0.05, 0.1):
         means = []
         for replication in range(6):
@@ -184,7 +184,7 @@ def cascades() -> Rows:
             means.append(cascade_sizes(network, seeds, probability, RandomStreams(13, replication)).mean())
         result = estimate_mean(np.array(means))
         yield [
-            f"{9 * probability:g} more: mean size",
+            f"R = {9 * probability:g}: mean cascade size",
             f"{mean_cascade_size(10, probability):.3f}",
             f"{result.mean:.3f} ± {result.half_width:.3f}",
         ]
@@ -200,7 +200,7 @@ def cascades() -> Rows:
                 sizes.append(reached[reached > 0.05].mean())
         result = estimate_mean(np.array(sizes))
         yield [
-            f"{reproduction:g} more: share reached",
+            f"R = {reproduction:g}: share reached",
             f"{final_size(reproduction):.4f}",
             f"{result.mean:.4f} ± {result.half_width:.4f}",
         ]
@@ -211,7 +211,7 @@ def outbreaks() -> Rows:
     from journeysim.statistics import estimate_mean
 
     test = importlib.import_module("tests.support.market.viral_story")
-    yield ["share of the town that has heard", "Reed–Frost", "simulated"]
+    yield ["share of the town reached", "Reed–Frost", "simulated"]
     for reproduction, month in ((2, 3), (2, 5), (2, 7), (2, 9), (2, 36), (1.5, 36), (3, 36)):
         simulated, theory = test.outbreak("well_mixed", reproduction, 16)
         result = estimate_mean(simulated[:, month - 1])
@@ -242,16 +242,16 @@ def training() -> Rows:
     kinds = {kind: today.values("complaints", "complaint", kind) for kind in test.KINDS}
     bad = sum(kinds.values())
     audience_sizes = {word: today.values(f"told_per_{word}_story") for word in test.TOLD}
-    yield ["taught", "", "the town"]
+    yield ["measure", "service training", "simulated"]
     rows: list[tuple[str, str, np.ndarray]] = [
-        ("people told of a bad visit by who tells", "8 to 10", audience_sizes["bad"]),
-        ("of a bad visit ÷ of a good one", "2", audience_sizes["bad"] / audience_sizes["good"]),
+        ("people told per customer who shares a bad visit", "8 to 10", audience_sizes["bad"]),
+        ("people told: bad visit ÷ good visit", "2", audience_sizes["bad"] / audience_sizes["good"]),
         *(
-            (f"of bad visits: {words}, %", taught, 100 * kinds[kind] / bad)
+            (f"bad visits {words}, %", taught, 100 * kinds[kind] / bad)
             for kind, (words, taught) in _COMPLAINT_KINDS.items()
         ),
         (
-            "revenue that comes from existing customers, %",
+            "revenue from existing customers, %",
             "85 to 95",
             100 * today.values("revenue_from_existing_fraction"),
         ),
@@ -273,11 +273,11 @@ def presets() -> Rows:
         "Complaints resolved fast": {"behaviour.complaints.recovery": "fast"},
     }
     shown = (
-        ("stayed through the year", "retained_fraction", 1, 4),
+        ("12-month retention", "retained_fraction", 1, 4),
         ("satisfied", "satisfied_fraction", 1, 3),
-        ("left in the year", "lost", 1, 0),
-        ("told of good visits, in thousands", "told_good", 1000, 1),
-        ("told of bad visits, in thousands", "told_bad", 1000, 1),
+        ("customers lost in 12 months", "lost", 1, 0),
+        ("people told about good visits, thousands", "told_good", 1000, 1),
+        ("people told about bad visits, thousands", "told_bad", 1000, 1),
     )
     columns: dict[str, dict[str, str]] = {}
     for preset in ("rules-of-thumb", "evidence"):
@@ -315,8 +315,8 @@ def presets() -> Rows:
 
 
 _COMPLAINT_KINDS = {
-    "grumble": ("only told in one's circle", "85 to 95"),
-    "complain": ("complained of to the bank", "5 to 15"),
+    "grumble": ("shared only with friends and family", "85 to 95"),
+    "complain": ("reported to the bank", "5 to 15"),
     "media": ("taken to the media", "1 to 5"),
 }
 
@@ -344,7 +344,7 @@ def _locate_table(name: str) -> tuple[Path, re.Match[str]]:
         text = page.read_text(encoding="utf-8")
         if match := re.search(rf"(?<=<!-- table: {name} -->\n\n)(.*?)(?=\n\n<!-- end -->)", text, re.DOTALL):
             return page, match
-    raise SystemExit(f"no page in {PAGES} has a place for the table {name}")
+    raise SystemExit(f"no page in {PAGES} contains the table {name}")
 
 
 def read_published_table(name: str) -> str:
@@ -357,7 +357,7 @@ def update_table(name: str) -> None:
     new = render_table(name)
     page, place = _locate_table(name)
     page.write_text(place.string[: place.start()] + new + place.string[place.end() :], encoding="utf-8")
-    print(f"{name}: {'as before' if place[0] == new else 'renewed'}")
+    print(f"{name}: {'unchanged' if place[0] == new else 'updated'}")
 
 
 if __name__ == "__main__":

@@ -98,12 +98,16 @@ def fit_churn_odds(customers: pl.DataFrame, wait: str = "wait_min") -> dict[str,
 
 def main(arguments: Sequence[str] | None = None) -> None:
     """Write the per-customer table or print the odds ratios, depending on the subcommand."""
-    parser = argparse.ArgumentParser(description="whether customers who wait or give up stop calling")
+    parser = argparse.ArgumentParser(
+        description="estimate whether waiting or abandoning makes customers stop calling"
+    )
     commands = parser.add_subparsers(dest="command", required=True)
-    table = commands.add_parser("table", help="make the table by customer out of the records")
+    table = commands.add_parser("table", help="build the per-customer table from the call records")
     table.add_argument("records", type=Path)
     table.add_argument("customers", type=Path)
-    commands.add_parser("odds", help="print what the table says").add_argument("customers", type=Path)
+    commands.add_parser("odds", help="print the odds ratios estimated from the table").add_argument(
+        "customers", type=Path
+    )
     args = parser.parse_args(arguments)
     if args.command == "table":
         summarise_by_customer(pl.read_parquet(args.records)).write_csv(args.customers)
@@ -111,10 +115,10 @@ def main(arguments: Sequence[str] | None = None) -> None:
     customers = pl.read_csv(args.customers)
     odds, line = fit_churn_odds(customers), fit_churn_odds(customers, "others_min")
     silent = customers["silent"].sum() / customers.height
-    print(f"{customers.height:,} customers, {silent:.0%} silent in June and July")
-    print(f"gave up every time, against never: odds {odds['hung_up']}")
-    print(f"a minute of mean wait: odds {odds['wait_min']}")
-    print(f"a minute that others waited meanwhile: odds {line['others_min']}")
+    print(f"{customers.height:,} customers, {silent:.0%} made no call in June or July")
+    print(f"always abandoning, compared with never: odds {odds['hung_up']}")
+    print(f"per minute of mean wait: odds {odds['wait_min']}")
+    print(f"per minute of other callers' mean wait: odds {line['others_min']}")
 
 
 if __name__ == "__main__":

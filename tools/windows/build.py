@@ -90,7 +90,7 @@ def _fetch_python(system: str) -> Path:
     folder = WORK / system
     if not (folder / "conda-meta").is_dir():
         if shutil.which("micromamba") is None:
-            sys.exit("make windows needs micromamba on the PATH, which fetches Python for Windows")
+            sys.exit("make windows needs micromamba on the PATH to download Python for Windows")
         options = ("--platform", system, "-c", "conda-forge", f"python={PYTHON}")
         _run(
             "micromamba", "create", "-y", "-q", "-p", folder, *options, MAMBA_ROOT_PREFIX=str(WORK / "mamba")
@@ -152,7 +152,7 @@ def _write_training(file: Path) -> None:
     """Generate the standalone training page, which runs in any browser without journeysim."""
     _run(ROOT / ".venv/bin/journeysim", "demo", "--file", file)
     if file.stat().st_size >= _MAX_TRAINING_PAGE_BYTES:
-        sys.exit(f"{file.name} is too large to be sent: {file.stat().st_size} bytes")
+        sys.exit(f"{file.name} is too large to send by email: {file.stat().st_size} bytes")
 
 
 def _copy_licences(windows: Path, folder: Path) -> None:
@@ -168,7 +168,7 @@ def _copy_licences(windows: Path, folder: Path) -> None:
             if path.is_file() and path.suffix.lower() not in (".rtf", ".docx")
         )
         if not texts:
-            sys.exit(f"there is no licence of {name}")
+            sys.exit(f"no licence found for {name}")
         (folder / f"{name}.txt").write_bytes(b"\n\n".join(path.read_bytes() for path in texts))
 
 

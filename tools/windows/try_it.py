@@ -212,8 +212,8 @@ def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.P
 def try_start(windows: WineEnvironment) -> None:
     """Check the first menu item of Start.cmd, and its warning when it is started inside the zip."""
     printed = windows.run("cmd", "/c", INSTALL_FOLDER / "journeysim" / "Start.cmd", typed="1\r\n0\r\n")
-    assert "Answer  " in printed, printed
-    assert "change this file in Notepad" in printed, printed
+    assert "Recommendation  " in printed, printed
+    assert "edit this file in Notepad" in printed, printed
     alone = WORK / "alone" / "Start.cmd"
     alone.parent.mkdir(exist_ok=True)
     shutil.copy(INSTALL_FOLDER / "journeysim" / "Start.cmd", alone)
@@ -242,7 +242,7 @@ def _find_python_processes() -> set[int]:
 def _wait_until(is_true: Any, seconds: float) -> None:
     ends_at = time.monotonic() + seconds
     while not is_true():
-        assert time.monotonic() < ends_at, "it took too long"
+        assert time.monotonic() < ends_at, "timed out"
         time.sleep(0.2)
 
 
@@ -279,7 +279,7 @@ def main(names: Sequence[str]) -> None:
         "a double click": try_start,
     }
     if shutil.which("wine") is None:
-        sys.exit("make test-windows needs Debian's packages wine, gcc-mingw-w64-x86-64-win32 and locales")
+        sys.exit("make test-windows needs the Debian packages wine, gcc-mingw-w64-x86-64-win32 and locales")
     for folder in (WORKING_FOLDER, INSTALL_FOLDER, WORK / "home"):
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)

@@ -38,39 +38,39 @@ CHOICES = (
   输入数字或文件，按回车："""
     if ZH
     else """
-  journeysim: what do customers go through if a branch changes how it works?
+  journeysim: how would a change at your branch affect your customers?
 
-    1  Show me an answer (takes a minute)
-    2  My own branch: answer three questions
-    3  My records: a file from the ticket machine
-    4  Next week's roster
-    5  Training: a game and lessons for a room
+    1  Run an example (takes about a minute)
+    2  Set up my branch by answering three questions
+    3  Set up my branch from a ticket machine export
+    4  Plan next week's roster
+    5  Training: a game and classroom lessons
     6  Open the folder with my files
     7  Type commands
     0  Close
 
-  Or drag a file into this window: a map (.yaml), or what the ticket machine
-  exports.
+  You can also drag a map (.yaml) or a ticket machine export into this window.
 
-  Number or file, then Enter: """
+  Type a number or drag in a file, then press Enter: """
 )
 WEEK_SUFFIX = re.compile(r"-\d{4}-\d\d-\d\d$")
 """Date suffix in the file name of a map that holds one week's roster."""
 DRAG_PROMPT = (
     "  把文件拖进这个窗口，按回车：" if ZH else "  Drag the file into this window, then press Enter: "
 )
-UNKNOWN_CHOICE_MESSAGE = "  既不是上面的数字，也不是文件：" if ZH else "  Neither a number above nor a file: "
-NO_MAP_MESSAGE = "  还没有网点：请先选 2 或 3。" if ZH else "  There is no branch yet: choose 2 or 3 first."
+UNKNOWN_CHOICE_MESSAGE = (
+    "  既不是上面的数字，也不是文件：" if ZH else "  That is not a menu number or an existing file: "
+)
+NO_MAP_MESSAGE = "  还没有网点：请先选 2 或 3。" if ZH else "  You have no branch yet. Choose 2 or 3 first."
 EDIT_HINT = (
     "\n  想试别的数字：用记事本修改下面的文件，保存后把它拖进这个窗口：\n    "
     if ZH
-    else "\n  To try other numbers, change this file in Notepad, save it,"
-    "\n  and drag it into this window:\n    "
+    else "\n  To try other values, edit this file in Notepad, save it,\n  and drag it into this window:\n    "
 )
 SHORT_PROMPT = (
     "\n  输入数字或文件（直接按回车：列出可以做的事）："
     if ZH
-    else "\n  Number or file (Enter alone lists the choices): "
+    else "\n  Enter a number or a file (or just press Enter for the menu): "
 )
 
 
