@@ -45,7 +45,7 @@ BUSY_LOAD_THRESHOLD = 0.7
 """Load average above which timings are unreliable."""
 TITLES = {
     "a": "Model A: M/M/5 at load 0.9, around the clock",
-    "b": "Model B: greeter, kiosks or tellers, advisers; two classes, patience, changing arrivals",
+    "b": "Model B: greeter, kiosks or tellers, advisers; two classes, abandonment, time-varying arrivals",
 }
 
 
@@ -71,7 +71,7 @@ def main() -> int:
     print(f"{machine.get_processor_name()}, {cores} cores, Python {sys.version.split()[0]}")
     load = machine.get_load_average()
     if load > BUSY_LOAD_THRESHOLD:
-        print(f"The machine is busy (load {load:.1f}): these numbers are too low, and ratios uncertain.")
+        print(f"The machine is busy (load {load:.1f}): speeds will be too low and ratios unreliable.")
     results, mismatches = {}, []
     for name in options.models:
         bank = load_model(name)
@@ -100,12 +100,12 @@ def main() -> int:
     page_ms = {}
     if has_browser():
         people, page_ms["frame_ms"] = measure_frames()
-        print(f"The trainer's page, medians: a frame with {people} people", end=" ")
+        print(f"Trainer's page, median frame time with {people} customers:", end=" ")
         print(f"{page_ms['frame_ms']:.1f} ms (target {FRAME_TARGET_MS} ms at most)")
     for line in mismatches:
         print(f"DISAGREE {line}")
     if not mismatches:
-        print("All engines agree on every mean wait and share.")
+        print("All engines agree on every mean wait and abandonment rate.")
     today = datetime.now(UTC).date().isoformat()
     document = {
         "date": today,
@@ -133,13 +133,13 @@ def main() -> int:
     path: Path = options.out / machine.make_results_file_name(today)
     failed = [scaled.what for scaled in scaling if scaled.ratio > MAX_TIME_RATIO]
     for what in failed:
-        print(f"SLOWER AND SLOWER with more {what}")
+        print(f"FAILED CPU time grows too fast with the number of {what}")
     if options.days:
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(json.dumps(document, indent=1, allow_nan=False) + "\n")
-        print(f"Kept in {path}")
+        print(f"Saved to {path}")
         if targets and markets and len(results) == len(TITLES):
             speed_page.main()
     return 1 if mismatches or failed else 0
@@ -228,14 +228,17 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument("--days-a", type=int, default=20, help="days of model A (at least 2)")
     parser.add_argument("--days-b", type=int, default=100, help="days of model B (at least 2)")
     parser.add_argument(
-        "--days", type=int, default=10_000, help="days of the whole command; 0: no goals are measured"
+        "--days",
+        type=int,
+        default=10_000,
+        help="days to simulate with the complete command; 0 skips the speed targets",
     )
-    parser.add_argument("--people", type=int, nargs="*", default=list(SIZES), help="sizes of the market")
-    parser.add_argument("--rows", type=int, nargs="*", default=list(ROWS), help="sizes of logs to fit")
-    parser.add_argument("--repeats", type=int, default=3, help="each engine runs so often")
+    parser.add_argument("--people", type=int, nargs="*", default=list(SIZES), help="market sizes to simulate")
+    parser.add_argument("--rows", type=int, nargs="*", default=list(ROWS), help="log sizes to fit")
+    parser.add_argument("--repeats", type=int, default=3, help="number of runs of each engine")
     parser.add_argument("--release", default=LAST_RELEASE, help="Git revision to compare with")
     parser.add_argument("--out", type=Path, default=Path(__file__).parent / "results")
-    parser.add_argument("--no-keep", dest="keep", action="store_false", help="write no file")
+    parser.add_argument("--no-keep", dest="keep", action="store_false", help="do not save the results")
     return parser.parse_args()
 
 

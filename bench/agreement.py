@@ -69,7 +69,7 @@ def find_disagreements(
     for engine, values in by_engine.items():
         if values.keys() != reference.keys():
             odd = ", ".join(sorted(values.keys() ^ reference.keys()))
-            differences.append(f"{engine} and {engines[0]} do not tell of the same: {odd}")
+            differences.append(f"{engine} and {engines[0]} report different metrics: {odd}")
         for what in sorted(values.keys() & reference.keys()):
             estimate, other = values[what], reference[what]
             error = math.hypot(estimate.standard_error, other.standard_error)

@@ -210,7 +210,7 @@ def _instrument(clock: _Stopwatch) -> Iterator[None]:
 
 def print_markets(markets: list[MarketTiming]) -> None:
     """Print the timings of each market size."""
-    print("\nMarket: years of branch days, every visit simulated, one process; start and burn-in apart")
+    print("\nMarket: every visit simulated, in one process; start-up and warm-up excluded")
     print(
         f"{'people':>10}{'branches':>9}{'years':>6}{'our visits':>12}{'seconds':>9}{'branches':>10}"
         f"{'visits':>8}{'months':>8}{'visits/s':>12}{'customer-months/s':>19}{'peak MB':>9}"
@@ -221,10 +221,8 @@ def print_markets(markets: list[MarketTiming]) -> None:
             f"{market.visits_s:8.2f}{market.months_s:8.2f}{market.visits_per_s:12,.0f}"
             f"{market.customer_months_per_s:19,.0f}{market.peak_mb:9,.0f}"
         )
-    print(
-        "Visits and customers are those of all banks; targets 1 million visits and 5 million customer-months"
-    )
-    print("a second of the market's own work on them.")
+    print("Rates cover all banks and exclude the time spent on branch days.")
+    print("Targets: 1 million visits and 5 million customer-months per second.")
 
 
 if __name__ == "__main__":

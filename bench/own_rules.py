@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass
 from datetime import date
 
+from bench.labels import get_label
 from bench.models import BenchmarkModel
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import OwnRules, VisitSoFar, list_open_days, simulate_replication
@@ -53,10 +54,10 @@ def measure_rules(bank: BenchmarkModel, repeats: int = 9) -> list[RuleOverhead]:
 
 def print_rules(measured: list[RuleOverhead]) -> None:
     """Print the overhead of each rule, marking those above their limit as MISSED."""
-    print(f"\nOwn rules{'times as long':>51}{'at most':>9}")
+    print(f"\nCustom rules{'time ratio':>48}{'at most':>9}")
     for rule in measured:
         verdict = "" if rule.times <= rule.most else "   MISSED"
-        print(f"{rule.what:46}{rule.times:14.2f}{rule.most:9.1f}{verdict}")
+        print(f"{get_label(rule.what):46}{rule.times:14.2f}{rule.most:9.1f}{verdict}")
 
 
 def _time_replication(bank: BenchmarkModel, rules: OwnRules | None) -> float:

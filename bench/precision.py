@@ -19,10 +19,8 @@ from typing import Any
 import numpy as np
 
 from bench import machine, speed_page
-from bench.goals import MAX_SD, find_noisy_options
 from bench.release import (
     LAST_RELEASE,
-    MAIN_RUN,
     ROOT,
     PairedTiming,
     check_out,
@@ -38,6 +36,8 @@ HOURS_SCENARIO = ROOT / "bench" / "hours_and_branches.yaml"
 VIP_WINDOW = "VIP window opened to all"
 FIRST_ANSWER_REPLICATIONS = 4
 FIRST_ANSWER_SEEDS = range(1, 11)
+MAX_SD = 35_000
+"""Largest acceptable standard deviation of an NPV difference in lunch-hour, in its currency."""
 
 
 @dataclass(frozen=True)
@@ -140,8 +140,11 @@ def print_noise(noise: list[dict[str, Any]]) -> None:
 def find_failures(results: dict[str, Any]) -> list[str]:
     """List the slowdowns and unmet precision requirements in the benchmark results."""
     failures = find_slowdowns([PairedTiming(**pair) for pair in results["pairs"]])
-    for row in find_noisy_options(results):
-        failures.append(f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MAX_SD:,}")
+    failures += [
+        f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MAX_SD:,}"
+        for row in results["noise"]
+        if row["scenario"] == "lunch-hour" and row["now"]["sd"] > MAX_SD
+    ]
     failures += [
         f"seed {seed}: the VIP window loses money at first"
         for seed, npv in results["first_answers"].items()
@@ -160,7 +163,7 @@ def compare_with_release(revision: str, folder: Path | None, *, only_main_run: b
         path = folder / speed_page.RELEASE_RESULTS_FOLDER / machine.make_results_file_name(results["date"])
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(json.dumps(results, indent=1, allow_nan=False) + "\n")
-        print(f"Kept in {path}")
+        print(f"Saved to {path}")
     failures = find_failures(results)
     for failure in failures:
         print(f"FAILED {failure}")
@@ -171,7 +174,7 @@ def main() -> int:
     """Run the comparison from the command line; return 1 if it fails."""
     parser = argparse.ArgumentParser(prog="python -m bench.precision", description=__doc__)
     parser.add_argument("--release", default=LAST_RELEASE, help="Git revision to compare with")
-    parser.add_argument("--only-main-run", action="store_true", help=f"time only {MAIN_RUN}")
+    parser.add_argument("--only-main-run", action="store_true", help="time only the lunch-hour scenario")
     options = parser.parse_args()
     failures = compare_with_release(
         options.release, ROOT / "bench" / "results", only_main_run=options.only_main_run

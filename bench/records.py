@@ -55,7 +55,7 @@ def measure_fits(sizes: list[int]) -> list[FitTiming]:
 
 def print_fits(fits: list[FitTiming]) -> None:
     """Print the timing of each log, marking those over the time or memory limit as MISSED."""
-    print(f"\nA map of a log{'processor s':>19}{'x polars':>10}{'x first':>9}{'at most':>9}{'peak MB':>9}")
+    print(f"\nFitting a log{'CPU s':>20}{'x polars':>10}{'x first':>9}{'at most':>9}{'peak MB':>9}")
     for fitted in fits:
         ratio, max_ratio = fitted.seconds / fits[0].seconds, MAX_TIME_RATIO / 5 * fitted.rows / fits[0].rows
         verdict = "" if ratio <= max(max_ratio, 1) and fitted.peak_mb <= MAX_MEMORY_MB else "   MISSED"

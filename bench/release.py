@@ -18,6 +18,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from bench.labels import get_label
+
 ROOT = Path(__file__).parents[1]
 LAST_RELEASE = "f1237fed"
 """The Git revision of the last release; update it after each release."""
@@ -53,7 +55,7 @@ def check_out(revision: str) -> Iterator[Path]:
     """Yield a temporary copy of a Git revision, compiling both versions first to keep timings fair."""
     archive = subprocess.run(["git", "archive", revision], cwd=ROOT, capture_output=True, check=False)
     if archive.returncode:
-        sys.exit(f"The revision {revision} is not in this repository; name another with --release.")
+        sys.exit(f"The revision {revision} is not in this repository; choose another with --release.")
     with tempfile.TemporaryDirectory() as folder:
         with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
             files.extractall(folder, filter="data")
@@ -125,11 +127,15 @@ def measure_pairs(release: Path, *, only_main_run: bool = False) -> list[PairedT
 
 def find_slowdowns(pairs: Sequence[PairedTiming]) -> list[str]:
     """List the commands that are slower than in the release by more than `TOLERANCE`."""
-    return [f"{pair.what}: {pair.ratio:.2f} times the release" for pair in pairs if pair.ratio > TOLERANCE]
+    return [
+        f"{get_label(pair.what)}: {pair.ratio:.2f} times the release"
+        for pair in pairs
+        if pair.ratio > TOLERANCE
+    ]
 
 
 def print_pairs(pairs: Sequence[PairedTiming]) -> None:
     """Print the CPU times of both versions."""
     print(f"\n{'CPU seconds':40}{'now':>9}{'release':>9}{'ratio':>8}")
     for pair in pairs:
-        print(f"{pair.what:40}{pair.cpu_s:9.1f}{pair.release_cpu_s:9.1f}{pair.ratio:8.2f}")
+        print(f"{get_label(pair.what):40}{pair.cpu_s:9.1f}{pair.release_cpu_s:9.1f}{pair.ratio:8.2f}")

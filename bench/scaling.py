@@ -68,7 +68,9 @@ def measure_scaling(fraction: float = 1.0) -> list[ScalingTiming]:
 
 def print_scaling(measured: list[ScalingTiming]) -> None:
     """Print the growth in CPU time of each task, marking excessive growth as MISSED."""
-    print(f"\n{SCALE_FACTOR} times as much{'from':>14}{'seconds':>9}{'of more':>9}{'times':>7}{'at most':>9}")
+    print(
+        f"\n{SCALE_FACTOR} times the size{'from':>13}{'small s':>9}{'large s':>9}{'ratio':>7}{'at most':>9}"
+    )
     for scaled in measured:
         verdict = "" if scaled.ratio <= MAX_TIME_RATIO else "   MISSED"
         print(

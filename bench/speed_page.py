@@ -1,9 +1,9 @@
-"""The page docs/explanation/speed.md, made of the newest kept results: ``python -m bench.speed_page``."""
+"""Generate docs/explanation/speed.md from the newest saved results: ``python -m bench.speed_page``."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable
 from operator import itemgetter
 from pathlib import Path
 from typing import Any
@@ -11,113 +11,122 @@ from typing import Any
 import matplotlib as mpl
 from matplotlib.figure import Figure
 
-from bench.goals import MAX_SD, find_noisy_options, list_goals
+from bench.labels import get_label
 from bench.models import FOLDER
 from bench.release import TOLERANCE, PairedTiming
 from journeysim.report import quiet_style
-from journeysim.report.sheet import COLOURS
+from journeysim.report.sheet import COLOURS, set_number_formatter
 
 PAGE = FOLDER.parent / "docs" / "explanation" / "speed.md"
 PICTURE = FOLDER.parent / "docs" / "pictures" / "speed.svg"
-
-_REPLICATION_COST = (
-    "Half of a world's time is C, which goes through every visit and everybody in town each month, and half "
-    "is hundreds of small steps of NumPy, none of which takes a fiftieth"
-)
-MISSED_GOAL_REASONS = {
-    "the whole command": "The days themselves take half of the time, as one event waits for another, the "
-    "scores of visits a fifth, and the start of Python a tenth.",
-    "the whole command with --steps": "Nearly half of the time goes to making and compressing the table, "
-    "whose rows and columns stay as they are.",
-    "the first answer to the main scenario, two cores": f"{_REPLICATION_COST}. Each core simulates two worlds, after "
-    "Python has started and read the scenario.",
-    "the whole of it: 4 options, 16 worlds, 24 months": f"{_REPLICATION_COST}. With fewer worlds answers "
-    "would be less sure.",
-}
-"""Why a goal cannot be reached, where that is known."""
-
-RULES_TEMPLATE = """
-The SimPy engine, and [rules of your own](../how-to/analyst.md#add-a-rule-of-your-own):
-
-| What | Measured |
-|---|---|
-{rows}
-"""
+RELEASE_RESULTS_FOLDER = "beside-release"
+"""Subfolder of the results that holds the comparisons with the last release."""
 
 PAGE_TEMPLATE = """\
-# How fast it is
+# Speed
 
-A branch day of 1,000 customers takes {day_ms} ms of one core.
+journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core.
 
-Here are customers a second of processor time, in a branch with a greeter, kiosks, tellers, advisers and
-impatient customers of two classes (`bench/model_b.yaml`). *Textbook SimPy* is the same branch written as in
-SimPy's documentation. Both the speeds and their ratios differ between computers.
+Unless a section says otherwise, the figures were measured on {date} ({machine},
+Python {python}). Both the speeds and their ratios vary between computers. `make bench` repeats the
+measurements, checks that journeysim, SimPy and Ciw agree on waits and abandonment rates, and regenerates this
+page.
 
-![Customers a second, by program](../pictures/speed.svg)
+## Compared with other simulators
 
-| Program | Customers a second | Times textbook SimPy |
+Each program simulates model B (`bench/model_b.yaml`): a branch with a greeter, kiosks, tellers, advisers and
+two classes of customers who can abandon the queue. *Textbook SimPy* is that model written in the style of
+SimPy's tutorials.
+
+![Bar chart of the throughput of each program in the table below](../pictures/speed.svg)
+
+| Program | Customers per CPU second | Relative to textbook SimPy |
 |---|--:|--:|
 {speeds}
-{rules}
-Whole runs, and how many customers textbook SimPy could simulate in the same time:
 
-| Run | Seconds | Customers of textbook SimPy |
-|---|--:|--:|
+*Simulation only* covers random sampling, simulation and metrics. *Complete command* is `journeysim run`,
+including start-up and saving the run; `--steps` also saves every step of every visit. The journeysim and
+SimPy figures are the best of 2 or 3 runs on one core. The cimba figure comes from a single run that counts
+customers without recording their steps. The Ciw figure is derived from its median wall-clock time relative
+to textbook SimPy.
+
+## Reference engine and custom rules
+
+The SimPy reference engine is written for readability. The table compares its speed with textbook SimPy, using
+the best CPU time of 3 runs of 20 days. Model A (`bench/model_a.yaml`) is an M/M/5 queue at 90% utilisation.
+
+| Engine and model | Speed relative to textbook SimPy |
+|---|--:|
+{reference}
+
+[Custom rules](../how-to/analyst.md#add-a-rule-of-your-own) slow a simulation down according to how often
+they are called. Each figure is the median of 9 pairs of 60-day runs of model B, with and without a rule that
+changes nothing.
+
+| Custom rule | CPU time relative to no rule |
+|---|--:|
+{rules}
+
+## Complete runs
+
+| Run | Seconds |
+|---|--:|
 {runs}
 
-Markets:
+The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. Its times are
+wall-clock times on two cores, from the faster of 2 runs. The other times are CPU times in one process. A cold
+start is a run for which Python has no cached bytecode; its extra time compares the best of 5 cold runs of a
+small map with the best of 5 warm runs.
 
-| People | Branches | Months | Seconds | Memory, MB |
-|--:|--:|--:|--:|--:|
+## Market size
+
+The table shows the wall-clock time of one option in one process, with every visit to our branches simulated.
+It excludes building the network and the warm-up. Small markets are averaged over several replications.
+
+| People | Branches | Seconds per simulated year | Peak memory, MB |
+|--:|--:|--:|--:|
 {markets}
-
-{goals}
-
-Measured on {date} on an {machine}, with Python {python}. `make bench` repeats all of this, checks that
-the programs agree on waits and shares, and writes this page.
 {precision}"""
-
-RELEASE_RESULTS_FOLDER = "beside-release"
-"""The folder, among the results, of the comparisons with the last release."""
 
 PRECISION_TEMPLATE = """
 ## Precision per CPU second
 
-A simulation is only as fast as it is precise: half the standard deviation is worth four times as many
-replications. Most of the noise in an NPV is who happens to leave or join, and markets
-[remove it](market.md#expected-and-sampled-customers).
+Speed also depends on Monte Carlo noise: halving the standard deviation of a result is worth 4 times as many
+replications. Most of the noise in a net present value (NPV) comes from which customers happen to leave or
+join, so markets [use expected numbers instead](market.md#expected-and-sampled-customers).
 
-The table shows the standard deviation of one replication's NPV difference from the baseline between seeds,
-pooled over parameter samples. *Precision per CPU second* is 1 / (variance × CPU seconds per replication),
-with money in millions. Figures in brackets are those of release `{release}`.
+Each parameter sample is simulated with several random seeds. The table shows the standard deviation between
+seeds of one replication's NPV difference from the baseline, pooled over the samples. *Precision per CPU
+second* is 1 / (variance × CPU seconds per replication), with money in millions. Figures in brackets are for
+release `{release}`.
 
-| Option | Samples × seeds | Mean NPV | Standard deviation | Precision per CPU second |
-|---|--:|--:|--:|--:|
+| Option | Samples × seeds | Standard deviation | Precision per CPU second |
+|---|--:|--:|--:|
 {noise}
 
-The first three options are those of `lunch-hour`; the others are in `bench/hours_and_branches.yaml`.
-The goal for `lunch-hour` is a standard deviation of at most {most}. {verdict}
-Most of the remaining noise is which VIPs happen to wait, in the few parameter samples with high churn. The
-standard deviations are therefore rough estimates themselves, and differ between sets of seeds.
+The first three options are from `lunch-hour` and the others from `bench/hours_and_branches.yaml`. Most of the
+remaining noise comes from which VIP customers happen to wait, in the few parameter samples with high churn.
+The standard deviations are therefore rough estimates that vary with the choice of seeds.
 
-After 4 replications of `lunch-hour`, the VIP window loses money with {losing} of the seeds 1 to {seeds}.
-Its mean NPV lies between {lowest} and {highest}.
+To test the preliminary answer, `lunch-hour` is also run for 4 replications with each of {seeds} seeds.
+The VIP window's NPV ranges from {lowest} to {highest}, and is negative for {losing} of these seeds.
 
-## Beside the last release
+## Compared with the last release
 
 Both versions run at the same time on one core, so that the machine's speed and load cancel out of the ratio.
 `make bench` fails if a ratio exceeds {tolerance}.
 
-| Run | CPU seconds | Release `{release}` | Ratio |
-|---|--:|--:|--:|
+| Run | CPU time relative to release `{release}` |
+|---|--:|
 {pairs}
 
-Measured on {date} on an {machine}. `python -m bench.precision` repeats these two sections alone.
+The last two sections were measured on {date} ({machine}). `python -m bench.precision`
+repeats only these measurements.
 """
 
 
 def main() -> None:
-    """Write the page and its picture."""
+    """Write the speed page and its bar chart."""
     results = load_newest_results()
     PAGE.write_text(render_speed_page(results), encoding="utf-8")
     with quiet_style(), mpl.rc_context({"svg.hashsalt": "journeysim"}):
@@ -125,118 +134,114 @@ def main() -> None:
 
 
 def load_newest_results(folder: Path = FOLDER / "results") -> dict[str, Any]:
-    """Read the results that were kept last; empty without any."""
+    """Load the most recent results file in a folder, or return an empty dictionary if there is none."""
     files = sorted(folder.glob("*.json"))
     results: dict[str, Any] = json.loads(files[-1].read_text(encoding="utf-8")) if files else {}
     return results
 
 
 def render_speed_page(results: dict[str, Any]) -> str:
-    """Text of the page."""
-    machine, missed = results["machine"], [f"- {goal}" for goal in _describe_missed_goals(results)]
+    """Return the Markdown of the speed page for a set of benchmark results."""
+    speeds = compute_throughputs(results)
     return PAGE_TEMPLATE.format(
         day_ms=f"{1e6 / results['targets'][0]['customers_per_s']:.1f}",
-        speeds="\n".join(_format_speed_rows(results)),
-        rules=RULES_TEMPLATE.format(rows="\n".join(_format_rule_rows(results)))
-        if "own_rules" in results
-        else "",
-        runs="\n".join(
-            f"| {run['what']} | {run['seconds']:.1f} | {run['customers']:,.0f} |" for run in results["runs"]
+        date=results["date"],
+        machine=_format_machine(results),
+        python=results["machine"]["python"],
+        speeds=_format_rows(
+            (name, f"{round(speed, -2):,.0f}", f"{speed / speeds['textbook SimPy']:.1f}")
+            for name, speed in speeds.items()
         ),
-        markets="\n".join(
-            f"| {market['people']:,} | {market['branches']} | {12 * market['years']} "
-            f"| {market['seconds']:.0f} | {market['peak_mb']:,.0f} |"
+        reference=_format_rows(
+            (get_label(target["what"]), f"{target['times']:.2f}")
+            for target in results["targets"]
+            if target["what"].startswith("the engine to read")
+        ),
+        rules=_format_rows(
+            (get_label(rule["what"]), f"{rule['times']:.1f}") for rule in results["own_rules"]
+        ),
+        runs=_format_rows((get_label(run["what"]), f"{run['seconds']:.1f}") for run in results["runs"]),
+        markets=_format_rows(
+            (
+                f"{market['people']:,}",
+                str(market["branches"]),
+                f"{market['seconds'] / market['years']:.2f}",
+                f"{market['peak_mb']:,.0f}",
+            )
             for market in results["markets"]
         ),
-        goals="\n".join(["Goals that are missed:", "", *missed]) if missed else "All goals are met.",
-        date=results["date"],
-        machine=f"{machine['processor']} with {machine['cores']} cores",
-        python=machine["python"],
         precision=render_precision_sections(load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)),
     )
 
 
 def render_precision_sections(results: dict[str, Any]) -> str:
-    """Return the sections on precision and on the last release; empty without results."""
+    """Return the page's sections on precision and the last release, or an empty string without results."""
     if not results:
         return ""
     first_answers = list(results["first_answers"].values())
-    missed = ", ".join(row["option"] for row in find_noisy_options(results))
     return PRECISION_TEMPLATE.format(
-        most=_format_thousands(MAX_SD),
-        verdict=f"It is missed by: {missed}." if missed else "It is met.",
         release=results["release"],
-        noise="\n".join(map(_format_noise_row, results["noise"])),
+        noise=_format_rows(map(_format_noise_cells, results["noise"])),
         losing=sum(npv < 0 for npv in first_answers) or "none",
         seeds=len(first_answers),
         lowest=_format_thousands(min(first_answers)),
         highest=_format_thousands(max(first_answers)),
         tolerance=TOLERANCE,
-        pairs="\n".join(
-            f"| {pair.what} | {pair.cpu_s:.1f} | {pair.release_cpu_s:.1f} | {pair.ratio:.2f} |"
-            for pair in (PairedTiming(**each) for each in results["pairs"])
+        pairs=_format_rows(
+            (get_label(pair["what"]), f"{PairedTiming(**pair).ratio:.2f}") for pair in results["pairs"]
         ),
         date=results["date"],
-        machine=f"{results['machine']['processor']} with {results['machine']['cores']} cores",
+        machine=_format_machine(results),
     )
 
 
-def _format_noise_row(row: dict[str, Any]) -> str:
-    now, before = row["now"], row["release"]
-    money = (f"{_format_thousands(now[key])} ({_format_thousands(before[key])})" for key in ("mean", "sd"))
-    precision = f"{now['precision_per_s']:,.0f} ({before['precision_per_s']:,.0f})"
-    size = f"{row['samples']} × {row['seeds']}"
-    return f"| {' | '.join((row['option'], size, *money, precision))} |"
-
-
-def _format_thousands(money: float) -> str:
-    return f"{money / 1000:,.0f}k".replace("-", "\N{MINUS SIGN}")
+def compute_throughputs(results: dict[str, Any]) -> dict[str, float]:
+    """Return each program's throughput on model B, in customers per CPU second."""
+    targets = results["targets"]
+    ours = {f"journeysim, {get_label(target['what'])}": target["customers_per_s"] for target in targets[:3]}
+    textbook = targets[0]["customers_per_s"] / targets[0]["times"]
+    model_b = results["models"]["b"]
+    times_ciw = model_b["textbook SimPy"]["customers_per_s"] / model_b["Ciw"]["customers_per_s"]
+    others = {"textbook SimPy": textbook, "Ciw": textbook / times_ciw}
+    cimba_ratios = [target["wanted"] for target in targets if "cimba" in target["what"]]
+    return ours | ({"cimba": cimba_ratios[0] * textbook} if cimba_ratios else {}) | others
 
 
 def plot_speeds(results: dict[str, Any]) -> Figure:
-    """Bars of customers a second, the fastest on top."""
+    """Plot each program's throughput as a bar chart, with the fastest at the top."""
     speeds = sorted(compute_throughputs(results).items(), key=itemgetter(1))
-    figure = Figure(figsize=(7.2, 2.4), layout="constrained")
+    figure = Figure(figsize=(7.2, 2.6), layout="constrained")
     axes = figure.subplots()
     colours = [COLOURS[0] if name.startswith("journeysim") else "#999999" for name, _ in speeds]
-    bars = axes.barh([name for name, _ in speeds], [speed for _, speed in speeds], color=colours)
-    axes.bar_label(bars, [f"{speed:,.0f}" for _, speed in speeds], padding=4)
-    axes.set(xticks=[], xlim=(0, speeds[-1][1] * 1.15))
-    axes.grid(visible=False)
-    axes.spines["bottom"].set_visible(False)
+    axes.barh([name for name, _ in speeds], [speed / 1e6 for _, speed in speeds], color=colours)
+    axes.set_xlabel("million customers per CPU second")
+    set_number_formatter(axes.xaxis)
+    axes.grid(visible=False, axis="y")
+    axes.grid(visible=True, axis="x")
     axes.tick_params(axis="y", length=0)
     return figure
 
 
-def compute_throughputs(results: dict[str, Any]) -> dict[str, float]:
-    """Customers a second of processor time, by program."""
-    ours = {f"journeysim, {target['what']}": target["customers_per_s"] for target in results["targets"][:3]}
-    textbook = results["targets"][0]["customers_per_s"] / results["targets"][0]["times"]
-    model_b = results["models"]["b"]
-    times_ciw = model_b["textbook SimPy"]["customers_per_s"] / model_b["Ciw"]["customers_per_s"]
-    others = {"textbook SimPy": textbook, "Ciw": textbook / times_ciw}
-    cimba_ratios = [target["wanted"] for target in results["targets"] if "cimba" in target["what"]]
-    return ours | ({"cimba": cimba_ratios[0] * textbook} if cimba_ratios else {}) | others
+def _format_rows(rows: Iterable[Iterable[str]]) -> str:
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
 
 
-def _format_speed_rows(results: dict[str, Any]) -> Iterator[str]:
-    speeds = compute_throughputs(results)
-    for name, speed in speeds.items():
-        yield f"| {name} | {speed:,.0f} | {speed / speeds['textbook SimPy']:.1f} |"
+def _format_machine(results: dict[str, Any]) -> str:
+    return f"{results['machine']['processor']}, {results['machine']['cores']} cores"
 
 
-def _format_rule_rows(results: dict[str, Any]) -> Iterator[str]:
-    for target in results["targets"]:
-        if target["what"].startswith("the engine to read"):
-            yield f"| {target['what']} | {target['times']:.2f} times as fast as textbook SimPy |"
-    for rule in results["own_rules"]:
-        yield f"| {rule['what']} | a simulation takes {rule['times']:.1f} times as long |"
+def _format_noise_cells(row: dict[str, Any]) -> tuple[str, ...]:
+    now, before = row["now"], row["release"]
+    return (
+        row["option"],
+        f"{row['samples']} × {row['seeds']}",
+        f"{_format_thousands(now['sd'])} ({_format_thousands(before['sd'])})",
+        f"{now['precision_per_s']:,.0f} ({before['precision_per_s']:,.0f})",
+    )
 
 
-def _describe_missed_goals(results: dict[str, Any]) -> Iterator[str]:
-    for goal in list_goals(results):
-        if goal.missed_by > 0:
-            yield f"{goal.text}. {MISSED_GOAL_REASONS.get(goal.what, '')}".rstrip()
+def _format_thousands(money: float) -> str:
+    return f"{money / 1000:,.0f}k".replace("-", "\N{MINUS SIGN}")
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ from pathlib import Path
 
 import journeysim
 from bench import own, textbook_simpy
+from bench.labels import get_label
 from bench.models import FOLDER, BenchmarkModel, load_model
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import list_open_days, simulate_replication
@@ -104,11 +105,11 @@ def measure_runs(bank: BenchmarkModel) -> list[RunTiming]:
 
 def print_runs(runs: list[RunTiming]) -> None:
     """Print the time of each run, marking those over their limit as MISSED."""
-    print(f"\nWhole runs{'processor s':>51}{'SimPy customers':>17}{'at most':>12}{'peak MB':>9}")
+    print(f"\nComplete runs{'seconds':>48}{'SimPy customers':>17}{'at most':>12}{'peak MB':>9}")
     for run in runs:
         verdict = "" if run.is_met else "   MISSED"
         print(
-            f"{run.what:50}{run.seconds:11.1f}{run.customers:17,.0f}{run.most:12,.0f}{run.peak_mb:9,.0f}{verdict}"
+            f"{get_label(run.what):50}{run.seconds:11.1f}{run.customers:17,.0f}{run.most:12,.0f}{run.peak_mb:9,.0f}{verdict}"
         )
 
 
@@ -130,7 +131,7 @@ def _time_answers() -> tuple[float, float, float]:
         with contextlib.suppress(OSError):  # raised when the process exits
             while read := os.read(controller, 1 << 16):
                 shown = shown[-100:] + read
-                if first_s is None and b"First answer" in shown:
+                if first_s is None and b"Preliminary answer" in shown:
                     first_s = time.monotonic() - began
         os.close(controller)
         _, status, used = os.wait4(process.pid, 0)
@@ -191,12 +192,12 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
         ),
     ]
     if importlib.util.find_spec("cimba") is None:
-        print("cimba is not here: pip install cimba")
+        print("cimba is not installed; to include it, run: pip install cimba")
         return targets
     command = [sys.executable, "-m", "bench.compiled_cimba", str(DAYS)]
     printed = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     cimba_rate, served = map(float, printed.split())
-    print(f"cimba: {cimba_rate:,.0f} customers a second of processor time, {served:.1%} served")
+    print(f"cimba: {cimba_rate:,.0f} customers per CPU second, {served:.1%} served")
     return [*targets, SpeedTarget("the same, beside cimba", engine, engine / textbook, cimba_rate / textbook)]
 
 
@@ -206,7 +207,7 @@ def print_targets(targets: list[SpeedTarget]) -> None:
     for target in targets:
         verdict = "" if target.is_met else "   MISSED"
         print(
-            f"{target.what:46}{target.customers_per_s:14,.0f}{target.times:10.1f}{target.wanted:9.1f}{verdict}"
+            f"{get_label(target.what):46}{target.customers_per_s:14,.0f}{target.times:10.1f}{target.wanted:9.1f}{verdict}"
         )
 
 
