@@ -35,7 +35,7 @@ show:
 
 reveal: "{difference:gave_up} more gave up. {difference:told_bad} more heard a bad story."
 typical: >-
-  On a usual day {median:told_bad:today} people hear a bad story.
+  On a typical day {median:told_bad:today} people hear a bad story.
   With two windows at lunch: {median:told_bad:changed}.
 market:
   customers: 12000
@@ -43,11 +43,11 @@ market:
 year_ask: "Two windows at lunch, all year. How many of 12,000 customers do bad stories alone cost us?"
 year_guesses: [80, 400, 2000, 6000]
 year: >-
-  Hardly anybody leaves over one story. {difference:told_bad} of them:
+  Hardly anybody leaves over one story. {difference:told_bad} stories:
   about {difference:customers_end} fewer customers.
 say:
   - Service training says that an unhappy customer tells eight to ten people. How many did Mei tell?
-  - Most of those who heard it were not here today. What do they know of us now?
+  - Most of those who heard it were not here today. What do they think of us now?
 then: complaints
 expect:
   told_bad:

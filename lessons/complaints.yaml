@@ -29,7 +29,7 @@ show:
 
 reveal: "Only {difference:unhappy} fewer. The others never told us."
 typical: >-
-  On a usual day {median:grumble:today} complain to friends, {median:complain:today} to us,
+  On a typical day {median:grumble:today} complain to friends, {median:complain:today} to us,
   {median:media:today} to everybody.
 market:
   customers: 12000

@@ -8,7 +8,7 @@ lesson: Why customers leave
 journey: ../journeys/city-branch.yaml
 behaviour: evidence               # the default preset was fitted to the 68% that this lesson tests
 seed: 3
-ask: All staff greet everybody and look up. How many of the unhappy are left?
+ask: All staff greet everybody and look up. How many unhappy customers remain?
 guesses:
   - none
   - one in four
@@ -33,17 +33,17 @@ show:
 
 reveal: "{difference:unhappy} fewer are unhappy. The others had another reason."
 typical: >-
-  On a usual day {median:unhappy:today} go home unhappy.
-  Where everybody looks up: {median:unhappy:changed}.
+  On a typical day {median:unhappy:today} go home unhappy.
+  When everybody looks up: {median:unhappy:changed}.
 market:
   customers: 12000
   months: 12
-year_ask: "Training says: of 100 who leave, 68 do so because of indifferent service. And research?"
+year_ask: "Training says: of 100 who leave, 68 do so because of indifferent service. What does research say?"
 year_guesses: [10, 30, 70, 90]
 taught:
   reason: indifferent_staff
   of_100: 68
-year: "Research says: {of_100:indifferent_staff} leave for indifference, {of_100:waiting} for waiting."
+year: "Research says: {of_100:indifferent_staff} leave over indifference, {of_100:waiting} over waiting."
 say:
   - No known study backs the 68.
   - "Service training lists six reasons. Waiting is not among them."

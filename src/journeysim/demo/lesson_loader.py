@@ -267,7 +267,7 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
         return (
             None
             if rest in BASE_REASONS
-            else (gettext_noop("no reason to leave"), suggest_name(rest, BASE_REASONS))
+            else (gettext_noop("unknown churn reason"), suggest_name(rest, BASE_REASONS))
         )
     is_median, comparison = kind == "median", f"{{{kind}:{name}}}"
     sides = f"{{median:{name}:today}}", f"{{median:{name}:changed}}"
@@ -277,20 +277,20 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
             gettext_noop("unknown placeholder"),
             lazy_format("for example {}", f"{{difference:{known[0]}}}"),
         ),
-        (name not in known, gettext_noop("nothing that is counted"), suggest_name(name, known)),
+        (name not in known, gettext_noop("unknown metric"), suggest_name(name, known)),
         (
             is_median and key == "year",
-            gettext_noop("a year has no median"),
+            gettext_noop("a median is not available for the year"),
             lazy_format("write {}", f"{{difference:{name}}}"),
         ),
         (
             is_median and side not in _SIDES,
-            gettext_noop("today or changed is missing"),
+            gettext_noop("a median needs a branch (today or changed)"),
             lazy_format("write {} or {}", *sides),
         ),
         (
             side and not is_median,
-            lazy_format("{} compares both branches", kind),
+            lazy_format("{} compares both branches, so it takes no branch name", kind),
             lazy_format("write {}", comparison),
         ),
     )
@@ -304,11 +304,11 @@ def _check_metric_names(document: Document) -> Iterator[Problem]:
         if name not in known:
             hint = suggest_name(name, known)
             yield make_problem(
-                document, ("expect", name), gettext_noop("nothing that is counted"), name, hint, key=True
+                document, ("expect", name), gettext_noop("unknown metric"), name, hint, key=True
             )
     if "year" in document.data and "market" not in document.data:
         hint = "for example market: {customers: 12000}"
-        yield make_problem(document, ("year",), "only with a market", "", hint, key=True)
+        yield make_problem(document, ("year",), "this key requires a market", "", hint, key=True)
 
 
 def _check_next_lesson(document: Document) -> Iterator[Problem]:
@@ -318,7 +318,11 @@ def _check_next_lesson(document: Document) -> Iterator[Problem]:
         siblings = sorted({_strip_language_suffix(path) for path in document.folder.glob("*.yaml")})
         if then not in siblings:
             yield make_problem(
-                document, ("then",), "no lesson beside this one", then, suggest_name(then, siblings)
+                document,
+                ("then",),
+                "there is no such lesson in this folder",
+                then,
+                suggest_name(then, siblings),
             )
 
 
@@ -340,5 +344,5 @@ def _check_against_map(document: Document, file: LessonFile, day: Scenario) -> I
         return
     if not hours.open_min <= _compute_playback_span(file.show, option)[0] < hours.close_min:
         yield make_problem(
-            document, ("show", "from"), "the branch is closed then", format_time(file.show.from_)
+            document, ("show", "from"), "the branch is closed at this time", format_time(file.show.from_)
         )

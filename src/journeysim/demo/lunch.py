@@ -274,7 +274,7 @@ class LunchGame:
         typical = simulate_lunch_plans(journeys, day, group)
         abandoned = dict(zip(self.plans, typical.abandonments.mean(axis=1).tolist(), strict=True))
         if not any(abandoned.values()):
-            raise _make_unplayable_error(lazy_format("nobody gives up there, no matter who eats when"))
+            raise _make_unplayable_error(lazy_format("nobody gives up, whatever the lunch plan"))
         # Too few days to resolve a difference of one customer a day, so prefer plans that stagger lunches.
         self._best = min(self.plans, key=lambda plan: abandoned[plan] + max(map(int, plan)))
         two = find_contrasting_days(journeys, day, group)
@@ -314,9 +314,8 @@ class LunchGame:
         per_hour = kind.journeys[0].per_hour_on(date)
         return {
             "best": self.plans[kind.best_plan],
-            "coming": [
-                round(get_step_value(per_hour, 60 * hour)) for hour in LUNCH_HOURS
-            ],  # arrivals per hour
+            # arrivals per hour
+            "coming": [round(get_step_value(per_hour, 60 * hour)) for hour in LUNCH_HOURS],
             # for each round, the pack that holds the day under every plan, in plan order
             "packs": [
                 pack(
@@ -409,11 +408,13 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
     ):
         raise _make_unplayable_error(
             lazy_format(
-                "it is not open from {} to {}", format_time(LUNCH_START_MIN), format_time(LUNCH_END_MIN)
+                "the branch is not open throughout {} to {}",
+                format_time(LUNCH_START_MIN),
+                format_time(LUNCH_END_MIN),
             )
         )
     if list_warm_up_days(journey, day) or journey.arrivals.population is not None:
-        raise _make_unplayable_error(lazy_format("customers have to be finished on the day they come"))
+        raise _make_unplayable_error(lazy_format("every customer's case must end on the day it starts"))
     breaks = [
         join_path("staff", name, "shifts", key, "break")
         for name, group in journey.staff.items()
@@ -435,7 +436,9 @@ def _choose_lunch_staff(option: Option) -> _LunchStaff:
     if largest.people not in _STAFF_COUNT_RANGE:
         who = lazy_format("{}: {}", largest.group, largest.people) if largest.group else lazy_format("nobody")
         raise _make_unplayable_error(
-            lazy_format("it takes 3 to 6 people who serve the same line all lunchtime, found {}", who)
+            lazy_format(
+                "the game needs 3 to 6 staff who serve the same queue throughout lunchtime, found {}", who
+            )
         )
     return largest
 
@@ -451,4 +454,6 @@ def _build_lunch_staff(journey: Journey, group: str, day: date) -> _LunchStaff:
 
 
 def _make_unplayable_error(reason: str) -> UnplayableGameError:
-    return UnplayableGameError.at("", lazy_format('"Who eats at noon?" cannot be played there: {}', reason))
+    return UnplayableGameError.at(
+        "", lazy_format('"Who eats at noon?" cannot be played with this map: {}', reason)
+    )

@@ -97,7 +97,8 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
     def _explain_refusal(self) -> str:
         """Return instructions for opening the page, in every language because the reader's is unknown."""
         sentence = lazy_format(
-            "This page opens only on the computer that runs it: type {} into the browser's address bar.",
+            "This page can only be opened on the computer that runs it. Type {} into the browser's address "
+            "bar.",
             self.server.address,
         )
         return "\n".join(render_message(language, sentence) for language in LANGUAGES)

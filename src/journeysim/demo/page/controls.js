@@ -1,7 +1,7 @@
 // Keyboard, clicker, buttons and sliders, the lesson menu, and the window with the trainer's notes.
 
 const KEY_HELP =
-  "1–4 one more hand · ⌫ one less · Space go on, or stop · PageDown next · PageUp back · F full screen · N notes · B blank · L 中文";
+  "1–4 count a hand · ⌫ undo a hand · Space continue or pause · PageDown next · PageUp back · F full screen · N notes · B blank screen · L 中文";
 let notesWindow; // undefined until the trainer opens the notes
 
 const isBlank = () => document.body.classList.contains("blank");

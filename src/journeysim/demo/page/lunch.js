@@ -36,11 +36,11 @@ function getGameWarning() {
   const [best, worst] = lesson.game.usual;
   if (hasTwoDays()) return "";
   if (worst < 2 * best)
-    return formatMessage("It hardly matters here who eats when: {best} to {worst} give up on a usual day.", {
+    return formatMessage("Lunch times hardly matter here: {best} to {worst} give up on a typical day.", {
       best,
       worst,
     });
-  return translate("Here no second day asks for another plan: we play one.");
+  return translate("No other day needs a different plan here, so we play just one.");
 }
 
 // Each round uses a different simulated day for each demand profile, with all plans on that day.
@@ -104,7 +104,7 @@ function describeWinner() {
   const fewest = Math.min(...counts);
   if (counts.every((count) => count === fewest)) return formatHeadcount("Every table lost *{n} of {all}*", fewest);
   const names = playback.sides.filter(({ lost }) => lost.length === fewest).map(({ name }) => name);
-  return formatHeadcount("{who} lost fewest: *{n} of {all}*", fewest, names.join(" + "));
+  return formatHeadcount("{who} lost the fewest: *{n} of {all}*", fewest, names.join(" + "));
 }
 
 // Return the customers lost in a year under a plan, or NaN if the year has not been simulated yet.
@@ -220,7 +220,7 @@ const PLANNING_SCREEN = {
 
 const PLAYBACK_SCREEN = {
   isWide: true,
-  headline: () => (isPlaybackOver() ? describeWinner() : translate("Your number turns red? Go to the door!")),
+  headline: () => (isPlaybackOver() ? describeWinner() : translate("If your number turns red, go to the door!")),
   begin: (isNew) => preparePlayback(getCurrentTurn(), isNew),
   keys: LUNCH_KEYS,
   isMoving: () => !isPlaybackOver(),
@@ -244,8 +244,8 @@ const PLAYBACK_SCREEN = {
 // The screen that shows all plans before the playback, so that the audience can pick a table.
 const PICK_TABLE_SCREEN = {
   isWide: true,
-  headline: () => translate("Stand behind the table that will lose fewest"),
-  footnote: () => translate("you are its customer, with the number that you counted"),
+  headline: () => translate("Stand behind the table that will lose the fewest"),
+  footnote: () => translate("you are that table's customer: remember your number"),
   begin: (isNew) => preparePlayback(getCurrentTurn(), isNew),
   draw: () => drawPlanning(panels[0], getCurrentPlans(), listTurnDays()[getCurrentTurn()], null),
   keys: LUNCH_KEYS,
@@ -290,8 +290,8 @@ const LUNCH_SCREENS = {
       const { eaters: n, group } = lesson.game;
       if (!state.lunch.isWarned) return getGameWarning();
       if (!hasTwoDays())
-        return formatMessage("{n} {who}: when does each eat?", { n, who: formatName(map.groups[group].name) });
-      return translate("Most come before one. Who eats when?");
+        return formatMessage("{n} {who}: when does each one eat?", { n, who: formatName(map.groups[group].name) });
+      return translate("Most customers come before 13:00. Who eats when?");
     },
   },
   count: {
@@ -300,7 +300,7 @@ const LUNCH_SCREENS = {
       translate(
         isSingleTable()
           ? "You are the customers: count off"
-          : "Count off, then stand behind the table that will lose fewest",
+          : "Count off, then stand behind the table that will lose the fewest",
       ),
     footnote: () => (isSingleTable() ? "" : PICK_TABLE_SCREEN.footnote()),
     begin: (isNew) => {
@@ -350,7 +350,7 @@ const LUNCH_SCREENS = {
     ...PLANNING_SCREEN,
     // If the first plan is already the best, ask for a selfish second plan as a contrast.
     headline: () =>
-      translate(isFirstPlanBest() ? "Now everybody eats when they like" : "Talk to each other. Who moves?"),
+      translate(isFirstPlanBest() ? "Now everybody eats when they like" : "Talk it over. Who eats at another time?"),
     begin: (isNew) => {
       const [[first], [second]] = state.lunch.plans;
       if (isNew && second.every((hour) => hour === null) && !isFirstPlanBest()) state.lunch.plans[1] = [[...first]];
@@ -370,16 +370,16 @@ const LUNCH_SCREENS = {
     headline: () => {
       const { done, isServerStopped } = lesson.game;
       const maximum = Math.max(...getYearPlans().map(getYearLoss));
-      if (isServerStopped) return translate("The program has been stopped, and with it the year.");
+      if (isServerStopped) return translate("The program has stopped, so the year cannot be simulated.");
       if (Number.isNaN(maximum))
         return formatMessage("A year like this: {n}% simulated", { n: Math.round(100 * done) });
       state.won[lesson.key] = -maximum;
       if (!maximum) return translate("A year like this: no plan keeps more customers");
-      return formatMessage("A year like this: *{n}* more gone than with the best plan", {
+      return formatMessage("A year like this: *{n}* more leave than with the best plan", {
         n: formatNumber(roundToTwoDigits(maximum)),
       });
     },
-    footnote: () => translate("with one plan for all days"),
+    footnote: () => translate("using the same plan every day"),
     begin: () => getYearPlans().forEach(fetchYearLoss),
     draw: () => {
       drawYearCosts(panels[0]);
@@ -387,7 +387,7 @@ const LUNCH_SCREENS = {
     },
     keys: LUNCH_KEYS,
   },
-  pension: { ...PLANNING_SCREEN, headline: () => translate("Pension day: most come after one. Who eats when?") },
+  pension: { ...PLANNING_SCREEN, headline: () => translate("Pension day: most come after 13:00. Who eats when?") },
   behind: PICK_TABLE_SCREEN,
   outcome: {
     ...PLAYBACK_SCREEN,
@@ -395,7 +395,7 @@ const LUNCH_SCREENS = {
   },
   monday: {
     isWide: true,
-    headline: () => translate("On Monday, what do we change?"),
+    headline: () => translate("What will we change on Monday?"),
     draw: () => drawScores(panels[0]),
     asks: "save",
     guesses: () => {

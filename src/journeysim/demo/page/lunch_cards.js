@@ -6,7 +6,7 @@ const CUSTOMER_NAMES = ["Mei", "Mr Chen", "Mrs Zhao", "Mr Li", "Mrs Wang", "Mr Z
 // Return the customers that a table lost on each day, under its latest plan for that day.
 function getTableResults(table) {
   const turns = listTurnDays();
-  const names = hasTwoDays() ? ["Most came before one", "Pension day"] : ["That day"];
+  const names = hasTwoDays() ? ["Most came before 13:00", "Pension day"] : ["That day"];
   return names.map((name, day) => ({ name: translate(name), lost: findLostCustomers(table, turns.lastIndexOf(day)) }));
 }
 
@@ -19,13 +19,13 @@ function buildCard(table) {
   addLine("h2", `${lesson.lesson} · ${formatTableName(table)}`);
   const formatCount = ({ length }) => formatMessage("{n} of {all} gave up", { n: length, all: state.room.people });
   addLine("p", results.map((result) => `${result.name}: ${formatCount(result.lost)}`).join(" · "));
-  addLine("h3", translate("The lunch that we try from Monday"));
+  addLine("h3", translate("The lunch plan we will try from Monday"));
   const hours = createElement("div");
   LUNCH_HOURS.forEach((_, hour) => hours.append(createElement("span", "", formatLunchHour(hour))));
   card.append(hours);
-  addLine("h3", translate("Who counts on Friday how many gave up"));
+  addLine("h3", translate("On Friday, who will count how many gave up?"));
   addLine("hr");
-  addLine("h3", translate("A customer whom we lost"));
+  addLine("h3", translate("A customer we lost"));
   if (!lost) addLine("hr");
   else {
     const [time, n] = [formatClock(lost.joined), Math.max(1, Math.round(getWait(lost)))];

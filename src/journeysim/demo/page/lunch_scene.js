@@ -256,7 +256,7 @@ function drawYearCosts({ ctx, width, height }) {
   const names = [translate("First plan"), translate("Second plan")];
   const rows = getYearPlans().map((plan, i) => ({
     plan,
-    name: isBestPlan(plan) ? `${names[i]}: ${translate("there is no better one")}` : names[i],
+    name: isBestPlan(plan) ? `${names[i]}: ${translate("no plan is better")}` : names[i],
     won: [-getYearLoss(plan)],
   }));
   if (!rows.some(({ plan }) => isBestPlan(plan)))

@@ -4,10 +4,10 @@
 
 const QUIZ_QUESTIONS = 5;
 const TYPICAL_DAY_QUESTIONS = [
-  "{changed}: how many customers give up on a usual day?",
-  "{changed}: how many customers go home unhappy on a usual day?",
-  "{changed}: how many customers go home happy on a usual day?",
-  "{changed}: how many people hear a bad story on a usual day?",
+  "{changed}: how many customers give up on a typical day?",
+  "{changed}: how many customers go home unhappy on a typical day?",
+  "{changed}: how many customers go home happy on a typical day?",
+  "{changed}: how many people hear a bad story on a typical day?",
 ];
 
 const sumVotes = (room) => room.reduce((all, hands) => all + hands, 0);
@@ -85,11 +85,11 @@ const wrapPhrases = (text) => escapeHtml(text).replace(/[^，。？！；：]+[�
 function describeVotes({ room, guesses }) {
   const [all, topGuess] = [sumVotes(room), room.indexOf(Math.max(...room))];
   const values = { guess: guesses[topGuess], n: room[topGuess], all };
-  return all ? formatMessage("Most hands in the room: {guess} ({n} of {all})", values) : "";
+  return all ? formatMessage("Most popular guess: {guess} ({n} of {all})", values) : "";
 }
 
 function renderQuizPage(questions) {
-  const title = escapeHtml(translate("A week later: what do you still know?"));
+  const title = escapeHtml(translate("A week later: what do you remember?"));
   const sections = questions.map((question, number) => {
     const { ask, guesses, right, answer = "" } = question;
     const buttons = guesses.map(

@@ -22,7 +22,7 @@ const buildDayGuesses = (right) => buildGuessButtons(getDayQuestionId(), lesson.
 const isYearQuestionOpen = () => state.month === 0 && lesson.year.guesses.length > 0;
 const getVotingHint = () =>
   translate(
-    touchScreenQuery.matches ? "tap a guess for each hand · then tap the picture" : "count hands: 1–4 · then space",
+    touchScreenQuery.matches ? "tap a guess for each hand · then tap the picture" : "count hands with 1–4, then Space",
   );
 
 const SCREENS = {
@@ -58,7 +58,7 @@ const SCREENS = {
   person: {
     headline: () =>
       formatVisitCaption(
-        "{time}: *{name}* comes to both. The same customer.",
+        "{time}: the same customer, *{name}*, visits both.",
         lesson.followed.name,
         days[0].visits[lesson.followed.visits[0]],
       ),
@@ -95,7 +95,7 @@ const SCREENS = {
       const titles = leavers.length
         ? ["As taught", "This branch"].map(translate)
         : getLessonPile() === TOLD_BAD
-          ? ["Without bad stories", "With them"].map(translate)
+          ? ["Without bad stories", "With bad stories"].map(translate)
           : lesson.sides.map(({ name }) => name);
       // Name the behaviour preset if it differs from that of the earlier lessons.
       if (rests_on !== listLessons(lesson.language).find(({ year }) => year).year.rests_on)
@@ -184,15 +184,15 @@ function describeAssumptions(lessonData) {
   const { rests_on, customers } = lessonData.year;
   if (customers.length < 2) return formatMessage("Simulated · {behaviour}", { behaviour: rests_on });
   if (computeYearGain(lessonData).length < 2 || state.month < countMonths(lessonData))
-    return translate("simulated as taught, and by research");
+    return translate("simulated as taught and from research");
   const [taught, research] = customers.map(([left, right]) =>
     formatNumber(roundToTwoDigits(Math.abs(right.at(-1) - left.at(-1)))),
   );
-  return formatMessage("as taught: {taught} · by research: {research}", { taught, research });
+  return formatMessage("as taught: {taught} · from research: {research}", { taught, research });
 }
 
 const formatFigureLegend = () =>
-  formatMessage("one figure: {n} customers", { n: formatNumber(getCustomersPerFigure()) });
+  formatMessage("one figure = {n} customers", { n: formatNumber(getCustomersPerFigure()) });
 
 function stepSummary(by) {
   if (!listSummaryRows()[state.row + by - 1]) return false;
