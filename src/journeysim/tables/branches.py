@@ -139,7 +139,9 @@ def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[Q
     if not columns:
         return []
     rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
-    return [QualityFinding(rule, rows, gettext_noop("not read; --column reads any of them"), file.shown)]
+    return [
+        QualityFinding(rule, rows, gettext_noop("not read; use --column to read any of them"), file.shown)
+    ]
 
 
 def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:

@@ -118,7 +118,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
             hint = lazy_format(
                 "write {}-{:02d}-{:02d} or {}-{:02d}-{:02d}", year, second, first, year, first, second
             )
-            raise DataFileError("file", "a date that can be read in two ways", str(row[at]), hint)
+            raise DataFileError("file", "a date is ambiguous (day first or month first)", str(row[at]), hint)
         if day := _make_date(year, *((second, first) if order == "dmy" else (first, second))):
             days[at] = day
     return dict(sorted(days.items()))

@@ -331,7 +331,7 @@ def classify_statuses(rows: pl.DataFrame, folder: Path | None = None) -> pl.Data
             if status["called"] < 1 - NEARLY_ALL_SHARE:
                 category = NEVER_CALLED
             elif typical.height and status["ended"] == 0 < typical["ended"][0] - 0.5:
-                category, evidence = NO_SHOW, gettext_noop("no end")
+                category, evidence = NO_SHOW, gettext_noop("no end time")
             elif typical.height and _is_brief(status, typical["usual_s"][0]):
                 category, evidence = NO_SHOW, gettext_noop("{:.0f} s each")
         classified.append((status["outcome"], status["rows"], category, evidence, status["usual_s"]))

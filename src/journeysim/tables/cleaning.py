@@ -112,12 +112,16 @@ def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         return rows.filter(name == place)
     if place is None and len(places) < 2:
         return rows
-    problem = "the records have several places, so name one" if place is None else "there is no such place"
+    problem = (
+        "the records cover several branches, so choose one"
+        if place is None
+        else "there is no such branch in the records"
+    )
     listed = ", ".join(places[:20])
     listed = lazy_format("{} and {} more", listed, len(places) - 20) if len(places) > 20 else listed
     hint = lazy_format("one of {}", listed)
     if not places:
-        problem, hint = "no column seems to hold the place", ""
+        problem, hint = "no column seems to hold the branch", ""
     answers = [("--place", name) for name in places[:9]] if place is None else ()
     raise DataFileError("place", problem, place or "", hint, answers)
 
@@ -138,15 +142,15 @@ def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
     ]
     if wrong:
         changed = {name: pl.col(name).dt.offset_by("-1y") for name in times if name in cleaner.rows.columns}
-        rule = "the last days of December dated a year too late (year of the week)"
-        cleaner.fix_rows(rule, pl.col(key).dt.date().is_in(wrong), "a year taken off", **changed)
+        rule = "late-December dates recorded a year too late (week-based year)"
+        cleaner.fix_rows(rule, pl.col(key).dt.date().is_in(wrong), "moved back one year", **changed)
 
 
 def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
     """Drop the few rows dated far from all others, which indicates a wrong clock."""
     stray = _find_stray_dates(cleaner.rows[key])
     if stray:
-        rule = lazy_format("a date more than {} days from all others", STRAY_GAP_DAYS)
+        rule = lazy_format("a date more than {} days away from all other dates", STRAY_GAP_DAYS)
         cleaner.drop_rows(rule, pl.col(key).dt.date().is_in(stray))
 
 

@@ -77,7 +77,7 @@ class ColumnMapping:
         evidence = sum(
             score
             for check, score in self.scores.items()
-            if check in (SERVED_WHEN_FREE, ONE_AT_A_TIME) or "stands in" in check
+            if check in (SERVED_WHEN_FREE, ONE_AT_A_TIME) or "equals column" in check
         )
         return evidence >= _EVIDENCE_THRESHOLD or (
             self.min_name_score >= 0 and self.scores["names"] > _NAME_SCORE_THRESHOLD and evidence > -2
@@ -362,7 +362,7 @@ def _score_unused_columns(
             ):
                 scores[f"{name} contradicts"] = -6.0
     if share_true(np.isfinite(start) == np.isfinite(end)) == 1 and "started" in used:
-        scores["who has no end has no start"] = 0.5
+        scores["start and end are missing together"] = 0.5
     waited = start - arrived > 1.5 * columns.step_s  # without a wait, the stay equals the service
     for span, what in ((start - arrived, "wait"), (end - start, "service"), (end - arrived, "stay")):
         known = (span > 2) & (waited | (what != "stay"))
@@ -373,16 +373,16 @@ def _score_unused_columns(
         )
         for name, _ in compress(columns.durations, (compared > 10) & (equal > 0.8 * compared)):
             if name not in used.values():
-                scores[f"the {what} stands in {name}"] = 2.0
+                scores[f"the {what} equals column {name}"] = 2.0
                 break
             if what == "stay" and not any(key.startswith("total") for key in used):
-                scores["a length is the whole stay"] = -10.0
+                scores["a duration is the whole stay"] = -10.0
     return scores
 
 
 SERVED_WHEN_FREE, ONE_AT_A_TIME = (
-    "who waited is served when somebody is done",
-    "one clerk serves one at a time",
+    "waits end when another service ends",
+    "each server serves one customer at a time",
 )
 """Names of the checks that unrelated columns are unlikely to pass by chance."""
 _MAX_WAIT_S, _MAX_SERVICE_S = 4 * 3600, 12 * 3600
@@ -426,7 +426,7 @@ def score_waits(arrived: FloatArray, start: FloatArray, step_s: float) -> dict[s
     if len(wait) < _MIN_KNOWN_ROWS:
         return {"known": _WORST_SCORE}
     scores = {
-        "nobody is called before coming": score_time_order(arrived, start, step_s),
+        "start follows arrival": score_time_order(arrived, start, step_s),
         "known": _score_completeness(arrived, start),
     }
     positive = wait[wait > _ROUNDING_S]
@@ -459,7 +459,7 @@ def score_services(
     if len(service) < _MIN_KNOWN_ROWS or np.median(service) > _MAX_SERVICE_S:
         return {"known": _WORST_SCORE}
     scores = {
-        "nobody is done before the start": score_time_order(start, end, step_s),
+        "end follows start": score_time_order(start, end, step_s),
         "all known": _score_completeness(start, end),
     }
     positive = service[service > _ROUNDING_S]

@@ -135,10 +135,10 @@ def _read_custom_document(path: Path) -> Mapping[str, Any]:
         document = yaml.safe_load(path.read_text(encoding="utf-8"))
     except (OSError, ValueError, RecursionError, yaml.YAMLError) as error:
         reason = (str(error).splitlines() or [""])[0]
-        raise InputError.at(str(path), "the names of columns cannot be read", reason) from None
+        raise InputError.at(str(path), "the file of column names cannot be read", reason) from None
     if not isinstance(document, dict) or not all(isinstance(part, dict) for part in document.values()):
         hint = "for example tickets: {need: Reason}"
-        raise InputError.at(str(path), "sections with names of columns are required", "", hint)
+        raise InputError.at(str(path), "sections that list column names are required", "", hint)
     return document
 
 

@@ -170,7 +170,7 @@ def pivot_rows(
             elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
                 return _pivot(columns, counts, row_times, fill_value, choose)
     if repeated is not None:
-        hint = "keep the rows of one branch, or add them up"
+        hint = "keep only the rows of one branch, or add the rows up"
         raise DataFileError("file", "several rows have the same day and time", format_day(repeated), hint)
     return None
 

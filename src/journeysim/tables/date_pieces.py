@@ -66,14 +66,17 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
             cells = cells.with_columns(column)
         if (resolved := resolve_date_formats(column)) is not column:
             cells, column = cells.with_columns(resolved), resolved
-            note = lazy_format("dates in several forms, each read in the order that its own dates show")
+            note = lazy_format("dates in several formats, with the day/month order detected for each format")
         if examples.str.contains(_NUMERIC_DATE).all() and (unified := unify_date_order(column)) is not None:
             cells = cells.with_columns(unified)
-            note = lazy_format("dates in two orders of day and month, taken as those around them")
+            note = lazy_format(
+                "a mix of day-first and month-first dates, resolved from the neighbouring rows"
+            )
         if examples.str.contains(_DATE_WITHOUT_YEAR).any():
             cells = cells.with_columns(_add_year(column, saved))
             note = lazy_format(
-                "dates without a year, taken as the last ones before {}, when the file was saved", saved
+                "dates without a year, assumed to be the most recent ones before the file was saved on {}",
+                saved,
             )
     return cells, note
 
@@ -183,7 +186,9 @@ def _add_title_dates(
                 day.isoformat() for day, title in zip(days, titles, strict=True) for _ in range(title.rows)
             ]
             span = lazy_format("{} to {}", min(days), max(days)) if len(days) > 1 else str(days[0])
-            return cells.with_columns(pl.Series("date", rows)), lazy_format("dates from the title: {}", span)
+            return cells.with_columns(pl.Series("date", rows)), lazy_format(
+                "dates taken from the title: {}", span
+            )
     return cells, ""
 
 

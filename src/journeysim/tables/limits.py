@@ -31,21 +31,25 @@ MAX_COLUMNS_COMPARED = 30
 """Maximum number of columns tried in all combinations to find the arrival, start and end."""
 
 _SECTIONS = ("tickets", "steps", "displays", "rosters", "pieces")
-_REDUCE_SIZE_HINT = gettext_noop("save only the rows and columns that are needed, as a CSV file")
+_REDUCE_SIZE_HINT = gettext_noop("save only the rows and columns that you need as a CSV file")
 
 
 def check_file_size(path: Path, found: str = "") -> None:
     """Raise `DataFileError` if a file is larger than `MAX_FILE_BYTES`."""
     if path.stat().st_size > MAX_FILE_BYTES:
         raise DataFileError(
-            "file", lazy_format("a data file has at most {} MB", MAX_FILE_BYTES // 1_000_000), found
+            "file",
+            lazy_format("a data file must not be larger than {} MB", MAX_FILE_BYTES // 1_000_000),
+            found,
         )
 
 
 def check_unpacked_size(size_bytes: int) -> None:
     """Raise `DataFileError` if a workbook unpacks to more than `MAX_FILE_BYTES`."""
     if size_bytes > MAX_FILE_BYTES:
-        problem = lazy_format("a workbook has at most {} MB when unpacked", MAX_FILE_BYTES // 1_000_000)
+        problem = lazy_format(
+            "a workbook must not be larger than {} MB when uncompressed", MAX_FILE_BYTES // 1_000_000
+        )
         raise DataFileError("file", problem, f"{size_bytes / 1_000_000:,.0f} MB", _REDUCE_SIZE_HINT)
 
 
@@ -53,7 +57,10 @@ def check_width(columns: int) -> None:
     """Raise `DataFileError` if a table has more than `MAX_COLUMNS` columns."""
     if columns > MAX_COLUMNS:
         raise DataFileError(
-            "file", lazy_format("a table has at most {:,} columns", MAX_COLUMNS), "", _REDUCE_SIZE_HINT
+            "file",
+            lazy_format("a table must not have more than {:,} columns", MAX_COLUMNS),
+            "",
+            _REDUCE_SIZE_HINT,
         )
 
 
@@ -67,7 +74,7 @@ class CellBudget:
     def check(self, cells: int, found: str = "") -> None:
         """Raise `DataFileError` if adding this many cells would exceed the limit."""
         if self._used + cells > self.limit:
-            problem = lazy_format("a file of this kind has at most {:,} cells", self.limit)
+            problem = lazy_format("this kind of file must not have more than {:,} cells", self.limit)
             raise DataFileError("file", problem, found, _REDUCE_SIZE_HINT)
 
     def check_sheet(self, rows: int, columns: int) -> None:

@@ -85,10 +85,10 @@ class AmbiguousDatesError(DataFileError):
     """The error raised when the day/month order is ambiguous; ``example`` holds one such date."""
 
     def __init__(self, key: str, first: str) -> None:
-        hint = "say which stands first with date_order: dmy or date_order: mdy"
+        hint = "specify the order with date_order: dmy or date_order: mdy"
         answers = [("--date-order", order) for order in ("dmy", "mdy")]
         super().__init__(
-            key, gettext_noop("day and month could be either way round"), preview_value(first), hint, answers
+            key, gettext_noop("the order of day and month is ambiguous"), preview_value(first), hint, answers
         )
         self.example = first
 
@@ -97,7 +97,7 @@ class MissingDatesError(DataFileError):
     """The error raised when a log has times of day but no dates."""
 
     def __init__(self, key: str, found: str) -> None:
-        hint = "if another column has the date, name it as day"
+        hint = "if the date is in another column, specify that column as day"
         super().__init__(key, gettext_noop("a column of dates with times is required"), found, hint)
 
 
@@ -358,7 +358,8 @@ class LogFileReader:
         self.notes += [lazy_format("not used: {}", ", ".join(unused))] if unused else []
         if skipped := self.table.skipped:
             note = gettext_noop(
-                "not read, as the table is very wide: {:,} columns such as {}; --column reads any of them"
+                "not read because the table is very wide: {:,} columns, such as {}; use --column to read "
+                "any of them"
             )
             self.notes.append(lazy_format(note, len(skipped), skipped[0]))
         self._check_missing_times(frame)
@@ -402,7 +403,7 @@ class LogFileReader:
             unreadable |= wrong
             is_needed = {"wait": "started", "service": "ended"}.get(key, key) not in self.names
             if is_needed and wrong.sum() > MAX_MISSING_TIME_SHARE * cells.height:
-                hint = "write 2.5, and the unit in the name of the column"
+                hint = "write a plain number such as 2.5, and put the unit in the column name"
                 self._report_rows(name, wrong, "a number is required", hint)
         return unreadable
 
@@ -440,14 +441,14 @@ class LogFileReader:
         if not possible:
             problem = "some dates have the day first and others the month first"
             raise DataFileError(
-                key, problem, preview_value(first), "ask for a new export, with dates as 2027-03-01"
+                key, problem, preview_value(first), "ask for a new export with dates in the form 2027-03-01"
             )
         if given is not None and given != "ymd" and given not in possible:
             raise DataFileError(
                 key,
                 _WRONG_ORDER_MESSAGES[given],
                 preview_value(first),
-                "leave out the order: the dates show it",
+                "omit the date order, which is clear from the dates",
             )
         if given is not None:
             return given
@@ -498,7 +499,7 @@ class LogFileReader:
                 raise MissingDatesError(key, preview_value(raw[key].drop_nulls()[0]))
             else:
                 _check_truncated_times(key, raw[key])
-                timestamps[key], form = unknown, lazy_format("which holds no times")
+                timestamps[key], form = unknown, lazy_format("which contains no times")
             self.notes.append(lazy_format("{}: column {}, {}", lazy_format(key), self.names[key], form))
         return timestamps
 
@@ -521,7 +522,10 @@ def _check_truncated_times(key: str, column: pl.Series) -> None:
     if column.dtype != pl.String or known.is_empty():
         return
     if known.str.contains(r"^\d{1,2}:\d\d\.\d+$").sum() > NEARLY_ALL_SHARE * len(known):
-        hint = "a spreadsheet has cut it off: export the file again, and do not save it in a spreadsheet"
+        hint = (
+            "a spreadsheet program has removed the hours; export the file again and do not save it from a "
+            "spreadsheet"
+        )
         raise DataFileError(
-            key, lazy_format("the times of column {} have no hour", column.name), known[0], hint
+            key, lazy_format("the times in column {} have no hour", column.name), known[0], hint
         )

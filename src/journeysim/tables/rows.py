@@ -100,7 +100,7 @@ class RowReader:
             return None, self.read_minutes()
         problem = "a column of dates with times is required"
         local = self._read_times(
-            "time", ("moment",), problem, "if another column has the date, name it as day"
+            "time", ("moment",), problem, "if the date is in another column, specify that column as day"
         )
         self.report_rows(
             "time", local.is_null(), "a date and time is required", "for example 2027-01-04 09:12:30"
@@ -144,7 +144,10 @@ class RowReader:
         if order is None:
             first = str(column.drop_nulls()[0])
             raise DataFileError(
-                key, "a date that can be read in two ways", preview_value(first), "write it as 2027-03-01"
+                key,
+                "a date is ambiguous (day first or month first)",
+                preview_value(first),
+                "write dates in the form 2027-03-01",
             )
         read = parse_times(column, order=order, has_date_column="clock" in kinds)
         if read is not None and read.kind in kinds:
@@ -166,7 +169,7 @@ class RowReader:
         if bad.any():
             unknown = column.filter(bad).drop_nulls()
             hint = suggest_name(str(unknown[0]), names) if len(unknown) else ""
-            self.report_rows(key, bad, lazy_format("an unknown {}", key), hint)
+            self.report_rows(key, bad, lazy_format("unknown {}", key), hint)
         array: IntArray = indices.fill_null(0).to_numpy().astype("int64")
         return array
 
@@ -179,7 +182,7 @@ class RowReader:
 
     def read_optional_minutes(self, key: str) -> FloatArray:
         """Return a column of non-negative minutes, with NaN for empty cells."""
-        problem = "minutes of 0 or more are required"
+        problem = "a duration of 0 minutes or more is required"
         return self._read_optional_numbers(key, lambda values: values >= 0, problem)
 
     def read_optional_shares(self, key: str) -> FloatArray:
@@ -274,7 +277,9 @@ def load_table(
     """Load a file's table, check its number of rows, and record the header's position in the file."""
     table = read_table(file.path, is_header, max_rows, keep_ragged=keep_ragged, required=required)
     if table.cells.height > max_rows:
-        raise DataFileError("file", lazy_format("a data file has at most {} rows", max_rows), file.shown)
+        raise DataFileError(
+            "file", lazy_format("a data file must not have more than {} rows", max_rows), file.shown
+        )
     if table.cells.height == 0:
         raise DataFileError("file", "the data file has no rows", file.shown)
     return replace(file, above=table.above), table

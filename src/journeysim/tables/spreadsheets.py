@@ -117,7 +117,9 @@ class RawTable:
         if text := self.unclear.get(name):
             digits = re.sub(r"\D", "", text)
             hint = lazy_format("write {}, or {}.{}0", digits, digits[:-3], digits[-3:])
-            raise DataFileError(key, "a number that can be read in two ways", text, hint)
+            raise DataFileError(
+                key, "a number is ambiguous (decimal mark or thousands separator)", text, hint
+            )
 
 
 def _require_encoding(raw: bytes) -> str:
@@ -188,7 +190,7 @@ def _parse_csv_rows(text: str, separator: str, row_limit: int | None = None) -> 
     raise DataFileError(
         "file",
         "the data file cannot be read",
-        lazy_format("a cell of more than {:,} letters", MAX_CELL_LENGTH),
+        lazy_format("a cell with more than {:,} characters", MAX_CELL_LENGTH),
     )
 
 
@@ -261,11 +263,11 @@ def read_table(
     if ragged:
         cells = cells.with_columns(pl.when(~has_extra_cells).then(pl.all()).name.keep())
     mark = {",": lazy_format("comma"), "\t": lazy_format("tab")}.get(separator, separator)
-    shown = {"utf-8-sig": "UTF-8", _LOSSY_UTF8: lazy_format("UTF-8 with broken characters")}.get(
+    shown = {"utf-8-sig": "UTF-8", _LOSSY_UTF8: lazy_format("UTF-8 with invalid characters")}.get(
         encoding, encoding
     )
     form = (
-        lazy_format("without a row of names")
+        lazy_format("no header row")
         if default_names
         else lazy_format("separator {}, encoding {}", mark, shown)
     )
@@ -475,7 +477,7 @@ def _combine_sheets(
         if name not in matching and any(map(any, map(_convert_excel_row, sheet)))
     ]
     form = lazy_format("sheets {}", ", ".join(matching)) if len(matching) > 1 or others else ""
-    form = lazy_format("{}, without {}", form, ", ".join(others)) if others else form
+    form = lazy_format("{}, excluding {}", form, ", ".join(others)) if others else form
     titles = [
         SheetTitle(name, _join_cells([*map(_convert_excel_row, sheets[name][: -rows[name] - 1])]), rows[name])
         for name in matching

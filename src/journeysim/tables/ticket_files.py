@@ -45,10 +45,10 @@ from journeysim.tables.timestamps import (
 IS_LEG_COLUMN = "is_leg"
 """Name of the column that marks a log whose rows can be call legs."""
 START_FROM_SERVER_NOTE = gettext_noop(
-    "started: taken as the time when the same server had ended the service before"
+    "started: estimated as the time when the same server finished the previous service"
 )
 START_FROM_FIFO_NOTE = gettext_noop(
-    "started: taken as the time when {} servers would have called them in order of arrival"
+    "started: estimated by assuming that {} servers called customers in order of arrival"
 )
 _TOLERANCE_S = 2.0
 _MAJORITY_SHARE = 0.5
@@ -75,7 +75,7 @@ class TicketFileReader(LogFileReader):
         answered = {key: name for key, name in load_column_answers(folder).items() if name in cells.columns}
         named = {key: name for key, name in self._extract_units(answered).items() if key not in named} | named
         if (folder / CUSTOM_NAMES_FILE).is_file():
-            self.notes.append(lazy_format("names of columns also from {}", folder / CUSTOM_NAMES_FILE))
+            self.notes.append(lazy_format("additional column names read from {}", folder / CUSTOM_NAMES_FILE))
         self._matcher = TicketColumnMatcher(cells, named, folder)
         return self._extract_units(self._matcher.by_role)
 
@@ -152,7 +152,9 @@ class TicketFileReader(LogFileReader):
                 and (name := find(cells, free, *times)) is not None
             ):
                 self.names[key] = name
-                self.notes.append(lazy_format("{}: column {}, judging by its cells", lazy_format(key), name))
+                self.notes.append(
+                    lazy_format("{}: column {}, inferred from its values", lazy_format(key), name)
+                )
 
     def _parse_durations(self, parsed: Mapping[str, pl.Series]) -> dict[str, pl.Series]:
         """Parse the duration columns and convert them to seconds, inferring their units if necessary."""
@@ -186,8 +188,10 @@ class TicketFileReader(LogFileReader):
                 tuple(part for key in unresolved for part in ("--column", f"{key}_{unit}={names[key]}"))
                 for unit in DURATION_UNITS
             ]
-            hint = lazy_format("say which: {}", join_messages(map(format_shell_command, answers), "{} or {}"))
-            problem = "minutes or seconds are required, and the column does not say which"
+            hint = lazy_format(
+                "specify the unit with {}", join_messages(map(format_shell_command, answers), "{} or {}")
+            )
+            problem = "the column does not say whether it is in minutes or seconds"
             raise DataFileError(unresolved[0], problem, names[unresolved[0]], hint, answers)
         for key, unit in units.items():
             self.notes.append(
@@ -225,7 +229,12 @@ class TicketFileReader(LogFileReader):
             "wait" in durations
             and median_distance(seconds_between(arrived, ended), durations["wait"]) < _TOLERANCE_S
         ):
-            self.notes.append(lazy_format("column {} is the whole stay: not used", self.names["wait"]))
+            self.notes.append(
+                lazy_format(
+                    "column {} covers the whole visit, not just the wait, so it is not used",
+                    self.names["wait"],
+                )
+            )
             del durations["wait"]
         if "wait" in durations or "service" in durations:
             return
@@ -260,7 +269,7 @@ class TicketFileReader(LogFileReader):
             return
         durations["service"] = (total - wait).clip(0)
         note = lazy_format("service: column {}", self.names["total"])
-        self.notes.append(lazy_format("{}, less the wait, which it includes", note))
+        self.notes.append(lazy_format("{}, minus the wait that it includes", note))
 
     def _flag_untimed_services(self, service_s: pl.Series) -> pl.Series:
         """Return a mask of customers with no service time whose server and status show they were served."""
@@ -316,8 +325,8 @@ class TicketFileReader(LogFileReader):
         found = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
         proposal = self._matcher.proposal
         answer = tuple(part for key, name in proposal.items() for part in ("--column", f"{key}={name}"))
-        hint = lazy_format("judging by the numbers, try {}", format_shell_command(answer)) if answer else ""
-        problem = "no column seems to hold the time of arrival"
+        hint = lazy_format("the values suggest {}", format_shell_command(answer)) if answer else ""
+        problem = "no column seems to hold the arrival time"
         raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
     def _reject_count_table(self) -> None:
@@ -341,15 +350,17 @@ class TicketFileReader(LogFileReader):
             "{:,.0f} customers in {} days", sum(sum(day_counts.values()) for day_counts in days), len(days)
         )
         command = format_shell_command(("journeysim", "new", path.stem, "--from", self.file.shown))
-        problem = "these are counts by time of day, not a row for each customer"
-        raise DataFileError("file", problem, found, lazy_format("to make a map of these, use {}", command))
+        problem = "this file has counts by time of day, not one row per customer"
+        raise DataFileError(
+            "file", problem, found, lazy_format("to create a map from these counts, run {}", command)
+        )
 
     def _raise_missing_arrival(self) -> None:
         known = ", ".join(f"{self.names[key]} ({key})" for key in TIMESTAMP_ROLES if key in self.names)
-        problem = "the records do not say when customers came"
+        problem = "the records do not say when customers arrived"
         hint = (
-            "also export when tickets were taken, or how long "
-            "people waited; if a column has it, add --column arrived=NAME"
+            "export the time each ticket was issued or the waiting time; if a column already has the "
+            "arrival time, add --column arrived=NAME"
         )
         raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
 
@@ -359,12 +370,16 @@ class TicketFileReader(LogFileReader):
             return
         talk, call = (self.table.cells[names[key]] for key in ("service", "total"))
         if (talk == call).sum() > NEARLY_ALL_SHARE * len(talk):
-            problem = "the records do not separate waiting from service"
+            problem = "the records do not separate waiting time from service time"
             hint = (
-                "export the log of the queue itself, with the times when each call joined it and was answered"
+                "export the queue's own log, with the times at which each call joined the queue and was "
+                "answered"
             )
             raise DataFileError(
-                "wait", problem, lazy_format("{} and {} are the same", names["total"], names["service"]), hint
+                "wait",
+                problem,
+                lazy_format("identical values in {} and {}", names["total"], names["service"]),
+                hint,
             )
 
 

@@ -41,7 +41,7 @@ TICKET_LAYOUT = LogLayout(
     get_known_names("tickets"),
     TIMESTAMP_ROLES,
     "arrived",
-    gettext_noop("the time of arrival"),
+    gettext_noop("the arrival time"),
     get_known_names("tickets", kind="words"),
 )
 STUCK_CLOCK_THRESHOLD = 5
@@ -85,12 +85,15 @@ def read_tickets(
 def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
     """Raise `DataFileError` if a log has only abandoned calls, or only services without arrivals."""
     if not {"ended", "service"} & set(rows.columns) and contains_message(join_note, AGENT_ROWS_NOTE):
-        problem, hint = "these are only lost calls: nobody was served", "export the log of all calls"
+        problem, hint = (
+            "the log has only abandoned calls, so nobody was served",
+            "export the log of all calls",
+        )
         raise DataFileError("ended", problem, join_note, hint)
     if IS_LEG_COLUMN in rows.columns:
-        problem = "the records do not say when customers came"
-        hint = "export when they did, or how long they waited"
-        raise DataFileError("arrived", problem, lazy_format("only services"), hint)
+        problem = "the records do not say when customers arrived"
+        hint = "export the arrival times or the waiting times"
+        raise DataFileError("arrived", problem, lazy_format("only service times"), hint)
 
 
 def _drop_non_customers(cleaner: LogCleaner) -> None:
@@ -111,7 +114,7 @@ def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
     _clear_placeholder_midnights(cleaner, [key for key in present if key in times])
     nothing = pl.all_horizontal(pl.col(present).is_null())
     _drop_rows_without_times(cleaner, nothing)
-    cleaner.drop_rows("no time of arrival", pl.col("arrived").is_null())
+    cleaner.drop_rows("no arrival time", pl.col("arrived").is_null())
     cleaner.flag_rows(UNREADABLE_TIME, pl.col("unread"), "not used")
     if "id" in cleaner.rows.columns:
         same = [
@@ -125,13 +128,15 @@ def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
             pl.col("arrived").is_duplicated(), pl.col("id").is_not_null()
         )
         duplicates = alike.filter(~pl.struct(same).is_first_distinct())["number"]
-        cleaner.drop_rows("the same ticket a second time", number.is_in(duplicates.implode()))
+        cleaner.drop_rows("a duplicate ticket", number.is_in(duplicates.implode()))
     fix_week_years(cleaner, "arrived", [key for key in TIME_COLUMNS if key in times])
     drop_stray_dates(cleaner, "arrived")
     stuck = _find_stuck_timestamps(cleaner.rows["arrived"])
     mask = pl.col("arrived").is_in(stuck.implode()) if len(stuck) else pl.lit(value=False)
     cleaner.flag_rows(
-        "many arrivals at the same moment, as if the clock had stopped", mask, "kept, though some came later"
+        "many arrivals at the same instant, as if the clock had stopped",
+        mask,
+        "kept, although some of these customers arrived later",
     )
     cleaner.rows = cleaner.rows.with_columns(stuck=mask)
     if cleaner.rows.is_empty():
@@ -149,7 +154,7 @@ def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
         full = file_rows["row"].filter(count > _MAJORITY_SHARE * cells.width)
         records |= (pl.col("file") == file) & pl.col("row").is_in(full.implode())
     # Totals and titles fill few cells, so these are real records, such as calls that ended in a menu.
-    cleaner.drop_rows("a record without a time of arrival, start or end", timeless & records)
+    cleaner.drop_rows("a record with no arrival, start or end time", timeless & records)
     cleaner.drop_rows("no time at all, as in totals, titles and empty rows", timeless)
 
 
@@ -173,7 +178,10 @@ def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> N
         at_once = never[0] & changed["started"].is_not_null()
         changed["arrived"] = pl.when(at_once).then("started").otherwise(changed["arrived"])
     cleaner.fix_rows(
-        "00:00:00 where nothing happened", pl.any_horizontal(never), "taken as no time", **changed
+        "00:00:00 as a placeholder for an event that did not happen",
+        pl.any_horizontal(never),
+        "treated as missing",
+        **changed,
     )
 
 
@@ -189,7 +197,7 @@ def _find_stuck_timestamps(arrived: pl.Series) -> pl.Series:
     return counts.filter(counts["count"] > expected + 6 * expected**0.5)[arrived.name]
 
 
-AGENT_ROWS_NOTE = gettext_noop("a row for each agent whose phone rang, joined into {:,} calls")
+AGENT_ROWS_NOTE = gettext_noop("one row for each agent whose phone rang, merged into {:,} calls")
 _MIN_ROWS = 5
 _DOMINANT_SHARE, _MAJORITY_SHARE, _MIN_QUEUE_LEG_SHARE = 0.8, 0.5, 0.05
 
@@ -203,17 +211,15 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
         event = pl.col("outcome").cast(pl.String)
         unknown = cleaner.rows.filter(~event.is_in([*event_roles]))["outcome"].cast(pl.String).unique().sort()
         rule = lazy_format(
-            "events that are no arrival, call or end: {}",
+            "events other than an arrival, call or end: {}",
             format_short_list(unknown.to_list() or [lazy_format("empty")]),
         )
         cleaner.drop_rows(rule, ~event.is_in([*event_roles]).fill_null(value=False))
-        return tickets, lazy_format(
-            "a row for each event of a ticket, joined into {:,} tickets", tickets.height
-        )
+        return tickets, lazy_format("one row for each ticket event, merged into {:,} tickets", tickets.height)
     for join, what in (
         (
             partial(_join_call_legs, folder=folder),
-            gettext_noop("a row for each leg of a call, joined into {:,} calls"),
+            gettext_noop("one row for each call leg, merged into {:,} calls"),
         ),
         (_join_agent_rows, AGENT_ROWS_NOTE),
     ):

@@ -85,7 +85,7 @@ _VALID_YEARS = (1971, 2099)
 """The range of plausible years; systems use 1900, 1970 or 9999 as placeholders."""
 PLACEHOLDER_YEAR = r"\b(?:[03-9]\d{3}|1[0-8]\d\d|19[0-6]\d|1970|2[1-9]\d\d)\b"
 """A pattern that matches a year outside `_VALID_YEARS`."""
-UTC_NOTE = gettext_noop("in UTC, used as they are: name the time zone to have local times")
+UTC_NOTE = gettext_noop("in UTC and not converted; specify the time zone to get local times")
 """The note for UTC timestamps when the branch's time zone is unknown."""
 _EXCEL_EPOCH_DAY = 25_569
 _DAY_S = 86_400
@@ -374,7 +374,7 @@ def _parse_numeric_times(
             kind,
             _clear_placeholder_years(_to_datetime(seconds)),
             None,
-            lazy_format("in days since 1900, as spreadsheets count"),
+            lazy_format("as spreadsheet serial numbers (days since 1900)"),
         )
     if is_integer and 1e6 < median < 1e8:
         return _parse_digit_dates(text.str.zfill(8), order)
