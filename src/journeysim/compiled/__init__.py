@@ -1,7 +1,12 @@
-"""The compiled library: luck, durations, branch days and scores in C; `market_loops` has those of a market.
+"""Python wrappers for the C library: random numbers, durations, branch days and visit scores.
 
-Functions over arrays that keep no state between calls and let other threads run meanwhile. They must not know
-maps, markets or anything else of journeysim. Constants stand in the order of the C sources; a test compares
+``market_loops`` wraps the market kernels, ``binding`` passes checked arguments through ctypes,
+``declarations``
+reads the structs and signatures from the C sources, and ``build`` compiles the library.
+
+The functions operate on arrays, keep no state between calls and release the GIL. This package must not depend
+on
+maps, markets or other parts of the model. Its constants mirror those in the C sources, and a test compares
 them.
 """
 
@@ -35,7 +40,7 @@ TOUCHPOINT_DTYPE, QUEUE_DTYPE, GROUP_DTYPE = map(
 
 
 class Family(IntEnum):
-    """Families of distributions; see durations.c for their parameters."""
+    """Distribution families, whose parameters are described in durations.c."""
 
     CONSTANT = 0
     EXPONENTIAL = 1
@@ -50,7 +55,7 @@ class Family(IntEnum):
 
 
 class EngineStatus(IntEnum):
-    """Why `simulate_days` came back."""
+    """Reasons why the C function `simulate_days` returns."""
 
     DONE = 0
     BUFFER_FULL = 1
@@ -61,33 +66,33 @@ class EngineStatus(IntEnum):
 
 
 class EngineInputs(Struct):
-    """All that branch days depend on; see branch_day.h."""
+    """All inputs of the C engine for a batch of days, as declared in branch_day.h."""
 
 
 STEP_COLUMN_COUNT = 13
-"""Numbers of a step; their order is that of `enum Column` in branch_day.h."""
+"""Number of columns of a step, ordered as in `enum Column` in branch_day.h."""
 
 
 class ArrivalStrips(Struct):
-    """Everything that arrivals depend on; see arrivals.c."""
+    """Inputs for sampling arrivals by thinning, as declared in arrivals.c."""
 
 
 class TotalsArgs(Struct):
-    """Steps, and the arrays to which their sums are added; see totals.c."""
+    """Simulated steps and the output arrays for their totals, as declared in totals.c."""
 
 
 class ReplayArgs(Struct):
-    """Customers of recorded days, who is on duty, and the array that `replay_queue` fills; see queue_replay.c."""
+    """Recorded customers, shifts and output arrays for `replay_queue`, as in queue_replay.c."""
 
 
 class ScoringArgs(Struct):
-    """Visits, all that their scores depend on, and the arrays that `score_visits` fills; see scoring.c."""
+    """Inputs and output arrays of `score_visits`, as declared in scoring.c."""
 
 
 def draw_uniforms(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> FloatArray:
-    """Numbers of one stream, uniform on (0, 1), by address."""
+    """Draw one uniform number in (0, 1) per draw id from the stream with the given key."""
     out = np.empty(low.size)
     call("fill_uniforms", out, low, high, day, replication, *key, low.size)
     return out
@@ -96,7 +101,7 @@ def draw_uniforms(
 def draw_uniform_pairs(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> tuple[FloatArray, FloatArray]:
-    """Two independent numbers of one stream for each address."""
+    """Draw two independent uniform numbers per draw id from the stream with the given key."""
     first, second = np.empty(low.size), np.empty(low.size)
     call("fill_pairs", first, second, low, high, day, replication, *key, low.size)
     return first, second
@@ -105,7 +110,7 @@ def draw_uniform_pairs(
 def draw_words(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> WordArray:
-    """The four words of Philox for each address, shape (4, addresses)."""
+    """Return the 4 raw Philox output words of each draw id, shape (4, draws)."""
     out = np.empty((4, low.size), dtype=np.uint32)
     call("fill_words", out, low, high, day, replication, *key, low.size)
     return out
@@ -119,7 +124,10 @@ def draw_minutes(
     draw_id: tuple[WordArray, WordArray, WordArray],
     replication: int,
 ) -> FloatArray:
-    """Duration in minutes of each address, from its distribution by ``number``; NaN where that is -1."""
+    """Draw one duration in minutes per draw id from the distribution with index ``number``.
+
+    The result is NaN where the index is -1.
+    """
     out = np.empty(number.size)
     indices = np.ascontiguousarray(number, dtype=np.int64)
     call("fill_minutes", out, distributions, values, keys, indices, *draw_id, replication, number.size)
@@ -129,7 +137,7 @@ def draw_minutes(
 def look_up_minutes(
     u: FloatArray, distributions: StructArray, values: FloatArray, number: IntArray
 ) -> FloatArray:
-    """Durations in minutes than which a share ``u`` is shorter, each of its distribution by ``number``."""
+    """Return the ``u`` quantiles, in minutes, of the distributions with the indices ``number``."""
     out = np.empty(u.size)
     quantile_levels, indices = np.ascontiguousarray(u, np.float64), np.ascontiguousarray(number, np.int64)
     call("fill_quantile_minutes", out, quantile_levels, distributions, values, indices, u.size)
@@ -137,22 +145,24 @@ def look_up_minutes(
 
 
 def normal_deviates(p: FloatArray) -> FloatArray:
-    """Standard normal deviates below which shares of ``p`` lie."""
+    """Return the standard normal quantiles of the probabilities ``p``."""
     out = np.empty(p.size)
     call("fill_normal_deviates", out, np.ascontiguousarray(p, dtype=np.float64), p.size)
     return out
 
 
 def tabulate_gamma(shape: float, pieces: int, low: float, width: float) -> FloatArray:
-    """Logarithms of the gamma distribution's quantiles at scale 1, as cubic pieces over the normal deviate.
+    """Tabulate the log quantile of a unit-scale gamma distribution as a cubic spline.
+
+    The spline's argument is the standard normal deviate of the probability.
 
     Parameters
     ----------
-    low, width : where the first piece begins, and how wide each is.
+    low, width : the start of the first piece, and the width of each piece.
 
     Returns
     -------
-    Four coefficients a piece, the highest power first.
+    Four coefficients per piece, highest power first.
     """
     out = np.empty(4 * pieces)
     if not call("tabulate_gamma", out, pieces, float(shape), low, width):
@@ -161,32 +171,32 @@ def tabulate_gamma(shape: float, pieces: int, low: float, width: float) -> Float
 
 
 def two_sided_p(t: float, degrees: int) -> float:
-    """How likely Student's t of so many degrees of freedom is as far from 0 as ``t``, or further."""
+    """Return the two-sided p-value of Student's ``t`` with the given degrees of freedom."""
     p = np.empty(1)
     call("find_two_sided_p", p, float(t), degrees)
     return float(p[0])
 
 
 REPORTED_STEPS = 8
-"""Latest steps of an endless route that are named."""
+"""Number of most recent steps that are reported for a visit stuck in a routing loop."""
 
 
 class EngineProgress(NamedTuple):
-    """How far `simulate_days` came."""
+    """Status and partial results of one call to the C function `simulate_days`."""
 
-    status: EngineStatus  # why it stopped
-    day: int  # the first day that is not simulated
-    steps: IntArray  # those of the days before it, shape (COLUMNS, steps)
-    rule_calls: int  # how many an analyst's rules gave on the days before it
-    route: list[int]  # the latest touchpoints of an endless route
+    status: EngineStatus  # why the engine stopped
+    day: int  # the first day that has not been simulated
+    steps: IntArray  # steps of the completed days, shape (`STEP_COLUMN_COUNT`, steps)
+    rule_calls: int  # number of custom rule calls on the completed days
+    route: list[int]  # the latest touchpoints of a visit stuck in a routing loop
 
 
 def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EngineProgress:
-    """Simulate branch days from ``first`` on, until all are done or something is missing.
+    """Simulate branch days in C, from day ``first`` until all are done or the engine has to stop.
 
     Parameters
     ----------
-    buffer_size : steps that there is room for.
+    buffer_size : capacity of the output buffer, in steps.
     """
     out = np.empty((STEP_COLUMN_COUNT, buffer_size), dtype=np.int64)
     progress = np.array([first, 0, 0, *[0] * REPORTED_STEPS])
@@ -196,16 +206,17 @@ def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EnginePro
 
 
 def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, WordArray]:
-    """Arrivals of days, in order.
+    """Sample the arrivals of a batch of days by thinning, in time order.
 
     Parameters
     ----------
-    buffer_size : number of all points.
+    buffer_size : total number of candidate points.
 
     Returns
     -------
-    Position of the day, tick, segment with place among its points, and segment alone, shape (4, arrivals);
-    and the words of their addresses, shape (3, arrivals).
+    An array of shape (4, arrivals) with the day's position, the tick, the id within the day and the segment,
+    and
+    an array of shape (3, arrivals) with the words of the draw ids.
     """
     out, id_words = np.empty((4, buffer_size), dtype=np.int64), np.empty((3, buffer_size), dtype=np.uint32)
     arrivals = call("draw_arrivals", strips, out, id_words, buffer_size)
@@ -215,12 +226,12 @@ def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, Wo
 
 
 def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntArray:
-    """Number of the share into which each ``u`` falls.
+    """Sample a category index for each uniform number in ``u``.
 
     Parameters
     ----------
-    shares : cumulative along each row.
-    row : by ``u``.
+    shares : category probabilities, cumulative along each row.
+    row : the row of ``shares`` to use for each number.
     """
     number = np.empty(u.size, dtype=np.int64)
     call("sample_categories", number, u, shares, row, shares.shape[1], u.size)
@@ -228,11 +239,11 @@ def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntAr
 
 
 def sample_members(u: FloatArray, segment: IntArray, members: IntArray, begin: IntArray) -> IntArray:
-    """A member of each ``segment``, all equally likely; -1 where it has none.
+    """Sample one member uniformly from each given ``segment``, or -1 if the segment is empty.
 
     Parameters
     ----------
-    members, begin : people by segment, and where each segment begins.
+    members, begin : the people grouped by segment, and the offset of each segment.
     """
     person = np.empty(u.size, dtype=np.int64)
     call("sample_members", person, u, segment, members, begin, u.size)
@@ -246,15 +257,16 @@ def find_bookers(
     replication: int,
     keys: StructArray,
 ) -> IntArray:
-    """Who takes each booking: the first customer among the people whom it names, or -1.
+    """Assign each booking to the first customer among randomly drawn people, or to -1 if none.
 
     Parameters
     ----------
-    bookings : the segment and the address of each.
-    catchment : people by segment, where each segment begins, and how many of it there are per customer at the
-        start: of so many bookings as there are fewer customers now, nobody takes any.
+    bookings : the segment and the draw id of each booking.
+    catchment : the people grouped by segment, the offset of each segment, and the members per initial
+        customer.
+        If a segment has lost customers since the start, the same share of its bookings stays empty.
     is_customer : by person.
-    keys : of whether a booking is taken, and of each person whom it names.
+    keys : the stream that decides whether a booking is taken, then one stream per attempt to find a customer.
     """
     size, segments = bookings[0].size, catchment[2].size
     person, scratch = np.empty(size, dtype=np.int64), np.empty(segments)
@@ -264,38 +276,38 @@ def find_bookers(
 
 
 def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) -> IntArray:
-    """Those of ``place`` at which ``person`` has a customer."""
+    """Return the indices in ``place`` at which ``person`` is a customer."""
     customers = np.empty(place.size, dtype=np.int64)
     return customers[: call("find_customers", customers, place, person, is_customer, place.size)]
 
 
 def sum_steps(totals: TotalsArgs) -> None:
-    """Add the steps of some days to the sums."""
+    """Add the steps of a batch of days to the arrays of totals, in place."""
     is_summed = call("sum_steps", totals)
     assert is_summed, "Sum in branch/metrics.py and in compiled/totals.c differ"
 
 
 def replay_queue(days: ReplayArgs) -> None:
-    """Serve customers of recorded days again, first come, first served; fills ``in_time``."""
+    """Replay recorded customers first come, first served, and fill ``days.within_target``."""
     call("replay_queue", days)
 
 
 def score_waits(perceived_min: FloatArray, acceptable_min: FloatArray, rules: FloatArray) -> FloatArray:
-    """Score of each wait; ``rules`` are the numbers of `WaitingRules`."""
+    """Return the score of each wait, given the flattened `WaitingRules` parameters."""
     score = np.empty(perceived_min.size)
     call("score_waits", score, perceived_min, acceptable_min, rules, score.size)
     return score
 
 
 def score_encounters(quality: FloatArray, kano: int, rules: FloatArray) -> FloatArray:
-    """Score of encounters of one Kano kind; ``rules`` are the numbers of `EncounterRules`."""
+    """Return the scores of encounters in one Kano category, given flattened `EncounterRules`."""
     score = np.empty(quality.size)
     call("score_encounters", score, quality, kano, rules, score.size)
     return score
 
 
 def score_visits(scoring: ScoringArgs) -> None:
-    """Score visits whose steps stand together; fills the arrays from ``score`` on."""
+    """Score visits whose steps are contiguous, filling the output arrays of ``scoring``."""
     call("score_visits", scoring)
 
 
@@ -306,18 +318,23 @@ def sum_scores(
     thresholds: tuple[float, float, float],
     segments: int,
 ) -> None:
-    """Add scores to ``sums``: a row for all, which stays as it is, the segments, then the touchpoints.
+    """Add visit and step scores to ``sums``, by segment and by touchpoint.
 
     Parameters
     ----------
-    visits : score and segment of each.
-    steps : of each its visit, its touchpoint, its score and those of its wait and its encounter.
-    thresholds : scores from which on a visit satisfies and makes promoters, and below which detractors.
+    sums : one row for all visits, which is left unchanged, then one per segment and one per touchpoint.
+    visits : each visit's score and segment.
+    steps : each step's visit, touchpoint, score, wait score and encounter score.
+    thresholds : the lowest scores of a satisfied visitor and of a promoter, and the score below which a
+        visitor is a detractor.
     """
     call("sum_scores", sums, *visits, *steps, *thresholds, visits[0].size, steps[0].size, segments)
 
 
 def exit_on_abort(message: str, exit_code: int) -> None:
-    """Let the program say something and leave where a library aborts it, as polars does without memory."""
+    """Install a SIGABRT handler that prints ``message`` and exits with ``exit_code``.
+
+    Libraries such as Polars abort the process when they run out of memory.
+    """
     text = np.frombuffer(message.encode(), dtype=np.uint8)
     call("exit_on_abort", text, text.size, exit_code)

@@ -1,11 +1,11 @@
-/* What people think of banks, and how many are expected to choose each in the warm-up's calibration. */
+/* Opinions of banks, and the expected choices of bank that are used for calibration during the warm-up. */
 #include <math.h>
 #include <stdint.h>
 
 #include "exponential.h"
 #include "export.h"
 
-/* What was heard of a bank, or its mean with what was lived through there; NAN where that is nothing. */
+/* Averages a bank's reputation and a person's own experience of it. Experience is NAN if there is none. */
 static inline double blend_opinion(double reputation, double experience) {
     return isnan(experience) ? reputation : (reputation + experience) / 2.0;
 }
@@ -17,7 +17,7 @@ EXPORT VECTORISED void compute_opinions(
 
 #define BLOCK 512
 
-/* Sum of up to BLOCK numbers, behind which zeros stand: four sums at once, as each waits for what it has. */
+/* Sums up to BLOCK zero-padded numbers. Four partial sums hide the latency of each addition. */
 static inline double sum_block(const double *numbers, int64_t size) {
     double sums[4] = {0.0};
     for (int64_t i = 0; i < size; i += 4)
@@ -25,12 +25,12 @@ static inline double sum_block(const double *numbers, int64_t size) {
     return (sums[0] + sums[1]) + (sums[2] + sums[3]);
 }
 
-/* Adds the probabilities with which some people, who are `size` of all `people`, think that each bank serves
-   best: a logit of reputation among those that are there and none of them, whose utility is 0. */
+/* Adds, for a block of `size` out of all `people`, the probability of thinking that each bank serves best. The model
+ * is a logit over the available banks and a "none" alternative with utility 0. */
 VECTORISED static void add_preferences(
     double *restrict preferred, const double *restrict opinion, const double *restrict image,
     const uint8_t *restrict is_available, double reputation_weight, int64_t size, int64_t people, int64_t banks) {
-    double largest[BLOCK] = {0.0}, total[BLOCK], part[BLOCK] = {0.0};
+    double largest[BLOCK] = {0.0}, total[BLOCK], probability[BLOCK] = {0.0};
     for (int64_t bank = 0; bank < banks; bank++)
         for (int64_t i = 0; i < size && is_available[bank]; i++) {
             double utility = reputation_weight * (opinion[bank * people + i] + image[bank]);
@@ -44,15 +44,15 @@ VECTORISED static void add_preferences(
         if (!is_available[bank]) continue;
         for (int64_t i = 0; i < size; i++) {
             double utility = reputation_weight * (opinion[bank * people + i] + image[bank]);
-            part[i] = exponential(utility - largest[i]) / total[i];
+            probability[i] = exponential(utility - largest[i]) / total[i];
         }
-        preferred[bank] += sum_block(part, size);
+        preferred[bank] += sum_block(probability, size);
     }
 }
 
 EXPORT void compute_preference_shares(
-    double *preferred, const double *opinion, const double *image, const uint8_t *is_available, double reputation_weight,
-    int64_t people, int64_t banks) {
+    double *preferred, const double *opinion, const double *image, const uint8_t *is_available,
+    double reputation_weight, int64_t people, int64_t banks) {
     for (int64_t bank = 0; bank < banks; bank++) preferred[bank] = 0.0;
     for (int64_t begin = 0; begin < people; begin += BLOCK) {
         int64_t size = people - begin < BLOCK ? people - begin : BLOCK;
@@ -61,18 +61,19 @@ EXPORT void compute_preference_shares(
     for (int64_t bank = 0; bank < banks; bank++) preferred[bank] /= (double)people;
 }
 
-/* Choosers of one segment who stand in a row; by bank, then chooser, with `choosers` in all. */
+/* A contiguous block of choosers from one segment. `weight` is by bank, then chooser, with stride `choosers`. */
 typedef struct {
     const double *weight, *switches, *is_replaced;
     const int64_t *current_bank;
     int64_t size, choosers, banks;
 } ChooserBlock;
 
-/* Adds those of a group who are expected to come to each bank, having left another one or being new. A bank's
-   numbers stand `segments` apart in `come` and `factor`. */
+/* Adds a block's expected inflow to each bank, from switchers and from newcomers. `inflow` and `factor` have a
+ * stride of `segments` between banks. */
 VECTORISED static void add_expected_choices(
     double *restrict inflow, const double *factor, const ChooserBlock *in, int64_t segments) {
-    double as_new[BLOCK], as_leaver[BLOCK], total[BLOCK] = {0.0}, own_weight[BLOCK] = {0.0}, person_inflow[BLOCK] = {0.0};
+    double as_newcomer[BLOCK], as_leaver[BLOCK];
+    double total[BLOCK] = {0.0}, own_weight[BLOCK] = {0.0}, person_inflow[BLOCK] = {0.0};
     for (int64_t bank = 0; bank < in->banks; bank++) {
         const double *weight = in->weight + bank * in->choosers, bank_factor = factor[bank * segments];
         for (int64_t i = 0; i < in->size; i++) {
@@ -82,27 +83,28 @@ VECTORISED static void add_expected_choices(
     }
     for (int64_t i = 0; i < in->size; i++) {
         double others = total[i] - own_weight[i];
-        as_new[i] = in->is_replaced[i] / total[i];
+        as_newcomer[i] = in->is_replaced[i] / total[i];
         as_leaver[i] = in->switches[i] / (others > 0.0 ? others : INFINITY);
     }
     for (int64_t bank = 0; bank < in->banks; bank++) {
         const double *weight = in->weight + bank * in->choosers, bank_factor = factor[bank * segments];
         for (int64_t i = 0; i < in->size; i++)
-            person_inflow[i] = weight[i] * bank_factor * (as_new[i] + (in->current_bank[i] == bank ? 0.0 : as_leaver[i]));
+            person_inflow[i] =
+                weight[i] * bank_factor * (as_newcomer[i] + (in->current_bank[i] == bank ? 0.0 : as_leaver[i]));
         inflow[bank * segments] += sum_block(person_inflow, in->size);
     }
 }
 
-/* People who are expected to come to each bank, by bank and segment as `factor` is. The choosers of a segment
-   are those from `begin` on. */
+/* Computes the expected inflow by bank and segment, in the same layout as `factor`. `begin` holds the offset of each
+ * segment's choosers. */
 EXPORT void compute_expected_choices(
     double *inflow, const double *weight, const double *factor, const int64_t *current_bank, const int64_t *begin,
     const double *switches, const double *is_replaced, int64_t banks, int64_t segments) {
     for (int64_t segment = 0; segment < segments; segment++)
         for (int64_t from = begin[segment]; from < begin[segment + 1]; from += BLOCK) {
-            int64_t left = begin[segment + 1] - from, size = left < BLOCK ? left : BLOCK;
-            ChooserBlock group = {
+            int64_t remaining = begin[segment + 1] - from, size = remaining < BLOCK ? remaining : BLOCK;
+            ChooserBlock block = {
                 weight + from, switches + from, is_replaced + from, current_bank + from, size, begin[segments], banks};
-            add_expected_choices(inflow + segment, factor + segment, &group, segments);
+            add_expected_choices(inflow + segment, factor + segment, &block, segments);
         }
 }

@@ -1,9 +1,10 @@
-"""Compiles the C sources beside this file into one library; also used by the build hook, before installation.
+"""Compilation of the C sources into one shared library, at run time or from the build hook.
 
-The library's name holds a digest of the sources, so a checkout whose sources have changed finds none and
-compiles anew. C that is called through ctypes needs no headers of Python, so one wheel serves all its
-versions, and compiles in a second. Numba took 40 after each installation, and its branch day was six times
-slower.
+The library's file name contains a hash of the sources, so a checkout recompiles whenever they change. C code
+that
+is called through ctypes needs no Python headers, so one wheel serves all Python versions and compiles in a
+second.
+Numba needed 40 s after each installation, and simulated a branch day 6 times more slowly.
 """
 
 from __future__ import annotations
@@ -23,14 +24,14 @@ FLAGS = (
     "-std=c11", "-O3", "-ffp-contract=off", "-fno-math-errno", "-fno-trapping-math", "-fvisibility=hidden",
     "-shared",
 )  # fmt: skip
-"""Without contraction, and never with -ffast-math: equal numbers on every machine."""
+"""Floating-point contraction and -ffast-math stay off, so that results are identical on every machine."""
 
 
 class Platform(NamedTuple):
-    """Platform for which a library is compiled.
+    """A target platform for which the C library can be compiled.
 
-    ``target`` is zig's word for it, with the oldest system that it runs on; empty for this machine.
-    ``machine`` is what Python calls the processor there.
+    ``target`` is zig's target triple, including the oldest supported system version, or empty for the host.
+    ``machine`` is Python's name for the processor architecture.
     """
 
     target: str
@@ -45,7 +46,7 @@ PLATFORMS = {
     "macosx_11_0_arm64": Platform("aarch64-macos.11.0", "arm64", "dylib"),
     "win_amd64": Platform("x86_64-windows-gnu", "amd64", "dll"),
 }
-"""For which `make wheels` compiles, by their tags in a wheel's name."""
+"""The platforms that `make wheels` builds for, keyed by wheel tag."""
 
 _EXTENSION = {"win32": "dll", "darwin": "dylib"}.get(sys.platform, "so")
 HOST_PLATFORM = Platform("", platform.machine().lower(), _EXTENSION)
@@ -54,11 +55,11 @@ SOURCE_DIR = Path(__file__).parent
 
 
 class CompileError(Exception):
-    """No C compiler was found, or the one that was found failed."""
+    """Error raised if no C compiler is found or compilation fails."""
 
 
 def get_library_path(target_platform: Platform = HOST_PLATFORM) -> Path:
-    """Where the library of the present sources is, or will be."""
+    """Return the path of the library for the current C sources, whether or not it exists yet."""
     digest = blake2b(" ".join(FLAGS).encode(), digest_size=6)
     for source in sorted(SOURCE_DIR.glob("*.[ch]")):
         digest.update(source.read_bytes())
@@ -68,25 +69,25 @@ def get_library_path(target_platform: Platform = HOST_PLATFORM) -> Path:
 def compile_library(
     target: Path, *, flags: tuple[str, ...] = (), target_platform: Platform = HOST_PLATFORM
 ) -> None:
-    """Compile the sources into a file, which appears when it is complete.
+    """Compile the C sources to a shared library, creating the file ``target`` atomically.
 
     Parameters
     ----------
-    flags : added to `FLAGS`.
+    flags : compiler flags in addition to `FLAGS`.
 
     Raises
     ------
-    CannotCompile
-        with what to do about it.
+    CompileError
+        if compilation fails. The message suggests a fix.
     """
     sources = [str(source) for source in sorted(SOURCE_DIR.glob("*.c"))]
     link_flags = [] if target_platform.extension == "dll" else ["-fPIC", "-lm"]
     messages = []
     try:
-        # For Windows there are files beside the library, which nobody needs.
+        # A temporary folder also discards the extra files that are generated for Windows.
         with tempfile.TemporaryDirectory(dir=target.parent, prefix=".compiling-") as folder:
             unfinished = Path(folder) / target.name
-            # zig keeps files in the home folder, which a service or a container may lack.
+            # zig caches files in the home folder, which a service or a container may not have.
             environment = {"ZIG_GLOBAL_CACHE_DIR": folder, **os.environ}
             for compiler in find_compilers(target_platform):
                 command = [*compiler, *FLAGS, *flags, *sources, "-o", str(unfinished), *link_flags]
@@ -104,9 +105,10 @@ def compile_library(
 
 
 def find_compilers(target_platform: Platform = HOST_PLATFORM) -> list[list[str]]:
-    """Installed compilers: the one that CC names or the system's, then that of the package ziglang.
+    """Return the commands of the available C compilers, in order of preference.
 
-    For other platforms than this one there is only the last.
+    The compiler named by ``CC``, or otherwise the system's, comes before that of the ziglang package. Only
+    ziglang can cross-compile.
     """
     named = "" if target_platform.target else os.environ.get("CC") or shutil.which("cc")
     available = [named.split()] if named else []

@@ -1,4 +1,4 @@
-/* What draws people away from their bank, and how likely they are to leave it for each reason. */
+/* Monthly churn hazards by reason, including the pull of rival banks and contagion from friends. */
 #include <math.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -9,9 +9,9 @@
 #include "export.h"
 #include "churn.h"
 
-/* Adds the weight of each leaving, which goes by the months since, to what friends feel who are with the bank
-   that was left; what lies further back than there are weights is forgotten. `by_strength` has the factors for
-   a weak and a strong tie. -1 where memory is short. */
+/* Adds the influence of each recent departure to the leaver's neighbours who are with the bank that was left.
+ * `weight` is indexed by the months since the departure, and older departures have no influence. `by_strength` holds
+ * the factors for weak and strong ties. Returns -1 if out of memory. */
 EXPORT int64_t compute_churn_contagion(
     double *restrict contagion, const int64_t *first, const int32_t *tie, const uint8_t *strong,
     const double *by_strength, const int64_t *bank, const int64_t *left_bank, const int64_t *left_month,
@@ -24,18 +24,18 @@ EXPORT int64_t compute_churn_contagion(
         churned_count += (left_bank[i] >= 0) & (month - left_month[i] < weights);
     }
     for (int64_t i = 0; i < churned_count; i++) {
-        int64_t person = churned[i], since = month - left_month[person], left = left_bank[person];
-        double current_weight = weight[since > 0 ? since : 0];
-        /* A table instead of a branch, which the processor could not predict. */
+        int64_t person = churned[i], months_since = month - left_month[person], former_bank = left_bank[person];
+        double current_weight = weight[months_since > 0 ? months_since : 0];
+        /* A look-up table avoids an unpredictable branch. */
         double added[2][2] = {{0.0, 0.0}, {current_weight * by_strength[0], current_weight * by_strength[1]}};
-        /* Ties lie far apart in memory: those of later leavers are fetched meanwhile. */
+        /* Ties are scattered in memory, so those of later leavers are prefetched. */
         if (i + 16 < churned_count) __builtin_prefetch(&first[churned[i + 16]]);
         if (i + 8 < churned_count) {
             __builtin_prefetch(&tie[first[churned[i + 8]]]);
             __builtin_prefetch(&tie[first[churned[i + 8] + 1]]);
         }
         for (int64_t edge = first[person], end = first[person + 1]; edge < end; edge++)
-            contagion[tie[edge]] += added[bank[tie[edge]] == left][is_weighted && strong[edge]];
+            contagion[tie[edge]] += added[bank[tie[edge]] == former_bank][is_weighted && strong[edge]];
     }
     free(churned);
     return 0;
@@ -48,8 +48,8 @@ VECTORISED void compute_bank_weights(
     for (int64_t i = 0; i < size; i++) weight[i] = exponential_unclamped(weight[i]);
 }
 
-/* How much the banks that take customers draw each of some people away from their own: the logarithm of the
-   sum of their weights, which are also set; -INFINITY without any. */
+/* Computes the pull of rival banks on a block of people: the log of the summed weights of the other banks that
+ * accept customers, or -INFINITY if there are none. Also fills `weight`. */
 VECTORISED static void compute_block_pull(
     double *restrict rival_pull, Row *restrict weight, const BankAttraction *in, const int64_t *restrict current_bank,
     int64_t begin, int64_t size) {
@@ -65,16 +65,16 @@ VECTORISED static void compute_block_pull(
     for (int64_t i = 0; i < size; i++) rival_pull[i] = total[i] > 0.0 ? logarithm(total[i]) : -INFINITY;
 }
 
-/* `weight` has room for a row of each bank. */
+/* Computes the pull of rival banks on everybody. `weight` is scratch space for one row per bank. */
 EXPORT void compute_rival_pull(double *rival_pull, Row *weight, const BankAttraction *in, const int64_t *current_bank) {
     for (int64_t begin = 0; begin < in->people; begin += BLOCK) {
-        int64_t left = in->people - begin;
-        compute_block_pull(rival_pull + begin, weight, in, current_bank, begin, left < BLOCK ? left : BLOCK);
+        int64_t remaining = in->people - begin;
+        compute_block_pull(rival_pull + begin, weight, in, current_bank, begin, remaining < BLOCK ? remaining : BLOCK);
     }
 }
 
-/* Takes the usual pull off each person's `pull`, and looks up what they have `heard` of their own bank and the
-   `factor` on their voluntary hazards. */
+/* Subtracts the typical pull from each person's `pull`, and looks up the `reputation` of their own bank and the
+ * `factor` on their voluntary hazards. */
 static void look_up_banks(
     double *restrict pull, double *restrict reputation, double *restrict factor, const HazardInputs *hazard_inputs,
     const BankAttraction *banks, int64_t begin, int64_t size) {
@@ -95,7 +95,8 @@ VECTORISED void compute_block_hazards(
     Row *restrict hazard, Row *restrict weight, const HazardInputs *hazard_inputs, const BankAttraction *banks,
     int64_t begin, int64_t size) {
     const HazardInputs in = *hazard_inputs;
-    const double *satisfaction = in.satisfaction + begin, *contagion = in.contagion + begin, *memory = in.memory + begin;
+    const double *satisfaction = in.satisfaction + begin, *contagion = in.contagion + begin;
+    const double *memory = in.memory + begin;
     Row pull, reputation, factor, log_factor, rival_factor;
     prefetch_block(satisfaction, size);
     prefetch_block(in.tenure + begin, size);
@@ -103,7 +104,7 @@ VECTORISED void compute_block_hazards(
     compute_block_pull(pull, weight, banks, in.bank, begin, size);
     look_up_banks(pull, reputation, factor, hazard_inputs, banks, begin, size);
     for (int64_t i = 0; i < size; i++) {
-        int has_alternative = pull[i] > -INFINITY; /* there is a bank to go to */
+        int has_alternative = pull[i] > -INFINITY; /* there is a bank to switch to */
         double praise = in.praise * (reputation[i] - in.typical_reputation);
         double satisfaction_term = in.satisfied * (satisfaction[i] - in.typical_satisfaction);
         double pull_weight = in.pull * max_value(1.0 + in.pull_if_satisfied * satisfaction[i], 0.0);
@@ -128,7 +129,7 @@ VECTORISED void compute_block_hazards(
     }
 }
 
-/* Everybody's hazards, by reason, then person. `weight` has room for a row of each bank. */
+/* Computes everybody's hazards, by reason and then by person. `weight` is scratch space for one row per bank. */
 EXPORT void compute_hazards(double *hazard, Row *weight, const HazardInputs *in, const BankAttraction *banks) {
     for (int64_t begin = 0; begin < banks->people; begin += BLOCK) {
         int64_t size = banks->people - begin < BLOCK ? banks->people - begin : BLOCK;

@@ -1,8 +1,8 @@
-/* Everybody's probabilities of leaving their bank at the end of a month, and of choosing each bank.
-
-   find_probabilities() is the only place that computes them. The expected moves are their sums, and the sampled
-   moves are drawn from the same numbers, so whatever is added there enters both. People are processed in blocks,
-   because writing all probabilities to memory takes as long as computing them. */
+/* Each person's probabilities of leaving their bank at the end of a month, and of choosing each bank.
+ *
+ * compute_probabilities() is the only place that computes them. The expected moves are their sums, and the sampled
+ * moves are drawn from the same numbers, so any effect that is added there enters both. People are processed in
+ * blocks, because writing all probabilities to memory takes as long as computing them. */
 #include <math.h>
 #include <string.h>
 
@@ -15,31 +15,31 @@
 enum OptionReason { PRICE = REASONS, BRANCH, ALL_REASONS };
 enum Reach { UNCHANGED, NEARER, FURTHER };
 
-/* What decides the choice of bank, beside `Attraction`. The two tables are by reach, then by the bank that the
-   chooser leaves (newcomers first), by segment, and by the bank that is chosen. */
+/* Inputs of the choice of bank other than `BankAttraction`. The two tables are indexed by reach, then by the bank
+ * that the chooser leaves (newcomers first), by segment, and by the bank that is chosen. */
 typedef struct {
-    const double *experience;     /* by bank, then person: satisfaction with a former bank, else NAN */
-    const double *distance;  /* by person, or NULL: its sign says how an option changes the way to us */
-    const double *factor;    /* table: factor on the weights of those who choose by reputation */
+    const double *experience;     /* by bank, then person: satisfaction with a former bank, otherwise NAN */
+    const double *distance;       /* by person, or NULL: its sign tells how an option changes the trip to us */
+    const double *factor;         /* table: factor on the weights of those who choose by reputation */
     const double *other_criteria; /* table: probability of choosing the bank by another criterion */
-    double by_reputation;    /* share of people who choose by it */
+    double by_reputation;         /* share of people who choose by reputation */
 } ChoiceInputs;
 
-/* What options, programmes and an analyst's own hazard change; by person, and NULL where nothing. */
+/* Effects of options, programmes and a custom churn hazard. Arrays are by person, or NULL if there is no effect. */
 typedef struct {
-    const double *factor;  /* on the voluntary hazards */
-    const double *burdens; /* by OptionReason first: what each has added to the log hazard */
-    const double *stays;   /* probability that a programme keeps somebody who would switch banks */
-    const double *recruited; /* probability that a programme brings somebody to us; given with `stays` */
-    double *would_switch, *joins; /* filled with `stays`: probabilities of being called, and of coming to us */
+    const double *factor;         /* multiplies the voluntary hazards */
+    const double *burdens;        /* by OptionReason, then person: the addition to the log hazard */
+    const double *stays;          /* probability that a programme retains a would-be switcher */
+    const double *recruited;      /* probability that a programme recruits a person; given with `stays` */
+    double *would_switch, *joins; /* outputs with `stays`: probabilities of wanting to switch and of joining us */
 } Interventions;
 
-/* The probabilities of a block of people. */
+/* Churn and choice probabilities of a block of people. */
 typedef struct {
     int64_t begin, size;
-    Row *churn;                   /* by reason */
-    Row *as_leaver, *as_newcomer; /* by bank: the choice on switching, and that of a newcomer in their place */
-    Row *weight;                  /* by bank: exp(utility) of what was heard */
+    Row *churn;                     /* by reason */
+    Row *as_leaver, *as_newcomer;   /* by bank: the choice of a switcher, and of a newcomer who replaces them */
+    Row *weight;                    /* by bank: exp(utility) of its reputation */
     double *switches, *is_replaced; /* sums of `churn`: the voluntary reasons, and death or moving away */
 } Probabilities;
 
@@ -63,7 +63,7 @@ VECTORISED static void convert_hazards(
     }
 }
 
-/* Gives an option's own reasons to as many leavers as its burdens have added. */
+/* Attributes the extra churn that an option's burdens cause to the option's own reasons, price and branch. */
 static void attribute_burdens(Probabilities *p, const double *burdens, int64_t people) {
     for (int64_t i = 0; i < p->size; i++) {
         double price = max_value(burdens[p->begin + i], 0.0), branch = max_value(burdens[people + p->begin + i], 0.0);
@@ -75,7 +75,7 @@ static void attribute_burdens(Probabilities *p, const double *burdens, int64_t p
     }
 }
 
-/* Sets a bank's weights for leavers, a few of whom also know it from experience. */
+/* Sets a bank's weights for switchers, blending in the experience of the few who were its customers before. */
 static void weigh_experience(Probabilities *p, const BankAttraction *banks, const double *experience, int64_t bank) {
     const int64_t first = bank * banks->people + p->begin, size = p->size;
     int64_t index[BLOCK], count = 0;
@@ -85,12 +85,13 @@ static void weigh_experience(Probabilities *p, const BankAttraction *banks, cons
         index[count] = i;
         count += !isnan(experience[first + i]);
     }
-    for (int64_t k = 0; k < count; k++) opinion[k] = (banks->reputation[first + index[k]] + experience[first + index[k]]) / 2.0;
+    for (int64_t k = 0; k < count; k++)
+        opinion[k] = (banks->reputation[first + index[k]] + experience[first + index[k]]) / 2.0;
     compute_bank_weights(corrected, opinion, banks, bank, count);
     for (int64_t k = 0; k < count; k++) p->as_leaver[bank][index[k]] = corrected[k];
 }
 
-/* A mixture of logits: turns weights by bank into probabilities, by each person's `row` of the tables. */
+/* Converts weights by bank to choice probabilities (a mixture of logits), using each person's `row` of the tables. */
 VECTORISED static void normalise_weights(
     Row *restrict choice, const ChoiceInputs *in, const int64_t *restrict row, int64_t banks, int64_t size) {
     const double *restrict factor = in->factor, *restrict other_criteria = in->other_criteria;
@@ -105,7 +106,8 @@ VECTORISED static void normalise_weights(
         for (int64_t i = 0; i < size; i++) choice[bank][i] = choice[bank][i] * total[i] + other_criteria[row[i] + bank];
 }
 
-static void compute_choices(Probabilities *p, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *in) {
+static void compute_choices(
+    Probabilities *p, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *in) {
     const int64_t count = banks->banks, origin_stride = people->segments * count, size = p->size;
     int64_t as_newcomer[BLOCK], as_leaver[BLOCK];
     for (int64_t i = 0; i < size; i++) {
@@ -120,8 +122,8 @@ static void compute_choices(Probabilities *p, const HazardInputs *people, const 
     normalise_weights(p->as_newcomer, in, as_newcomer, count, size);
 }
 
-/* Keeps the leavers whom a programme saves. Somebody whom it recruits comes to us unless they die or move away,
-   whatever they would have done otherwise. */
+/* Applies retention and recruitment programmes. A recruited person joins us unless they die or move away, regardless
+ * of what they would otherwise have done. */
 static void apply_programmes(Probabilities *p, const Interventions *in, int64_t banks) {
     for (int64_t i = 0; i < p->size; i++) {
         int64_t person = p->begin + i;
@@ -152,15 +154,15 @@ static void compute_probabilities(
     if (interventions->stays) apply_programmes(p, interventions, banks->banks);
 }
 
-/* What evaluate_moves() fills. The cells are cohorts by segments, as in market/dynamics/flows.py. */
+/* Arguments and outputs of evaluate_moves(). Cells are cohorts by segments, as in market/dynamics/flows.py. */
 typedef struct {
-    const uint8_t *is_retained; /* by person: has been our customer since the horizon began */
-    const double *u;            /* by person, or NULL: somebody moves if it is below their probability */
-    double *size;               /* by cell: people */
-    double *by_reason;          /* by cell, then reason: expected leavers, in our cohorts only */
-    double *to_bank;            /* by cell, then bank: expected moves */
-    int64_t *mover;             /* the people who move */
-    double *mover_probabilities;           /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
+    const uint8_t *is_retained;  /* by person: has been our customer since the horizon began */
+    const double *u;             /* by person, or NULL: a person moves if this is below their probability */
+    double *size;                /* by cell: number of people */
+    double *by_reason;           /* by cell, then reason: expected leavers, in our cohorts only */
+    double *to_bank;             /* by cell, then bank: expected moves */
+    int64_t *mover;              /* the people who move */
+    double *mover_probabilities; /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
 } MoveOutputs;
 
 static void add_expected_moves(
@@ -185,13 +187,14 @@ static void add_expected_moves(
     }
 }
 
-/* Sums everybody's probabilities and lists those of the people who move; returns how many do. `room` holds
-   ALL_REASONS + 3 * banks + 2 rows. */
+/* Sums everybody's probabilities, lists those of the sampled movers, and returns the number of movers. `scratch`
+ * holds ALL_REASONS + 3 * banks + 2 rows. */
 EXPORT int64_t evaluate_moves(
-    const MoveOutputs *out, Row *scratch, const HazardInputs *people, const BankAttraction *banks, const ChoiceInputs *choice_inputs,
-    const Interventions *interventions) {
+    const MoveOutputs *out, Row *scratch, const HazardInputs *people, const BankAttraction *banks,
+    const ChoiceInputs *choice_inputs, const Interventions *interventions) {
     const int64_t count = banks->banks, columns = ALL_REASONS + 2 * count;
-    Probabilities p = {.churn = scratch, .as_leaver = scratch + ALL_REASONS, .as_newcomer = scratch + ALL_REASONS + count};
+    Probabilities p = {
+        .churn = scratch, .as_leaver = scratch + ALL_REASONS, .as_newcomer = scratch + ALL_REASONS + count};
     p.weight = scratch + columns;
     p.switches = scratch[columns + count];
     p.is_replaced = scratch[columns + count + 1];

@@ -1,14 +1,14 @@
-/* Exponential and logarithm in plain arithmetic: loops take them of several numbers at once, and unlike those
-   of the system's library they are the same everywhere. They err by no more than the last digit. */
+/* Exponential and logarithm in plain arithmetic. Unlike the system's maths library, they can be vectorised and give
+ * the same results on every platform. Their error is limited to the last digit. */
 #ifndef EXPONENTIAL_H
 #define EXPONENTIAL_H
 
 #include <stdint.h>
 #include <string.h>
 
-#define LN_2_HIGH 6.93147180369123816490E-1 /* but for its last digits, so that whole multiples are exact */
+#define LN_2_HIGH 6.93147180369123816490E-1 /* ln 2 with its low bits cleared, so that multiples are exact */
 #define LN_2_LOW 1.90821492927058770002E-10
-#define ROUNDING_BIAS 0x1.8p52 /* added and taken off again it rounds; in between, the last bits are the number */
+#define ROUNDING_BIAS 0x1.8p52 /* adding it rounds to an integer, which is then in the low bits */
 
 static inline uint64_t double_to_bits(double x) {
     uint64_t bits;
@@ -22,7 +22,7 @@ static inline double bits_to_double(uint64_t bits) {
     return x;
 }
 
-/* e^x, for x within -700 and 700 (Moshier 1989, Cephes). */
+/* Returns e^x for x between -700 and 700 (Moshier 1989, Cephes). */
 static inline double exponential_unclamped(double x_in_range) {
     double biased = x_in_range * 1.44269504088896338700 + ROUNDING_BIAS, exponent = biased - ROUNDING_BIAS;
     double r = x_in_range - exponent * LN_2_HIGH - exponent * LN_2_LOW, s = r * r;
@@ -32,14 +32,14 @@ static inline double exponential_unclamped(double x_in_range) {
     return (1.0 + 2.0 * (p / (q - p))) * bits_to_double((double_to_bits(biased) << 52) + double_to_bits(1.0));
 }
 
-/* e^x; beyond -700 and 700 it stays the same. */
+/* Returns e^x, with x clamped to -700..700. */
 static inline double exponential(double x) {
     return exponential_unclamped(x < -700.0 ? -700.0 : x > 700.0 ? 700.0 : x);
 }
 
-/* Natural logarithm of x > 0; of 0 it is -709 (Sun Microsystems 1993, fdlibm). */
+/* Returns the natural logarithm of x > 0, or -709 for x = 0 (Sun Microsystems 1993, fdlibm). */
 static inline double logarithm(double x) {
-    /* x is 2^whole (1 + f), with 1 + f from the root of a half to that of 2. */
+    /* Write x as 2^exponent * (1 + f), with 1 + f between sqrt(1/2) and sqrt(2). */
     uint64_t above = double_to_bits(x) - double_to_bits(0.70710678118654752440) + ((uint64_t)1024 << 52);
     double exponent = bits_to_double(above >> 52 | double_to_bits(0x1p52)) - (0x1p52 + 1024.0);
     double f = bits_to_double(double_to_bits(x) - (above & (uint64_t)0xFFF << 52) + ((uint64_t)1024 << 52)) - 1.0;

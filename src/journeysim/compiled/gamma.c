@@ -1,12 +1,12 @@
-/* Quantiles of the gamma distribution as a table: cubic pieces of their logarithm over the normal deviate. */
+/* Tabulation of the gamma distribution's log quantile as a cubic spline over the normal deviate. */
 #include <math.h>
 #include <stdint.h>
 #include <stdlib.h>
 
 #include "export.h"
 
-/* The sum of x^n / ((shape + 1) ... (shape + n)), and the continued fraction that serves where x is large
-   (Press et al. 2007, Numerical Recipes, 6.2). */
+/* The incomplete gamma function uses the series of x^n / ((shape + 1) ... (shape + n)), or a continued fraction for
+ * large x (Press et al. 2007, Numerical Recipes, 6.2). */
 static double gamma_series(double shape, double x) {
     double sum = 1.0, term = 1.0;
     for (double n = 1.0; term > 1e-17 * sum; n++) sum += term *= x / (shape + n);
@@ -25,7 +25,7 @@ static double gamma_continued_fraction(double shape, double x) {
     return product;
 }
 
-/* Logarithm of the share below exp(at) of a gamma distribution of scale 1, or of the share above it. */
+/* Returns the log probability below exp(log_x), or above it, of a gamma distribution with scale 1. */
 static double log_tail_probability(double shape, double log_x, double log_density, int is_above) {
     double x = exp(log_x);
     if (x >= shape + 1.0) return log_density + log(gamma_continued_fraction(shape, x));
@@ -33,32 +33,33 @@ static double log_tail_probability(double shape, double log_x, double log_densit
     return is_above ? log1p(-exp(log_below)) : log_below;
 }
 
-/* By Newton's method from a smaller quantile: as both shares are log-concave, its steps get smaller until only
-   rounding is left. Each tail is found from its own end, as 1 - p has no digits left in the other. */
+/* Finds a log quantile by Newton's method, starting from a smaller quantile. Both tail probabilities are
+ * log-concave, so the steps shrink until only rounding error remains. Each tail is solved from its own end, because
+ * 1 - p would lose all precision. */
 static double log_quantile(double shape, double deviate, double log_x) {
     int is_above = deviate > 0.0;
-    double target = log(erfc(fabs(deviate) / sqrt(2.0)) / 2.0), step = INFINITY, last;
+    double target = log(erfc(fabs(deviate) / sqrt(2.0)) / 2.0), step = INFINITY, last_step;
     do {
         double log_density = shape * log_x - exp(log_x) - lgamma(shape);
-        double share = log_tail_probability(shape, log_x, log_density, is_above);
-        last = fabs(step);
-        step = (target - share) * exp(share - log_density);
+        double log_tail = log_tail_probability(shape, log_x, log_density, is_above);
+        last_step = fabs(step);
+        step = (target - log_tail) * exp(log_tail - log_density);
         log_x += is_above ? -step : step;
-    } while (fabs(step) < last);
+    } while (fabs(step) < last_step);
     return log_x;
 }
 
-/* Fills `pieces` (at least 3) with four coefficients each, the highest power first, from `low` on, `width`
-   wide. The first two and the last two are one cubic. Returns 0 where memory is short. */
+/* Fills `count` (at least 3) spline pieces, which start at `low` and are `width` wide, with 4 coefficients each,
+ * highest power first. The end conditions are not-a-knot. Returns 0 if out of memory. */
 EXPORT int64_t tabulate_gamma(double *pieces, int64_t count, double shape, double low, double width) {
     double *value = malloc((size_t)(count + 1) * 3 * sizeof *value);
     if (!value) return 0;
     double *slope = value + count + 1, *weight = slope + count + 1;
-    value[0] = (log(erfc(-low / sqrt(2.0)) / 2.0) + lgamma(shape + 1.0)) / shape; /* less than it is */
+    value[0] = (log(erfc(-low / sqrt(2.0)) / 2.0) + lgamma(shape + 1.0)) / shape; /* a lower bound */
     for (int64_t i = 0; i <= count; i++)
         value[i] = log_quantile(shape, low + (double)i * width, value[i ? i - 1 : 0]);
 #define RISE(i) ((value[(i) + 1] - value[i]) / width)
-    /* Slopes with which curvature has no jumps: one equation for each end of a piece, solved in turn. */
+    /* Solve the tridiagonal system for the slopes that make the second derivative continuous. */
     weight[0] = 2.0;
     slope[0] = (5.0 * RISE(0) + RISE(1)) / 2.0;
     for (int64_t i = 1; i < count; i++) {
@@ -69,9 +70,9 @@ EXPORT int64_t tabulate_gamma(double *pieces, int64_t count, double shape, doubl
     slope[count] = (last - 2.0 * slope[count - 1]) / (1.0 - 2.0 * weight[count - 1]);
     for (int64_t i = count - 1; i >= 0; i--) slope[i] -= weight[i] * slope[i + 1];
     for (int64_t i = 0; i < count; i++) {
-        double bend = (slope[i] + slope[i + 1] - 2.0 * RISE(i)) / width;
-        pieces[4 * i] = bend / width;
-        pieces[4 * i + 1] = (RISE(i) - slope[i]) / width - bend;
+        double curvature = (slope[i] + slope[i + 1] - 2.0 * RISE(i)) / width;
+        pieces[4 * i] = curvature / width;
+        pieces[4 * i + 1] = (RISE(i) - slope[i]) / width - curvature;
         pieces[4 * i + 2] = slope[i];
         pieces[4 * i + 3] = value[i];
     }

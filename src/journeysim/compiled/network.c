@@ -1,12 +1,12 @@
-/* Networks made by luck, in whole numbers alone: who is tied to whom.
-
-   Luck is addressed by (person, number of the tie, try). `ties` of a row are those that its person makes. */
+/* Random social networks, generated with integer arithmetic only.
+ *
+ * A draw id is (person, tie index, attempt). Each row of `rows` lists the `ties` that one person creates. */
 #include <stdlib.h>
 
 #include "export.h"
 #include "philox.h"
 
-#define MAX_ATTEMPTS 100 /* before a tie is given up: enough unless nearly all are tied already */
+#define MAX_ATTEMPTS 100 /* per tie; enough unless nearly all pairs are already tied */
 
 typedef struct { uint32_t replication; Key key; } Stream;
 
@@ -15,7 +15,7 @@ static Words draw_tie_words(const Stream *stream, int64_t person, int64_t tie, i
     return philox(draw_id, stream->key);
 }
 
-/* The same for the first attempts of MOST_DRAWS people from `person` on. */
+/* Draws the random words for the first attempt at one tie, for MAX_DRAWS people starting at `person`. */
 static void draw_first_attempts(PhiloxBatch *draws, const Stream *stream, int64_t person, int64_t tie) {
     for (int64_t i = 0; i < MAX_DRAWS; i++) {
         draws->word[0][i] = (uint64_t)(person + i);
@@ -33,7 +33,7 @@ static int can_tie(const int32_t *rows, int64_t ties, int64_t one, int64_t other
     return !found;
 }
 
-/* Draws the far end of some ties anew: those whose first word lies below `threshold`. */
+/* Rewires each tie to a random person if the tie's first random word is below `threshold`. */
 EXPORT void rewire(
     int32_t *rows, uint8_t *rewired, int64_t people, int64_t ties, int64_t threshold, int64_t replication,
     int64_t first, int64_t second) {
@@ -41,10 +41,10 @@ EXPORT void rewire(
     PhiloxBatch draws;
     for (int64_t j = 0; j < ties; j++) {
         for (int64_t person = 0; person < people; person++) {
-            int64_t at = person % MAX_DRAWS;
-            if (at == 0) draw_first_attempts(&draws, &stream, person, j);
-            if ((int64_t)draws.word[0][at] >= threshold) continue;
-            int64_t other = bounded_int(people, draws.word[2][at], draws.word[3][at]);
+            int64_t lane = person % MAX_DRAWS;
+            if (lane == 0) draw_first_attempts(&draws, &stream, person, j);
+            if ((int64_t)draws.word[0][lane] >= threshold) continue;
+            int64_t other = bounded_int(people, draws.word[2][lane], draws.word[3][lane]);
             int is_found = can_tie(rows, ties, person, other);
             for (int64_t attempt = 1; attempt < MAX_ATTEMPTS && !is_found; attempt++) {
                 Words words = draw_tie_words(&stream, person, j, attempt);
@@ -58,8 +58,9 @@ EXPORT void rewire(
     }
 }
 
-/* Ties within the own segment, where the first word lies below `threshold`, and with anybody. `order` has the
-   people by segment, and `begin` the place of each segment in it. A tie that is not found stays as it is. */
+/* Draws each tie within the person's segment if its first random word is below `threshold`, otherwise among
+ * everybody. `order` lists the people by segment, and `begin` holds the segments' offsets. If no neighbour is found,
+ * the entry is left unchanged. */
 EXPORT void draw_homophily_ties(
     int32_t *rows, const int64_t *segment, const int32_t *order, const int64_t *begin, int64_t people,
     int64_t ties, int64_t threshold, int64_t replication, int64_t first, int64_t second) {
@@ -67,12 +68,12 @@ EXPORT void draw_homophily_ties(
     for (int64_t person = 0; person < people; person++) {
         int64_t start = begin[segment[person]], segment_size = begin[segment[person] + 1] - start;
         for (int64_t j = 0; j < ties; j++) {
-            int inside = 0;
+            int prefers_segment = 0;
             for (int64_t attempt = 0; attempt < 2 * MAX_ATTEMPTS; attempt++) {
                 Words words = draw_tie_words(&stream, person, j, attempt);
-                if (attempt == 0) inside = (int64_t)words.word[0] < threshold;
-                /* A segment too small for so many ties: the tie is made with anybody. */
-                int in_segment = inside && attempt < MAX_ATTEMPTS;
+                if (attempt == 0) prefers_segment = (int64_t)words.word[0] < threshold;
+                /* If the segment is too small for so many ties, fall back to the whole population. */
+                int in_segment = prefers_segment && attempt < MAX_ATTEMPTS;
                 int64_t other = bounded_int(in_segment ? segment_size : people, words.word[2], words.word[3]);
                 if (in_segment) other = order[start + other];
                 if (!can_tie(rows, ties, person, other)) continue;
@@ -83,8 +84,8 @@ EXPORT void draw_homophily_ties(
     }
 }
 
-/* Puts both ends of each tie into the lists of neighbours, of which person i's begins at `first[i]`; they are
-   ascending. Ties whose `other` is negative are left out. Returns -1 where memory is short. */
+/* Builds sorted adjacency lists with both ends of each tie. Person i's list starts at first[i]. Ties with a negative
+ * `other` are skipped. Returns -1 if out of memory. */
 EXPORT int64_t list_neighbours(
     int64_t *first, int32_t *tie, uint8_t *strong, const int32_t *one, const int32_t *other,
     const uint8_t *is_strong, int64_t ties, int64_t people) {
@@ -108,13 +109,13 @@ EXPORT int64_t list_neighbours(
         end[next[one[i]]++] = (uint32_t)other[i] << 1 | is_strong[i];
         end[next[other[i]]++] = (uint32_t)one[i] << 1 | is_strong[i];
     }
-    /* Each person in turn goes into the lists of all neighbours, which so are in order. */
+    /* Adding the people in order to their neighbours' lists leaves every list sorted. */
     memcpy(next, first, (size_t)people * sizeof *next);
     for (int64_t person = 0; person < people; person++) {
         for (int64_t edge = first[person]; edge < first[person + 1]; edge++) {
-            int64_t place = next[end[edge] >> 1]++;
-            tie[place] = (int32_t)person;
-            strong[place] = end[edge] & 1;
+            int64_t position = next[end[edge] >> 1]++;
+            tie[position] = (int32_t)person;
+            strong[position] = end[edge] & 1;
         }
     }
     free(next);
@@ -128,26 +129,26 @@ static int contains_person(const int32_t *people, int64_t size, int32_t person) 
     return 0;
 }
 
-/* Pairs of people: who comes later makes ties in proportion to those that the others have; the first all know
-   each other. */
+/* Lists the ties of a scale-free network. The first people form a clique, and each later person attaches to others
+ * in proportion to their number of ties. */
 EXPORT void grow_scale_free(
     int32_t *one, int32_t *other, int64_t people, int64_t ties, int64_t replication, int64_t first,
     int64_t second) {
     Stream stream = {(uint32_t)replication, {(uint32_t)first, (uint32_t)second}};
-    int64_t made = 0;
+    int64_t tie_count = 0;
     for (int64_t person = 0; person < people; person++) {
-        int64_t before = made;
+        int64_t earlier_ties = tie_count;
         for (int64_t j = 0; j < (person > ties ? ties : person); j++) {
             int32_t chosen = (int32_t)j;
             for (int64_t attempt = 0; person > ties; attempt++) {
                 Words words = draw_tie_words(&stream, person, j, attempt);
-                /* An end of a tie drawn at random is a person drawn in proportion to their ties. */
-                int64_t end = bounded_int(2 * before, words.word[2], words.word[3]);
+                /* A random end of a random tie selects a person in proportion to their number of ties. */
+                int64_t end = bounded_int(2 * earlier_ties, words.word[2], words.word[3]);
                 chosen = end & 1 ? one[end >> 1] : other[end >> 1];
-                if (!contains_person(other + before, made - before, chosen)) break;
+                if (!contains_person(other + earlier_ties, tie_count - earlier_ties, chosen)) break;
             }
-            one[made] = (int32_t)person;
-            other[made++] = chosen;
+            one[tie_count] = (int32_t)person;
+            other[tie_count++] = chosen;
         }
     }
 }

@@ -1,4 +1,4 @@
-/* Numbers of many people from one stream. */
+/* Bulk generation of random numbers for many people from one stream. */
 #include "export.h"
 #include "philox.h"
 
@@ -9,7 +9,7 @@ typedef uint64_t Lanes4 __attribute__((vector_size(32), aligned(8), may_alias));
 #define TIMES_FOUR(constant, lanes) \
     ((Lanes4)_mm256_mul_epu32(_mm256_set1_epi64x(constant), (__m256i)(lanes)))
 
-/* Compilers make a long detour where they are left to find the instruction that multiplies four lanes. */
+/* Uses an intrinsic, because compilers generate slow code for the 4-lane multiplication on their own. */
 __attribute__((target("avx2"))) static void draw_batch_avx2(PhiloxBatch *draws, Key key, int64_t size) {
     for (int64_t i = 0; i < size; i += 4) {
         Lanes4 *low = (Lanes4 *)&draws->word[0][i], *high = (Lanes4 *)&draws->word[1][i];
@@ -41,7 +41,7 @@ void draw_batch(PhiloxBatch *draws, Key key, int64_t size) {
     }
 }
 
-/* Draws for up to MOST_DRAWS people from `begin` on, and says for how many. */
+/* Draws random words for up to MAX_DRAWS people starting at `begin`, and returns the number of people. */
 VECTORISED static int64_t draw_people(
     PhiloxBatch *draws, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
     Key key, int64_t begin, int64_t end) {
@@ -68,7 +68,7 @@ EXPORT VECTORISED void fill_uniforms(
     }
 }
 
-/* Two independent numbers each. */
+/* Draws two independent uniform numbers per person. */
 EXPORT VECTORISED void fill_pairs(
     double *one, double *other, const uint32_t *low, const uint32_t *high, const uint32_t *day,
     int64_t replication, int64_t first, int64_t second, int64_t people) {
@@ -83,8 +83,7 @@ EXPORT VECTORISED void fill_pairs(
     }
 }
 
-/* The four words of Philox for each person: new addresses, and what the published answers are checked
-   with. */
+/* Writes the 4 raw Philox words of each person, which serve as new draw ids and for known-answer tests. */
 EXPORT void fill_words(
     uint32_t *out, const uint32_t *low, const uint32_t *high, const uint32_t *day, int64_t replication,
     int64_t first, int64_t second, int64_t people) {

@@ -1,5 +1,7 @@
-/* Memory of large arrays, of which every batch of days needs as many again: the C library of GNU would hand it
-   back to the system each time, and get it cleared and page by page. Here it keeps up to 128 MB at hand. */
+/* Process-wide settings: allocator tuning and an abort handler.
+ *
+ * Every batch of days allocates the same large arrays again. By default, glibc would return them to the system each
+ * time and then fault in zeroed pages, so it is configured to retain up to 128 MB. */
 #define _DEFAULT_SOURCE /* for madvise() */
 #include "export.h"
 #include <signal.h>
@@ -13,12 +15,12 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-/* Asks for huge pages for the next 90 MB of the heap, as NumPy does for single arrays of 4 MB or more. A market
-   jumps between many smaller arrays, and with ordinary pages loses about 5% of its time to address translation.
-   The memory is not touched, and a limited address space is left alone. */
+/* Requests huge pages for the next 90 MB of the heap, as NumPy does for single arrays of 4 MB or more. A market
+ * accesses many smaller arrays at random, and with ordinary pages loses about 5% of its time to address translation.
+ * The memory is not touched, and nothing is done if the address space is limited. */
 static void advise_huge_pages(void) {
 #ifdef MADV_HUGEPAGE
-    enum { PARTS = 3, SIZE = 30 << 20 }; /* each below the threshold, so that it is taken from the heap */
+    enum { PARTS = 3, SIZE = 30 << 20 }; /* each below the mmap threshold, so it comes from the heap */
     struct rlimit limit;
     if (getrlimit(RLIMIT_AS, &limit) || limit.rlim_cur != RLIM_INFINITY) return;
     uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
@@ -36,7 +38,7 @@ __attribute__((constructor)) static void configure_allocator(void) {
 }
 #endif
 
-/* What is said when a library aborts for lack of memory, of which no code in Python hears. */
+/* The message to print if a library aborts for lack of memory, which Python code cannot catch. */
 static char abort_message[4096];
 static size_t length;
 static int exit_code;
@@ -44,7 +46,7 @@ static int exit_code;
 static void handle_abort(int signal) {
     (void)signal;
     int64_t written = write(2, abort_message, length);
-    (void)written; /* somebody may have closed it */
+    (void)written; /* stderr may be closed */
     _exit(exit_code);
 }
 

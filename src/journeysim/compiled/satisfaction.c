@@ -1,4 +1,4 @@
-/* What visits and stories do to people's opinions. */
+/* Effects of visits on satisfaction and of word of mouth on reputation, and the loyalty tiers. */
 #include <math.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -8,21 +8,21 @@
 
 enum VisitReaction { CONTENT, GRUMBLES, COMPLAINS, GOES_PUBLIC };
 
-/* Visits, and the opinions and memories that they move. */
+/* Visits, and the satisfaction and remembered harm that they update. */
 typedef struct {
-    double *satisfaction, *memory; /* by person; memory by cause first */
+    double *satisfaction, *memory; /* by person; `memory` is by cause, then person */
     int64_t *visits, *idle;
     int64_t people, causes;
-    const int64_t *person, *bank; /* by visit, in their order; harm by cause first */
+    const int64_t *person, *bank; /* by visit, in time order; `harm` is by cause, then visit */
     const double *score, *harm;
     const uint32_t *low, *high, *day;
     int64_t size;                               /* number of visits */
-    const double *recovered;                    /* by bank, share of a visit's harm that a complaint leaves */
-    double first_visit, later_visit, downwards; /* steps towards a score, and the factor on steps down */
-    double bad_below, complain, media; /* score below which visitors grumble; shares who do more than that */
+    const double *recovered;                    /* by bank: share of a visit's harm that remains after a complaint */
+    double first_visit, later_visit, downwards; /* learning rates, and their factor for a decline */
+    double bad_below, complain, media;          /* threshold of a bad visit; shares who complain or go public */
 } SatisfactionArgs;
 
-/* Sets the temper after each visit. Only bad visits need a random number, so they are collected first. */
+/* Draws the reaction to each visit. Only bad visits need a random number, so they are collected first. */
 static void draw_reactions(int64_t *restrict reaction, const SatisfactionArgs *in, int64_t replication, Key key) {
     PhiloxBatch draws;
     int64_t bad[MAX_DRAWS];
@@ -46,18 +46,18 @@ static void draw_reactions(int64_t *restrict reaction, const SatisfactionArgs *i
     }
 }
 
-/* Reads `size` numbers of 8 bytes into the cache, unless the coming `accesses` need only a few of them. Reading
-   in order is several times as fast as fetching them in the random order of the accesses. */
+/* Reads `size` 8-byte numbers into the cache, unless the coming `accesses` need only a few of them. Reading
+ * sequentially is several times faster than fetching them in the random order of the accesses. */
 static void warm_cache(const void *numbers, int64_t size, int64_t accesses) {
     if (8 * accesses < size) return;
     for (int64_t byte = 0; byte < 8 * size; byte += 64) (void)((const volatile char *)numbers)[byte];
 }
 
-/* Moves satisfaction towards the score of each visit, and what is remembered towards its harm, by cause; both
-   by the part that a complaint leaves. Returns -1 where memory is short.
-
-   Visitors lie far apart in memory, so each array by person has a loop of its own, during which it stays in the
-   cache. Tables replace the branches that the processor could not predict. */
+/* Moves satisfaction towards each visit's score, and remembered harm towards the visit's harm by cause. After a
+ * complaint, only the unrecovered share of a bad visit counts. Returns -1 if out of memory.
+ *
+ * Visitors are scattered in memory, so each per-person array has its own loop, during which it stays in the cache.
+ * Look-up tables replace unpredictable branches. */
 EXPORT int64_t update_satisfaction(
     const SatisfactionArgs *args, int64_t *restrict reaction, int64_t replication, int64_t first, int64_t second) {
     const SatisfactionArgs in = *args;
@@ -92,14 +92,14 @@ VECTORISED static void scale_all(double *values, double factor, int64_t size) {
     for (int64_t i = 0; i < size; i++) values[i] *= factor;
 }
 
-/* Lets what was heard in a month move what people think of each bank, and fade. With L the sum of the weights
-   of a person's stories of a bank and S the same sum signed, it goes to (1 - w) * before + w * S / L with
-   w = 1 - exp(-L). Returns -1 where memory is short. */
+/* Updates each person's reputation of each bank from a month's exposures, then applies decay. If L is the total
+ * weight of a person's exposures about a bank and S their signed total, the reputation becomes (1 - w) * before + w
+ * * S / L, where w = 1 - exp(-L). Returns -1 if out of memory. */
 EXPORT int64_t update_reputation(
     double *reputation, const int32_t *recipient, const int32_t *bank, const int8_t *sign, const uint8_t *strong,
     double weak_weight, double strong_weight, double decay, int64_t exposures, int64_t people, int64_t banks) {
     typedef struct { int64_t cell; double total, balance; } Sum;
-    int32_t *number = calloc((size_t)(people * banks), sizeof *number); /* of the sum of each place, from 1 */
+    int32_t *number = calloc((size_t)(people * banks), sizeof *number); /* each cell's index in `sum`, from 1 */
     Sum *sum = number ? calloc((size_t)(exposures + 1), sizeof *sum) : NULL;
     int64_t sums = 0;
     if (!sum) {
@@ -111,7 +111,7 @@ EXPORT int64_t update_reputation(
         int64_t cell = bank[i] * people + recipient[i];
         int32_t is_new = !number[cell];
         sums += is_new;
-        number[cell] += is_new * (int32_t)sums; /* without a branch, which could not be predicted */
+        number[cell] += is_new * (int32_t)sums; /* avoids an unpredictable branch */
         Sum *cell_sum = &sum[number[cell]];
         cell_sum->cell = cell;
         cell_sum->total += weights[strong[i]];
@@ -121,7 +121,7 @@ EXPORT int64_t update_reputation(
     for (int64_t i = 1; i <= sums; i++) {
         __builtin_prefetch(&reputation[sum[i + 16 <= sums ? i + 16 : i].cell], 1);
         double total = sum[i].total, step = total == strong_weight ? by_strong : by_weak;
-        /* Most hear one story alone, which spares them the exponential. */
+        /* Most people hear only one story, for which the step is precomputed. */
         if ((total != weak_weight) & (total != strong_weight)) step = -expm1(-total);
         if (total > 0.0) reputation[sum[i].cell] += step * (sum[i].balance / total - reputation[sum[i].cell]);
     }
@@ -133,18 +133,18 @@ EXPORT int64_t update_reputation(
 
 enum LoyaltyTier { ENTHUSIAST, ACTIVE, STABLE, INDIFFERENT, FREEZING, AT_RISK };
 
-/* The rung of each of some people: as many of the four `lines`, from the lowest on, as their satisfaction
-   reaches; what else counts is told in market/customers/satisfaction.py. */
+/* Assigns loyalty tiers by the number of the 4 ascending `thresholds` that satisfaction reaches. The rules for
+ * newcomers and dormant customers are explained in market/customers/satisfaction.py. */
 EXPORT void assign_loyalty_tiers(
     int64_t *tier, const int64_t *people, const double *satisfaction, const int64_t *tenure,
     const int64_t *idle, const double *typical_gap, const double *thresholds, int64_t newcomer_months,
     double dormant_gaps, int64_t size) {
     for (int64_t i = 0; i < size; i++) {
-        int64_t who = people[i], reached = 0;
-        for (int level = 0; level < 4; level++) reached += satisfaction[who] >= thresholds[level];
+        int64_t person = people[i], reached = 0;
+        for (int level = 0; level < 4; level++) reached += satisfaction[person] >= thresholds[level];
         int64_t base_tier = reached ? INDIFFERENT + 1 - reached : AT_RISK;
-        if (tenure[who] < newcomer_months && base_tier < STABLE) base_tier = STABLE;
-        int is_dormant = (double)idle[who] >= dormant_gaps * typical_gap[who];
+        if (tenure[person] < newcomer_months && base_tier < STABLE) base_tier = STABLE;
+        int is_dormant = (double)idle[person] >= dormant_gaps * typical_gap[person];
         tier[i] = is_dormant && base_tier != AT_RISK ? FREEZING : base_tier;
     }
 }

@@ -4,7 +4,7 @@
 
 #include "export.h"
 
-/* The continued fraction of I(a, b) at x, by Lentz's method. */
+/* Evaluates the continued fraction of the incomplete beta function I(a, b) at x by Lentz's method. */
 static double beta_continued_fraction(double a, double b, double x) {
     double lentz_c = 1.0, lentz_d = 1.0 / (1.0 - (a + b) * x / (a + 1.0)), product = lentz_d, factor = 0.0;
     for (int m = 1; m < 10000 && fabs(factor - 1.0) > 1e-15; m++) {
@@ -21,7 +21,7 @@ static double beta_continued_fraction(double a, double b, double x) {
     return product;
 }
 
-/* How likely a |t| or a larger one is by chance. */
+/* Computes the two-sided p-value of `t`. */
 EXPORT void find_two_sided_p(double *p, double t, int64_t degrees) {
     double a = degrees / 2.0, b = 0.5, x = degrees / (degrees + t * t), y = t * t / (degrees + t * t);
     double front = exp(lgamma(a + b) - lgamma(a) - lgamma(b) + a * log(x) + b * log(y));

@@ -1,8 +1,8 @@
-/* Whole-number sums over the steps and visits of days, by segment and by touchpoint. */
+/* Integer totals over simulated steps and visits, by segment and by touchpoint. */
 #include "branch_day.h"
 #include "export.h"
 
-/* Columns of `sums` and `staff`: Sum and GroupSum in branch/metrics.py. */
+/* Columns of `sums`, as in VisitSum in branch/metrics.py. The first 7 columns count the outcomes. */
 enum VisitSum {
     COUNT = 7, JOINED_COUNT, WAITED, WAIT_TICKS, WITHIN_TARGET, QUEUED, SERVED_JOINED, SERVED_WAIT_TICKS,
     SERVICES, SERVICE_TICKS, PRESENT_TICKS, QUEUE_TICKS, CASES, CONTACTS, CASE_DAYS, SUMS
@@ -10,7 +10,7 @@ enum VisitSum {
 
 #define HALF_HOURS 48
 
-/* Steps, and the arrays to which their sums are added. */
+/* Simulated steps, and the arrays to which their totals are added. */
 typedef struct {
     /* by step: all columns of StepArrays in steps.py */
     const int64_t *visit, *step, *touchpoint, *queue, *joined, *started, *ended, *group, *server,
@@ -20,21 +20,21 @@ typedef struct {
     const uint32_t *day;
     int64_t opens, closes, target_wait; /* ticks */
     int64_t segments;
-    int64_t bin_ticks, bins; /* width and number of the bins of waits */
-    int64_t half_hour;       /* ticks */
-    int64_t sum_columns; /* as many as Python knows */
+    int64_t bin_ticks, bins;                                  /* width and number of the bins of the wait histogram */
+    int64_t half_hour;                                        /* ticks */
+    int64_t sum_columns;                                      /* length of VisitSum in Python, as a check */
     int64_t *sums, *longest_wait, *longest_queue, *histogram; /* by unit: all, segments, touchpoints */
-    int64_t *busy, *late; /* by staff group: ticks before and after closing */
-    int64_t *half_hours; /* by half hour of arrival: visits, of them queued, and served within target */
+    int64_t *busy, *late;                                     /* by staff group: ticks before and after closing */
+    int64_t *half_hours; /* by half hour of arrival: visits, those queued, those served within target */
 } TotalsArgs;
 
-#define INLINE static inline __attribute__((always_inline)) /* so that a Stay needs no place in memory */
+#define INLINE static inline __attribute__((always_inline)) /* so that a Tally can stay in registers */
 
-/* A step, or a visit with the sums over its steps. */
+/* Statistics of one step, or their totals over a visit. */
 typedef struct {
     int64_t outcome, queued, joined, wait, within_target, served, service, present, in_queue, ends_case,
         contacts, case_days;
-    int64_t went_unserved; /* of a visit: whether its last line did not serve it */
+    int64_t went_unserved; /* for a visit: whether it was not served at its last queue */
 } Tally;
 
 static int64_t max_value(int64_t one, int64_t other) { return one > other ? one : other; }
@@ -55,7 +55,7 @@ INLINE Tally tally_step(const TotalsArgs *in, int64_t i) {
     return tally;
 }
 
-/* What follows an unserved line makes it good only in another line. */
+/* Adds a step to its visit. Only a later queue can override the outcome of a queue that did not serve. */
 INLINE void add_step(Tally *visit, const Tally *step) {
     if (step->queued || !visit->went_unserved) visit->outcome = step->outcome;
     if (step->queued) visit->went_unserved = step->outcome != SERVED;
@@ -75,7 +75,7 @@ INLINE void end_visit(const TotalsArgs *in, Tally *visit, int64_t first, int64_t
     visit->ends_case = in->follow_up[last] == NONE;
     if (visit->ends_case) {
         visit->contacts = in->contact[number];
-        visit->case_days = (int32_t)in->day[number] - in->case_day[number]; /* below 0 before the run */
+        visit->case_days = (int32_t)in->day[number] - in->case_day[number]; /* days before the run are negative */
     }
 }
 
@@ -124,9 +124,9 @@ INLINE void add_to_half_hour(const TotalsArgs *in, int64_t arrived, const Tally 
     sums[2] += visit->within_target;
 }
 
-/* Adds all steps, which are by visit, to the arrays of sums; 0 if Python has other sums. */
+/* Adds all steps, which are ordered by visit, to the totals. Returns 0 if Python's columns differ. */
 EXPORT int64_t sum_steps(const TotalsArgs *args) {
-    const TotalsArgs local_copy = *args, *in = &local_copy; /* which no sum that is written can change */
+    const TotalsArgs local_copy = *args, *in = &local_copy; /* the compiler knows that writes cannot alias a copy */
     if (in->sum_columns != SUMS) return 0;
     Tally visit = {0};
     int64_t first = 0;

@@ -1,8 +1,13 @@
-"""Scores of visits: steps turned into moments, moments into scores.
+"""Customer experience scores of simulated visits, built from their waits and encounters.
 
-Owns the rules by which a wait, an encounter and a whole visit are judged, as pure functions over arrays, and
-their sums over visits. Must not know customers beyond the one visit, other banks, options, or how
-anything is printed.
+- ``parameters``: the behavioural parameters by which customers judge a visit.
+- ``perception``: the scores of single waits and encounters (*moments*).
+- ``visits``: the score of a whole visit, from its peak, its end, its mean and the customer's effort.
+- ``score_metrics``: totals and metrics of the scores.
+
+Scoring consists of pure functions over arrays. This package must not depend on a customer's history beyond
+the
+current visit, on other banks, on scenario options or on output formatting.
 """
 
 from typing import TYPE_CHECKING

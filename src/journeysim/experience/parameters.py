@@ -1,7 +1,8 @@
-"""The constants by which people judge a visit, as frozen models; presets/ has values and sources.
+"""Behavioural parameters by which customers judge a visit, as frozen pydantic models.
 
-Scores run from -1 to 1. A key that has a default does nothing without a value. The structs in
-compiled/scoring.c have the same fields in the same order.
+Their values and sources are in presets/. Scores range from -1 to 1. A key with a default has no effect unless
+it
+is given a value. The structs in compiled/scoring.c have the same fields in the same order.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ Score = Annotated[Number, Field(ge=-1, le=1)]
 
 
 class Conditions(StrictModel):
-    """Factors on the perceived wait, one for each condition that a queue may have."""
+    """Factors on the perceived wait, one for each waiting condition that a queue can have."""
 
     occupied: Positive = Field(description="Something to do, to read or to watch.")
     seated: Positive = Field(description="A seat.")
@@ -31,7 +32,7 @@ class Conditions(StrictModel):
 
 
 class AcceptableWait(StrictModel):
-    """Lognormal wait that is acceptable to a person, where the map says nothing of their segment."""
+    """Lognormal distribution of the acceptable wait, used if the map gives none for a segment."""
 
     median: PositiveDuration = Field(
         description="Wait that half of the people would accept, if the map has none."
@@ -40,7 +41,7 @@ class AcceptableWait(StrictModel):
 
 
 class WaitingRules(StrictModel):
-    """How a wait is perceived and scored. Conditions are factors on the perceived wait."""
+    """Parameters of how customers perceive and score a wait."""
 
     overestimation: Positive = Field(
         description="Perceived wait ÷ actual wait, without any of the conditions."
@@ -58,21 +59,21 @@ class WaitingRules(StrictModel):
 
 
 class Quality(StrictModel):
-    """Range of an encounter's quality; every value in it is equally likely."""
+    """Range of the uniform distribution of an encounter's quality."""
 
     low: Share = Field(description="Lowest quality, 0…1.")
     high: Share = Field(description="Highest quality, 0…1.")
 
 
 class KanoScores(StrictModel):
-    """Scores of a Kano kind at the ends of the quality scale."""
+    """Scores of the best and the worst quality in one Kano category."""
 
     best: Score = Field(description="Score of quality 1.")
     worst: Score = Field(description="Score of quality 0.")
 
 
 class EncounterRules(StrictModel):
-    """How an encounter with staff or with a machine is scored."""
+    """Parameters of how customers score an encounter with staff or with a machine."""
 
     attentive: Quality = Field(description="Quality of an attentive encounter.")
     indifferent: Quality = Field(description="Quality of an indifferent one.")
@@ -90,7 +91,7 @@ class EncounterRules(StrictModel):
 
 
 class EffortRules(StrictModel):
-    """Deductions from the score of a visit for the customer's effort."""
+    """Deductions from a visit's score for the effort required of the customer."""
 
     contact: NonNegative = Field(description="Taken off for each contact of a case after the first.")
     handover: NonNegative = Field(description="Taken off for each change of server after the second.")
@@ -99,7 +100,7 @@ class EffortRules(StrictModel):
 
 
 class VisitRules(StrictModel):
-    """How moments become the score of a visit."""
+    """Parameters for combining a visit's waits and encounters (moments) into one score."""
 
     peak: Share = Field(description="Weight of the strongest moment.")
     end: Share = Field(description="Weight of the last moment.")
@@ -113,7 +114,7 @@ class VisitRules(StrictModel):
 
 
 class ExperienceRules(StrictModel):
-    """How people judge a visit."""
+    """All parameters of how customers judge a visit."""
 
     waiting: WaitingRules = Field(description="How a wait is perceived and scored.")
     encounters: EncounterRules = Field(description="How an encounter is scored.")
@@ -122,7 +123,7 @@ class ExperienceRules(StrictModel):
 
 
 def flatten_parameters(*rules: StrictModel) -> FloatArray:
-    """All numbers of models in the order of their fields, for the compiled library."""
+    """Flatten parameter models to one array of numbers in field order, for the C library."""
     values: list[float] = []
     for model in rules:
         for name in type(model).model_fields:

@@ -1,8 +1,9 @@
-"""How a wait and an encounter feel, and the parts of a map that this depends on.
+"""Scores of single waits and encounters, and the parts of a map on which they depend.
 
-A wait is perceived, then held against what is acceptable, losses larger than gains. An encounter has a
-quality, which counts through the Kano kind of the touchpoint. The arithmetic is that of compiled/scoring.c,
-which scores whole visits; `compile_experience` takes those parts from a map once, as flat arrays.
+The perceived wait is compared with the acceptable wait, and losses weigh more than gains. An encounter has a
+quality, whose effect depends on the touchpoint's Kano category. The calculations are those of
+compiled/scoring.c,
+which scores whole visits. `compile_experience` converts the relevant parts of a map to flat arrays.
 """
 
 from __future__ import annotations
@@ -22,32 +23,32 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 def condition_factor(conditions: tuple[str, ...], rules: WaitingRules) -> float:
-    """Factor on the perceived wait of a queue's conditions together.
+    """Return the combined factor by which a queue's waiting conditions scale the perceived wait.
 
     Parameters
     ----------
-    conditions : words that a map gives a queue, such as ``seated``.
-    rules : their factors.
+    conditions : the queue's conditions in the map, such as ``seated``.
+    rules : provides the factor of each condition.
 
     Returns
     -------
-    > 0; 1 without conditions.
+    A positive factor, which is 1 without conditions.
 
     References
     ----------
-    Maister (1985) for the propositions. Assumption: the factors, and that they multiply.
+    Maister (1985) for the propositions. Assumption: the values of the factors, and that they multiply.
     """
     return float(math.prod(getattr(rules.conditions, condition) for condition in conditions))
 
 
 def perceived_wait_min(wait_min: FloatArray, factor: FloatArray | float, rules: WaitingRules) -> FloatArray:
-    """Wait as it is remembered.
+    """Convert actual waits to the waits that customers perceive, in minutes.
 
     Parameters
     ----------
     wait_min : shape (waits,), minutes, >= 0.
-    factor : of the conditions of waiting; one for each wait, or for all.
-    rules : the overestimation.
+    factor : the result of `condition_factor`, either a scalar or one per wait.
+    rules : provides the overestimation factor.
 
     Returns
     -------
@@ -61,25 +62,25 @@ def perceived_wait_min(wait_min: FloatArray, factor: FloatArray | float, rules: 
 
 
 def wait_score(perceived_min: FloatArray, acceptable_min: FloatArray, rules: WaitingRules) -> FloatArray:
-    """Score of a wait against what the customer would accept.
+    """Score perceived waits against the waits that the customers find acceptable.
 
     Parameters
     ----------
-    perceived_min : shape (waits,), minutes, >= 0, as `perceived_wait_min` gives them.
+    perceived_min : shape (waits,), minutes, >= 0, as returned by `perceived_wait_min`.
     acceptable_min : shape (waits,), minutes, > 0.
-    rules : constants of the value function.
+    rules : parameters of the value function.
 
     Returns
     -------
     shape (waits,), -1..1: ``tanh(value((acceptable - perceived) / acceptable))``, where the value of a gain x
-    is ``x^power`` and that of a loss ``-loss_aversion (-x)^power``. 0 where the wait is just acceptable,
-    never better than tanh(1) = .76.
+    is ``x^power`` and that of a loss is ``-loss_aversion (-x)^power``. The score is 0 if the wait is just
+    acceptable, and at most tanh(1) = 0.76.
 
     References
     ----------
-    Maister (1985): satisfaction is perception less expectation. Tversky & Kahneman (1992) for the value.
-    Assumption: the gap counts in parts of the acceptable wait, and the hyperbolic tangent keeps scores within
-    -1..1.
+    Maister (1985): satisfaction is perception minus expectation. Tversky & Kahneman (1992) for the value
+    function.
+    Assumption: the gap is relative to the acceptable wait, and the hyperbolic tangent limits scores to -1..1.
     """
     return compiled.score_waits(perceived_min, acceptable_min, flatten_parameters(rules))
 
@@ -89,66 +90,67 @@ KANO_CATEGORIES: tuple[Kano, ...] = ("linear", "attractive", "must_be")
 
 
 def encounter_score(quality: FloatArray, kano: Kano, rules: EncounterRules) -> FloatArray:
-    """Score of encounters that succeeded.
+    """Score successful service encounters from their quality and Kano category.
 
     Parameters
     ----------
     quality : shape (encounters,), 0..1.
-    kano : kind of the touchpoint.
-    rules : scores of the best and the worst quality, by kind.
+    kano : Kano category of the touchpoint.
+    rules : scores of the best and the worst quality, by category.
 
     Returns
     -------
-    shape (encounters,), -1..1. How far a quality x lies between worst and best is x itself if linear,
-    ``(e^x - 1) / (e - 1)`` if attractive (little until it is very good), ``(1 - e^-x) e / (e - 1)`` if must
-    be (little above what is taken for granted).
+    shape (encounters,), -1..1. The position of quality x between the worst and the best score is x for
+    ``linear``, ``(e^x - 1) / (e - 1)`` for ``attractive`` (little effect until the quality is very good), and
+    ``(1 - e^-x) e / (e - 1)`` for ``must_be`` (little gain beyond what is taken for granted).
 
     References
     ----------
-    Kano et al. (1984) for the kinds; Wang & Ji (2010) for the curves.
+    Kano et al. (1984) for the categories; Wang & Ji (2010) for the curves.
     """
     return compiled.score_encounters(quality, KANO_CATEGORIES.index(kano), flatten_parameters(rules))
 
 
 SELF_SERVICE_CHANNELS = frozenset({"self-service", "app"})
-"""Channels in which the customer meets only a machine, whichever group serves in the map."""
+"""Channels in which the customer deals only with a machine, regardless of the serving group in the map."""
 
 
 class EncounterSubject(IntEnum):
-    """Whom or what an encounter reflects on."""
+    """Whether a customer attributes an encounter to the staff or to the product."""
 
     STAFF = 0
     PRODUCT = 1
     BY_SERVER = 2
-    """The product if a machine or the back office served, else the staff."""
+    """The product if a machine or the back office served, otherwise the staff."""
 
 
 @dataclass(frozen=True)
 class ExperiencePlan:
-    """A map and the constants of behaviour, compiled for scoring."""
+    """A journey map and the experience parameters, compiled to arrays for scoring."""
 
-    rules: ExperienceRules  # the constants
-    parameters: FloatArray  # the same for C, as `flatten_parameters` gives them
-    kano: IntArray  # shape (touchpoints,), place in `KANO_CATEGORIES`
-    is_back: BoolArray  # shape (touchpoints,), whether it is on the back lane
-    is_self_service: BoolArray  # shape (touchpoints,), whether its channel has no staff
+    rules: ExperienceRules  # the behavioural parameters
+    parameters: FloatArray  # ``rules`` flattened for C by `flatten_parameters`
+    kano: IntArray  # shape (touchpoints,), index into `KANO_CATEGORIES`
+    is_back: BoolArray  # shape (touchpoints,), true for back-office work
+    is_self_service: BoolArray  # shape (touchpoints,), true if the channel has no staff
     subject: IntArray  # shape (touchpoints,), `EncounterSubject`
-    weight: FloatArray  # shape (touchpoints,), of its moments in what is remembered
-    encounter_weight: FloatArray  # shape (segments,), by which the weight of encounters is multiplied
-    # shape (1 + queues,), perceived minutes of a minute's wait; the first is for no queue
+    weight: FloatArray  # shape (touchpoints,), weight of the touchpoint's moments in the visit's score
+    encounter_weight: FloatArray  # shape (segments,), factor on the weight of encounters
+    # shape (1 + queues,), perceived minutes per minute of waiting; the first entry is for no queue
     wait_factor: FloatArray
-    attentive: FloatArray  # shape (1 + groups,), chance of an attentive encounter; the first is for no group
+    # shape (1 + groups,), probability of an attentive encounter; the first entry is for no group
+    attentive: FloatArray
     is_machine: BoolArray  # shape (1 + groups,)
 
 
 def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRules) -> ExperiencePlan:
-    """Compile the parts of a map on which scores depend.
+    """Compile the parts of a journey map on which visit scores depend.
 
     Parameters
     ----------
     journey : the map.
-    plan : the plan of any of its days.
-    rules : the constants of behaviour.
+    plan : the plan of any of the map's days.
+    rules : the behavioural parameters.
     """
     points = [journey.touchpoints[name] for name in plan.touchpoints]
     groups = [journey.staff[name] for name in plan.groups]
