@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market.customers.satisfaction import (
@@ -14,20 +15,43 @@ from journeysim.market.customers.satisfaction import (
 from journeysim.market.customers.state import OURS
 from journeysim.market.dynamics.attribution import compute_counterfactual_flows
 from journeysim.market.dynamics.banks import VisitSource
+from journeysim.market.dynamics.flows import CustomerFlows
 from journeysim.market.dynamics.moves import BankMoves, apply_bank_choices, build_churn_choice_model
 from journeysim.market.dynamics.option_state import OptionState, build_choice_set
-from journeysim.market.dynamics.programmes import compute_programme_effects, mark_referred
+from journeysim.market.dynamics.programmes import ProgrammeEffects, compute_programme_effects, mark_referred
 from journeysim.market.dynamics.propagation import spread_word_of_mouth
 from journeysim.market.dynamics.tenure import sample_propensities
 from journeysim.market.dynamics.warm_up import calibrate_to_steady_state
 from journeysim.market.projection.records import MonthRecord
 from journeysim.market.settings import Timeline
-from journeysim.market.word_of_mouth import sample_stories, update_reputation
+from journeysim.market.word_of_mouth import CombinedExposures, VisitStories, sample_stories, update_reputation
 from journeysim.market.word_of_mouth.trace import ReplayTrace
-from journeysim.units import IntArray
+from journeysim.units import FloatArray, IntArray
 
 REPUTATION_PER_SCORE = 0.5
 """Assumption: a bank's default initial reputation is this fraction of the mean score of its visits."""
+
+
+@dataclass(frozen=True)
+class _WordOfMouthResult:
+    """The stories that were told in a month, and the people whom they reached."""
+
+    stories: VisitStories
+    exposures: CombinedExposures
+    recommendations: tuple[IntArray, IntArray]  # (sender, recipient) of first-hand praise of our bank
+
+
+@dataclass(frozen=True)
+class _ChurnResult:
+    """A month's sampled churn and choices of bank, with the flows and programme counts to report."""
+
+    moves: BankMoves  # the individual people who move
+    sampled: CustomerFlows  # the same moves, aggregated
+    reported: CustomerFlows  # the flows that the results report
+    counterfactual: CustomerFlows | None  # the flows with the baseline's word of mouth, if that differs
+    effects: ProgrammeEffects | None  # None without programmes, as are the next two fields
+    join_probability: FloatArray  # shape (people,), probability of switching to our bank
+    treated_counts: dict[str, float] | None  # expected number of people paid for, by programme
 
 
 def simulate_month(
@@ -42,71 +66,43 @@ def simulate_month(
     month : the month, counted from the start of the warm-up.
     memo : a cache that all options share in this month. The baseline must be simulated first.
     """
-    state, behaviour, elapsed = option.state, option.behaviour, month - timeline.horizon
-    _open_new_banks(option, elapsed)
-    state.idle += 1
-    sample_propensities(state, option.tenure_curves, month, streams)
-    option.treated_counts = {}
+    elapsed = month - timeline.horizon
+    _start_month(option, month, elapsed, streams)
 
-    # 1. Visits
     visits = simulate_visits(option, month, streams, memo)
-
-    # 2. Satisfaction
-    reactions = update_satisfaction(state, visits, behaviour, option.residual_harm, streams)
-    if option.learns_from_complaints:
-        _learn_from_complaints(option, visits, reactions)
-
-    # 3. Word of mouth
-    stories = sample_stories(visits, behaviour.telling, streams)
-    cascade_cache = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)
-    exposures, recommendations = spread_word_of_mouth(
-        option, stories, visits, reactions, month, elapsed, streams, cascade_cache
+    reactions = _simulate_satisfaction(option, visits, streams)
+    word_of_mouth = _simulate_word_of_mouth(option, visits, reactions, month, elapsed, streams, memo)
+    record = MonthRecord.from_experiences(
+        option, visits, reactions, word_of_mouth.stories, word_of_mouth.exposures
     )
-    update_reputation(state, exposures, behaviour.hearing)
-    record = MonthRecord.from_experiences(option, visits, reactions, stories, exposures)
+    churn = _simulate_churn(option, word_of_mouth.recommendations, month, elapsed, streams, memo)
+    _move_to_chosen_banks(option, churn, month, streams)
 
-    # 4. Churn and 5. choice of bank
-    effects, choice_constants = (
-        compute_programme_effects(option, recommendations, month, elapsed),
-        option.calibration.choice_constants,
-    )
-    if elapsed < 0:
-        choice_constants = calibrate_to_steady_state(option, effects, month, elapsed, streams)
-    banks = build_choice_set(option, elapsed)
-    model = build_churn_choice_model(option, state, banks, choice_constants, effects, month, streams)
-    month_end = model.sample_churn_and_choice(month, streams, memo)
-
-    # The people move as sampled. After the warm-up, the reported counts move as expected.
-    flows, counterfactual = month_end.sampled, None
-    if elapsed >= 0:
-        flows = month_end.expected.rescale(option.customers)
-        counterfactual = compute_counterfactual_flows(option, banks, effects, month, streams, memo)
-    treated_counts = None if effects is None else model.count_treated(effects, flows.before)
-    apply_bank_choices(option, month_end.moves, month, streams)
-    if effects is not None:
-        joiners = month_end.moves.person[month_end.moves.is_voluntary & (month_end.moves.destination == OURS)]
-        mark_referred(option, effects, joiners, model.interventions.joins, month, streams)
-    option.customers = flows.after
-
-    record.add_customers(option, flows, month_end.sampled, elapsed)
-    record.add_word_of_mouth(option, flows, counterfactual)
-    if treated_counts is not None:
-        record.add_programmes(option, option.treated_counts | treated_counts)
-    if option.trace is not None:
-        _trace_moves(option.trace, month_end.moves, elapsed)
+    _finish_record(record, option, churn, elapsed)
     return record
 
 
-def _trace_moves(trace: ReplayTrace, moves: BankMoves, elapsed: int) -> None:
-    left, joined = moves.origin == OURS, moves.destination == OURS
-    trace.moves.append(
-        {
-            "month": elapsed + 1,
-            "left": moves.person[left],
-            "reason": moves.reason[left],
-            "joined": moves.person[joined],
-        }
-    )
+def _start_month(option: OptionState, month: int, elapsed: int, streams: RandomStreams) -> None:
+    """Open any new banks, advance the idle times and draw the churn propensities of new customers."""
+    _open_new_banks(option, elapsed)
+    option.state.idle += 1
+    sample_propensities(option.state, option.tenure_curves, month, streams)
+    option.treated_counts = {}
+
+
+def _open_new_banks(option: OptionState, month: int) -> None:
+    """Set the initial reputation of each bank that opens in this month.
+
+    The reputation is the bank's ``heard`` value, which represents its launch campaign. By default it follows
+    from the bank's mean visit score or, if it has no scores, equals our bank's mean reputation.
+    """
+    reputation = option.state.heard
+    for number, bank in enumerate(option.market.banks):
+        if bank.share == 0 and bank.opens == month:
+            default = (
+                reputation[OURS].mean() if bank.scores is None else REPUTATION_PER_SCORE * bank.scores.mean
+            )
+            reputation[number] = default if bank.heard is None else bank.heard
 
 
 def simulate_visits(option: OptionState, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
@@ -130,6 +126,14 @@ def simulate_visits(option: OptionState, month: int, streams: RandomStreams, mem
     )
 
 
+def _simulate_satisfaction(option: OptionState, visits: Visits, streams: RandomStreams) -> IntArray:
+    """Update the visitors' satisfaction, and return the `VisitReaction` to each visit."""
+    reactions = update_satisfaction(option.state, visits, option.behaviour, option.residual_harm, streams)
+    if option.learns_from_complaints:
+        _learn_from_complaints(option, visits, reactions)
+    return reactions
+
+
 def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntArray) -> None:
     """Raise our branches' future visit scores according to this month's resolved complaints."""
     resolved = int(((visits.bank == OURS) & (reactions == VisitReaction.COMPLAINS)).sum())
@@ -140,16 +144,92 @@ def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntAr
         )
 
 
-def _open_new_banks(option: OptionState, month: int) -> None:
-    """Set the initial reputation of each bank that opens in this month.
+def _simulate_word_of_mouth(
+    option: OptionState,
+    visits: Visits,
+    reactions: IntArray,
+    month: int,
+    elapsed: int,
+    streams: RandomStreams,
+    memo: DrawCache,
+) -> _WordOfMouthResult:
+    """Turn a month's visits into stories, spread the stories and update the banks' reputations."""
+    behaviour = option.behaviour
+    stories = sample_stories(visits, behaviour.telling, streams)
+    cascade_cache = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)
+    exposures, recommendations = spread_word_of_mouth(
+        option, stories, visits, reactions, month, elapsed, streams, cascade_cache
+    )
+    update_reputation(option.state, exposures, behaviour.hearing)
+    return _WordOfMouthResult(stories, exposures, recommendations)
 
-    The reputation is the bank's ``heard`` value, which represents its launch campaign. By default it follows
-    from the bank's mean visit score or, if it has no scores, equals our bank's mean reputation.
+
+def _simulate_churn(
+    option: OptionState,
+    recommendations: tuple[IntArray, IntArray],
+    month: int,
+    elapsed: int,
+    streams: RandomStreams,
+    memo: DrawCache,
+) -> _ChurnResult:
+    """Sample which customers leave their bank and which bank they choose, without moving them yet.
+
+    During the warm-up, the model is first calibrated to a steady state, and the reported flows are the
+    sampled ones. In the horizon, the reported flows are the expected ones (see `flows`).
     """
-    reputation = option.state.heard
-    for number, bank in enumerate(option.market.banks):
-        if bank.share == 0 and bank.opens == month:
-            default = (
-                reputation[OURS].mean() if bank.scores is None else REPUTATION_PER_SCORE * bank.scores.mean
-            )
-            reputation[number] = default if bank.heard is None else bank.heard
+    is_warm_up = elapsed < 0
+    effects = compute_programme_effects(option, recommendations, month, elapsed)
+    constants = option.calibration.choice_constants
+    if is_warm_up:
+        constants = calibrate_to_steady_state(option, effects, month, elapsed, streams)
+    banks = build_choice_set(option, elapsed)
+    model = build_churn_choice_model(option, option.state, banks, constants, effects, month, streams)
+    month_end = model.sample_churn_and_choice(month, streams, memo)
+
+    reported, counterfactual = month_end.sampled, None
+    if not is_warm_up:
+        reported = month_end.expected.rescale(option.customers)
+        counterfactual = compute_counterfactual_flows(option, banks, effects, month, streams, memo)
+    return _ChurnResult(
+        moves=month_end.moves,
+        sampled=month_end.sampled,
+        reported=reported,
+        counterfactual=counterfactual,
+        effects=effects,
+        join_probability=model.interventions.joins,
+        treated_counts=None if effects is None else model.count_treated(effects, reported.before),
+    )
+
+
+def _move_to_chosen_banks(
+    option: OptionState, churn: _ChurnResult, month: int, streams: RandomStreams
+) -> None:
+    """Move the customers who churn to the banks that they chose, and update the reported counts."""
+    moves = churn.moves
+    apply_bank_choices(option, moves, month, streams)
+    if churn.effects is not None:
+        joiners = moves.person[moves.is_voluntary & (moves.destination == OURS)]
+        mark_referred(option, churn.effects, joiners, churn.join_probability, month, streams)
+    option.customers = churn.reported.after
+
+
+def _finish_record(record: MonthRecord, option: OptionState, churn: _ChurnResult, elapsed: int) -> None:
+    """Add the customer flows and the programme costs to a month's record, after the customers have moved."""
+    record.add_customers(option, churn.reported, churn.sampled, elapsed)
+    record.add_word_of_mouth(option, churn.reported, churn.counterfactual)
+    if churn.treated_counts is not None:
+        record.add_programmes(option, option.treated_counts | churn.treated_counts)
+    if option.trace is not None:
+        _trace_moves(option.trace, churn.moves, elapsed)
+
+
+def _trace_moves(trace: ReplayTrace, moves: BankMoves, elapsed: int) -> None:
+    left, joined = moves.origin == OURS, moves.destination == OURS
+    trace.moves.append(
+        {
+            "month": elapsed + 1,
+            "left": moves.person[left],
+            "reason": moves.reason[left],
+            "joined": moves.person[joined],
+        }
+    )
