@@ -1,14 +1,14 @@
-# What bank service training teaches, and a model that reproduces it: the default.
+# The default behaviour, which reproduces the rules of thumb taught in bank service training.
 #
-# The comment on each line says where its number comes from: a source, or the word assumption. Scores,
-# satisfaction and what was heard run from -1 to 1. `journeysim assumptions` says what each constant means.
+# The comment on each line gives the source of the value, or marks it as an assumption. Scores, satisfaction
+# and reputation range from -1 to 1. `journeysim assumptions` explains what each parameter means.
 
 behaviour: Rules of thumb
 description: The numbers that bank service training teaches. Popular rather than measured.
 
 waiting:
-  overestimation: 1.2             # assumption; measured at 1.30 to 1.36 where nothing is done about it (Stone 2012)
-  conditions:                     # factor on the perceived wait; the propositions are Maister's (1985)
+  overestimation: 1.2             # assumption; measured at 1.30 to 1.36 when waits are not managed (Stone 2012)
+  conditions:                     # factors on the perceived wait, after Maister's (1985) propositions
     occupied: 0.8                 # assumption
     seated: 0.9                   # assumption
     informed: 0.9                 # assumption
@@ -17,7 +17,7 @@ waiting:
     comfortable: 0.9              # assumption
     alone: 1.1                    # assumption
     anxious: 1.2                  # assumption
-  acceptable:                     # of segments for which the map says nothing
+  acceptable:                     # acceptable wait for segments whose map does not give one
     median: 15 min                # assumption; Chinese bank customers say they tolerate 21 min on average (survey, 2007)
     sigma: 0.4                    # assumption
   unnoticed: 1 min                # assumption
@@ -26,43 +26,43 @@ waiting:
   given_up: -0.6                  # assumption
 
 encounters:
-  attentive:                      # quality of an attentive encounter, evenly between
+  attentive:                      # quality of an attentive encounter, uniform between low and high
     low: 0.6                      # assumption
     high: 1.0                     # assumption
   indifferent:
     low: 0.05                     # assumption
     high: 0.6                     # assumption
   attentive_share: 0.8            # assumption
-  machine: 0.7                    # assumption; scores about .2
+  machine: 0.7                    # assumption; gives a score of about 0.2
   failed: -0.8                    # assumption
-  nobody: 0.064                   # assumption; a machine does as much harm as usual staff do on average
-  linear:                         # score of the best and the worst quality, by Kano kind
+  nobody: 0.064                   # assumption; on average, a machine causes as much dissatisfaction as typical staff
+  linear:                         # scores of the best and the worst quality, by Kano category
     best: 0.7                     # assumption
     worst: -0.8                   # assumption
   attractive:
     best: 0.5                     # assumption
-    worst: 0.0                    # Kano et al. 1984: its absence is not missed
+    worst: 0.0                    # Kano et al. 1984: customers do not miss it if it is absent
   must_be:
     best: 0.5                     # assumption; lower than for linear, because it is taken for granted (Kano et al. 1984)
-    worst: -0.9                   # assumption; worse than for linear, because people miss it
+    worst: -0.9                   # assumption; worse than for linear, because customers miss it if it is absent
 
 effort:
   contact: 0.1                    # assumption
   handover: 0.02                  # assumption
-  failure: 0.05                   # assumption; on top of the bad moment itself
+  failure: 0.05                   # assumption; in addition to the score of the failure itself
   most: 0.5                       # assumption
 
 visits:
-  peak: 0.4                       # Kahneman et al. 1993 give peak and end alone; the split is an assumption
+  peak: 0.4                       # Kahneman et al. 1993 use only the peak and the end; the weights are an assumption
   end: 0.3                        # assumption
-  mean: 0.3                       # assumption: the whole visit leaves a mark, too
+  mean: 0.3                       # assumption: the visit as a whole also matters
   bad_weight: 2.25                # assumption; losses loom larger (Tversky & Kahneman 1992)
   moment_of_truth: 1.5            # assumption
   disposition_sd: 0.2             # assumption
   mood_sd: 0.15                   # assumption
 
 satisfaction:
-  first_visit: 0.6                # assumption; service training: the first impression decides
+  first_visit: 0.6                # assumption; service training: the first impression is decisive
   later_visit: 0.3                # assumption
   downwards: 1.5                  # assumption
 
@@ -77,10 +77,10 @@ telling:
   good_above: 0.2                 # assumption
   bad_below: -0.2                 # assumption
   probability: 0.25               # assumption
-  intensity: 0.0                  # assumption: mild and strong experiences are told equally often
-  told_bad: 9.0                   # service training: eight to ten
-  told_good: 4.5                  # service training: half as many as for a bad one
-  dispersion: 0.6                 # TARP: 13% tell more than twenty, which this gives at a mean of nine
+  intensity: 0.0                  # assumption: customers talk about mild and strong experiences equally often
+  told_bad: 9.0                   # service training: 8 to 10 people
+  told_good: 4.5                  # service training: half as many as for a bad visit
+  dispersion: 0.6                 # TARP: 13% tell more than 20 people, which this value reproduces at a mean of 9
   relay: 0.1                      # assumption
 
 hearing:
@@ -94,78 +94,78 @@ complaints:
   media: 0.03                     # service training: 1 to 5%
   media_reach: 40                 # assumption
   recovery: unresolved            # assumption
-  harm_left:                      # share of the visit's harm that is left; ratios of -ln(share who stay) in TARP's table
+  harm_left:                      # share of a visit's harm that remains; ratios of -ln(retention) in TARP's table
     none: 1.0                     # TARP
-    unresolved: 0.73              # TARP: ratio of -ln(share who stay) to that without an answer, mean of small and large losses
-    slow: 0.31                    # TARP: likewise
-    fast: 0.07                    # TARP: likewise
+    unresolved: 0.73              # TARP: -ln(retention) relative to no response, averaged over small and large losses
+    slow: 0.31                    # TARP: calculated as for unresolved complaints
+    fast: 0.07                    # TARP: calculated as for unresolved complaints
   lessons: 0.0005                 # assumption; service training: good ideas come from customers' suggestions
   lessons_most: 0.05              # assumption
 
-leaving:                          # yearly hazards, from which reasons follow as things happen
-  per_year: unknown               # assumption; enter the bank's own figure if you know it, such as 0.12
-  for_service: unknown            # assumption; enter the bank's own share of those who leave if you know it, such as 0.4
-  died: 0.0016                    # service training: 1% of those who leave
+leaving:                          # annual churn hazards; the mix of reasons depends on customers' experiences
+  per_year: unknown               # assumption; if you know the bank's annual churn rate, enter it, for example 0.12
+  for_service: unknown            # assumption; if you know the share of the bank's churn that is due to service, enter it, for example 0.4
+  died: 0.0016                    # service training: 1% of customers lost
   moved: 0.0049                   # service training: 3%
   other_relationships: 0.0068     # service training: 5%
   rival: 0.0122                   # service training: 9%
-  product: 0.9                    # fitted once to what service training teaches, on the city branch: 14%
-  indifferent_staff: 0.86         # fitted in the same way: service training says 68%, which includes waiting
-  waiting: 0.6                    # call centre of 1999: customers who gave up every time were more likely to leave, odds × 1.4 to 2.5
-  heard: 0.3                      # assumption; bad stories then deter some four new customers for each that they drive away (East et al. 2017)
-  usual_heard: 0.137              # assumption: what is heard of the city branch
+  product: 0.9                    # fitted on the city branch example to the share taught in service training: 14%
+  indifferent_staff: 0.86         # fitted on the city branch example to the share taught in service training: 68%, including waiting
+  waiting: 0.6                    # call centre data from 1999: customers who abandoned every call had 1.4 to 2.5 times the odds of leaving
+  heard: 0.3                      # assumption; negative word of mouth then deters about 4 new customers for each one it drives away (East et al. 2017)
+  usual_heard: 0.137              # assumption: the reputation of the city branch example
   satisfied: 0.8                  # assumption; Bolton 1998: satisfied customers stay longer
-  usual_satisfied: 0.18           # assumption: between those who leave the city branch (.13) and all its customers (.28)
-  price: 1.7                      # assumption; J.D. Power 2012: a third of those who left banks that raised fees named them
+  usual_satisfied: 0.18           # assumption: between the city branch example's lost customers (0.13) and all its customers (0.28)
+  price: 1.7                      # assumption; J.D. Power 2012: one in three customers who left a bank that raised its fees cited the fees
   branch: 1.2                     # assumption; trade press: 3 to 4 times the usual rate
   contagion: 0.8                  # Nitzan & Libai 2011: 0.8
-  contagion_strong: 1.0           # assumption: strong and weak ties count alike
-  contagion_months: 1.0           # Nitzan & Libai 2011: most in the first month; the constant is an assumption
+  contagion_strong: 1.0           # assumption: strong and weak ties have the same effect
+  contagion_months: 1.0           # Nitzan & Libai 2011: strongest in the first month; the time constant is an assumption
   newcomer_months: 12             # industry surveys
-  newcomer: 2.0                   # industry surveys: 20 to 25% leave in the first year, against 15% overall
+  newcomer: 2.0                   # industry surveys: churn is 20 to 25% in the first year, compared with 15% overall
   spread: unknown                 # assumption; `fit --customers` estimates it from the bank's own cohorts
   pull: 0.5                       # assumption
-  pull_if_satisfied: 2.0          # Buell et al. 2016: rivals win most customers among those used to good service; the size is an assumption
+  pull_if_satisfied: 2.0          # Buell et al. 2016: rivals mostly win customers who are used to good service; the size is an assumption
 
 choosing:
   by_reputation: 0.5              # service training: about half
   by_strength: 0.3                # service training: 30%
   by_convenience: 0.2             # service training: the rest
   reputation: 6.0                 # assumption
-  price: 1.5                      # assumption; Dick 2008: people who choose a bank look at rates, and less at fees
+  price: 1.5                      # assumption; Dick 2008: people choosing a bank respond to interest rates more than to fees
   another_time: 0.8               # assumption
 
 money:
-  acquisition: 6.0                # service training: six; TARP: 2 to 20 by industry
+  acquisition: 6.0                # service training: 6; TARP: 2 to 20, depending on the industry
   retention_share: 0.05           # assumption
   served_share: 0.2               # assumption
   discount: 0.1                   # assumption
 
-survey:                           # what the bank's own survey says; satisfaction is then read to its scale
-  satisfied: unknown              # assumption: satisfied from 0 on; the survey's share, such as 0.84, where there is one
-  promoter_score: unknown         # assumption: recommends from 0.3 on, advises against below 0; or such as 0.33
+survey:                           # results of the bank's own survey, to which the baseline's satisfaction is scaled
+  satisfied: unknown              # assumption: customers are satisfied at 0 or above; if you have a survey, enter its share, for example 0.84
+  promoter_score: unknown         # assumption: promoters are at 0.3 or above and detractors below 0; for a surveyed NPS of 33, enter 0.33
 
-# What nobody knows. In a market each replication draws its own values, evenly between both ends, the same for all its
-# options; what a bank enters or measures is not drawn. Constants under one name go together. Factors on numbers of the
-# map are 1 in the mean, however far each end lies from 1.
+# The uncertain parameters. In a market, each replication samples its own values from these ranges and uses them for
+# all options. Values that a bank enters or measures are not sampled. Parameters under the same name are sampled
+# together. Factors on the map's values have a mean of 1, even if their range is not symmetric about 1.
 worlds:
-  leaving:                        # how many customers leave in a year
+  leaving:                        # annual churn rate
     leaving.per_year: 0.03 to 0.2           # CMA 2014: 3%; J.D. Power: 4 to 10%; trade surveys: 13 to 18%
-  for_service:                    # how many of them leave because of the service
+  for_service:                    # share of churn that is due to service
     leaving.for_service: 0.18 to 0.7        # Curinos 2024: 18% name poor service; service training: 68%
-  waiting:                        # whether waits drive them away, or indifferent staff
-    leaving.waiting: 0.6 to 1.9             # between the ratios of both presets
-  margin:                         # what those who stay or leave bring, as a factor on the map's margins
-    map.margin_per_year: 0.3 to 1.5         # assumption; ICBC 2022: 1,169 CNY of income for each personal customer, active or not
-  acquisition:                    # what winning a customer costs
-    money.acquisition: 2 to 20              # TARP: 2 to 20 by industry
-  served:                         # what is lost when somebody gives up
+  waiting:                        # importance of waiting, compared with indifferent staff, as a cause of churn
+    leaving.waiting: 0.6 to 1.9             # spans the ratios in the two presets
+  margin:                         # margin of the customers retained or lost, as a factor on the map's margins
+    map.margin_per_year: 0.3 to 1.5         # assumption; ICBC 2022: income of 1,169 CNY per personal customer, including inactive ones
+  acquisition:                    # customer acquisition cost
+    money.acquisition: 2 to 20              # TARP: 2 to 20, depending on the industry
+  served:                         # margin lost when a customer abandons the queue
     money.served_share: 0 to 0.4            # assumption
   memory:                         # how long a visit is remembered
     satisfaction.later_visit: 0.15 to 0.5   # assumption
   perception:                     # how long a wait feels
-    waiting.overestimation: 1 to 1.5        # Stone 2012: 1.30 to 1.36; 1: waits as they are
-  word_of_mouth:                  # how much people listen to each other
+    waiting.overestimation: 1 to 1.5        # Stone 2012: 1.30 to 1.36; 1 means that waits are perceived accurately
+  word_of_mouth:                  # strength of word of mouth
     leaving.heard: 0 to 0.6                 # assumption
     telling.probability: 0.1 to 0.5         # assumption
     hearing.strong: 0.05 to 0.25            # assumption
@@ -175,21 +175,21 @@ worlds:
     market.word_of_mouth.reviews.posted: 0.003 to 0.03          # assumption
     market.word_of_mouth.reviews.half_life_months: 18 to 6      # assumption
     market.word_of_mouth.reviews.per_star: 0 to 0.5             # Luca 2011: no effect for chains, 5 to 9% of revenue for independents; the upper end is an assumption
-  nobody:                         # how people take it that nobody is there to talk to
-    encounters.nobody: 0 to 0.32            # Buell et al. 2010: none; Scherer et al. 2015, Reinders et al. 2008: some
+  nobody:                         # dissatisfaction with having no employee to talk to
+    encounters.nobody: 0 to 0.32            # Buell et al. 2010: no effect; Scherer et al. 2015, Reinders et al. 2008: some effect
   satisfaction:                   # how much longer satisfied customers stay
     leaving.satisfied: 0 to 1.6             # Bolton 1998 for the direction; the size is an assumption
-  recovery:                       # how much an answered complaint mends, and how many complain
+  recovery:                       # effectiveness of service recovery, and the share of customers who complain
     complaints.complain: 0.15 to 0.04       # service training: 5 to 15%; TARP: 4%
-    complaints.grumble: 0.82 to 0.93        # the others
-    complaints.harm_left.fast: 0.07 to 0.5  # TARP: nearly all; De Matos et al. 2007: about half
-    complaints.harm_left.slow: 0.31 to 0.8  # likewise
-    complaints.harm_left.unresolved: 0.73 to 0.8      # likewise
-  arrivals:                       # customers who come, as a factor on the map's
-    map.arrivals: 0.9 to 1.1                # assumption, where nobody counted them
-  service:                        # how long a service takes, likewise
-    map.service: 0.9 to 1.1                 # assumption, where nobody timed it
+    complaints.grumble: 0.82 to 0.93        # the remaining customers
+    complaints.harm_left.fast: 0.07 to 0.5  # TARP: nearly all the harm is undone; De Matos et al. 2007: about half
+    complaints.harm_left.slow: 0.31 to 0.8  # same sources as for fast recovery
+    complaints.harm_left.unresolved: 0.73 to 0.8      # same sources as for fast recovery
+  arrivals:                       # demand, as a factor on the map's arrivals
+    map.arrivals: 0.9 to 1.1                # assumption, used if arrivals were not counted
+  service:                        # service times, as a factor on the map's service times
+    map.service: 0.9 to 1.1                 # assumption, used if service times were not measured
   offer:                          # how much prices and distances matter to customers
-    leaving.price: 0.7 to 4                 # assumption; no study follows customers through a rise of known size
+    leaving.price: 0.7 to 4                 # assumption; no study tracks customers through a price rise of known size
     choosing.price: 0.5 to 3                # assumption
     leaving.branch: 0.4 to 1.4              # trade press: 3 to 4 times the usual rate; the lower end is an assumption

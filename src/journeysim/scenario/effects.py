@@ -70,12 +70,16 @@ class OptionEffect:
     @property
     def reason(self) -> str:
         """A clause that explains why the option has no effect, to be passed to `translate_lazy`."""
-        return self.inert[0].reason if self.inert else lazy_format("it simulates the same as the baseline")
+        return (
+            self.inert[0].reason
+            if self.inert
+            else lazy_format("it is identical to the baseline in the simulation")
+        )
 
     @property
     def hint(self) -> str:
         """A hint on how to fix an option that has no effect, to be passed to `translate_lazy`."""
-        return self.inert[0].hint if self.inert else lazy_format("under set, write what the option changes")
+        return self.inert[0].hint if self.inert else lazy_format("list the option's changes under set")
 
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
@@ -277,10 +281,13 @@ def _build_key_warning(scenario: Document, loc: Loc, problem: str, hint: str) ->
 def _choose_hint(effect: OptionEffect, patches: Sequence[Patch]) -> str:
     if any(patch.parts[-1:] == ["recorded"] for patch in patches):
         return lazy_format(
-            "all options take the usual day if one does: move remove to the top of the scenario"
+            "if one option uses the typical day, all options do, so move remove to the top level of the "
+            "scenario"
         )
     return (
-        lazy_format("set a value other than the baseline's") if patches and not effect.inert else effect.hint
+        lazy_format("set a value that differs from the baseline's")
+        if patches and not effect.inert
+        else effect.hint
     )
 
 

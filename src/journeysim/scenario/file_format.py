@@ -73,59 +73,63 @@ class OptionFile(StrictModel):
     """One option to compare: its changes to the journey map or market, and its costs."""
 
     description: Text = Field(
-        "", description="What it means in the branch.", examples=["One more window at noon."]
+        "",
+        description="What the option means for the branch, in your own words.",
+        examples=["One more window at noon."],
     )
     set: Patches = Field(
         {},
-        description="Changes to the map: each replaces the whole value at its path.",
+        description="Changes to the journey map. Each one replaces the whole value at its path.",
         examples=[{"staff.tellers.count": 5}],
     )
     remove: tuple[PatchPath, ...] = Field(
-        (), description="Paths to delete from the map.", examples=[["touchpoints.kiosk.if_failed"]]
+        (), description="Paths to delete from the journey map.", examples=[["touchpoints.kiosk.if_failed"]]
     )
     period: PeriodFile | None = Field(
         None,
-        description="First and last day on which the changes to the map hold. Only with a market.",
+        description="First and last day on which the changes to the map apply. Requires a market.",
         examples=[{"from": "2027-02-01", "until": "2027-02-28"}],
     )
     cost_per_year: Number = Field(
         0.0,
-        description="What the option costs a year beside its staff, in the map's currency.",
+        description="Annual cost of the option in addition to staff costs, in the map's currency.",
         examples=[12000],
     )
     cost_once: Number = Field(
         0.0,
-        description="What it costs once, on its first day or that of its `period`: a machine, a course, a "
-        "campaign.",
+        description="One-off cost, such as a machine, a course or a campaign. It is incurred on the first "
+        "day, or at the start of `period`.",
         examples=[40000],
     )
     new_customers: Count = Field(
         0,
-        description="People of other banks who become ours on its first day, as when a branch nearby "
-        "closes, and come as often as our others. Only with a market.",
+        description="Number of rivals' customers who join our bank on the first day, for example because a "
+        "nearby branch closes. They visit as often as our other customers. Requires a market.",
         examples=[2600],
     )
     new_customers_come: PeriodFile | None = Field(
         None,
-        description="Days on which they become ours, evenly, such as those of a campaign; to the nearest "
-        "beginning of a simulated month.",
+        description="Period over which the new customers join at an even rate, such as a campaign. Each day "
+        "is rounded to the nearest start of a simulated month.",
         examples=[{"from": "2027-03-01", "until": "2027-05-31"}],
     )
     half_life_months: Positive | None = Field(
         None,
-        description="For training: after so many months half of what the option changes of `attentive` and "
-        "`time_factor` is forgotten, and half of the rest after as many again. Only with a market.",
+        description="Half-life of a training effect: the option's changes to `attentive` and `time_factor` "
+        "halve every this many months. Requires a market.",
         examples=[12],
     )
     since: DateText | None = Field(
         None,
-        description="Since when it is done: `journeysim fit BANK` then says every month what came of it.",
+        description="Date on which the option was implemented. `journeysim fit BANK` then reports its "
+        "actual effect every month.",
         examples=["2027-01-04"],
     )
     compare_only: Boolean = Field(
         False,
-        description="Never recommended, only compared: something that may happen to the branch, or a limit "
-        "that nobody would choose. What happens anyway belongs to the `baseline`.",
+        description="Compare the option but never recommend it. Use this for external events, or for "
+        "limiting cases that nobody would choose. Anything that will happen regardless belongs in the "
+        "`baseline`.",
         examples=[True],
     )
 
@@ -133,10 +137,14 @@ class OptionFile(StrictModel):
 class VariantFile(StrictModel):
     """An alternative set of assumptions under which all options are simulated, with its own warm-up."""
 
-    description: Text = Field("", description="What it assumes.", examples=["Everybody knows everybody."])
+    description: Text = Field(
+        "",
+        description="What the variant assumes, in your own words.",
+        examples=["Everybody knows everybody."],
+    )
     set: Patches = Field(
         {},
-        description="Changes for every option, also to the network and the word-of-mouth model.",
+        description="Changes for every option, which can include the network and the word-of-mouth model.",
         examples=[{"market.word_of_mouth.model": "threshold"}],
     )
     remove: tuple[PatchPath, ...] = Field(
@@ -148,7 +156,7 @@ def _check_variant_count(variants: dict[str, Any]) -> dict[str, Any]:
     if not 2 <= len(variants) <= _MAX_VARIANTS:
         problem = lazy_format("from 2 to {} variants are required", _MAX_VARIANTS)
         raise make_value_error(
-            problem, "a variant without changes, such as Usual: {}, is the scenario as it is"
+            problem, "a variant without changes, such as Usual: {}, runs the scenario as written"
         )
     return variants
 
@@ -175,11 +183,12 @@ class StopRuleForm(StrictModel):
     """A stopping rule that adds replications until the confidence intervals are narrow enough."""
 
     until: Annotated[dict[str, Positive], AfterValidator(_check_has_metric)] = Field(
-        description="Half-width that the 95% interval of each metric is to reach, in every option.",
+        description="Target half-width of the 95% confidence interval of each metric, which every option "
+        "must reach.",
         examples=[{"wait_mean_min": 0.2}],
         json_schema_extra={"minProperties": 1},
     )
-    at_most: PositiveCount = Field(500, description="Most replications.", examples=[500])
+    at_most: PositiveCount = Field(500, description="Maximum number of replications.", examples=[500])
 
 
 PresetName = Annotated[str, Strict(), WithJsonSchema({"type": "string", "enum": list(PRESETS)})]
@@ -198,14 +207,14 @@ class BehaviourChoice(StrictModel):
     """A choice of customer behaviour: a preset or a file, with optional changes."""
 
     preset: PresetName | None = Field(
-        None, description="One of the behaviours that ship.", examples=["evidence"]
+        None, description="Name of a built-in behaviour.", examples=["evidence"]
     )
     file: Text | None = Field(
-        None, description="The file of a behaviour, in place of a preset.", examples=["staff-survey.yaml"]
+        None, description="A behaviour file, used instead of a preset.", examples=["staff-survey.yaml"]
     )
     set: Patches = Field(
         {},
-        description="Changes to it: the value replaces what stood at the path.",
+        description="Changes to the behaviour parameters. Each one replaces the value at its path.",
         examples=[{"telling.told_bad": 12}],
         json_schema_extra=_add_parameter_paths,
     )
@@ -224,93 +233,101 @@ class ScenarioFile(StrictModel):
     """A what-if scenario: a journey map, the options that change it, and the simulation settings."""
 
     scenario: Annotated[Text, Field(min_length=1)] = Field(
-        description="Name of the what-if.", examples=["Lunch-hour relief"]
+        description="Name of the scenario.", examples=["Lunch-hour relief"]
     )
     description: Text = Field(
         "",
-        description="The question it answers.",
+        description="The question that the scenario answers.",
         examples=["Who waits less when one more teller comes at noon?"],
     )
     extends: Text | None = Field(
-        None, description="Another scenario file to start from.", examples=["lunch-hour.yaml"]
+        None,
+        description="Another scenario file from which this one inherits its settings.",
+        examples=["lunch-hour.yaml"],
     )
     journey: MapOrFile | None = Field(
         None,
-        description="The journey map: its file, or the map itself.",
+        description="The journey map, as a file name or written inline.",
         examples=["../journeys/city-branch.yaml"],
     )
     behaviour: SkipValidation[BehaviourForm | None] = Field(
         None,
-        description="How people judge, tell, leave and choose: a preset, a file, or either with changes.",
+        description="The customer behaviour parameters: a preset or a file, optionally with changes.",
         examples=["rules-of-thumb", {"preset": "evidence", "set": {"telling.told_bad": 12}}],
     )
     market: SkipValidation[MarketFile | None] = Field(
         None,
-        description="Customers, whom they know, and rival banks. Without it nobody leaves and nobody tells.",
+        description="Our customers, their social network and the rival banks. Without a market, there is no "
+        "churn or word of mouth.",
         examples=[{"customers": 12000, "months": 12}],
     )
     first_day: DateText = Field(
-        DEFAULT_FIRST_DAY, description="First day, YYYY-MM-DD.", examples=["2027-01-04"]
+        DEFAULT_FIRST_DAY, description="First simulated day, as YYYY-MM-DD.", examples=["2027-01-04"]
     )
     days: Days | None = Field(
         None,
-        description="Open days of the baseline in a replication; all options have its dates. By default "
-        "four whole weeks (more if fewer than 20 days are open), or all recorded days.",
+        description="Number of days on which the baseline is open in each replication. All options cover "
+        "the same dates. The default is 4 whole weeks (more if fewer than 20 days are open), or all "
+        "recorded days.",
         examples=[20],
     )
     closed: tuple[DateText, ...] = Field(
-        (), description="Dates on which the branch is shut.", examples=[["2027-01-06"]]
+        (), description="Dates on which the branch is closed.", examples=[["2027-01-06"]]
     )
     replications: Replications | None = Field(
         None,
-        description=f"Independent replications of each option; by default {DEFAULT_REPLICATIONS}, or "
-        f"{DEFAULT_MARKET_REPLICATIONS} with a market. Or until metrics are precise enough.",
+        description=f"Number of independent replications of each option (by default {DEFAULT_REPLICATIONS}, "
+        f"or {DEFAULT_MARKET_REPLICATIONS} with a market), or a stopping rule based on precision.",
         examples=[30, {"until": {"wait_mean_min": 0.2}, "at_most": 200}],
     )
     worlds: SamplingMethod = Field(
         "spread",
-        description="How the replications of a market draw what nobody knows: `spread` evenly over what "
-        "is plausible (default), each for itself (`random`), or `none`: the preset's own values.",
+        description="How the replications of a market sample the uncertain parameters: `spread` (evenly "
+        "over their ranges, as a Latin hypercube; the default), `random` (independently) or `none` (use the "
+        "preset's values).",
         examples=["none"],
     )
     seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
-        DEFAULT_SEED, description="Seed of all luck.", examples=[7]
+        DEFAULT_SEED, description="Random seed.", examples=[7]
     )
     target_wait: PositiveDuration = Field(
         parse_duration(DEFAULT_TARGET_WAIT),
-        description="A wait up to this counts as in time.",
+        description="Service-level threshold: a customer who waits at most this long counts as served "
+        "within the target.",
         examples=["10 min"],
     )
     set: Patches = Field(
-        {}, description="Changes to the map for every option.", examples=[{"arrivals.scale": 1.1}]
+        {}, description="Changes to the journey map for every option.", examples=[{"arrivals.scale": 1.1}]
     )
     remove: tuple[PatchPath, ...] = Field(
-        (), description="Paths to delete from the map for every option.", examples=[["segments.vip.patience"]]
+        (),
+        description="Paths to delete from the journey map for every option.",
+        examples=[["segments.vip.patience"]],
     )
     baseline: Text | None = Field(
         None,
-        description="Option with which the others are compared; by default the first.",
+        description="The option that the others are compared with. The default is the first option.",
         examples=["Today"],
     )
     options: dict[OptionName, OptionFile] = Field(
         {},
-        description="Alternatives by name.",
+        description="The options to compare, by name.",
         examples=[{"Today": {}, "Fifth teller": {"set": {"staff.tellers.count": 5}}}],
     )
     grid: dict[PatchPath, Annotated[tuple[Any, ...], Field(min_length=1)]] = Field(
         {},
-        description="One more option for every combination of these values.",
+        description="A parameter sweep, which adds one option for every combination of these values.",
         examples=[{"staff.tellers.count": [3, 4, 5]}],
     )
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
-        description="Differences of differences, (A − B) − (C − D), by name: A and B stand in `of`, C and "
-        "D in `less`.",
+        description="Differences in differences, (A − B) − (C − D), by name. List A and B under `of`, and C "
+        "and D under `less`.",
         examples=[{"Echo": {"of": ["Bad month", "Today"], "less": ["Bad month, silent", "Silent"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(
         {},
-        description="Models, networks or other assumptions by name. `run` simulates all options under each, "
-        "and says whether the best option differs.",
+        description="Alternative models, networks or other assumptions, by name. `run` simulates all "
+        "options under each variant and reports whether the best option changes.",
         examples=[{"Cascade": {}, "Threshold": {"set": {"market.word_of_mouth.model": "threshold"}}}],
     )

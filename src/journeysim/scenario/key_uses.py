@@ -63,8 +63,8 @@ def _is_never_met(_: KeyChange) -> bool:
     return False
 
 
-_ADD_MARKET_HINT = gettext_noop("give the scenario a market, for example {customers: 12000}")
-_CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is not read in other options")
+_ADD_MARKET_HINT = gettext_noop("add a market to the scenario, for example {customers: 12000}")
+_CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is ignored in other options")
 
 
 def _suggest_programme(change: KeyChange) -> str:
@@ -75,7 +75,9 @@ def _suggest_programme(change: KeyChange) -> str:
     factor = max(compute_annual_hazard(after) - involuntary, 0.0) / voluntary if voluntary > 0 else 1.0
     # A value that equals the preset's gives no direction, so the example uses 0.8.
     example = f"market.programmes.Retention: {{churn: {0.8 if factor == 1 else round(factor, 2):g}}}"
-    hint = lazy_format("to change our churn, write a factor on voluntary churn instead, such as {}", example)
+    hint = lazy_format(
+        "to change our churn, add a programme with a factor on voluntary churn instead, such as {}", example
+    )
     return hint if change.markets else join_messages([hint, lazy_format(_ADD_MARKET_HINT)])
 
 
@@ -135,15 +137,17 @@ def _does_rival_open(change: KeyChange) -> bool:
 
 DESCRIPTIVE = Requirement(
     _is_never_met,
-    gettext_noop("{key} only labels or describes and is not simulated"),
+    gettext_noop("{key} is only a label or description and is not simulated"),
     _make_hint(
         gettext_noop("to describe an option, use its description; to change the branch, set staff or hours")
     ),
 )
 _OBSERVED = Requirement(
     _is_never_met,
-    gettext_noop("{key} records what was observed and is only shown beside the results"),
-    _make_hint(gettext_noop("change what causes it, such as staff.NAME.count or touchpoints.NAME.service")),
+    gettext_noop("{key} records an observation and is only shown alongside the results"),
+    _make_hint(
+        gettext_noop("change its cause instead, such as staff.NAME.count or touchpoints.NAME.service")
+    ),
 )
 _ROSTER_RULE = Requirement(
     _is_never_met,
@@ -154,27 +158,32 @@ _CHURN_RATE = Requirement(_is_never_met, _CALIBRATION_REASON, _suggest_programme
 _CALIBRATION = Requirement(
     _is_never_met,
     _CALIBRATION_REASON,
-    _make_hint(gettext_noop("if it is so today, move it to the scenario's own set, for all options")),
+    _make_hint(
+        gettext_noop(
+            "if this describes the bank today, move it to the scenario's top-level set, which applies to all "
+            "options"
+        )
+    ),
 )
 _SURVEY = Requirement(
     _is_never_met,
     _CALIBRATION_REASON,
     _make_hint(
         gettext_noop(
-            "satisfaction is a result: change what causes it, such as staff.NAME.attentive; today's survey "
-            "belongs in the scenario's own set"
+            "satisfaction is a result, so change its cause instead, such as staff.NAME.attentive; today's "
+            "survey results belong in the scenario's top-level set"
         )
     ),
 )
 _TIERS = Requirement(
     _is_never_met,
     gettext_noop("{key} only sorts customers into loyalty tiers for the tables"),
-    _make_hint(gettext_noop("to change who leaves, use market.programmes")),
+    _make_hint(gettext_noop("to change churn, use market.programmes")),
 )
 _SHARED = Requirement(
     _is_never_met,
-    gettext_noop("{key} is the same in every option"),
-    _make_hint(gettext_noop("compare its values under variants")),
+    gettext_noop("{key} must be the same in every option"),
+    _make_hint(gettext_noop("use variants to compare different values")),
 )
 _MARKET = Requirement(
     lambda change: bool(change.markets),
@@ -184,20 +193,20 @@ _MARKET = Requirement(
 _NO_MARKET = Requirement(
     lambda change: not change.markets,
     gettext_noop("{key} is not used with a market"),
-    _make_hint(gettext_noop("ask this in a scenario without a market")),
+    _make_hint(gettext_noop("use a scenario without a market")),
 )
 _RATES = Requirement(
     lambda change: any(
         each.arrivals.per_hour is not None or each.arrivals.counts for each in change.iter_journeys()
     ),
-    gettext_noop("{key} only applies to arrivals by rates"),
-    _make_hint(gettext_noop("give the map arrivals.per_hour")),
+    gettext_noop("{key} only applies to arrivals that are given as rates"),
+    _make_hint(gettext_noop("add arrivals.per_hour to the map")),
 )
 _PRIORITY_QUEUE = Requirement(
     lambda change: any(
         queue.discipline == "priority" for each in change.iter_journeys() for queue in each.queues.values()
     ),
-    gettext_noop("{key} is only used by queues that go by priority, and there is none"),
+    gettext_noop("{key} is only used by priority queues, and the map has none"),
     _make_hint(gettext_noop("also set queues.NAME.discipline: priority")),
 )
 _SELF_SERVICE = Requirement(
@@ -211,37 +220,37 @@ _QUEUE_CONDITION = Requirement(
         for each in change.iter_journeys()
         for queue in each.queues.values()
     ),
-    gettext_noop("{key} only applies to queues with this condition, and there is none"),
+    gettext_noop("{key} only applies to queues with this condition, and the map has none"),
     _make_hint(gettext_noop("add the condition to queues.NAME.conditions")),
 )
 _CLOSURE = Requirement(
     lambda change: change.is_map_changed,
-    gettext_noop("{key} only applies where an option changes hours or closes something"),
+    gettext_noop("{key} only applies if an option changes opening hours or closes something"),
     _make_hint(gettext_noop("change hours in the same option")),
 )
 _PRICE_CHANGE = Requirement(
     _changes_prices,
-    gettext_noop("{key} only applies where an option changes prices"),
+    gettext_noop("{key} only applies if an option changes prices"),
     _make_hint(gettext_noop("change segments.NAME.margin_per_year in the same option")),
 )
 _RECOVERY = Requirement(
     lambda change: change.path[-1] == change.option.behaviour.complaints.recovery,
-    gettext_noop("{key} belongs to a kind of complaint recovery that the option does not use"),
-    _make_hint(gettext_noop("set behaviour.complaints.recovery to this kind")),
+    gettext_noop("{key} applies to a type of complaint recovery that the option does not use"),
+    _make_hint(gettext_noop("set behaviour.complaints.recovery to this type")),
 )
 _NEW_RECOVERY = Requirement(
     lambda change: (
         is_resolving_complaints(change.option.behaviour.complaints)
         and not is_resolving_complaints(change.baseline.behaviour.complaints)
     ),
-    gettext_noop("{key} only applies where an option resolves complaints and the baseline does not"),
+    gettext_noop("{key} only applies if an option resolves complaints and the baseline does not"),
     _make_hint(
         gettext_noop("set behaviour.complaints.recovery: fast in the option and none in the baseline")
     ),
 )
-NO_STORIES_REASON = gettext_noop("{key} needs word of mouth, and the model is none")
+NO_STORIES_REASON = gettext_noop("{key} requires word of mouth, but the model is none")
 _CHOOSE_MODEL_HINT = _make_hint(
-    gettext_noop("choose another market.word_of_mouth.model, or run it with a custom spread rule")
+    gettext_noop("choose another market.word_of_mouth.model, or run the scenario with a custom spread rule")
 )
 _STORIES = Requirement(
     lambda change: _spreads_stories(change) or bool(_list_simulated_events(change)),
@@ -252,14 +261,16 @@ _WORD_OF_MOUTH = Requirement(_spreads_stories, NO_STORIES_REASON, _CHOOSE_MODEL_
 _RELAY = Requirement(
     _relays_stories,
     gettext_noop("{key} is not used by the threshold model"),
-    _make_hint(gettext_noop("compare values of market.word_of_mouth.threshold.retold under variants")),
+    _make_hint(gettext_noop("use variants to compare values of market.word_of_mouth.threshold.retold")),
 )
 _MIXED_TIES = Requirement(
     _has_both_kinds_of_ties,
     gettext_noop("{key} only applies to a network with both strong and weak ties"),
-    _make_hint(gettext_noop("give market.network a weak_share, or a file of ties with a strength")),
+    _make_hint(
+        gettext_noop("give market.network a weak_share, or use a file of ties with a strength column")
+    ),
 )
-_OUTSIDE_REASON = gettext_noop("{key} lies outside the simulated months")
+_OUTSIDE_REASON = gettext_noop("{key} is outside the simulated months")
 _MOVE_DATE_HINT = _make_hint(gettext_noop("change its dates, first_day or market.months"))
 _PROGRAMME = (
     Requirement(
@@ -275,7 +286,7 @@ _PROGRAMME = (
         _make_programme_check(
             lambda each, market: each.stars is None or market.word_of_mouth.reviews is not None
         ),
-        gettext_noop("{key} changes reviews, and the market has none"),
+        gettext_noop("{key} changes reviews, but the market has none"),
         _make_hint(gettext_noop("add market.word_of_mouth.reviews")),
     ),
     Requirement(
@@ -292,7 +303,7 @@ _EVENT = Requirement(
 _OPEN_RIVAL = Requirement(
     _does_rival_open,
     gettext_noop("{key} belongs to a bank that never opens"),
-    _make_hint(gettext_noop("give the bank a date under opens")),
+    _make_hint(gettext_noop("give the bank an opening date under opens")),
 )
 
 _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (

@@ -47,10 +47,11 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
                 scenario,
                 ("options", option.name, "since"),
                 lazy_format(
-                    "this has been in place since {}, so today already has it and would get it twice",
+                    "this option has been in place since {}, so the baseline already includes it and it "
+                    "would be counted twice",
                     option.since,
                 ),
-                hint="journeysim fit BANK says what came of it",
+                hint="journeysim fit BANK reports its actual effect",
             )
         yield from _check_new_hours(scenario, option, baseline)
         if option.market is not None:
@@ -65,13 +66,14 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
 
 
 def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that a market without a network still has word of mouth."""
+    """Warn that ``network: none`` does not switch off word of mouth."""
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
             scenario,
             ("market", "network"),
-            "with network: none, customers still tell as many people, who are then strangers",
-            hint="for no word of mouth, write word_of_mouth: {model: none} under market",
+            "with network: none, customers still tell the same number of people, but all of them are "
+            "strangers",
+            hint="to switch off word of mouth, write word_of_mouth: {model: none} under market",
             key=True,
         )
 
@@ -83,16 +85,17 @@ def _check_demand_change(
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():
-        problem = "business that no longer comes is lost to the bank"
+        problem = "this option has fewer visits, and the missing business counts as lost to the bank"
         hint = (
-            "if the same customers come less often, write arrivals.visit_frequency; if the business is done "
-            "elsewhere, such as by phone, let its need start at a touchpoint for that"
+            "if the same customers visit less often, set arrivals.visit_frequency; if the business moves to "
+            "another channel, such as the phone, start that need at a touchpoint for that channel"
         )
         if ratio.max() > 1.01:
             fewer, more = (market.segments[place] for place in (ratio.argmin(), ratio.argmax()))
-            problem = lazy_format("{} customers stay away, and {} customers come more often", fewer, more)
+            problem = lazy_format("{} customers stay away, and {} customers visit more often", fewer, more)
             hint = lazy_format(
-                "to treat {fewer} customers as {more} ones, change segments.{fewer} and not its share",
+                "to treat {fewer} customers like {more} customers, change the settings under "
+                "segments.{fewer} instead of its share",
                 fewer=fewer,
                 more=more,
             )
@@ -103,9 +106,13 @@ def _check_demand_change(
         yield make_problem(
             scenario,
             loc,
-            lazy_format("the same {:,} customers come more often, which earns nothing more", ours),
+            lazy_format("the same {:,} customers visit more often, which earns no extra margin", ours),
             lazy_format("{:.0%} more visits", total_ratio - 1),
-            lazy_format("if new people come, write new_customers: {} instead of more arrivals", new)
+            lazy_format(
+                "if the extra visits come from new customers, write new_customers: {} instead of raising "
+                "arrivals",
+                new,
+            )
             if new and not option.passes
             else "",
             key=True,
@@ -138,14 +145,15 @@ def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviou
         if max_share < bank.share < 1:
             bank_label = lazy_format("rival {}", bank.name) if bank.name else lazy_format("our own bank")
             problem = lazy_format(
-                "{} loses customers on the baseline, because more people leave it than leave the other banks",
+                "{} shrinks in the baseline, because it loses more customers than it can win from the other "
+                "banks",
                 bank_label,
             )
             yield _build_warning(
                 scenario,
                 problem,
                 lazy_format("share {:.3g}", bank.share),
-                lazy_format("shares up to {:.2f} can last", max_share),
+                lazy_format("market shares up to {:.2f} are sustainable", max_share),
             )
 
 
@@ -158,15 +166,18 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
         )
         per_customer = visits_per_year / branch.customers
         if not _MIN_VISITS_PER_YEAR <= per_customer <= _MAX_VISITS_PER_YEAR:
-            problem = "the numbers of customers and visits do not fit together"
+            problem = "the number of visits is implausible for the number of customers"
             each = f"{per_customer:,.0f}" if per_customer > 1 else f"{per_customer:.2g}"
             yield _build_warning(
                 scenario,
                 problem,
                 lazy_format(
-                    "{:,} customers, {:,.0f} visits a year: {} each", branch.customers, visits_per_year, each
+                    "{:,} customers and {:,.0f} visits a year, or {} per customer",
+                    branch.customers,
+                    visits_per_year,
+                    each,
                 ),
-                "customers are all who bank here, not those of a day",
+                "customers means everybody who banks here, not the visitors of one day",
             )
 
 
@@ -182,14 +193,15 @@ def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
         if bank.share >= _DOMINANT_SHARE:
             bank_label = lazy_format("rival {} has", bank.name) if bank.name else lazy_format("we have")
             problem = lazy_format(
-                "nobody can say how many customers a new bank wins where {} about half of the people or more",
+                "a new bank's customer gains cannot be estimated reliably when {} about half of the market "
+                "or more",
                 bank_label,
             )
             yield _build_warning(
                 scenario,
                 problem,
                 lazy_format("share {:.3g}", bank.share),
-                lazy_format("shares below {:g}", _DOMINANT_SHARE),
+                lazy_format("use market shares below {:g}", _DOMINANT_SHARE),
             )
 
 
@@ -216,7 +228,7 @@ def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> It
             scenario,
             ("options", option.name),
             problem,
-            hint=lazy_format("say how many come, such as {}", prefix + example),
+            hint=lazy_format("specify the arrivals, for example {}", prefix + example),
             key=True,
         )
 
@@ -250,9 +262,9 @@ def _find_assumed_demand(
         if arrivals.per_hour is not None and not any(holds(key, day) for key in new_day_keys)
     }
     for problem, weekdays in (
-        (gettext_noop("it stays closed on {}, because the map has no customers then"), still_closed),
+        (gettext_noop("the branch stays closed on {}, because the map has no arrivals then"), still_closed),
         (
-            gettext_noop("the map does not say how many come on {}: it takes as many as on other days"),
+            gettext_noop("the map gives no arrivals for {}, so the same number as on other days is assumed"),
             assumed_days,
         ),
     ):
@@ -286,13 +298,11 @@ def _find_assumed_rates(
             texts = {"start": format_time(start), "end": format_end_time(until)}
             if rate:
                 problem = gettext_noop(
-                    "the map does not say how many come from {start} to {end}: it takes {rate} an hour"
+                    "the map gives no arrivals from {start} to {end}, so {rate} per hour are assumed"
                 )
                 texts["rate"] = f"{rate:.3g}"
             else:
-                problem = gettext_noop(
-                    "the map does not say how many come from {start} to {end}: it takes nobody"
-                )
+                problem = gettext_noop("the map gives no arrivals from {start} to {end}, so none are assumed")
             assumed[start] = lazy_format(problem, **texts), _format_rate_example(journey, day, start, until)
     return assumed
 

@@ -93,7 +93,7 @@ class MarketNetwork:
                 min_customers = max(min_customers, math.ceil(nodes.size / shares[name] * self._our_share))
         hint = lazy_format("set market.customers to {} or more", min_customers)
         if self._has_branches:
-            hint = lazy_format("give the branches {} customers or more in all", min_customers)
+            hint = lazy_format("give the branches at least {} customers in total", min_customers)
         for name in crowded:
             found = lazy_format(
                 "{} nodes, {} customers", self.edges.banks[name].size, round(shares[name] * self.people)
@@ -102,7 +102,7 @@ class MarketNetwork:
                 lazy_format("bank {} has more nodes than customers", name or OUR_BANK_NAME), found, hint
             )
         if not crowded and self.edges.size > self.people:
-            problem = lazy_format("a network of at most {} people is required", self.people)
+            problem = lazy_format("the network must have at most {} people", self.people)
             yield self._build_problem(problem, lazy_format("{} people", self.edges.size), hint)
 
     def _check_coverage(self) -> Iterator[Problem]:
@@ -116,10 +116,10 @@ class MarketNetwork:
                 nodes / self.people,
             )
             if self.edges.banks or self._has_branches:
-                hint = lazy_format("the market includes the rivals' customers: add them to the network")
+                hint = lazy_format("the market includes the rivals' customers, so add them to the network")
             else:
                 hint = lazy_format(
-                    "the market includes the rivals' customers: add them to the network, or set "
+                    "the market includes the rivals' customers, so add them to the network or set "
                     "market.customers to {}",
                     _count_customers(nodes, self._our_share),
                 )
@@ -201,10 +201,10 @@ def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: Market
 
 def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
     """Warn if the counts from the network's nodes override numbers that the scenario states."""
-    problem = "the network names the bank of every node, so its counts replace those of the scenario"
+    problem = "the network gives the bank of every node, so its counts override those in the scenario"
     if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
         found = lazy_format("{} nodes, {} customers", counted.customers, market.customers)
-        yield counted._build_problem(problem, found, "leave customers out")
+        yield counted._build_problem(problem, found, "remove customers")
     for name, share in stated.shares.items() if market.rivals else ():
         if abs(share - counted.shares.get(name, 0)) > _SHARE_TOLERANCE:
             found = lazy_format(

@@ -38,7 +38,10 @@ def apply_arguments(
         return what_if(given, {DEFAULT_OPTION_NAME: {}} if options is None else options, **settings)
     if options is not None:
         raise InputError.at(
-            "options", MAP_REQUIRED_MESSAGE, "", "a scenario has its own options; see what_if"
+            "options",
+            MAP_REQUIRED_MESSAGE,
+            "",
+            "a scenario already has options; to define others, use what_if",
         )
     scenario = given if isinstance(given, Scenario) else load_scenario(given)
     if "days" in settings and scenario.baseline_option.market is not None:

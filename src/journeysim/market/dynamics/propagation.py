@@ -180,8 +180,9 @@ def compute_custom_hazard_factor(
     if (custom[built_in == 0] > 0).any():
         raise RuleError(
             lazy_format(
-                "churn_hazard: some customers have no reason to leave or no bank to go to, hint: the market "
-                "needs a rival, leaving.other_relationships above 0, and more churn than death and moving"
+                "churn_hazard: some customers have no reason to leave or no other bank to go to, hint: the "
+                "market needs a rival, leaving.other_relationships above 0, and a churn rate above that of "
+                "death and moving away"
             )
         )
     factor = _fit_rival_factors(option, customers, state.segment[ours], built_in, custom)[state.segment]

@@ -63,7 +63,7 @@ class TenureCurve:
         return np.asarray(self.level * weighted / MONTHS_PER_YEAR)
 
     def log_survival(self, months: FloatArray | IntArray) -> FloatArray:
-        """Return the logarithm of the share of a cohort that reaches each tenure."""
+        """Return the log survival function: the logarithm of the share of a cohort reaching each tenure."""
         hazard = self.cumulative_hazard(months)
         if self.variance > _MIN_VARIANCE:
             hazard = np.log1p(self.variance * hazard) / self.variance

@@ -106,7 +106,7 @@ def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataF
     ids = _convert_ids(graph.nodes)
     if ids.n_unique() < ids.len():
         twice = ids.filter(ids.is_duplicated())[0]
-        raise InputError.at(_KEY, "two nodes have the same id when written as text", preview_value(twice))
+        raise InputError.at(_KEY, "two nodes have the same id when converted to text", preview_value(twice))
     number = {node: position for position, node in enumerate(graph.nodes)}
     edges = list(graph.edges(data=True))
     ties = {
@@ -138,7 +138,7 @@ def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[
     others = [name for name in columns if name != weight]
     usual = next((pair for pair in (["source", "target"], ["from", "to"]) if {*pair} <= {*columns}), others)
     if len(usual) < 2:
-        problem = "an edge list with the columns source and target is required"
+        problem = "the edge list must have the columns source and target"
         raise InputError.at(_KEY, problem, ", ".join(columns))
     ends = names["from"] or usual[0], names["to"] or usual[1]
     ids = _convert_ids(value for name in ends for value in _read_column(table, name))
@@ -152,7 +152,10 @@ def _add_nodes(nodes: pl.DataFrame, table: pl.DataFrame) -> pl.DataFrame:
     """Merge a user's table of node attributes with the nodes that are known from the ties."""
     others = [name for name in table.columns if name not in _ATTRIBUTES]
     if not others:
-        problem, hint = "a table of nodes needs the column id", "if the ids are the index, name it id"
+        problem, hint = (
+            "the table of nodes must have an id column",
+            "if the ids are in the index, name the index id",
+        )
         raise InputError.at(f"{_KEY}.nodes", problem, ", ".join(table.columns), hint)
     ids = _convert_ids([*_read_column(table, "id" if "id" in others else others[0]), *nodes["id"]])
     attributes = {name: _convert_names(table[name]) for name in _ATTRIBUTES if name in table.columns}
@@ -167,7 +170,7 @@ def _read_column(table: pl.DataFrame, name: str) -> list[Any]:
     if column.null_count():
         row = column.is_null().arg_true()[0] + 1
         raise InputError.at(
-            _KEY, lazy_format("row {}, column {} is empty", row, name), hint="fill or drop the row"
+            _KEY, lazy_format("row {}, column {} is empty", row, name), hint="fill in or drop the row"
         )
     return column.to_list()
 
@@ -208,7 +211,7 @@ def _merge_ties(ties: pl.DataFrame) -> pl.DataFrame:
     """Drop self-loops and merge parallel edges, summing weights and preferring strong to weak."""
     ties = ties.filter(pl.col("from") != pl.col("to"))
     if ties.is_empty():
-        raise InputError.at(_KEY, "the network has no ties", hint="for no network at all, write none")
+        raise InputError.at(_KEY, "the network has no ties", hint="to use no network, write none")
     ends, strength = ["from", "to"], pl.col("strength")
     if "strength" not in ties.columns:
         return ties.unique().sort(ends)

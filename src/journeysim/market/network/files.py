@@ -93,7 +93,7 @@ def read_network(
     if edges is None:
         return None, problems
     if edges.size > people:
-        problem = lazy_format("a network of at most {} people is required", people)
+        problem = lazy_format("the network must have at most {} people", people)
         fault = DataFileError("file", problem, lazy_format("{} people", edges.size))
         return None, [data_fault_to_problem(document, loc, fault)]
     return edges.to_network(people), problems
@@ -141,7 +141,9 @@ def _read_ties(
         return None, rows.problems
     if weight is None and form.strong_from is not None:
         raise DataFileError(
-            "strong_from", "strong_from needs numeric weights", hint="name them under strength"
+            "strong_from",
+            "strong_from requires numeric weights",
+            hint="name the column of weights under strength",
         )
     # Only Parquet distinguishes the text "7" from the number 7.
     is_text = file.path.suffix.lower() == ".parquet" and ends[0].dtype == pl.String
@@ -182,7 +184,7 @@ def _read_ids(rows: RowReader, key: str) -> pl.Series:
         column = rows.read_text(key).str.replace(r"^(\d+)\.0+$", "$1")
         lost = column.str.contains(r"^\d(?:[.,]\d+)?[eE]\+\d+$")
         missing = (column.str.to_lowercase().is_in(BLANK_MARKERS) | lost).fill_null(value=True)
-    rows.report_rows(key, missing, "a person is required")
+    rows.report_rows(key, missing, "a person id is required")
     return column
 
 
@@ -227,13 +229,13 @@ def _find_distinct_ties(
 ) -> tuple[IntArray, IntArray]:
     """Return the first row of each tie and the tie of each row, rejecting self-loops and duplicates."""
     pair = np.minimum(person, other) * nodes + np.maximum(person, other)
-    _refuse(rows, "to", person == other, "a tie to somebody else is required")
+    _refuse(rows, "to", person == other, "a person cannot be tied to themselves")
     directed = 2 * pair + (person > other)
-    _refuse(rows, "to", ~_mark_first_occurrences(directed), "a tie that no earlier row holds is required")
+    _refuse(rows, "to", ~_mark_first_occurrences(directed), "this tie is already listed in an earlier row")
     _, first_rows, tie = np.unique(pair, return_index=True, return_inverse=True)
     if not strong.all():
         differs = strong != strong[first_rows[tie]]
-        _refuse(rows, "strength", differs, "the strength that an earlier row gives this tie is required")
+        _refuse(rows, "strength", differs, "the strength must match that of the same tie in an earlier row")
     return first_rows, tie
 
 

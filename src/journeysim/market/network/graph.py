@@ -97,7 +97,7 @@ class Network:
 def check_network_size(people: int) -> None:
     """Raise ValueError if the number of people is outside the range that a network supports."""
     if not 1 <= people <= MAX_NETWORK_SIZE:
-        raise ValueError(f"a network has 1 to {MAX_NETWORK_SIZE} people, not {people}")
+        raise ValueError(f"a network must have 1 to {MAX_NETWORK_SIZE} people, not {people}")
 
 
 def build_network_from_pairs(
@@ -187,7 +187,7 @@ def generate_block_network(
     people = segment.size
     _check_arguments(people, ties, within=within, weak_share=weak_share)
     if segment.min() < 0:
-        raise ValueError("segments are numbered from 0")
+        raise ValueError("segments must be numbered from 0")
     order = np.argsort(segment, kind="stable").astype(np.int32)
     begin = np.concatenate([[0], np.cumsum(np.bincount(segment))])
     rows = market_loops.draw_homophily_ties(
@@ -202,10 +202,10 @@ def _check_arguments(people: int, ties: int, **shares: float) -> None:
     if ties < 2 or ties % 2:
         raise ValueError(f"an even number of ties is required, not {ties}")
     if people <= ties:
-        raise ValueError(f"{ties} ties a person take more than {people} people")
+        raise ValueError(f"{ties} ties per person require more than {people} people")
     for name, share in shares.items():
         if not 0 <= share <= 1:
-            raise ValueError(f"{name} must lie between 0 and 1, not {share}")
+            raise ValueError(f"{name} must be between 0 and 1, not {share}")
 
 
 def _to_word_threshold(share: float) -> int:

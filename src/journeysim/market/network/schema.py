@@ -30,14 +30,14 @@ from journeysim.units import IntArray
 MAX_MEAN_TIES = 1000
 """Maximum mean number of ties per person: several times what people maintain (Dunbar 1992: about 150)."""
 
-_WEAK_SHARE = Field(0.0, description="Share of ties that are weak, drawn at random.", examples=[0.25])
+_WEAK_SHARE = Field(0.0, description="Share of ties that are weak, chosen at random.", examples=[0.25])
 
 
 class GeneratedNetworkForm(StrictModel):
     """The settings that all randomly generated networks share."""
 
     ties: Annotated[PositiveCount, Field(le=MAX_MEAN_TIES)] = Field(
-        description="Mean number of ties a person, even.", examples=[16]
+        description="Mean number of ties per person. Must be even.", examples=[16]
     )
 
     @model_validator(mode="after")
@@ -53,10 +53,10 @@ class SmallWorldForm(GeneratedNetworkForm):
     """A small-world network: tight local clusters plus some random ties (Watts & Strogatz 1998)."""
 
     rewire: Share = Field(
-        description="Share of ties that lead to anybody in place of a neighbour.", examples=[0.25]
+        description="Share of ties that are rewired from a neighbour to a random person.", examples=[0.25]
     )
     weak: Literal["rewired"] | None = Field(
-        None, description="`rewired`: the ties that lead to anybody are weak.", examples=["rewired"]
+        None, description="Set to `rewired` to make the rewired ties weak.", examples=["rewired"]
     )
     weak_share: Share = _WEAK_SHARE
 
@@ -71,7 +71,8 @@ class BlocksForm(GeneratedNetworkForm):
     """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
-        description="Share of ties within people's own segment; the rest are made with anybody.",
+        description="Share of ties that are drawn within a person's own segment. The rest are drawn from "
+        "the whole market.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -81,18 +82,20 @@ class NodesForm(StrictModel):
     """A table of the people in a network, with their bank and segment where these are known."""
 
     file: Text = Field(
-        description="CSV, Excel or Parquet file with a row for each person.", examples=["data/people.csv"]
+        description="CSV, Excel or Parquet file with one row per person.", examples=["data/people.csv"]
     )
-    id: Text = Field("id", description="Column with the person's id, as in the ties.", examples=["customer"])
+    id: Text = Field(
+        "id", description="Column with the person's id, as used in the file of ties.", examples=["customer"]
+    )
     bank: Text | None = Field(
         None,
-        description="Column with the person's bank when the simulated months begin: `ours` or a rival's "
-        "name. Drawn at random where empty.",
+        description="Column with the person's bank at the start of the simulated months: `ours` or a "
+        "rival's name. Empty cells are filled in at random.",
         examples=["bank"],
     )
     segment: Text | None = Field(
         None,
-        description="Column with the person's segment. Drawn at random where empty.",
+        description="Column with the person's segment. Empty cells are filled in at random.",
         examples=["segment"],
     )
 
@@ -102,40 +105,46 @@ class NetworkForm(StrictModel):
 
     small_world: SmallWorldForm | None = Field(
         None,
-        description="Neighbours who know each other, and some ties that lead anywhere.",
+        description="A small-world network: tight local clusters plus some random ties.",
         examples=[{"ties": 16, "rewire": 0.25}],
     )
     scale_free: ScaleFreeForm | None = Field(
-        None, description="Few people know very many.", examples=[{"ties": 16}]
+        None,
+        description="A scale-free network, in which a few people have very many ties.",
+        examples=[{"ties": 16}],
     )
     blocks: BlocksForm | None = Field(
         None,
-        description="People know mostly others of their segment.",
+        description="A block network, in which people mostly know others in their own segment.",
         examples=[{"ties": 16, "within": 0.8}],
     )
     file: Text | None = Field(
         None,
-        description="CSV, Excel or Parquet file with a row for each tie.",
+        description="CSV, Excel or Parquet file with one row per tie.",
         examples=["data/ties.csv"],
     )
     from_: Text | None = Field(
         None,
         alias="from",
-        description="Column with one end of the tie: a person's number from 0, or any id. By default `from`.",
+        description="Column with one end of the tie: a person number (from 0) or any id. The default is "
+        "`from`.",
         examples=["from"],
     )
-    to: Text | None = Field(None, description="Column with the other end. By default `to`.", examples=["to"])
+    to: Text | None = Field(
+        None, description="Column with the other end of the tie. The default is `to`.", examples=["to"]
+    )
     strength: Text | None = Field(
         None,
-        description="Column with `strong` or `weak`, or with weights; without it all ties are strong.",
+        description="Column with `strong` or `weak`, or with numeric weights. If omitted, all ties are "
+        "strong.",
         examples=["strength"],
     )
     strong_from: Annotated[float, Field(ge=0, strict=True)] | None = Field(
-        None, description="Smallest weight of a strong tie. By default the mean weight.", examples=[3]
+        None, description="Minimum weight of a strong tie. The default is the mean weight.", examples=[3]
     )
     nodes: NodesForm | None = Field(
         None,
-        description="The people of the network in `file`, with their banks and segments.",
+        description="A table of the people in the network in `file`, with their banks and segments.",
         examples=[{"file": "data/people.csv", "bank": "bank"}],
     )
 
@@ -149,12 +158,12 @@ class NetworkForm(StrictModel):
             )
         if columns and networks != ["file"]:
             raise make_value_error(
-                lazy_format("{} name columns of a file", join_with_and(columns)),
+                lazy_format("column names ({}) require a file of ties", join_with_and(columns)),
                 "for example file: data/ties.csv",
             )
         if networks != ["file"] and (self.nodes is not None or self.strong_from is not None):
             raise make_value_error(
-                "nodes and strong_from need a file of ties", "for example file: data/ties.csv"
+                "nodes and strong_from require a file of ties", "for example file: data/ties.csv"
             )
         if not networks:
             raise make_value_error(
@@ -185,7 +194,9 @@ COLUMN_FIELDS = {"from": "from_", "to": "to", "strength": "strength"}
 NetworkChoice = Annotated[
     Annotated[Literal["none"], union_tag("text")] | Annotated[NetworkForm, union_tag("mapping")],
     discriminate_by_shape(
-        "none or a network is required", "{small_world: {ties: 16, rewire: 0.25}}", words=frozenset({"none"})
+        "a network or the word none is required",
+        "{small_world: {ties: 16, rewire: 0.25}}",
+        words=frozenset({"none"}),
     ),
 ]
 """The accepted forms of ``market.network``."""
@@ -229,7 +240,7 @@ def generate_network(
         return generate_block_network(
             segment, block_form.ties, block_form.within, streams, weak_share=block_form.weak_share
         )
-    raise ValueError("a network in a file is read, not made")
+    raise ValueError("a network from a file cannot be generated")
 
 
 def estimate_degree_statistics(choice: NetworkForm | Literal["none"], people: int) -> DegreeStatistics:
@@ -251,4 +262,4 @@ def estimate_degree_statistics(choice: NetworkForm | Literal["none"], people: in
         return DegreeStatistics(ties, ties - 1 + rewired * (2 - rewired) / 2)
     if choice.blocks is not None:
         return DegreeStatistics(choice.blocks.ties, choice.blocks.ties - 0.5)
-    raise ValueError("a network in a file is read, not made")
+    raise ValueError("a network from a file cannot be generated")

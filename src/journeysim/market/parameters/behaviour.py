@@ -45,7 +45,9 @@ Recovery = Literal["none", "unresolved", "slow", "fast"]
 UNKNOWN: Final = "unknown"
 ShareIfKnown = Annotated[
     Annotated[Share, union_tag("number")] | Annotated[Literal["unknown"], union_tag("text")],
-    discriminate_by_shape("a share or unknown is required", "for example 0.12", words=frozenset({UNKNOWN})),
+    discriminate_by_shape(
+        "a share or the word unknown is required", "for example 0.12", words=frozenset({UNKNOWN})
+    ),
 ]
 
 
@@ -53,7 +55,7 @@ def _refuse_nps_scale(value: object) -> object:
     """Reject an NPS given on the scale of -100 to 100, with a hint that shows the value to enter."""
     if isinstance(value, int | float) and 1 < abs(value) <= 100:
         hint = lazy_format("for an NPS of {:g}, write {:g}", value, value / 100)
-        raise make_value_error("a number from -1 to 1 or unknown is required", hint)
+        raise make_value_error("a number from -1 to 1 or the word unknown is required", hint)
     return value
 
 
@@ -62,7 +64,7 @@ SpreadIfKnown = Annotated[
     Annotated[NonNegative, Field(le=MAX_SPREAD), union_tag("number")]
     | Annotated[Literal["unknown"], union_tag("text")],
     discriminate_by_shape(
-        "a number from 0 to 3 or unknown is required", "for example 1", words=frozenset({UNKNOWN})
+        "a number from 0 to 3 or the word unknown is required", "for example 1", words=frozenset({UNKNOWN})
     ),
 ]
 
@@ -70,7 +72,9 @@ ScoreIfKnown = Annotated[
     Annotated[Score, BeforeValidator(_refuse_nps_scale), union_tag("number")]
     | Annotated[Literal["unknown"], union_tag("text")],
     discriminate_by_shape(
-        "a number from -1 to 1 or unknown is required", "for example 0.33", words=frozenset({UNKNOWN})
+        "a number from -1 to 1 or the word unknown is required",
+        "for example 0.33",
+        words=frozenset({UNKNOWN}),
     ),
 ]
 
@@ -111,169 +115,208 @@ class SatisfactionRules(StrictModel):
     """Parameters for how the score of a visit changes the customer's satisfaction."""
 
     first_visit: Share = Field(
-        description="Part of the way that satisfaction moves to the score of the first visit to a bank."
+        description="Share of the gap between satisfaction and the visit's score that is closed by the "
+        "first visit to a bank."
     )
     later_visit: Share = Field(
-        description="Part of the way that satisfaction moves to the score of any later visit."
+        description="Share of the gap between satisfaction and the visit's score that is closed by each "
+        "later visit."
     )
     downwards: Positive = Field(
-        description="A step down is this many times a step up; at most the whole way."
+        description="How many times larger a fall in satisfaction is than a rise. A step never exceeds the "
+        "whole gap."
     )
 
 
 class LoyaltyTierRules(StrictModel):
     """The satisfaction thresholds of the loyalty tiers, and the time until a customer is dormant."""
 
-    enthusiast: Score = Field(description="Lowest satisfaction of enthusiasts.")
-    active: Score = Field(description="Lowest satisfaction of active customers.")
-    stable: Score = Field(description="Lowest satisfaction of stable customers.")
+    enthusiast: Score = Field(description="Minimum satisfaction for the enthusiast tier.")
+    active: Score = Field(description="Minimum satisfaction for the active tier.")
+    stable: Score = Field(description="Minimum satisfaction for the stable tier.")
     indifferent: Score = Field(
-        description="Lowest satisfaction of indifferent customers; below it they are at risk."
+        description="Minimum satisfaction for the indifferent tier. Customers below it are at risk."
     )
     freezing_gaps: Positive = Field(
-        description="After this many usual gaps without a visit, a customer is freezing."
+        description="Time without a visit after which a customer is dormant, as a multiple of the usual time "
+        "between visits."
     )
 
 
 class StoryRules(StrictModel):
     """Parameters for which visits customers talk about, and how many people they tell."""
 
-    good_above: Score = Field(description="A visit that scores more than this is good.")
-    bad_below: Score = Field(description="A visit that scores less than this is bad.")
-    probability: Share = Field(description="Chance that a customer tells anybody of a good or a bad visit.")
+    good_above: Score = Field(description="Score above which a visit counts as good.")
+    bad_below: Score = Field(description="Score below which a visit counts as bad.")
+    probability: Share = Field(
+        description="Probability that a customer tells other people about a good or bad visit."
+    )
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
-        description="How much more often stronger experiences are told: `probability` is multiplied by "
-        "(size of the score ÷ 0.5) to this power. 0 switches it off.",
+        description="How much more often customers talk about stronger experiences: `probability` is "
+        "multiplied by (absolute score ÷ 0.5) to this power. 0 switches the effect off.",
     )
     told_bad: NonNegative = Field(
-        description="Number of people whom a customer tells of a bad visit, on average over those who tell."
+        description="Mean number of people told by a customer who talks about a bad visit."
     )
-    told_good: NonNegative = Field(description="Number of people whom a customer tells of a good visit.")
+    told_good: NonNegative = Field(
+        description="Mean number of people told by a customer who talks about a good visit."
+    )
     dispersion: Positive = Field(
-        description="k of the negative binomial distribution; the smaller it is, the more is told by a few."
+        description="Dispersion k of the negative binomial number of people told. With a smaller k, a few "
+        "customers account for more of the word of mouth."
     )
     relay: NonNegative = Field(
-        description="Number of people to whom a listener passes a story on, on average."
+        description="Mean number of people to whom the recipient of a story passes it on."
     )
 
 
 class ReputationRules(StrictModel):
     """Parameters for how a story changes a bank's reputation with the people who hear it."""
 
-    strong: Share = Field(description="Weight of one story from a strong tie.")
-    weak: Share = Field(description="Weight of one story from an acquaintance or the media.")
-    fading: Share = Field(description="Share of what was heard that is forgotten each month.")
+    strong: Share = Field(description="Weight on the bank's reputation of one story from a strong tie.")
+    weak: Share = Field(
+        description="Weight on the bank's reputation of one story from an acquaintance or the media."
+    )
+    fading: Share = Field(description="Share of a bank's word-of-mouth reputation that fades each month.")
 
 
 class ResidualHarm(StrictModel):
     """The share of a bad visit's harm (dissatisfaction) that remains after each kind of recovery."""
 
-    none: Share = Field(description="No answer.")
-    unresolved: Share = Field(description="An answer that resolves nothing.")
-    slow: Share = Field(description="Resolved, slowly.")
-    fast: Share = Field(description="Resolved at once.")
+    none: Share = Field(description="Share of the harm that remains if the complaint gets no response.")
+    unresolved: Share = Field(
+        description="Share of the harm that remains if the response does not resolve the complaint."
+    )
+    slow: Share = Field(description="Share of the harm that remains if the complaint is resolved slowly.")
+    fast: Share = Field(
+        description="Share of the harm that remains if the complaint is resolved immediately."
+    )
 
 
 class ComplaintRules(StrictModel):
     """Parameters for complaints after a bad visit, and for the bank's service recovery."""
 
-    grumble: Share = Field(description="Share who only grumble to friends and family.")
-    complain: Share = Field(description="Share who complain to the bank.")
-    media: Share = Field(description="Share who go to the media or the regulator.")
+    grumble: Share = Field(
+        description="Share of dissatisfied visitors who only grumble to friends and family."
+    )
+    complain: Share = Field(description="Share of dissatisfied visitors who complain to the bank.")
+    media: Share = Field(description="Share of dissatisfied visitors who go to the media or the regulator.")
     media_reach: Count = Field(
-        description="Number of people whom one public complaint reaches, however large the market."
+        description="Number of people that one public complaint reaches, regardless of the market's size."
     )
-    recovery: Recovery = Field(description="What a complaint leads to: none, unresolved, slow or fast.")
-    harm_left: ResidualHarm = Field(description="Share of the visit's harm that is left, by recovery.")
+    recovery: Recovery = Field(
+        description="How the bank responds to complaints: none, unresolved, slow or fast."
+    )
+    harm_left: ResidualHarm = Field(
+        description="Share of a visit's harm that remains after each kind of recovery."
+    )
     lessons: Share = Field(
-        description="What the bank learns from complaints: added to every later score for each one "
-        "resolved per 100 customers."
+        description="Service improvement from complaints: the amount added to all later scores for each "
+        "resolved complaint per 100 customers."
     )
-    lessons_most: Share = Field(description="Most that the bank learns from complaints in all.")
+    lessons_most: Share = Field(
+        description="Maximum total improvement in scores from learning from complaints."
+    )
 
 
 class ChurnRules(StrictModel):
     """Churn parameters: the annual hazard of each reason for leaving, and the effects that modify it."""
 
     per_year: ShareIfKnown = Field(
-        description="Share of the customers who leave in a year on the baseline. If given, all hazards "
-        "but death and moving are scaled to it."
+        description="Annual churn rate in the baseline. If given, all hazards except death and moving away "
+        "are scaled to match it."
     )
     for_service: ShareIfKnown = Field(
         UNKNOWN,
-        description="Share of those who leave because of the service: waiting or indifferent staff. If "
-        "given, the reasons are scaled to it, and just as many leave.",
+        description="Share of churn that is due to service (waiting or indifferent staff). If given, the "
+        "reasons are rescaled to match it, and total churn is unchanged.",
     )
-    died: NonNegative = Field(description="Yearly hazard of death.")
-    moved: NonNegative = Field(description="Yearly hazard of moving away.")
+    died: NonNegative = Field(description="Annual hazard of death.")
+    moved: NonNegative = Field(description="Annual hazard of moving away.")
     other_relationships: NonNegative = Field(
-        description="Yearly hazard of leaving because of family, an employer or another contract."
+        description="Annual hazard of leaving because of family, an employer or another contract."
     )
     rival: NonNegative = Field(
-        description="Yearly hazard of being won over by a rival, while other banks are as attractive as "
-        "usual."
+        description="Annual hazard of being won over by a rival, when rivals are as attractive as usual."
     )
-    product: NonNegative = Field(description="Yearly hazard for each unit of remembered harm by the product.")
+    product: NonNegative = Field(
+        description="Annual churn hazard per unit of remembered harm caused by the product."
+    )
     indifferent_staff: NonNegative = Field(
-        description="Yearly hazard for each unit of remembered harm by indifferent staff."
+        description="Annual churn hazard per unit of remembered harm caused by indifferent staff."
     )
-    waiting: NonNegative = Field(description="Yearly hazard for each unit of remembered harm by waiting.")
-    heard: NonNegative = Field(description="Fall of the log hazard per unit of what was heard of the bank.")
+    waiting: NonNegative = Field(
+        description="Annual churn hazard per unit of remembered harm caused by waiting."
+    )
+    heard: NonNegative = Field(
+        description="Decrease in the log churn hazard per unit of the bank's reputation."
+    )
     usual_heard: Score = Field(
-        description="What people usually hear of the bank; it leaves the hazards as they are."
+        description="The bank's typical reputation, at which reputation has no effect on the hazards."
     )
-    satisfied: NonNegative = Field(0.0, description="Fall of the log hazard per unit of satisfaction.")
-    usual_satisfied: Score = Field(0.0, description="Usual satisfaction; it leaves the hazards as they are.")
+    satisfied: NonNegative = Field(
+        0.0, description="Decrease in the log churn hazard per unit of satisfaction."
+    )
+    usual_satisfied: Score = Field(
+        0.0, description="Typical satisfaction, at which satisfaction has no effect on the hazards."
+    )
     price: NonNegative = Field(
-        0.0, description="Rise of the log hazard per unit by which the logarithm of the price rises."
+        0.0, description="Increase in the log churn hazard per unit increase in the log price."
     )
     branch: NonNegative = Field(
-        0.0, description="Rise of the log hazard for customers whom the branch or its hours no longer suit."
+        0.0,
+        description="Increase in the log churn hazard for customers whose branch or opening hours are no "
+        "longer convenient.",
     )
     contagion: NonNegative = Field(
-        description="Rise of the hazard for each friend or relative who left the bank lately."
+        description="Relative increase in the churn hazard for each friend or relative who recently left "
+        "the bank."
     )
     contagion_strong: Positive = Field(
         1.0,
-        description="How many times as much a strong tie who left counts as a weak one; `contagion` is that "
-        "of the average tie. 1 switches it off.",
+        description="Weight of a strong tie relative to a weak one in churn contagion; `contagion` applies "
+        "to the average tie. 1 switches the effect off.",
     )
-    contagion_months: Positive = Field(description="Time constant with which that rise wears off, in months.")
+    contagion_months: Positive = Field(
+        description="Time constant with which churn contagion decays, in months."
+    )
     newcomer_months: Count = Field(
-        description="Months for which a customer is a newcomer, who stands no higher than stable."
+        description="Number of months for which a customer is a newcomer, whose loyalty tier is at most "
+        "stable."
     )
-    newcomer: Positive = Field(description="Factor on a newcomer's hazard.")
+    newcomer: Positive = Field(description="Factor on a newcomer's churn hazard.")
     spread: SpreadIfKnown = Field(
         UNKNOWN,
-        description="How much customers differ in their lasting propensity to leave: its standard deviation "
-        "among new customers, divided by its mean. If given, the baseline's churn by tenure follows "
-        "`per_year`, `newcomer` and this spread. `fit --customers` estimates all three.",
+        description="Variation in customers' long-term propensity to churn, as the coefficient of variation "
+        "among new customers. If given, the baseline's churn by tenure follows `per_year`, `newcomer` and "
+        "this spread. `fit --customers` estimates all three.",
     )
     pull: NonNegative = Field(
         description=(
-            "Rise of the log hazard of being won over per unit by which other banks become more attractive."
+            "Increase in the log hazard of being won over by a rival, per unit increase in the rivals' "
+            "attractiveness."
         )
     )
     pull_if_satisfied: NonNegative = Field(
-        description="How much more that is for each unit of satisfaction, as a share."
+        description="Relative increase in `pull` per unit of satisfaction."
     )
 
 
 class BankChoiceRules(StrictModel):
     """Parameters for how people choose a new bank."""
 
-    by_reputation: Share = Field(description="Share who choose the bank of which they have heard the best.")
-    by_strength: Share = Field(description="Share who choose a bank for its size.")
-    by_convenience: Share = Field(description="Share who choose the nearest bank.")
-    reputation: NonNegative = Field(description="Rise of utility per unit of what was heard of the bank.")
+    by_reputation: Share = Field(description="Share of people who choose the bank with the best reputation.")
+    by_strength: Share = Field(description="Share of people who choose a bank for its size.")
+    by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
+    reputation: NonNegative = Field(description="Increase in a bank's utility per unit of reputation.")
     price: NonNegative = Field(
-        0.0, description="Fall of utility per unit by which the logarithm of the price rises."
+        0.0, description="Decrease in a bank's utility per unit increase in the log price."
     )
     another_time: Share = Field(
         0.8,
-        description="Share who come at another time if an option closes the branch or a counter at their "
-        "usual time; the others stay away. It also counts without a market.",
+        description="Share of customers who come at another time if an option closes the branch or a "
+        "counter at their usual time. The rest stay away. This also applies without a market.",
     )
 
 
@@ -281,50 +324,63 @@ class SurveyRules(StrictModel):
     """The results of the bank's own customer survey, to which the baseline's satisfaction is scaled."""
 
     satisfied: ShareIfKnown = Field(
-        UNKNOWN, description="Share of the customers who are satisfied, on the baseline."
+        UNKNOWN, description="Share of customers who are satisfied in the baseline."
     )
     promoter_score: ScoreIfKnown = Field(
-        UNKNOWN, description="Share who would recommend the bank minus the share who would not, -1 to 1."
+        UNKNOWN,
+        description="Net Promoter Score (NPS) on a scale of -1 to 1: the share of promoters minus the share "
+        "of detractors.",
     )
 
 
 class MoneyRules(StrictModel):
     """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
-    acquisition: NonNegative = Field(description="Cost of winning a customer ÷ yearly cost of keeping one.")
-    retention_share: Share = Field(description="Yearly cost of keeping a customer ÷ their margin.")
-    served_share: Share = Field(
-        description="Share of the margin that served cases earn; being a customer earns the rest."
+    acquisition: NonNegative = Field(
+        description="Cost of acquiring a customer ÷ annual cost of retaining one."
     )
-    discount: NonNegative = Field(description="Yearly interest on money to come.")
+    retention_share: Share = Field(
+        description="Annual cost of retaining a customer ÷ the customer's annual margin."
+    )
+    served_share: Share = Field(
+        description="Share of the margin that depends on cases being served. The rest is earned from every "
+        "customer."
+    )
+    discount: NonNegative = Field(description="Annual discount rate.")
 
 
 class Behaviour(ExperienceRules):
     """The parameters of customer behaviour, from scoring visits to churn and choice of bank."""
 
-    behaviour: Text = Field(description="Name of the set of constants.")
-    description: Text = Field("", description="What it rests on.")
-    preset: Text = Field("", description="The preset that has whatever is not written here.")
-    satisfaction: SatisfactionRules = Field(description="How scores move satisfaction.")
-    ladder: LoyaltyTierRules = Field(description="The rungs of loyalty.")
-    telling: StoryRules = Field(description="Who tells how many.")
-    hearing: ReputationRules = Field(description="What a story does.")
-    complaints: ComplaintRules = Field(description="Consequences of a bad visit.")
-    leaving: ChurnRules = Field(description="Who leaves when.")
-    choosing: BankChoiceRules = Field(description="Who chooses which bank.")
-    money: MoneyRules = Field(description="Cost and worth of customers.")
-    survey: SurveyRules = Field(SurveyRules.model_construct(), description="What the bank's own survey says.")
+    behaviour: Text = Field(description="Name of this set of behaviour parameters.")
+    description: Text = Field("", description="Description of the evidence that the parameters are based on.")
+    preset: Text = Field("", description="The preset that supplies any parameters not given here.")
+    satisfaction: SatisfactionRules = Field(description="How visit scores change satisfaction.")
+    ladder: LoyaltyTierRules = Field(description="The loyalty tiers.")
+    telling: StoryRules = Field(
+        description="Which visits customers talk about, and how many people they tell."
+    )
+    hearing: ReputationRules = Field(description="How stories change a bank's reputation.")
+    complaints: ComplaintRules = Field(description="Complaints after a bad visit, and service recovery.")
+    leaving: ChurnRules = Field(description="Churn hazards by reason, and the effects that modify them.")
+    choosing: BankChoiceRules = Field(description="How people choose a new bank.")
+    money: MoneyRules = Field(
+        description="Customer acquisition and retention costs, margins and the discount rate."
+    )
+    survey: SurveyRules = Field(
+        SurveyRules.model_construct(), description="The results of the bank's own customer survey."
+    )
     worlds: dict[Id, Annotated[dict[Text, Range], Field(min_length=1)]] = Field(
         {},
         max_length=MAX_UNCERTAIN_PARAMETERS,
-        description="What nobody knows, and its plausible range: each replication of a market draws its "
-        "own values. Constants under one name go together.",
+        description="The uncertain parameters and their plausible ranges. Each replication of a market "
+        "samples its own values. Parameters under the same name are sampled together.",
         examples=[{"leaving": {"leaving.per_year": "0.03 to 0.2"}}],
     )
     known: tuple[Text, ...] = Field(
         (),
-        description="Constants that the bank has entered or measured and that are not drawn; by default "
-        "those that differ from every preset's.",
+        description="Parameters that the bank has entered or measured, which are not sampled. By default, "
+        "these are the parameters that differ from every preset.",
         examples=[["leaving.per_year"]],
     )
 
@@ -388,11 +444,11 @@ def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Proble
                 limit = upper if culprit == lower else lower
                 bound = get_nested(document.data, (*loc, limit))
                 problem = lazy_format(
-                    "at least {} ({}) is required", format_loc((*loc, limit)), preview_value(bound)
+                    "the value must be at least {} ({})", format_loc((*loc, limit)), preview_value(bound)
                 )
                 if limit == upper:
                     problem = lazy_format(
-                        "at most {} ({}) is required", format_loc((*loc, limit)), preview_value(bound)
+                        "the value must be at most {} ({})", format_loc((*loc, limit)), preview_value(bound)
                     )
                 yield make_problem(document, place, problem, preview_value(get_nested(document.data, place)))
 
@@ -415,9 +471,9 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
             validator = _find_validator(path)
             if validator is None:
                 hint = lazy_format(
-                    "for example leaving.per_year, or of the map {}", ", ".join(MAP_FACTOR_PATHS)
+                    "for example leaving.per_year, or for the map {}", ", ".join(MAP_FACTOR_PATHS)
                 )
-                yield make_problem(document, loc, "the path of a constant is required", path, hint, key=True)
+                yield make_problem(document, loc, "the path of a parameter is required", path, hint, key=True)
                 continue
             for end in _parse_range(text):
                 try:

@@ -57,20 +57,20 @@ FORMER_PARAMETERS: Mapping[str, FormerParameter] = {
     "satisfaction.downwards": FormerParameter({3: (2.0,)}),
     "ladder.promotion_months": FormerParameter({3: (12,)}, "leaving.newcomer_months"),
     "ladder.promotion_visits": FormerParameter(
-        {3: (3,)}, "satisfaction.later_visit: the rung follows satisfaction alone"
+        {3: (3,)}, "satisfaction.later_visit (the loyalty tier now depends only on satisfaction)"
     ),
     "leaving.per_year": FormerParameter({3: (0.15,)}),
-    "leaving.reasons.died": FormerParameter({3: (0.01, 0.07)}, "leaving.died, a hazard a year"),
-    "leaving.reasons.moved": FormerParameter({3: (0.03,)}, "leaving.moved, a hazard a year"),
+    "leaving.reasons.died": FormerParameter({3: (0.01, 0.07)}, "leaving.died, an annual hazard"),
+    "leaving.reasons.moved": FormerParameter({3: (0.03,)}, "leaving.moved, an annual hazard"),
     "leaving.reasons.other_relationships": FormerParameter(
-        {3: (0.05, 0.29)}, "leaving.other_relationships, a hazard a year"
+        {3: (0.05, 0.29)}, "leaving.other_relationships, an annual hazard"
     ),
-    "leaving.reasons.rival": FormerParameter({3: (0.09, 0.25)}, "leaving.rival, a hazard a year"),
+    "leaving.reasons.rival": FormerParameter({3: (0.09, 0.25)}, "leaving.rival, an annual hazard"),
     "leaving.reasons.product": FormerParameter(
-        {3: (0.14, 0.2)}, "leaving.product, a hazard a year for each unit of harm"
+        {3: (0.14, 0.2)}, "leaving.product, an annual hazard per unit of harm"
     ),
     "leaving.reasons.indifferent_staff": FormerParameter(
-        {3: (0.68, 0.16)}, "leaving.indifferent_staff, a hazard a year for each unit of harm"
+        {3: (0.68, 0.16)}, "leaving.indifferent_staff, an annual hazard per unit of harm"
     ),
     "leaving.satisfaction": FormerParameter(
         {3: (2.1,)}, "leaving.indifferent_staff, leaving.waiting and leaving.product"

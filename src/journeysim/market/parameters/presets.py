@@ -62,7 +62,7 @@ CALIBRATED_PRESET_LABEL = gettext_noop("Rules of thumb, with the bank's own coun
 BEHAVIOUR_KEY = "behaviour"
 """The scenario key that holds the behaviour, which also begins the path of every patch to it."""
 
-_REMOVED_MESSAGE = gettext_noop("this constant no longer exists")
+_REMOVED_MESSAGE = gettext_noop("this parameter no longer exists")
 _MAX_LISTED_PATHS = 3
 """Number of parameters that a warning lists by name before it gives a count of the rest."""
 _CHOICE_KEYS = ("preset", "file", "set")
@@ -287,7 +287,12 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
     """Reword the error for a patch to a removed parameter so that it names the replacement."""
     replacement = find_replacement(path)
     return (
-        replace(problem, problem=_REMOVED_MESSAGE, found="", hint=lazy_format("now {}", replacement))
+        replace(
+            problem,
+            problem=_REMOVED_MESSAGE,
+            found="",
+            hint=lazy_format("it was replaced by {}", replacement),
+        )
         if replacement
         else problem
     )
@@ -297,8 +302,8 @@ def _describe_preset_value(loc: Loc) -> str:
     """Return a hint for a missing key that gives its value in the default preset."""
     value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
-        return lazy_format("a preset with `set` beside it needs only what differs")
-    return lazy_format("{} has {}: {}", DEFAULT_PRESET, loc[-1], preview_value(value))
+        return lazy_format("to give only the values that differ, use `preset` with `set`")
+    return lazy_format("the preset {} has {}: {}", DEFAULT_PRESET, loc[-1], preview_value(value))
 
 
 @functools.cache
@@ -330,14 +335,14 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
             loc,
             _REMOVED_MESSAGE,
             preview_value(get_nested(data, loc)),
-            lazy_format("now {}", find_replacement(format_loc(loc))),
+            lazy_format("it was replaced by {}", find_replacement(format_loc(loc))),
         )
         for loc in chosen
     ]
     left_out = [format_loc(loc) for loc in removed if loc not in chosen]
     if left_out:
         problem = lazy_format(
-            "constants that no longer exist are left out, because they had the preset's values: {}",
+            "these parameters no longer exist and were ignored, because they had the preset's values: {}",
             _format_paths(left_out),
         )
         warnings.append(make_problem(document, (), problem))
@@ -354,7 +359,9 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
     # Older behaviours predate the models that these ranges belong to, so no warning is needed.
     missing = tuple(path for path in missing if MODEL_PATH_PREFIX not in path)
     if missing and "preset" not in data:
-        problem = lazy_format("taken from today's preset {}: {}", preset, _format_paths(missing))
+        problem = lazy_format(
+            "missing parameters were taken from the current preset {}: {}", preset, _format_paths(missing)
+        )
         warnings.append(make_problem(document, (), problem))
     return BehaviourSource(complete, (), text, is_inline, preset, entered, tuple(warnings), tuple(problems))
 
@@ -419,11 +426,13 @@ def _read_behaviour_choice(
         hint = "for example {telling.told_bad: 12}"
         problems.append(make_problem(scenario, (*loc, "set"), problem, preview_value(changes), hint))
     if "preset" in value and "file" in value:
-        problems.append(make_problem(scenario, (*loc, "file"), "a preset or a file, not both", key=True))
+        problems.append(
+            make_problem(scenario, (*loc, "file"), "give either a preset or a file, not both", key=True)
+        )
     key = "file" if "file" in value else "preset"
     name = value.get(key, DEFAULT_PRESET)
     if not isinstance(name, str):
-        problem = "a file is required" if key == "file" else "a preset's name is required"
+        problem = "a file name is required" if key == "file" else "a preset name is required"
         problems.append(make_problem(scenario, (*loc, key), problem, preview_value(name)))
         return None, problems
     source, more = _read_preset_or_file(
@@ -448,7 +457,7 @@ def _read_preset_or_file(
                 loc,
                 "unknown preset",
                 preview_value(name),
-                lazy_format("{} A file ends in .yaml", hint),
+                lazy_format("{} A file name must end in .yaml", hint),
             )
         ]
     document, problems = read_referenced_file(scenario, loc, name)
@@ -456,7 +465,7 @@ def _read_preset_or_file(
         return None, problems
     for kind in ("scenario", "journey"):
         if isinstance(document.data, dict) and kind in document.data:
-            return None, [make_problem(scenario, loc, "a behaviour is required", f"a {kind}: {name}")]
+            return None, [make_problem(scenario, loc, "a behaviour file is required", f"a {kind}: {name}")]
     return _build_source(document, text=_read_text((scenario.folder or Path()) / name)), problems
 
 
@@ -479,7 +488,7 @@ def _prefix_paths(problems: Iterable[Problem], source: BehaviourSource) -> list[
 
 
 NO_SOURCE = "no source given"
-OVERRIDE_SOURCE = gettext_noop("set here; {} in the preset {}")
+OVERRIDE_SOURCE = gettext_noop("set in this scenario; {} in the preset {}")
 """Source text for an inline value that differs from the preset's."""
 
 _QUOTED_PATTERN = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')""")
@@ -569,7 +578,7 @@ def _describe_source(parameter: BehaviourParameter, value: float | str, preset: 
         return parameter.source
     former = FORMER_PARAMETERS.get(parameter.path)
     if former is not None and value in former.values:
-        return f"{parameter.source}; {parameter.text} in the preset today"
+        return f"{parameter.source}; {parameter.text} in the current preset"
     return lazy_format(OVERRIDE_SOURCE, parameter.text, preset)
 
 

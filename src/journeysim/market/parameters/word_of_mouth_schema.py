@@ -27,18 +27,21 @@ class ThresholdForm(StrictModel):
 
     contacts: PositiveCount = Field(
         2,
-        description="Number of different people who must say the same about a bank. The default is the "
-        "smallest complex contagion (Centola & Macy 2007).",
+        description="Number of different people who must say the same thing about a bank. The default is the "
+        "minimum for complex contagion (Centola & Macy 2007).",
         examples=[2],
     )
     share: Share = Field(
         0.0,
-        description="Share of the listener's ties who must say it, if that is more than `contacts`. The "
-        "default is an assumption.",
+        description="Share of the recipient's ties who must say the same thing, if that is more than "
+        "`contacts`. The default is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
-        3, description="Months for which a sender counts. The default is an assumption.", examples=[3]
+        3,
+        description="Number of months for which a sender counts towards the threshold. The default is an "
+        "assumption.",
+        examples=[3],
     )
     retold: Share = Field(
         0.05,
@@ -53,13 +56,14 @@ class ReviewsForm(StrictModel):
 
     rating: Annotated[Number, Field(ge=1, le=5)] | None = Field(
         None,
-        description="Our real rating today, from 1 to 5 stars; by default it follows from our visits.",
+        description="Our actual rating today, from 1 to 5 stars. By default it is derived from our visit "
+        "scores.",
         examples=[4.2],
     )
     count: PositiveCount | None = Field(
         None,
-        description="Number of reviews behind our rating today; the more there are, the more slowly it "
-        "moves. By default it follows from `posted`.",
+        description="Number of reviews behind our rating today. The more there are, the more slowly the "
+        "rating changes. By default it is derived from `posted`.",
         examples=[150],
     )
     posted: Share = Field(
@@ -70,13 +74,13 @@ class ReviewsForm(StrictModel):
     )
     half_life_months: Annotated[Positive, Field(le=_MAX_MONTHS)] = Field(
         12.0,
-        description="Months after which a review counts half. The default is an assumption, and is sampled "
-        "unless you enter a value.",
+        description="Months after which a review's weight is halved. The default is an assumption, and is "
+        "sampled unless you enter a value.",
         examples=[12],
     )
     per_star: NonNegative = Field(
         0.25,
-        description="Rise in the log odds of being chosen for each star, among people who choose by "
+        description="Increase in the log odds of being chosen per star, among people who choose by "
         "reputation. The default is an assumption, and is sampled unless you enter a value.",
         examples=[0.25],
     )
@@ -87,8 +91,9 @@ class WordOfMouthForm(StrictModel):
 
     model: Literal["cascade", "threshold", "well_mixed", "none"] = Field(
         "cascade",
-        description="`cascade`: stories pass along ties. `threshold`: a story counts only after several "
-        "people have said the same. `well_mixed`: anybody may hear anybody. `none`: no word of mouth.",
+        description="The word-of-mouth model. `cascade`: stories pass along ties. `threshold`: a story "
+        "counts only after several people have said the same thing. `well_mixed`: anybody can hear from "
+        "anybody. `none`: no word of mouth.",
         examples=["threshold"],
     )
     threshold: ThresholdForm | None = Field(
@@ -103,7 +108,8 @@ class WordOfMouthForm(StrictModel):
     def _check_model(cls, model: object) -> object:
         if model == "reviews":
             raise make_value_error(
-                "reviews are added to a model", "write reviews: {} in place of model: reviews"
+                "reviews is not a model, but an addition to one",
+                "write reviews: {} instead of model: reviews",
             )
         return model
 
@@ -124,21 +130,23 @@ class WordOfMouthForm(StrictModel):
 class EventForm(StrictModel):
     """A story that becomes public on a date, such as a viral video, and is retold from month to month."""
 
-    date: DateText = Field(description="The day on which it appears.", examples=["2027-03-10"])
+    date: DateText = Field(description="The date on which the story becomes public.", examples=["2027-03-10"])
     story: Literal["good", "bad"] = Field(
-        description="Whether it is good or bad for the bank.", examples=["bad"]
+        description="Whether the story is good or bad for the bank.", examples=["bad"]
     )
     reach: PositiveCount = Field(
-        description="Number of people in this market, customers of any bank, who see it at once.",
+        description="Number of people in this market, customers of any bank, who see the story immediately.",
         examples=[300],
     )
     retold: Share = Field(
         0.0,
-        description="Probability that a person who hears it for the first time retells it next month.",
+        description="Probability that a person who hears the story for the first time retells it next month.",
         examples=[0.2],
     )
     bank: Id | None = Field(
-        None, description="The rival that it is about; by default it is about us.", examples=["Rival A"]
+        None,
+        description="The rival that the story is about. By default it is about our bank.",
+        examples=["Rival A"],
     )
 
 
@@ -154,11 +162,11 @@ class Programme(StrictModel):
 
     churn: NonNegative | None = Field(
         None,
-        description="Factor on the hazard of leaving for another bank, for example through onboarding.",
+        description="Factor on the hazard of switching to another bank, for example because of onboarding.",
         examples=[0.6],
     )
     win_back: Share | None = Field(
-        None, description="Share of the customers leaving for another bank who are won back.", examples=[0.2]
+        None, description="Share of the customers switching to another bank who are won back.", examples=[0.2]
     )
     referral: Share | None = Field(
         None,
@@ -170,12 +178,13 @@ class Programme(StrictModel):
     )
     after_months: Count = Field(
         0,
-        description="Months after leaving at which `win_back` contacts a customer; 0 is before they leave.",
+        description="Months after a customer leaves at which `win_back` contacts them. 0 means just before "
+        "they leave.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
         _DEFAULT_REFERRED_CHURN,
-        description="Factor on the hazard of leaving for another bank of the customers whom `referral` wins. "
+        description="Factor on the hazard of switching banks for the customers acquired through `referral`. "
         "The default is 18% less churn (Schmitt, Skiera & Van den Bulte 2011).",
         examples=[1],
     )
@@ -183,24 +192,26 @@ class Programme(StrictModel):
         5, description="`stars` applies only to reviews with at most this many stars.", examples=[2]
     )
     segments: tuple[Id, ...] = Field(
-        (), description="Segments that the programme covers; by default all.", examples=[["young"]]
+        (),
+        description="Segments that the programme covers. By default it covers all segments.",
+        examples=[["young"]],
     )
     first_months: PositiveCount | None = Field(
         None,
-        description="The programme covers customers only for this many months after joining; with "
-        "`after_months`, those who left within that time.",
+        description="The programme covers customers only for this many months after they join. With "
+        "`after_months`, it covers those who left within that time.",
         examples=[6],
     )
     from_: DateText | None = Field(
-        None, alias="from", description="A day in the programme's first month.", examples=["2027-03-01"]
+        None, alias="from", description="Any date in the programme's first month.", examples=["2027-03-01"]
     )
     until: DateText | None = Field(
-        None, description="A day in the programme's last month.", examples=["2027-05-31"]
+        None, description="Any date in the programme's last month.", examples=["2027-05-31"]
     )
     cost_each: NonNegative = Field(
         0.0,
-        description="Cost for each customer and month (`churn`), customer contacted (`win_back`), referred "
-        "customer (`referral`) or review (`stars`).",
+        description="Cost per customer per month (`churn`), per customer contacted (`win_back`), per "
+        "referred customer (`referral`) or per review (`stars`).",
         examples=[50],
     )
 

@@ -1,8 +1,9 @@
 """Calibration of the baseline to `market.churn_per_year`, by pilot runs of its first year.
 
-The key is the share of today's customers who are gone after 12 months. The warm-up can only match a monthly
-rate, and the two differ: newcomers settle in, and the customers who are most likely to leave go first. So the
-baseline's first year is simulated in advance, and each segment's voluntary hazards are scaled by the result.
+That key gives the share of today's customers who have left after 12 months, whereas the warm-up can only
+match a monthly rate. The two differ because newcomers settle in and the customers who are most likely to
+leave go first. The baseline's first year is therefore simulated in advance, and each segment's voluntary
+hazards are scaled by the result.
 """
 
 from __future__ import annotations

@@ -375,18 +375,20 @@ class ReproductionNumbers:
         """Return a warning for each reproduction number that is close to or above 1."""
         warnings = []
         for event, number in (
-            (lazy_format("customers who leave because friends left"), self.contagion),
-            (lazy_format("stories passed on"), self.relay),
+            (lazy_format("churn contagion between friends"), self.contagion),
+            (lazy_format("passing on of stories"), self.relay),
         ):
             if number >= 1:
                 warnings.append(
-                    lazy_format("{}: each brings about {:.2f} more, which never ends", event, number)
+                    lazy_format(
+                        "{}: each case causes about {:.2f} more, so the spread never dies out", event, number
+                    )
                 )
             elif number >= NEAR_CRITICAL_THRESHOLD:
                 warnings.append(
                     lazy_format(
-                        "{}: each brings about {:.2f} more, which is near-critical: "
-                        "the whole effect is {:.1f} times the first",
+                        "{}: each case causes about {:.2f} more, which is close to self-sustaining: the "
+                        "total effect is {:.1f} times the initial one",
                         event,
                         number,
                         1 / (1 - number),

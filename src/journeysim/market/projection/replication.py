@@ -3,8 +3,8 @@
 A replication has three phases:
 
 1. History. Opinions change only with visits, so infrequent visitors would take decades to reach a steady
-state. Instead, a pilot month of the baseline, with separate random streams, provides visit scores and visit
-rates, from which each person's past visits are sampled. Assumption: the past was like that month.
+   state. Instead, a pilot month of the baseline, with separate random streams, provides visit scores and
+   visit rates, from which each person's past visits are sampled. Assumption: the past was like that month.
 2. Warm-up. The baseline is simulated and calibrated to a steady state.
 3. Horizon. Each option continues from its own copy of the warmed-up state.
 """

@@ -143,16 +143,16 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
             low, high = limits[name]
             if column.dtype.kind not in "iu" or column.min() < low or column.max() > high:
                 raise RuleError(
-                    lazy_format("spread: {} must hold whole numbers from {} to {}", name, low, high)
+                    lazy_format("spread: {} must contain integers from {} to {}", name, low, high)
                 )
         elif size and not np.isin(column, (0, 1)).all():
-            raise RuleError(lazy_format("spread: {} must hold True or False", name))
+            raise RuleError(lazy_format("spread: {} must contain only True or False", name))
         columns[name] = column.astype(np.int64 if name in limits else np.bool_)
     if result.public is not None:
         columns["public"] = _to_finite_floats(result.public)
         if np.shape(columns["public"]) != (month.people.banks,):
             raise RuleError(
-                lazy_format("spread: public must hold {} numbers, one for each bank", month.people.banks)
+                lazy_format("spread: public must contain {} numbers, one for each bank", month.people.banks)
             )
     return Exposures(**columns)
 

@@ -105,7 +105,7 @@ def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tu
 
 
 def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposures, tag: int) -> StoryBatch:
-    """Turn exposures into next month's stories, at most one for each recipient, bank and sign."""
+    """Build next month's retold stories from exposures, at most one per recipient, bank and sign."""
     streams, telling = month.luck, month.behaviour.telling
     kind = 2 * stories.bank[exposures.story] + (stories.sign[exposures.story] > 0)
     _, first = np.unique(kind * month.network.people + exposures.recipient, return_index=True)

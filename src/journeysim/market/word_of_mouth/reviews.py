@@ -35,12 +35,12 @@ ReviewEditor = Callable[[IntArray, IntArray, FloatArray], FloatArray]
 """A function that takes (person, bank, stars) of new reviews and returns their adjusted stars."""
 
 _SCORE_BINS = np.linspace(-1, 1, 201)
-"""Bins of the warm-up's histogram of scores."""
+"""Bin centres of the histogram of visit scores that is collected during the warm-up."""
 _WHOLE_STARS = np.arange(1.0, 6.0)
 _OFFSET_GRID = np.linspace(-5, 5, 201)
 """Candidate offsets, from one that gives every review 1 star to one that gives every review 5 stars."""
 _PRIOR_REVIEWS = 3.0
-"""Weight of the starting rating that never fades, so that a bank without reviews has a rating."""
+"""Weight of the initial rating, as a prior that never fades, so that a bank without reviews has a rating."""
 
 
 @dataclass
@@ -128,13 +128,16 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return the stars that programmes would add to reviews of these visits, shape (whole stars, scores)."""
+    """Return the stars that programmes would add to reviews of some visits, by star rating and score.
+
+    The shape is (whole stars, score bins).
+    """
     added = (edit(person, bank, np.full(person.size, stars)) - stars for stars in _WHOLE_STARS)
     return np.array([np.bincount(score_bin.astype(np.int64), each, _SCORE_BINS.size) for each in added])
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected sum of the stars that programmes add, for each offset of our reviews."""
+    """Return the expected total of stars added by programmes, for each candidate rating offset."""
     if edits is None:
         return np.zeros(offsets.size)
     # A review is rounded at random to one of the two whole numbers of stars nearest to its mean.

@@ -144,7 +144,7 @@ def sample_recipients(
 def build_story_struct(
     network: Network, sender: PersonArray, offsets: IntArray, draw_id: DrawId, key: Key
 ) -> market_loops.CascadeInputs:
-    """Pack stories and the network for ``compiled/word_of_mouth.c``."""
+    """Pack a batch of stories and the network into the input struct of ``compiled/word_of_mouth.c``."""
     return market_loops.CascadeInputs(
         first=network.first,
         tie=network.tie,
