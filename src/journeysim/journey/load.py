@@ -1,6 +1,6 @@
-"""Reads a journey map: strict YAML, then the format, then the data files it names, then how it fits together.
+"""Loading of a journey map: parse the YAML, validate it, read its data files and check consistency.
 
-A map with a wrong value is still checked as far as possible, so that all its problems are reported at once.
+Validation continues after an invalid value wherever possible, so that all problems are reported at once.
 """
 
 from __future__ import annotations
@@ -31,18 +31,18 @@ from journeysim.journey.yaml.reader import Document, Loc, get_nested, parse_leni
 
 
 def load_journey(path: str | Path | Mapping[str, Any], name: str | None = None) -> Journey:
-    """Read and check a journey map.
+    """Load and validate a journey map.
 
     Parameters
     ----------
-    path : the YAML file, or the name of a map such as ``city-branch``; see `resolve_file`. Or the map itself as
-        plain data, whose data files lie in the working folder.
-    name : what messages call it; by default the path as given.
+    path : a YAML file, the name of a bundled map such as ``city-branch`` (see `resolve_file`), or the map
+        itself as a dictionary. For a dictionary, data files are looked up in the working directory.
+    name : the name to use for the map in messages; by default, the path as given.
 
     Raises
     ------
     InputError
-        The map is wrong; all its problems, in file order.
+        If the map is invalid. The error lists all problems in file order.
 
     Examples
     --------
@@ -62,23 +62,23 @@ def load_journey(path: str | Path | Mapping[str, Any], name: str | None = None) 
 
 
 def parse_journey(text: str | bytes, file_name: str = "<text>", folder: Path | None = None) -> Journey:
-    """Read and check a journey map from YAML text; ``folder`` is where the data files it names are."""
+    """Parse and validate a journey map from YAML text, looking for its data files in ``folder``."""
     document, problems = parse_leniently(text, file_name, folder)
     return build_journey(document, problems)
 
 
 def build_journey(document: Document, problems: Iterable[Problem] = ()) -> Journey:
-    """Check a document that was read, and return the journey it describes.
+    """Validate a parsed YAML document and return the `Journey` that it describes.
 
     Parameters
     ----------
-    document : the map as plain data with places.
-    problems : what reading it found wrong already; reported together with the rest.
+    document : the map as plain data with source positions.
+    problems : problems already found during parsing, which are reported together with any new ones.
 
     Raises
     ------
     InputError
-        The map is wrong; all its problems, in file order.
+        If the map is invalid. The error lists all problems in file order.
     """
     journey, format_errors, invalid_locs = validate_leniently(document, Journey)
     errors = [*problems, *format_errors]
@@ -98,31 +98,33 @@ def build_journey(document: Document, problems: Iterable[Problem] = ()) -> Journ
 
 
 def _load_patched(journey: Journey, patches: Mapping[str, Any], remove: Iterable[str]) -> Journey:
-    """See `Journey.patched`."""
+    """Apply patches to a map and validate the result, as the implementation of `Journey.patched`."""
     changes = [Patch(path, value) for path, value in patches.items()]
     changes += [Patch(path, REMOVE) for path in remove]
     return build_journey(patch_map(journey.document, sort_roster_removals_first(changes)))
 
 
-# The class cannot import its loader, which imports it.
+# Attached here because `Journey` cannot import this module without a circular import.
 Journey._load_patched = _load_patched
 Journey._load = staticmethod(load_journey)
 
 
 MAX_REPAIR_ROUNDS = 8
-"""Times that a document is read again without what was refused, before giving up."""
+"""Maximum number of times that a document is validated again after its invalid values are removed."""
 ModelT = TypeVar("ModelT", bound=BaseModel)
 
 
 def validate_leniently(
     document: Document, model: type[ModelT]
 ) -> tuple[ModelT | None, list[Problem], frozenset[Loc]]:
-    """What a document says without the values that its format refuses, or None if nothing useful is left.
+    """Validate a document against a model, removing or replacing invalid values so that checks can go on.
 
     Returns
     -------
-    the model, with examples in place of missing required values; everything for which it refused the
-    document; and the doubtful locations, whose values the author did not write: what is wrong there is said.
+    model : the validated model, with example values in place of missing required ones, or None if the
+        document cannot be repaired.
+    problems : the validation problems of the original document.
+    invalid_locs : the locations of the removed or replaced values, which have already been reported.
     """
     data, problems, invalid_locs = document.data, list[Problem](), set(document.refused)
     for _ in range(MAX_REPAIR_ROUNDS):
@@ -138,9 +140,9 @@ def validate_leniently(
 
 
 def _repair(data: Any, detail: Any, invalid_locs: set[Loc], root_model: type[BaseModel]) -> bool:
-    """Remove or replace a value that pydantic refuses, so that a second mistake is found beside it.
+    """Remove or replace a value that pydantic rejected, so that further errors can be found.
 
-    False where that is the whole document.
+    Return False if the document cannot be repaired, for example because all of it was rejected.
     """
     loc = strip_union_tags(detail["loc"])
     if not loc:

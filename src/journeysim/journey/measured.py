@@ -1,4 +1,4 @@
-"""Arrival rates measured from counts by date: weekdays, named days, and how much days differ."""
+"""Estimation of arrival rates, day factors and day-to-day variation from counts by date."""
 
 from __future__ import annotations
 
@@ -14,21 +14,23 @@ from journeysim.units import WEEKDAYS, format_time
 
 
 def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
-    """The section ``arrivals`` of a map, measured from what was counted while it is open, as text to paste.
+    """Estimate a map's ``arrivals`` section from counts during opening hours, and return it as YAML.
 
-    Rates are means over the usual days of each weekday: those that no name of the map, nor ``after`` one,
-    stands for; names of all dates of a weekday do not count. The factor of a name is the mean ratio
-    of its days' totals to the usual ones of their weekday. An unknown cell counts for neither.
+    The rates are means over the typical days of each weekday. A day is typical unless it matches one of the
+    map's day names or directly follows such a day (``after``). Names that cover every date of a weekday are
+    ignored. The factor for a name is the mean ratio of its days' totals to the typical total for the same
+    weekday. Unknown cells are excluded from both totals.
 
     Notes
     -----
-    ``day_cv`` is what is left of the variance of usual days when that of Poisson arrivals is taken away
-    (Jongbloed & Koole 2001).
+    ``day_cv`` is estimated from the variance of the typical days, less the variance expected of Poisson
+    arrivals (Jongbloed & Koole 2001).
     """
     calendar, grid = journey.calendar, _restrict_to_open_hours(journey, journey.working_days.of_table(table))
     names = [prefix + name for name in calendar.names for prefix in ("", "after ")]
     by_weekday = [[day for day in grid.counts if day.weekday() == number] for number in range(7)]
-    # A market day on every Thursday is a weekday, and so is the day after it.
+    # A weekly event, such as a market every Thursday, is already part of the weekday rates, as is the next
+    # day.
     names = [
         name
         for name in names
@@ -68,7 +70,7 @@ def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
 
 
 def _restrict_to_open_hours(journey: Journey, grid: CountGrid) -> CountGrid:
-    """The counts of times at which the doors are open."""
+    """Return a table of counts without the time slots in which the branch is closed."""
     counts = {
         day: {
             minute: count
@@ -82,7 +84,7 @@ def _restrict_to_open_hours(journey: Journey, grid: CountGrid) -> CountGrid:
 
 
 def _compute_mean_counts(grid: CountGrid, days: Iterable[date]) -> dict[int, dict[int, float]]:
-    """Mean counts over some days, by weekday, then minute."""
+    """Return the mean counts over the given dates, by weekday and then by minute."""
     samples: dict[int, dict[int, list[float]]] = {}
     for day in days:
         for minute, count in grid.counts[day].items():

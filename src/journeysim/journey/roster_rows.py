@@ -1,4 +1,4 @@
-"""Decide which rows of a roster file belong to a staff group, by the teams that the file names."""
+"""Assignment of the rows of a roster file to staff groups, based on the team names in the file."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from journeysim.tables import DataFileError, match_team_groups, normalise_name
 
 @dataclass(frozen=True)
 class TeamAssignment:
-    """How the teams of a roster file relate to one staff group."""
+    """The teams of a roster file that belong to one staff group, and those that are excluded from it."""
 
     own: frozenset[str]  # teams that belong to the group
     excluded: frozenset[str]  # teams whose rows do not count for the group
-    warnings: tuple[tuple[str, str], ...] = ()  # each a problem and the teams that it concerns
+    warnings: tuple[tuple[str, str], ...] = ()  # pairs of a problem and the teams that it concerns
 
 
 def find_groups_sharing_roster(journey: Journey, roster: RosterFile) -> tuple[str, dict[str, RosterFile]]:
-    """Return the staff group that has this roster, and the rosters of all groups that read the same sheet."""
+    """Return the name of a roster's staff group, and the rosters of all groups that use the same sheet."""
     rosters = {
         name: group.count for name, group in journey.staff.items() if isinstance(group.count, RosterFile)
     }
@@ -35,15 +35,16 @@ def find_groups_sharing_roster(journey: Journey, roster: RosterFile) -> tuple[st
 
 
 def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> TeamAssignment:
-    """Assign the teams of a roster file to the group that reads it, or to other groups.
+    """Decide which teams of a roster file belong to the staff group that reads it.
 
-    The key ``team`` decides. Without it, a team belongs to the group with the same or an equivalent name. A
-    team that matches no group counts for this one, unless the file is shared and this group has its own team.
+    The ``team`` key takes precedence. Without it, a team belongs to the group with the same or an equivalent
+    name. A team that matches no group counts for this one, unless the file is shared and this group has its
+    own team.
 
     Raises
     ------
-    DataFault
-        The key ``team`` names a team that the file does not have.
+    DataFileError
+        If the ``team`` key names a team that is not in the file.
     """
     teams = [*dict.fromkeys(teams)]
     if roster.team is not None:
@@ -96,7 +97,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
 
 
 def select_group_columns(journey: Journey, roster: RosterFile, headings: Sequence[str]) -> list[str]:
-    """Return the columns of a staff count table that belong to the group; none if no heading tells."""
+    """Return the columns of a headcount table that belong to a staff group; empty if no heading matches."""
     if roster.team is not None:
         own = assign_teams(journey, roster, headings).own
         return [heading for heading in headings if heading in own]

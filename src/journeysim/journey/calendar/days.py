@@ -1,7 +1,8 @@
-"""Days: keys such as ``mon-fri``, ``10th or before`` and ``after holiday``, and the opening hours they give.
+"""Day keys, such as ``mon-fri``, ``10th or before`` and ``after holiday``, and opening hours.
 
-Wherever a value of the map may differ by day, its keys may name days, and the lowest line that names a date
-holds on it. `Calendar` says which dates a key names; `get_value_for_date` finds the line that holds.
+A map value that can vary by day is written as a mapping from day keys to values. If several keys match a
+date, the last one applies. `Calendar` matches keys against dates, and `get_value_for_date` looks up the value
+for a date.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ from journeysim.tables import RANGE_SEPARATOR, Span, parse_time_range, parse_wee
 from journeysim.units import MINUTES_PER_DAY, REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
-"""Anything but a time of day: which names of days there are, the map itself says."""
+"""Pattern for a day key: any text except a time of day, because a map can define its own day names."""
 
 
 def _validate_day_key(value: object) -> object:
@@ -52,7 +53,7 @@ def _validate_day_key(value: object) -> object:
 
 
 def format_ordinal(number: int) -> str:
-    """``1st``, ``2nd``, ``3rd``, ``4th`` and so on."""
+    """Format a number as an English ordinal, such as ``1st``, ``2nd``, ``3rd`` or ``4th``."""
     ending = "th" if 10 < number < 14 else {1: "st", 2: "nd", 3: "rd"}.get(number % 10, "th")
     return f"{number}{ending}"
 
@@ -63,7 +64,7 @@ DayKey = Annotated[
     BeforeValidator(_validate_day_key),
     WithJsonSchema({"type": "string", "pattern": DAY_PATTERN}),
 ]
-"""Days for which a line holds, such as ``mon-fri`` or ``10th, last day``."""
+"""A key that selects the days to which an entry applies, such as ``mon-fri`` or ``10th, last day``."""
 
 DayName = Annotated[
     str,
@@ -71,7 +72,7 @@ DayName = Annotated[
     Field(max_length=MAX_NAME_LENGTH),
     WithJsonSchema({"type": "string", "pattern": DAY_PATTERN}),
 ]
-"""A name that the map gives to days."""
+"""A custom name for a set of days, defined in the map's ``days`` section."""
 
 DayKeys = Annotated[
     Annotated[DayKey, union_tag("text")] | Annotated[tuple[DayKey, ...], union_tag("list")],
@@ -82,31 +83,33 @@ AtClose = Literal["serve", "leave"]
 
 _DAY = timedelta(days=1)
 REFERENCE_WEEK = tuple(REFERENCE_MONDAY + number * _DAY for number in range(7))
-"""Dates that stand for weekdays where none is given."""
+"""The 7 dates that represent Monday to Sunday when no actual date is given."""
 _MAX_SEARCH_DAYS = 62
-"""Longest stretch without a bank day that ``or before``, ``after`` and the like look across."""
+"""Maximum number of days that ``or before``, ``after`` and similar terms search for a banking day."""
 COUNTRY_DAY_TERMS = {"holiday": is_public_holiday, "working weekend": is_working_weekend}
-"""Terms that a country gives a meaning, unless the map has a name for them."""
+"""Day terms that are defined by the map's country, unless the map defines a day name with the same spelling.
+"""
 _WEEKDAY = f"({'|'.join(WEEKDAYS)})"
 _DATE = r"(\d{4}-\d\d-\d\d)"
 
 
 class Calendar:
-    """Says which dates the keys of a map name.
+    """A calendar that matches the day keys of a map against dates.
 
     Parameters
     ----------
-    names : what the map's own names of days stand for.
-    hours : the opening hours, which decide what a bank day is: a working day of the country (Monday to Friday
-        without one) on which the branch is open by those lines whose keys need no bank days themselves.
-    country : whose public holidays ``holiday`` names, as in `Journey`; empty: none.
+    names : the day keys that each custom day name stands for.
+    hours : the opening hours, which determine the banking days. A banking day is a working day of the country
+        (Monday to Friday if there is no country) on which the branch is open. Entries whose keys themselves
+        depend on banking days are ignored for this purpose.
+    country : the country whose public holidays ``holiday`` matches, as in `Journey`; empty for none.
     """
 
     def __init__(self, names: Mapping[str, tuple[str, ...]], hours: Hours, country: str = "") -> None:
         self._country, self._hours = country, hours
         self.names: dict[str, tuple[str, ...]] = {}
         for name, keys in names.items():
-            # A name may stand for others that are above it, so none can stand for itself.
+            # A day name can refer only to names defined above it, which rules out circular definitions.
             self.names[name] = tuple(
                 key for key in keys if all(map(self.is_known, parse_day_terms(key, self.names)))
             )
@@ -114,7 +117,7 @@ class Calendar:
         self._match_cache: dict[tuple[str, date], bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
-        """Whether one of the terms of ``key`` names a date; unknown terms name none."""
+        """Return whether any term of the day key matches a date. Unknown terms never match."""
         matches = self._match_cache.get((key, day))
         if matches is None:
             matches = any(self._term_matches(term, day) for term in parse_day_terms(key, self.names))
@@ -122,18 +125,18 @@ class Calendar:
         return matches
 
     def is_bank_day(self, day: date) -> bool:
-        """Whether a date is a working day on which the branch is open."""
+        """Return whether a date is a working day on which the branch is open."""
         return (
             is_working_day(self._country, day) and get_value_for_date(self._bank_hours, self, day) is not None
         )
 
     @cached_property
     def open_weekdays(self) -> list[date]:
-        """The days of a usual week on which the branch is open."""
+        """The dates of the reference week on which the branch is open."""
         return [day for day in REFERENCE_WEEK if get_value_for_date(self._hours.lines, self, day) is not None]
 
     def is_known(self, term: str) -> bool:
-        """Whether a term names days, or could in another year."""
+        """Return whether a day term is recognised, even if it matches no date in a given year."""
         if match := re.fullmatch(r"(after|before) (.+)", term):
             term = match[2]
         elif match := re.fullmatch(r"(.+) or (before|after)", term):
@@ -142,9 +145,10 @@ class Calendar:
         return term in self.names or is_country_term or _compile_date_predicate(term) is not None
 
     def sample(self, keys: Iterable[str]) -> list[date]:
-        """Dates among which is every kind of day that some keys tell apart.
+        """Return dates that cover every type of day that the given day keys distinguish.
 
-        One week where all are weekdays, else whole years: those of the dates that are named, or 2027.
+        The result is one week if the keys refer only to days of the week. Otherwise it is whole years: the
+        years of the dates in the keys (at most 4), or 2027 if the keys contain no dates.
         """
         expanded = [
             item
@@ -160,7 +164,7 @@ class Calendar:
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
     def _expand_term(self, term: str) -> list[str]:
-        """A term, or the terms that a name in it stands for."""
+        """Return a day term, followed by the terms that its custom day name stands for, recursively."""
         name = re.sub("^(after|before) ", "", term)
         meanings = [
             meaning for key in self.names.get(name, ()) for meaning in parse_day_terms(key, self.names)
@@ -189,9 +193,9 @@ class Calendar:
         return False
 
     def _is_adjacent_bank_day(self, term: str, day: date, side: str, *, instead: bool) -> bool:
-        """Whether ``day`` is the first bank day before or after days that ``term`` names.
+        """Return whether ``day`` is the banking day directly before or after a day that matches ``term``.
 
-        With ``instead``, a named day that is a bank day itself has none beside it.
+        With ``instead``, ``day`` qualifies only as a substitute for a matching day that is not a banking day.
         """
         if not self.is_bank_day(day) or self.holds(term, day):
             return False
@@ -207,17 +211,20 @@ class Calendar:
 
 
 def parse_day_terms(key: str, names: Container[str] = ()) -> list[str]:
-    """Terms of a key, which commas separate; ``mon-fri`` also where it says 周一至周五 or Monday to Friday.
+    """Split a day key at its commas and convert each term to its standard form.
+
+    For example, both 周一至周五 and "Monday to Friday" become ``mon-fri``.
 
     Parameters
     ----------
-    names : the map's own, which stay as they are, also where Chinese calls a day so.
+    names : the map's custom day names. They are never converted, even if they are also Chinese words for
+        days.
     """
     terms: list[str] = []
     for term in map(str.strip, key.split(",")):
         parts = [term] if term in names else [part.strip() for part in re.split("[，、和]", term)]
         normalised = [(part,) if part in names else _normalise_day_term(part) for part in parts]
-        # What means no days is a name of the map's own, which may hold such a comma.
+        # Unrecognised text is a custom day name, which can contain Chinese separators, so it is not split.
         terms += chain.from_iterable(normalised) if all(normalised) else [term]
     return terms
 
@@ -238,7 +245,7 @@ _DATES = re.compile(
 
 @lru_cache(maxsize=4096)
 def _normalise_day_term(text: str) -> tuple[str, ...]:
-    """Terms for days that a text names in any way that has one meaning; none for other texts."""
+    """Convert an unambiguous description of days to standard terms, or return an empty tuple."""
     if _compile_date_predicate(text) is not None:
         return (text,)
     if text in _CHINESE_DAY_TERMS:
@@ -261,12 +268,12 @@ def _normalise_day_term(text: str) -> tuple[str, ...]:
 
 
 def is_weekday_term(term: str) -> bool:
-    """Whether a term names days by nothing but their weekday."""
+    """Return whether a day term depends only on the day of the week."""
     return re.fullmatch(f"every day|{_WEEKDAY}(-{_WEEKDAY})?", term) is not None
 
 
 def parse_weekdays(key: str) -> set[int]:
-    """Weekdays, from 0 for Monday, that a key names by nothing else."""
+    """Return the days of the week (Monday is 0) that a key selects, ignoring other kinds of term."""
     named = [
         predicate
         for term in parse_day_terms(key)
@@ -276,19 +283,22 @@ def parse_weekdays(key: str) -> set[int]:
 
 
 def is_by_day(value: object) -> bool:
-    """Whether a value has lines for days: a time of day is a number once it is read, a day is text."""
+    """Return whether a map value varies by day.
+
+    After parsing, day keys are strings, whereas times of day are numbers.
+    """
     return isinstance(value, Mapping) and any(isinstance(key, str) for key in value)
 
 
 def get_day_keys(value: object) -> list[str]:
-    """Keys of the lines that a value has for days; none where it is the same every day."""
+    """Return the day keys of a map value, or an empty list if the value is the same every day."""
     return [str(key) for key in value] if isinstance(value, Mapping) and is_by_day(value) else []
 
 
 def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
-    """Value that holds on a date: that of the lowest line that names it, or None.
+    """Return the value of the last entry whose day key matches a date, or None if no key matches.
 
-    A value without lines for days holds on all.
+    A value that does not vary by day is returned unchanged.
     """
     if not is_by_day(value):
         return value
@@ -296,10 +306,12 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Lines that go on holding where a line for the days ``key`` is added among them.
+    """Return the existing day keys that must keep their precedence when an entry for ``key`` is added.
 
-    Whoever changes Thursdays means neither the holiday nor the date that falls on one. So these stay below,
-    unless the map lets a line for as many days as ``key`` names win over them.
+    A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
+    Thursday.
+    Such entries therefore stay below the new one, unless the map already overrides them with an overlapping
+    entry that is at least as general as ``key``.
     """
     new, below = _DayKeyScope(key, names), list[str]()
     for line in reversed(list(lines)):
@@ -311,7 +323,7 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """What kind of days a key names: weekdays, days of the month, holidays or dates, from many to few."""
+    """The specificity of a day key: days of the week (0), days of the month, holidays or dates (3)."""
 
     def __init__(self, key: str, names: Mapping[str, tuple[str, ...]]) -> None:
         self._terms = [
@@ -331,7 +343,7 @@ class _DayKeyScope:
         return 1 if _compile_date_predicate(re.sub(" or (before|after)$", "", term)) is not None else 2
 
     def can_overlap(self, other: _DayKeyScope) -> bool:
-        """Whether a date may be named by both."""
+        """Return whether this day key and another one can match the same date."""
         own_predicates, other_predicates = (
             [_compile_date_predicate(term) for term in named._terms] for named in (self, other)
         )
@@ -345,7 +357,10 @@ class _DayKeyScope:
 
 @lru_cache(maxsize=4096)
 def _compile_date_predicate(term: str) -> Callable[[date], bool] | None:
-    """Whether a term that needs neither names nor bank days means a date; None for other terms."""
+    """Return a function that tests whether a date matches a day term.
+
+    Return None if the term is invalid, or if it depends on custom day names, the country or banking days.
+    """
     if term == "every day":
         return lambda _: True
     if term == "last day":
@@ -380,7 +395,10 @@ _SPAN_REQUIRED_MESSAGE = gettext_noop("a start and an end are required, as HH:MM
 
 
 def parse_span(value: object) -> Span:
-    """Minutes of ``08:30-17:30``; an end that is not later than the start is of the next morning."""
+    """Parse a time range such as ``08:30-17:30`` into its start and end, in minutes after midnight.
+
+    An end time that is earlier than the start time is on the next day.
+    """
     text = value.strip() if isinstance(value, str) else ""
     match = _SPAN.fullmatch(text)
     if match is None:
@@ -401,26 +419,30 @@ def parse_span(value: object) -> Span:
 
 
 def normalise_spans(text: str) -> str | None:
-    """What is meant by 8.30 - 17.30, 9 to 17, 9-5 or 9-12 and 14-17, as `parse_spans` reads it; else None."""
+    """Rewrite informal hours, such as "9 to 17" or "9-12 and 14-17", in the ``HH:MM-HH:MM`` format.
+
+    "8.30 - 17.30" and "9-5" are also understood. Return None if the text is not recognised.
+    """
     parts = re.split(r"\s*(?:[,;，；、和]|\band\b)\s*|(?<=\d)\s+(?=\d)", text.strip())
     spans = [span for part in parts if (span := parse_time_range(part)) is not None]
     return ", ".join(map(format_span, spans)) if len(spans) == len(parts) else None
 
 
 def format_span(span: Span) -> str:
-    """A span as a map writes it."""
+    """Format a time range as ``HH:MM-HH:MM``."""
     return f"{format_time(span[0])}-{format_end_time(span[1])}"
 
 
 def parse_spans(value: object) -> tuple[Span, ...]:
-    """Spans of a day's opening hours, ascending; none where the text is ``closed`` or ``不营业``.
+    """Parse a day's opening hours into time ranges in ascending order.
 
-    A part that begins earlier by the clock than the one before it ends is of the next morning.
+    The result is empty for ``closed`` or ``不营业``. A range whose start time is earlier than the end of the
+    previous range is on the next day.
 
     Raises
     ------
     PydanticCustomError
-        The value is no such text, its spans overlap, or they are not in order.
+        If the text is malformed, or if the ranges overlap or are out of order.
     """
     if value in _CLOSED_WORDS:
         return ()
@@ -440,7 +462,7 @@ def parse_spans(value: object) -> tuple[Span, ...]:
 
 
 def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> None:
-    """Check hours with parts that begin on the next morning, or are not in order."""
+    """Raise an error if opening hours that appear to run into the next day overlap or are out of order."""
     by_clock = sorted(written)
     next_opening = by_clock[0][0] + MINUTES_PER_DAY
     if any(opens < closes for (_, closes), (opens, _) in pairwise([*by_clock, (next_opening, next_opening)])):
@@ -449,7 +471,8 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
     over_midnight = [
         opens - closes for (_, closes), (opens, _) in pairwise(spans) if closes <= MINUTES_PER_DAY <= opens
     ]
-    # A break at night is shorter than the rest of the day, or the morning was written last.
+    # A real break over midnight is shorter than the closure between two working days. A longer one means that
+    # the morning was simply listed last.
     if rest < 0 or any(pause >= rest for pause in over_midnight):
         raise make_value_error(
             "these hours are not in order", lazy_format("write {}", ", ".join(map(format_span, by_clock)))
@@ -461,24 +484,24 @@ _SPAN_PATTERN = r"\d{2}:\d{2}\s*-\s*\d{2}:\d{2}"
 TimeSpan = Annotated[
     Span, BeforeValidator(parse_span), WithJsonSchema({"type": "string", "pattern": f"^{_SPAN_PATTERN}$"})
 ]
-"""From when to when, written HH:MM-HH:MM."""
+"""A time range, written as HH:MM-HH:MM."""
 
 _SPANS_SCHEMA = {
     "type": "string",
     "pattern": f"^({'|'.join(_CLOSED_WORDS)}|{_SPAN_PATTERN}(\\s*,\\s*{_SPAN_PATTERN})*)$",
 }
 Spans = Annotated[tuple[Span, ...], BeforeValidator(parse_spans), WithJsonSchema(_SPANS_SCHEMA)]
-"""Opening hours of a day in one text: ``09:00-12:30, 14:00-16:30``, or ``closed``."""
+"""One day's opening hours as text, such as ``09:00-12:30, 14:00-16:30`` or ``closed``."""
 
 
 Minute = TypeVar("Minute", int, float)
 
 StepFunction = tuple[tuple[int, float], ...]
-"""Numbers that hold from each minute of a day on, ascending; before the first it is 0."""
+"""A step function of time, as ascending (start minute, value) pairs. It is 0 before the first step."""
 
 
 def get_step_value(steps: Iterable[tuple[int, float]], minute: int) -> float:
-    """Value that holds at ``minute``; 0 before the first step."""
+    """Return the value of a step function at ``minute``, or 0 before its first step."""
     value = 0.0
     for start, step in steps:
         if start <= minute:
@@ -488,36 +511,36 @@ def get_step_value(steps: Iterable[tuple[int, float]], minute: int) -> float:
 
 @dataclass(frozen=True)
 class OpeningHours:
-    """Hours of one open day."""
+    """The opening hours of one day on which the branch is open."""
 
-    # when the doors are open, ascending; a night belongs to the day on which it begins
+    # Opening periods in ascending order. Overnight hours belong to the day on which they start.
     spans: tuple[Span, ...]
-    at_close: AtClose  # ``serve`` who is inside, or ``leave``: who waits goes home
-    # times of day from then on are of the evening before, as where a night opens after midnight
+    at_close: AtClose  # at closing, ``serve`` the waiting customers or make them ``leave``
+    # Times of day from this minute on belong to the previous evening, for hours that start after midnight.
     evening_min: int = MINUTES_PER_DAY + 1
 
     @property
     def open_min(self) -> int:
-        """When the doors open for the first time, minutes after midnight."""
+        """The day's first opening time, in minutes after midnight."""
         return self.spans[0][0]
 
     @property
     def close_min(self) -> int:
-        """When they close for the last time, minutes after midnight of the same day."""
+        """The day's last closing time, in minutes after midnight; above 1440 for overnight hours."""
         return self.spans[-1][1]
 
     @property
     def nearer_to_opening_min(self) -> int:
-        """From when on it is less long until the next opening than since closing, if all days are alike."""
+        """The first minute that is closer to the next opening than to closing, given equal hours daily."""
         return (self.close_min + self.open_min + MINUTES_PER_DAY) // 2 + 1
 
     def minute(self, time: Minute) -> Minute:
-        """Minute of this day that a time of day means: of a night, the next morning's follow on."""
+        """Convert a time of day to a minute of this working day, adding 1440 for the next morning."""
         later = time + 1440
         return later if time < self.open_min and later < self.close_min else time
 
     def steps(self, value: float | Mapping[int, float] | None) -> StepFunction:
-        """A value given for this day, one number or one from each time on, minute by minute."""
+        """Convert a constant, or a mapping from times of day to values, to a step function for this day."""
         if value is None:
             return ()
         if not isinstance(value, Mapping):
@@ -528,11 +551,13 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Which of some times of day says what holds at opening, where none of this day's own does.
+        """Return the listed time whose value carries over to opening time, or None if there is none.
+
+        The result is also None if one of the times is at or before opening on this working day.
 
         Parameters
         ----------
-        times : as written: by the clock, or from the evening on as a night may be.
+        times : times of day in the order of the map: clock order or, for overnight hours, evening first.
         """
         if not times or min(map(self.minute, times)) <= self.open_min:
             return None
@@ -542,14 +567,14 @@ class OpeningHours:
         return max(times) if max(times) >= self.evening_min else None
 
     def while_open(self, steps: StepFunction) -> StepFunction:
-        """The same numbers with 0 between two parts of the day."""
+        """Return a copy of a step function that is 0 while the branch is closed between opening periods."""
         for (_, closes), (opens, _) in pairwise(self.spans):
             outside = [step for step in steps if not closes <= step[0] <= opens]
             steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))
         return steps
 
     def includes(self, minute: float) -> bool:
-        """Whether the doors are open at a minute."""
+        """Return whether the branch is open at the given minute."""
         return any(start <= minute < end for start, end in self.spans)
 
 
@@ -564,7 +589,7 @@ _AT_CLOSE_FIELD = Field(
 
 
 class DayHours(StrictModel):
-    """Hours of some days, in three keys."""
+    """Opening hours for specific days, written with the keys `open`, `close` and `at_close`."""
 
     open: TimeOfDay = Field(description="Opening time.", examples=["09:00"])
     close: TimeOfDay = Field(description="Closing time; 24:00 is midnight.", examples=["17:00"])
@@ -581,7 +606,7 @@ HoursOfDay = Annotated[
 
 
 class Hours(StrictModel):
-    """Opening hours: the same every day, or a line for each kind of day, the others closed."""
+    """Opening hours, either the same every day or listed by day. Days that are not listed are closed."""
 
     model_config = ConfigDict(extra="allow")
     __pydantic_extra__: dict[str, HoursOfDay]
@@ -608,12 +633,13 @@ class Hours(StrictModel):
 
     @cached_property
     def lines(self) -> dict[str, OpeningHours | None]:
-        """Hours by the days that each line names; None where it closes the branch."""
+        """The opening hours for each day key, or None where the branch is closed."""
         if self.open is not None and self.close is not None:
             lines = {"every day": self._build_opening_hours(((self.open, self.close),))}
         else:
             lines = {key: self._build_opening_hours(line) for key, line in self.__pydantic_extra__.items()}
-        # Where a day is open until midnight at most, its evening does not go on in the next morning.
+        # A time at which the branch is open on some day, before midnight, must not be read as belonging to
+        # the next day.
         ends = [hours.close_min for hours in lines.values() if hours is not None]
         latest = max((end for end in ends if end <= MINUTES_PER_DAY), default=0)
         return {
@@ -635,7 +661,7 @@ def _expand_every_day(value: object) -> object:
 
 
 HoursByDay = Annotated[Hours, BeforeValidator(_expand_every_day), ShortFormSchema(_SPANS_SCHEMA)]
-"""`Hours`, or one text that holds every day."""
+"""`Hours`, or a single text with the opening hours for every day."""
 
 
 def _check_closing_time(opening: int, closing: int) -> FieldConstraint:

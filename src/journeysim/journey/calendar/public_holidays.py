@@ -1,8 +1,8 @@
-"""Days on which the banks of a country are shut, and the weekends that it works for them.
+"""Bank holidays by country, and the weekend days that are worked in exchange for them.
 
-From the package ``holidays``: public holidays, and days on which only banks are shut, where it knows them. On
-some of these they are shut from noon on; those are none here. Each country has its own weekend. Banks in the
-United States follow the calendar of the Federal Reserve.
+The data comes from the ``holidays`` package: public holidays and, where available, days on which only banks
+are closed. Half-day bank holidays are ignored. The weekend depends on the country. Banks in the United States
+follow the calendar of the Federal Reserve.
 """
 
 from __future__ import annotations
@@ -25,15 +25,15 @@ if TYPE_CHECKING:
 
 _DAY = timedelta(days=1)
 _BANK_CATEGORY = "bank"
-"""Category of days on which only banks are shut."""
+"""The category in the ``holidays`` package for days on which only banks are closed."""
 _PART_OF_DAY = re.compile(r"(?i)afternoon|half|from \d")
-"""What the English names of days say on which banks are open in the morning."""
+"""Pattern for the English names of half-day holidays, on which banks open in the morning."""
 _US_TERRITORIES = ("AS", "GU", "MP", "PR", "UM", "VI")
 """Regions of the United States whose banks also close on local holidays."""
 
 
 def is_supported_country(code: str) -> bool:
-    """Whether the holidays of a country are known: ``CN``, or ``DE-BY`` with its region."""
+    """Return whether holiday data exists for a country code such as ``CN``, or ``DE-BY`` with a region."""
     try:
         _load_holidays(code, "en")
     except NotImplementedError:
@@ -42,9 +42,9 @@ def is_supported_country(code: str) -> bool:
 
 
 def find_time_zone_country(zone: str) -> str:
-    """The country of a time zone such as ``Europe/Warsaw``; empty where this computer does not know."""
+    """Return the country code of a time zone such as ``Europe/Warsaw``, or an empty string if unknown."""
     tables = [Path(folder, "zone.tab") for folder in TZPATH]
-    # Windows has no such folder, but there zones come from a package that has the table as well.
+    # Windows has no system zone folder. It uses the tzdata package, which includes the same table.
     tables += [Path(str(files("tzdata")), "zoneinfo", "zone.tab")] if find_spec("tzdata") else []
     rows = next((table.read_text(encoding="utf-8") for table in tables if table.is_file()), "").splitlines()
     return next((row.partition("\t")[0] for row in rows if row.split("\t")[2:3] == [zone]), "")
@@ -52,7 +52,7 @@ def find_time_zone_country(zone: str) -> str:
 
 @lru_cache(maxsize=32)
 def _load_holidays(code: str, language: str, category: str = "public") -> HolidayBase:
-    # It takes a fifth of a second, and few maps need it.
+    # Imported lazily, because the import takes 0.2 s and few maps need it.
     from holidays import country_holidays
 
     country, _, region = code.partition("-")
@@ -71,12 +71,12 @@ def _follows_federal_reserve(code: str) -> bool:
 
 
 def has_bank_holiday_data(code: str) -> bool:
-    """Whether days are known on which only the banks of a country are shut."""
+    """Return whether the holiday data for a country includes days on which only banks are closed."""
     return _follows_federal_reserve(code) or _BANK_CATEGORY in _load_holidays(code, "en").supported_categories
 
 
 def _is_holiday(code: str, day: date) -> bool:
-    """Whether banks are shut all day."""
+    """Return whether a date is a full-day public or bank holiday in a country."""
     if day in _load_holidays(code, "en"):
         return True
     if _follows_federal_reserve(code):
@@ -87,7 +87,10 @@ def _is_holiday(code: str, day: date) -> bool:
 
 
 def get_holiday_name(code: str, day: date) -> str:
-    """What a holiday is called in the language that is spoken, else in the country's; empty: it is none."""
+    """Return the name of the holiday on a date, or an empty string if the date is not a holiday.
+
+    The name is in the current language if a translation exists, and otherwise in the country's language.
+    """
     if not _is_holiday(code, day):
         return ""
     language = get_language()
@@ -99,7 +102,10 @@ def get_holiday_name(code: str, day: date) -> str:
 
 
 def find_regions_on_holiday(code: str, day: date) -> list[str]:
-    """Regions in which a date is a holiday that is none in all of a country; none where a region is named."""
+    """Return the regions of a country in which a date is a regional, but not national, holiday.
+
+    The result is empty if ``code`` already includes a region.
+    """
     if "-" in code or _follows_federal_reserve(code) or _is_holiday(code, day):
         return []
     regions = [f"{code}-{region}" for region in _load_holidays(code, "en").subdivisions if region.isupper()]
@@ -107,7 +113,7 @@ def find_regions_on_holiday(code: str, day: date) -> list[str]:
 
 
 def is_weekend_schedule_missing(code: str, year: int) -> bool:
-    """Whether a country has worked weekends for its holidays, and not said yet which ones in a later year."""
+    """Return whether a country that has make-up working weekends has yet to announce them for ``year``."""
     calendar = _load_holidays(code, "en")
     worked = [
         other
@@ -119,7 +125,10 @@ def is_weekend_schedule_missing(code: str, year: int) -> bool:
 
 @lru_cache(maxsize=8192)
 def is_public_holiday(code: str, day: date) -> bool:
-    """Whether a date is a holiday of banks, or of a weekend amid one where others are worked for it."""
+    """Return whether a date is a public or bank holiday in a country.
+
+    In countries with make-up working weekends, a weekend between two holidays also counts as a holiday.
+    """
     if _is_holiday(code, day):
         return True
     calendar = _load_holidays(code, "en")
@@ -143,7 +152,7 @@ def is_weekend(code: str, day: date) -> bool:
 
 @lru_cache(maxsize=8192)
 def is_working_weekend(code: str, day: date) -> bool:
-    """Whether a country works on a day of the weekend, in exchange for one beside a public holiday."""
+    """Return whether a date is a weekend day that is worked in exchange for a day off at a holiday."""
     return is_weekend(code, day) and _load_holidays(code, "en").is_working_day(day)
 
 
@@ -151,7 +160,7 @@ def compute_days_per_workday(code: str) -> float:
     """Return the mean calendar days per working day in a country, ignoring holidays; usually 7/5."""
     code = (
         code if code and is_supported_country(code) else ""
-    )  # a map is checked further despite an unknown country
+    )  # validation continues after an unknown country has been reported
     return 7 / sum(not is_weekend(code, REFERENCE_MONDAY + number * _DAY) for number in range(7))
 
 

@@ -1,7 +1,8 @@
-"""Which working day a moment of the calendar belongs to: a night counts under the day on which it began.
+"""Assignment of timestamps to working days, for branches that stay open past midnight.
 
-Files say when something was by date and clock; a simulated day goes on until its doors shut, past midnight
-too. Whatever reads a file with dates or weekdays for a map asks here.
+Data files record events by calendar date and clock time, but a simulated day lasts until the branch closes,
+and overnight hours belong to the day on which they start. All code that reads dated or weekly data for a map
+uses this module to convert between the two.
 """
 
 from __future__ import annotations
@@ -19,23 +20,24 @@ from journeysim.tables import CountGrid
 from journeysim.units import MINUTES_PER_DAY
 
 CountsByDay = Mapping[date, Mapping[int, float]]
-"""Numbers by day and by minute after its midnight; from 1440 on they are of the next morning."""
+"""Counts by day and by minute after midnight. Minutes from 1440 on are in the next morning."""
 
 _DAY = timedelta(days=1)
 _WEEKS_PER_YEAR = 52
 _MIN_CLOSURE_MIN = 180
-"""A place that is quiet for less than three hours a day never closes."""
+"""Minimum daily gap in arrivals that counts as a closure, in minutes. Otherwise the site is always open."""
 
 
 class WorkingDays:
-    """Says to which working day a moment belongs.
+    """A converter from calendar dates and clock times to working days.
 
-    What is noted between the end of a night and the next opening belongs to the nearer of the two.
+    An event between the end of overnight hours and the next opening is assigned to whichever is closer.
 
     Parameters
     ----------
-    hours_on : opening hours of a date; None where it is closed.
-    are_weekdays : whether dates stand for weekdays, as in a `CountGrid`: after its Sunday comes its Monday.
+    hours_on : function that returns the opening hours of a date, or None if the branch is closed.
+    are_weekdays : whether the dates represent days of the week, as in a `CountGrid`, so that Sunday wraps
+        around to Monday.
     """
 
     def __init__(
@@ -45,7 +47,7 @@ class WorkingDays:
         self._are_weekdays = are_weekdays
 
     def begins_min(self, day: date) -> int:
-        """Minute at which the working day of a date begins; until then it is still the night before."""
+        """Return the minute at which a date's working day starts and the previous night's hours end."""
         before, own = self._hours_on(day - _DAY), self._hours_on(day)
         if before is None or before.close_min < MINUTES_PER_DAY:
             return 0
@@ -53,7 +55,7 @@ class WorkingDays:
         return max(ends, (ends + (MINUTES_PER_DAY if own is None else own.open_min)) // 2)
 
     def of_moments(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Working day of each moment, and its minutes after the midnight before that day."""
+        """Return the working day of each timestamp, and its time in minutes from 00:00 of that day."""
         begins = {day: self.begins_min(day) for day in dates.unique().drop_nulls()}
         if not any(begins.values()):
             return dates, minutes
@@ -62,7 +64,11 @@ class WorkingDays:
         return dates.dt.offset_by("-1d").zip_with(night, dates), since
 
     def of_arrivals(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Likewise of arrivals; who comes in the evening before a night opens is of that night, below 0."""
+        """Return the working day of each arrival, and its time in minutes from 00:00 of that day.
+
+        Unlike in `of_moments`, an arrival in the evening before an after-midnight opening is assigned to the
+        next day, with a negative time.
+        """
         dates, minutes = self.of_moments(dates, minutes)
         recorded = set(dates.drop_nulls())
         evenings = {
@@ -75,10 +81,10 @@ class WorkingDays:
         return dates.dt.offset_by("1d").zip_with(early, dates), since
 
     def of_table(self, grid: CountGrid) -> CountGrid:
-        """Counts by working day, and which are unknown while the doors are open.
+        """Regroup a table of counts by working day.
 
-        A column is a date or weekday of the calendar, unless more of its counts fall into the opening hours
-        if it is a night.
+        A column is read as a calendar date or weekday, unless reading it as one night puts more of the counts
+        within the opening hours. Unknown counts are reported only for times at which the branch is open.
         """
         working = self._for_typical_week() if grid.counts.keys() <= set(REFERENCE_WEEK) else self
         by_calendar = working._regroup_by_working_day(grid.counts)
@@ -94,10 +100,10 @@ class WorkingDays:
         return replace(grid, counts=counts, unknown=unknown)
 
     def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
-        """People on duty by working day, each number from its minute on.
+        """Regroup rosters by working day, as the number of staff on duty from each minute on.
 
-        Where a date does not say who opens, those do who were there last. A last date that says no more than
-        how the night before ends has no roster, unless all dates are like that.
+        If a date has no entry for opening time, the last earlier count applies. A final date that only
+        describes the end of the previous night gets no roster, unless all dates that follow a night do so.
         """
         begins = {day: self.begins_min(day) for day in rosters}
         after_nights = {day for day in rosters if begins[day]}
@@ -119,7 +125,7 @@ class WorkingDays:
         return by_day
 
     def _regroup_by_working_day(self, table: CountsByDay) -> CountsByDay:
-        """Numbers by working day, where each stands under the date of its clock or of its night."""
+        """Regroup counts by working day, whether listed by calendar date or by the night's start date."""
         by_day: dict[date, dict[int, float]] = {}
         dates_with_numbers = set()
         for day, numbers in table.items():
@@ -131,7 +137,7 @@ class WorkingDays:
         return {day: dict(sorted(by_day[day].items())) for day in sorted(by_day)}
 
     def _locate_minute(self, day: date, minute: int) -> tuple[date, date, int]:
-        """Date of a minute after the midnight of ``day``, its working day, and its minute then."""
+        """Return (calendar date, working day, minute of the working day) for a minute of ``day``."""
         days, clock = divmod(minute, MINUTES_PER_DAY)
         calendar_date = self._add_days(day, days)
         if clock < self.begins_min(calendar_date):
@@ -139,12 +145,12 @@ class WorkingDays:
         return calendar_date, calendar_date, clock
 
     def _add_days(self, day: date, days: int) -> date:
-        """The date so many days later."""
+        """Add days to a date, wrapping around within the reference week if dates represent weekdays."""
         later = day + days * _DAY
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
-        """Sum of the numbers outside the opening hours."""
+        """Return the sum of the counts that fall outside the opening hours."""
         return sum(
             number
             for day, numbers in table.items()
@@ -154,7 +160,7 @@ class WorkingDays:
         )
 
     def _is_count_missing(self, day: date, minute: int, grid: CountGrid, counts: CountsByDay) -> bool:
-        """Whether a count is missing while the doors are open, and not just as a file begins or ends."""
+        """Return whether an unknown count is within the opening hours and the period that the file covers."""
         _, working_day, start = self._locate_minute(day, minute)
         hours = self._hours_on(working_day)
         if hours is None or not any(
@@ -164,7 +170,7 @@ class WorkingDays:
         return not grid.counts[day] or bool(counts.get(working_day))
 
     def _for_typical_week(self) -> WorkingDays:
-        """The same for weekdays, by the hours that each has most often in a year."""
+        """Return a converter for weekly data that uses each weekday's most common hours over a year."""
         typical = [
             Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)
             for day in REFERENCE_WEEK
@@ -173,9 +179,10 @@ class WorkingDays:
 
 
 def group_by_working_day(grid: CountGrid) -> CountGrid:
-    """Counts of a place whose hours are not known, by working day.
+    """Regroup a table of counts by working day when the opening hours are unknown.
 
-    Where customers come before and after midnight, a night ends with the longest time of the day without any.
+    If customers arrive both before and after midnight, the working day ends at the longest daily gap in
+    arrivals.
     """
     busy = {
         minute % MINUTES_PER_DAY

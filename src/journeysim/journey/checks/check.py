@@ -1,6 +1,6 @@
-"""Checks that the values of a map fit together: everything that cannot be right, and what looks doubtful.
+"""Consistency checks across the sections of a map, which report errors and warnings.
 
-What is said of days is checked in ``check_days``.
+The checks that involve days and opening hours are in ``check_days``.
 """
 
 from __future__ import annotations
@@ -44,7 +44,8 @@ from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 
 MAX_COMBINATIONS = 50_000
-"""Most segments × needs × touchpoints: beyond any branch, and checking alone would take minutes."""
+"""Limit on segments × needs × touchpoints. No real branch is this large, and validation would take minutes.
+"""
 
 _ROUTE_KEYS_BY_SECTION = {
     "segments": ("patience", "acceptable_wait"),
@@ -52,7 +53,7 @@ _ROUTE_KEYS_BY_SECTION = {
     "queues": ("capacity", "balk", "patience", "line_group", "start_with"),
     "touchpoints": tuple(Touchpoint.model_fields),
 }
-"""Keys of each section that decide where customers can go."""
+"""The keys of each section that affect the routes that customers can take."""
 
 _ROUTING_KEYS = ("next", "if_failed", "if_balked", "if_reneged", "if_rejected")
 
@@ -60,18 +61,18 @@ _ROUTING_KEYS = ("next", "if_failed", "if_balked", "if_reneged", "if_rejected")
 def check_journey(
     journey: Journey, document: Document, invalid_locs: frozenset[Loc] = frozenset(), *, is_valid: bool = True
 ) -> tuple[list[Problem], list[Problem]]:
-    """Find what is wrong with a map whose every value is right by itself, and what looks doubtful.
+    """Check that the individually valid values of a map are consistent, and return errors and warnings.
 
     Parameters
     ----------
-    journey, document : the map, as models and as plain data with places.
-    invalid_locs : locations whose values the map's author did not write (see `salvage`): no problem is reported
-        there, nor with what depends on them.
-    is_valid : whether nothing was found wrong with the map so far.
+    journey, document : the map, as validated models and as plain data with source positions.
+    invalid_locs : locations of values that were substituted for invalid ones (see `validate_leniently`). No
+        problem is reported for these values or for anything that depends on them.
+    is_valid : whether the map has passed all earlier validation.
 
     Returns
     -------
-    errors and warnings, each in no particular order.
+    The errors and the warnings, each in no particular order.
     """
     checker = MapChecker(journey, document, invalid_locs)
     _check_shares(checker)
@@ -99,7 +100,7 @@ def check_journey(
                 gettext_noop("each day begins with nobody inside, because customers come back on later days"),
                 hint=gettext_noop("waits just after midnight are therefore too short"),
             )
-        if journey.trust is None:  # a fitted map has the people whom the branch had
+        if journey.trust is None:  # a fitted map has the branch's actual staffing
             _check_loads(checker)
             warn_of_unserved_queues(checker)
     return checker.errors, checker.warnings
@@ -112,7 +113,7 @@ _SHARE_HINTS = {
 
 
 def _check_shares(checker: MapChecker) -> None:
-    """Shares of segments, and of needs within each segment, sum to 1."""
+    """Check that the segment shares sum to 1, and likewise the need shares within each segment."""
     segments, needs = checker.journey.segments, checker.journey.needs.values()
     sums = {
         "segments": {
@@ -141,7 +142,7 @@ def _check_shares(checker: MapChecker) -> None:
 
 
 def _check_measured(checker: MapChecker) -> None:
-    """What was measured belongs to a touchpoint at which people wait."""
+    """Check that each entry under ``measured`` refers to a touchpoint that has a queue."""
     points = checker.journey.touchpoints
     for name in checker.journey.measured:
         loc: Loc = ("measured", name)
@@ -153,7 +154,7 @@ def _check_measured(checker: MapChecker) -> None:
 
 
 def _is_always_in_files(journey: Journey, key: str) -> bool:
-    """Whether everybody who comes is listed in a file that names their ``key``: segment or need."""
+    """Return whether all arrivals come from files with a column for ``key`` (segment or need)."""
     arrivals = journey.arrivals
     files = [file for file in (arrivals.from_log, arrivals.appointments) if file is not None]
     by_rates = arrivals.from_log is None and (arrivals.per_hour is not None or arrivals.counts is not None)
@@ -173,11 +174,11 @@ _REFERENCE_KEYS: Mapping[type, Mapping[str, tuple[str, ...]]] = {
     RoutingRule: {"to": ("touchpoints", LEAVE), "outcome": ("outcomes",)},
     RuleCondition: {"segment": ("segments",), "need": ("needs",)},
 }
-"""Keys that name something, with the section that defines it and what else they may say."""
+"""Keys that refer to a name, each with the section that defines the names and any other permitted values."""
 
 
 def _check_references(checker: MapChecker) -> None:
-    """Every name that is used is defined, and shares of touchpoints to go to sum to 1."""
+    """Check that every name that the map refers to is defined, and that routing shares sum to 1."""
     journey = checker.journey
     for outer, part in journey.parts:
         for key, (section, *also) in _REFERENCE_KEYS.get(type(part), {}).items():
@@ -211,7 +212,10 @@ def _check_references(checker: MapChecker) -> None:
 
 
 def _check_rules(checker: MapChecker) -> None:
-    """The last rule takes everybody; names are distinct; shares are not written as probabilities."""
+    """Check that routing rules have unique names and end with an unconditional rule.
+
+    Also warn about unreachable rules, and about probabilities that were probably meant as shares.
+    """
     for name, touchpoint in checker.journey.touchpoints.items():
         loc, rules = ("touchpoints", name, "next"), touchpoint.next
         named = Counter(rule.name for rule in rules if rule.name is not None)
@@ -247,11 +251,12 @@ _DISTRIBUTION_SELECTORS = {
     "by_need": ("needs", gettext_noop("no distribution for need {}")),
     "by_segment": ("segments", gettext_noop("no distribution for segment {}")),
 }
-"""Keys with a distribution by name: the section that defines these names, and what is said of a gap."""
+"""For ``by_need`` and ``by_segment``: the section that defines the names, and the error for a missing name.
+"""
 
 
 def _check_distributions(checker: MapChecker) -> None:
-    """Distributions by need or segment name only known ones, and leave none out."""
+    """Check that distributions given by need or by segment cover all defined names and no others."""
     for outer, distribution in checker.journey.distributions():
         for inner, part in distribution.walk():
             loc = (*outer, *inner)
@@ -273,7 +278,7 @@ def _check_distributions(checker: MapChecker) -> None:
 
 
 def _reject_if_too_large(checker: MapChecker) -> bool:
-    """Refuse a map with so many combinations that following all routes would take minutes."""
+    """Report an error and return True if the map is so large that route analysis would take minutes."""
     journey = checker.journey
     count = len(journey.segments) * len(journey.needs) * len(journey.touchpoints)
     if count > MAX_COMBINATIONS:
@@ -290,7 +295,7 @@ def _reject_if_too_large(checker: MapChecker) -> bool:
 
 
 def _are_targets_defined(journey: Journey) -> bool:
-    """Whether every touchpoint that something leads to is defined by a usable entry."""
+    """Return whether every touchpoint that a need or rule leads to has a valid definition."""
     named = {need.start for need in journey.needs.values()} | set(list_opening_touchpoints(journey))
     for touchpoint in journey.touchpoints.values():
         named |= find_all_targets(touchpoint)
@@ -298,7 +303,7 @@ def _are_targets_defined(journey: Journey) -> bool:
 
 
 def _check_reachability(checker: MapChecker) -> None:
-    """Every touchpoint is reached."""
+    """Check that every touchpoint can be reached from the start of a visit."""
     has_invalid = checker.has_invalid("touchpoints", *_ROUTING_KEYS) or checker.has_invalid("needs", "start")
     if (
         has_invalid
@@ -319,7 +324,7 @@ def _check_reachability(checker: MapChecker) -> None:
 
 
 def _check_routes(checker: MapChecker) -> None:
-    """Everybody is sure to leave; a touchpoint reached with probability 0 is doubtful."""
+    """Check that every visit eventually ends, and warn about touchpoints reached with probability 0."""
     has_invalid = any(checker.has_invalid(section, *keys) for section, keys in _ROUTE_KEYS_BY_SECTION.items())
     if (
         has_invalid
@@ -358,10 +363,10 @@ def _check_routes(checker: MapChecker) -> None:
 
 
 def _check_loads(checker: MapChecker) -> None:
-    """Warn of touchpoints with more work than their staff can do."""
+    """Warn about touchpoints whose workload exceeds the capacity of their staff."""
     for overload in find_overloads(checker.journey):
         if math.isinf(overload.load):
-            # Nobody is on duty; the check of queues says so.
+            # No staff are on duty, which `warn_of_unserved_queues` reports.
             continue
         days = describe_dates(checker.journey, overload.days)
         extent = (
@@ -380,7 +385,10 @@ def _check_loads(checker: MapChecker) -> None:
 
 
 def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
-    """Start and end of each run of rules that differ only in target, with probabilities that sum to 1."""
+    """Yield the index range of each sequence of routing rules whose probabilities look like shares.
+
+    Such rules are consecutive, have the same condition and have probabilities that sum to 1.
+    """
     for (_, is_share), run in groupby(
         enumerate(rules), lambda rule: (rule[1].when, 0 < rule[1].probability < 1)
     ):
@@ -391,7 +399,7 @@ def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int,
 
 
 def _check_queues(checker: MapChecker) -> None:
-    """Queues are served and used; line groups and balking make sense."""
+    """Check that every queue is served and used, and validate balking settings and line groups."""
     journey = checker.journey
     served = {queue for group in journey.staff.values() for queue in group.serves}
     used = {line for touchpoint in journey.touchpoints.values() for line in journey.lines_of(touchpoint)}
@@ -418,7 +426,7 @@ def _check_queues(checker: MapChecker) -> None:
 
 
 def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None) -> None:
-    """There is a reason for balking."""
+    """Check that a queue's balking settings include a condition that can occur."""
     if balk.at_length is None and not balk.expected_wait:
         checker.error(
             loc, "at_length or expected_wait is required", hint="for example {at_length: 6}", key=True
@@ -440,7 +448,7 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
 
 
 def _check_overflow_windows(checker: MapChecker) -> None:
-    """Warn where a window that opens for a long queue is the only one, or never opens."""
+    """Warn if an overflow window, which opens for a long queue, is the only server or can never open."""
     journey = checker.journey
     for name, group in journey.staff.items():
         for inner, queue, length in group.served_from():
@@ -460,7 +468,7 @@ def _check_overflow_windows(checker: MapChecker) -> None:
 
 
 def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:
-    """Lines of a group are several, and alike in what customers know before they choose one."""
+    """Check that a line group has several queues, all with the same patience and balking probability."""
     if len(lines) == 1 and not checker.has_invalid("queues", "line_group"):
         checker.warn(
             ("queues", lines[0], "line_group"), gettext_noop("this line group has only one line"), group
@@ -495,7 +503,7 @@ def _get_balk_probability(queue: Queue) -> float:
 
 
 def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, capacity: int | None) -> None:
-    """Those who wait in a queue at opening wait for a touchpoint that has this queue."""
+    """Check that the customers queueing at opening time fit in the queue and wait for its touchpoint."""
     lines_of, points = checker.journey.lines_of, checker.journey.touchpoints
     users = [name for name, point in points.items() if loc[1] in lines_of(point)]
     if start.touchpoint not in users:
@@ -518,17 +526,17 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
 
 
 MIN_UPTIME_MIN = 1.0
-"""Least mean time until a machine breaks down: below it, a day is nothing but breakdowns."""
+"""Minimum mean time between machine breakdowns, in minutes. Below this, a day consists only of breakdowns."""
 _KIND_SPECIFIC_KEYS = {
     "people": ("person", gettext_noop("only people have names"), ""),
     "sick": ("person", gettext_noop("only people are ill"), gettext_noop("use breakdown")),
     "breakdown": ("machine", gettext_noop("only machines break down"), gettext_noop("add kind: machine")),
 }
-"""Keys of a staff group that only people or only machines have, what is said of the others, and a hint."""
+"""Staff group keys that apply only to people or only to machines, as (kind, error message, hint)."""
 
 
 def _check_servers(checker: MapChecker) -> None:
-    """Staff groups have somebody, and are people or machines in all that is said of them."""
+    """Check that each staff group has a headcount and uses only keys that suit people or machines."""
     for name, group in checker.journey.staff.items():
         loc: Loc = ("staff", name)
         has_nobody = group.count is None and group.shifts is None and group.people is None
@@ -548,7 +556,7 @@ def _check_servers(checker: MapChecker) -> None:
 
 
 def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> None:
-    """Machines break down whoever comes, and stay up for a while."""
+    """Check that breakdown times do not depend on the customer, and that the uptime is long enough."""
     by_customer = [
         (*loc, key, *inner, part.family)
         for key, distribution in (("uptime", breakdown.uptime), ("repair", breakdown.repair))
@@ -566,7 +574,7 @@ def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> Non
 def _check_minimum_mean(
     checker: MapChecker, loc: Loc, distribution: Distribution, scale: float = 1.0
 ) -> None:
-    """Times are long enough, unless they stand in a file that could not be read."""
+    """Check that a distribution's mean is at least `MIN_UPTIME_MIN`, unless its data file is unreadable."""
     files = [part.empirical for _, part in distribution.walk() if part.empirical is not None]
     if all(file.is_read for file in files) and distribution.mean_min() / scale < MIN_UPTIME_MIN:
         checker.error(
@@ -578,7 +586,7 @@ def _check_minimum_mean(
 
 
 def _check_holds_and_delays(checker: MapChecker) -> None:
-    """Who waits for customers that go on, and where they come back on a later day."""
+    """Check the use of ``wrap_up``, ``keep_server`` and ``after`` (a return on a later day)."""
     journey = checker.journey
     for name, touchpoint in journey.touchpoints.items():
         if touchpoint.wrap_up is not None:
@@ -623,14 +631,14 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
 
 
 def _require_queue(checker: MapChecker, loc: Loc, problem: str) -> None:
-    """Refuse what needs staff at a touchpoint that is known to have no queue, hence none."""
+    """Report an error if a key that needs a server is used at a touchpoint without a queue."""
     touchpoint = checker.journey.touchpoints[str(loc[1])]
     if touchpoint.queue is None and checker.is_valid(*loc[:2], "queue"):
         checker.error(loc, problem, hint="give it a queue", key=True)
 
 
 def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule, problem: str) -> None:
-    """Refuse ``leave`` among the targets of a rule."""
+    """Report an error if ``leave`` is one of the targets of a routing rule."""
     if LEAVE in dict(rule.targets):
         place = (*loc, "to", LEAVE) if isinstance(rule.to, dict) else (*loc, "to")
         checker.error(
@@ -643,14 +651,14 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
 
 
 def _check_blocking(checker: MapChecker) -> None:
-    """Warn where all servers may be kept for customers whom only these same servers could serve."""
+    """Warn about possible deadlock, in which all servers are held for customers whom only they can serve."""
     journey, points = checker.journey, checker.journey.touchpoints
     serving = {line: set(journey.groups_serving([line])) for line in journey.queues}
     holds: list[tuple[Loc, set[str], set[str]]] = []
     for loc, rule in journey.parts_of(RoutingRule):
         held_groups = {group for line in journey.lines_of(points[str(loc[1])]) for group in serving[line]}
         for at in [points[target] for target, _ in rule.targets if rule.keep_server and target in points]:
-            # On the back lane whoever is kept may serve meanwhile.
+            # A held server can still do back-office work (``lane: back``).
             available = held_groups if at.lane == "back" else set()
             holds += [
                 (loc, held_groups, serving[line])
@@ -679,7 +687,7 @@ def _check_blocking(checker: MapChecker) -> None:
 
 
 def _check_population(checker: MapChecker) -> None:
-    """A fixed number who come again and again are away for a while."""
+    """Check that the time between visits of a fixed population is long enough and independent of need."""
     arrivals = checker.journey.arrivals
     for inner, part in () if arrivals.population is None else arrivals.population.back_after.walk():
         loc: Loc = ("arrivals", "population", "back_after", *inner)

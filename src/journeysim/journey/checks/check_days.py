@@ -1,4 +1,4 @@
-"""Checks what a map says of its days: names of days, opening hours, arrivals, rosters and shifts."""
+"""Checks of the calendar in a map: day names, opening hours, arrivals, rosters and shifts."""
 
 from __future__ import annotations
 
@@ -39,16 +39,17 @@ from journeysim.tables import Span, parse_loose_date
 from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_end_time, format_time
 
 MAX_PER_HOUR = 100_000
-"""Most arrivals an hour, factors included: more is a slip of the pen, and would take hours to simulate."""
+"""Maximum arrivals per hour, including all factors. More is a typing error and would take hours to simulate.
+"""
 
 MIN_CV = 0.001
-"""Least coefficient of variation above 0, as in distributions: below it days do not differ."""
+"""Minimum non-zero coefficient of variation, as for distributions. Below this, days are almost identical."""
 
 _MIDNIGHT = 24 * 60
 
 
 def check_days(checker: MapChecker) -> None:
-    """Check names of days, opening hours, arrivals and rosters."""
+    """Check the day names, opening hours, arrivals and rosters of a map."""
     is_known = _check_day_keys(checker) and checker.is_valid("hours") and checker.is_valid("days")
     dates = checker.journey.open_dates if is_known else ()
     if is_known and not dates:
@@ -72,7 +73,7 @@ def check_days(checker: MapChecker) -> None:
 
 
 def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
-    """Every value that may differ by day, with its location."""
+    """Yield the location and value of every map entry that can vary by day."""
     journey = checker.journey
     yield ("hours",), journey.hours.lines
     yield ("arrivals", "per_hour"), journey.arrivals.per_hour
@@ -83,7 +84,7 @@ def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
 
 
 def _check_day_keys(checker: MapChecker) -> bool:
-    """Check that every key for days names some; return whether all do."""
+    """Report the unrecognised day keys and day names of a map, and return whether all are valid."""
     journey, calendar = checker.journey, checker.journey.calendar
     before = len(checker.errors)
     if journey.country and not is_supported_country(journey.country):
@@ -116,7 +117,10 @@ def _check_day_keys(checker: MapChecker) -> bool:
 def _check_day_key(
     checker: MapChecker, loc: Loc, key: str, calendar: Calendar, *, key_is_value: bool = False
 ) -> None:
-    """Every term of a key names days; ``key_is_value``: the key stands as a value at ``loc``."""
+    """Report each unrecognised term of a day key.
+
+    ``key_is_value`` means that the day key is the YAML value at ``loc``, not the YAML key.
+    """
     for term in parse_day_terms(key, calendar.names):
         if not calendar.is_known(term):
             others = ("open", "close", "at_close") if loc[0] == "hours" else ()
@@ -135,7 +139,7 @@ _DAY_WORD_TERMS = {"工作日": "周一至周五"} | {
     for month, name in enumerate(month_name)
     for end in range(3, len(name) + 1)
 }
-"""Usual words for days that a map may also give a meaning of its own, and how it names them otherwise."""
+"""Common words for days that are not reserved, so a map can define them, with their equivalent day keys."""
 _DAY_TERM_HINTS = {
     r"\d{1,2}[:.]\d{2}": gettext_noop("write times below a day, such as every day: {09:00: 3}"),
     "last (working|business|bank|open|week) ?day( of the month)?": gettext_noop(
@@ -143,11 +147,11 @@ _DAY_TERM_HINTS = {
         "the branch is closed"
     ),
 }
-"""What to write in place of texts that need more than other words."""
+"""Hints for unrecognised day terms that need an explanation and not just another spelling, by pattern."""
 
 
 def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
-    """How to write a term that names no days: as a map does, else as a name near it, else with its dates."""
+    """Return a hint for an unrecognised day term: its map notation, a similar name or how to define it."""
     if re.fullmatch(r"[1-9]|[12]\d|3[01]", term):
         return lazy_format("write {} for the day of the month", format_ordinal(int(term)))
     if hint := next(
@@ -190,7 +194,7 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 
 
 def _to_map_notation(term: str) -> str:
-    """What a map calls days that a text names by a word, a month or dates; empty where it does not."""
+    """Convert a word for days, a month name or informal dates to a day key, or return an empty string."""
     dates = [
         day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := parse_loose_date(end))
     ]
@@ -200,7 +204,7 @@ def _to_map_notation(term: str) -> str:
 
 
 def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None:
-    """A night has ended when the next day begins, or both have customers and staff of their own."""
+    """Warn if overnight hours overlap the next day's hours, which counts customers and staff twice."""
     journey = checker.journey
     for day in dates:
         before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
@@ -221,7 +225,7 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
 
 
 def _check_weekends(checker: MapChecker) -> None:
-    """Hours of several weeks do not open the branch by mistake on days on which it is closed otherwise."""
+    """Warn if hours for a range of several weeks also open the branch on days when it is normally closed."""
     open_weekdays = {day.weekday() for day in checker.journey.calendar.open_weekdays}
     closed = [weekday for weekday in range(7) if weekday not in open_weekdays]
     for key, hours in checker.journey.hours.lines.items():
@@ -246,7 +250,7 @@ def _check_weekends(checker: MapChecker) -> None:
 
 
 def _check_roster_times(checker: MapChecker) -> None:
-    """Times of rosters lie within the opening hours of some day."""
+    """Check that the times at which staffing changes are within the opening hours of at least one day."""
     journey = checker.journey
     all_hours = journey.hours_of(journey.open_dates).values()
     opening, closing = min(hours.open_min for hours in all_hours), max(hours.close_min for hours in all_hours)
@@ -268,7 +272,7 @@ def _check_roster_times(checker: MapChecker) -> None:
                     for hours in all_hours
                 )
             ]
-            # Rates may say who would come if the branch were open.
+            # Arrival rates outside the hours are allowed: they describe the demand if the branch were open.
             if outside and loc[-1] == "count":
                 checker.warn(
                     (*loc, *key, outside[0]),
@@ -282,7 +286,7 @@ def _check_roster_times(checker: MapChecker) -> None:
 
 
 def _check_day_coverage(checker: MapChecker) -> None:
-    """Every open day has a line, and every line a day."""
+    """Check that values given by day cover every open day, and warn about entries that are never used."""
     journey, calendar = checker.journey, checker.journey.calendar
     for loc, value in _iter_values_by_day(checker):
         if not is_by_day(value) or (len(value) < 2 and loc == ("hours",)):
@@ -311,7 +315,7 @@ def _check_day_coverage(checker: MapChecker) -> None:
 
 
 def _check_shifts(checker: MapChecker) -> None:
-    """Shifts lie in the opening hours, their breaks within them; no queue is left alone for a while."""
+    """Check that each shift overlaps the opening hours and that its break fits within the shift."""
     journey, calendar = checker.journey, checker.journey.calendar
     for group_name, group in journey.staff.items():
         for name, shift in (group.shifts or {}).items():
@@ -321,7 +325,7 @@ def _check_shifts(checker: MapChecker) -> None:
                 if shift.hours is None or not shift.is_worked_on(calendar, day):
                     continue
                 start, end = shift.times(hours)
-                # Whoever comes in the evening may be needed when the doors open after midnight.
+                # A shift that starts in the evening can cover opening hours that start after midnight.
                 nights = (0, _MIDNIGHT) if shift.is_worked_on(calendar, day - timedelta(days=1)) else (0,)
                 if all(
                     end - night <= opens_min or start - night >= closes
@@ -339,7 +343,7 @@ def _check_shifts(checker: MapChecker) -> None:
 
 
 def _check_staff_names(checker: MapChecker) -> None:
-    """Everybody has a name of their own, and whom `shifts` and `absent` name is known."""
+    """Check that staff names are unique and that the names under ``shifts`` and ``absent`` are defined."""
     staff = checker.journey.staff
     groups_of: dict[str, str] = {}
     for group_name, group in staff.items():
@@ -352,14 +356,14 @@ def _check_staff_names(checker: MapChecker) -> None:
                     lazy_format("write {} B., for example", name),
                     key=True,
                 )
-    # Whose entry was refused is known all the same.
+    # Read names from the raw document, so that an employee with an invalid entry is still known.
     written = [get_nested(checker.document.data, ("staff", group_name, "people")) for group_name in staff]
     named: list[tuple[Loc, tuple[str, ...]]] = [
         (("staff", group_name, "shifts", key, "people"), shift.names)
         for group_name, group in staff.items()
         for key, shift in (group.shifts or {}).items()
     ]
-    # Where nobody says who belongs to the branch, those who work shifts do.
+    # If no group has a ``people`` section, the names in the shifts define the staff.
     names = [name for people in written if isinstance(people, dict) for name in people] or [
         name for _, people in named for name in people
     ]
@@ -377,7 +381,7 @@ def _check_staff_names(checker: MapChecker) -> None:
 
 
 def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
-    """A break has hours in which it is taken, within the shift and long enough."""
+    """Check that a break has a time window that is within the shift and long enough for the break."""
     if shift.break_min is None:
         return
     if shift.between is None:
@@ -401,14 +405,15 @@ def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
 
 
 _LONG_GAP_THRESHOLD_MIN = 60
-"""Nobody would stand in front of a closed counter for longer."""
+"""Length in minutes from which a gap in staffing gets a hint, since customers would not really wait so long.
+"""
 
 
 def warn_of_unserved_queues(checker: MapChecker) -> None:
-    """Warn of queues that nobody serves for a while of the opening hours, each with its longest such time."""
+    """Warn about each queue that is unstaffed during opening hours, and report its longest gap."""
     journey = checker.journey
     if journey.arrivals.scale == 0:
-        return  # closed for good
+        return  # permanently closed
     recorded = journey.arrivals.recorded
     dates = journey.open_dates if recorded is None else recorded.dates
     skippable = find_skippable_touchpoints(journey.touchpoints)
@@ -466,21 +471,25 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
 
 
 def _is_break(gap: Span, work: DailyWork) -> bool:
-    """Whether somebody is there before and after: whoever is alone shuts the window for their break."""
+    """Return whether a gap in staffing is exactly an employee's break, during which the window closes."""
     return any((before[1], after[0]) == gap for before, after in pairwise(work.spans))
 
 
 def _find_serving_groups(
     journey: Journey, queue: str, rosters: Mapping[str, StepFunction]
 ) -> tuple[str, ...]:
-    """Who serves a queue on a day; those who only help where it is long if the others are away all day."""
+    """Return the staff groups that serve a queue on a day with the given rosters.
+
+    Overflow groups, which help only when the queue is long, count only if the regular groups are away all
+    day.
+    """
     always = journey.groups_always_serving([queue])
     is_staffed = any(servers for name in always for _, servers in rosters[name])
     return always if is_staffed else journey.groups_serving([queue])
 
 
 def _find_unstaffed_spans(rosters: Sequence[StepFunction], hours: OpeningHours) -> Iterator[tuple[int, int]]:
-    """Spans of the opening hours in which no roster has anybody."""
+    """Yield the periods within the opening hours in which no roster has any staff on duty."""
     for opens_min, closes in hours.spans:
         changes = {minute for roster in rosters for minute, _ in roster if opens_min < minute < closes}
         spans = pairwise(sorted({opens_min, closes, *changes}))
@@ -498,17 +507,18 @@ _IGNORED_ARRIVAL_KEYS = {
         ("day_factor", "day_of_week", "day_cv", "steadiness"),
     ),
     "population": (gettext_noop("{key} has no effect on a population"), ("day_cv", "steadiness")),
-    # The day's factor says on which days a branch with appointments alone is open.
+    # With only appointments, the day factor still determines the days on which the branch is open.
     "appointments": (
         gettext_noop("{key} has no effect on appointments"),
         ("scale", "visit_frequency", "day_cv", "steadiness"),
     ),
 }
-"""Keys without a meaning where nobody comes by rates, by the first of the other ways that a map has."""
+"""Arrival keys that have no effect without arrival rates, by the first other arrival source that a map has.
+"""
 
 
 def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
-    """Customers arrive either by rates or from a log, and not in absurd numbers."""
+    """Check that the map has a valid source of arrivals and that its arrival rates are realistic."""
     journey, arrivals = checker.journey, checker.journey.arrivals
     has_invalid = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.invalid_locs)
     sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
@@ -577,14 +587,14 @@ def _check_weekday_coverage(
     problem: str,
     hint: str,
 ) -> None:
-    """A table by date or weekday has every weekday that is open."""
+    """Check that a table by date or weekday covers every weekday on which the branch is open."""
     missing = sorted({day.weekday() for day in weekdays_open} - {day.weekday() for day in table})
     if missing:
         checker.error(loc, problem, describe_weekdays(missing), hint, key=True)
 
 
 def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
-    """Warn where nobody ever comes: no rate is above 0, and there are no other customers."""
+    """Warn if no customers ever arrive, because all rates are 0 and there is no other source of arrivals."""
     journey, arrivals = checker.journey, checker.journey.arrivals
     waiting = any(queue.start_with is not None for queue in journey.queues.values())
     others = waiting or arrivals.from_log is not None or arrivals.appointments is not None
@@ -610,7 +620,7 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
 
 
 def _check_arrival_files(checker: MapChecker) -> None:
-    """Arrivals and appointments in files lie within the opening hours, on dates that are simulated."""
+    """Check that recorded arrivals and appointments are within opening hours and on simulated dates."""
     arrivals, loc = checker.journey.arrivals, ("arrivals", "appointments")
     rule, recorded, booked = arrivals.appointments, arrivals.recorded, arrivals.booked
     for warning in arrivals.doubts:
@@ -642,7 +652,10 @@ def _check_arrival_files(checker: MapChecker) -> None:
 
 
 def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:
-    """How many of a file are outside the opening hours: of their date, or without one of any day."""
+    """Count the listed arrivals that are outside the opening hours.
+
+    An arrival without a date counts only if it is outside the hours of every open day.
+    """
     if listed.day is None:
         all_hours = {*journey.hours_of(journey.open_dates).values()}
         by_hours = [(hours, listed.on(hours).minute.tolist()) for hours in all_hours]
@@ -658,7 +671,7 @@ def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:
 def _report_outside_hours(
     checker: MapChecker, loc: Loc, outside: int, rows: int, if_all: str, if_some: str
 ) -> None:
-    """Refuse a file if all of it lies outside the opening hours, and warn of a part."""
+    """Report an error if all rows of a file are outside the opening hours, or a warning if some are."""
     if outside == rows:
         checker.error(loc, if_all, key=True)
     elif outside:
@@ -666,7 +679,7 @@ def _report_outside_hours(
 
 
 def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: OpeningHours) -> None:
-    """A roster from a file covers the open days, and somebody is on duty in their opening hours."""
+    """Check that a roster file covers the open days and has staff on duty during the opening hours."""
     journey = checker.journey
     days = [(steps, journey.hours_on(day)) for day, steps in table.by_date.items()]
     if table.every_day is not None:
@@ -681,13 +694,13 @@ def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: Ope
                 idle += day_hours is None or start >= day_hours.close_min or end <= day_hours.open_min
     all_idle = gettext_noop("nobody in the roster is on duty during the opening hours")
     some_idle = gettext_noop("some counts in the roster are for times outside the opening hours")
-    # On recorded days people did come early, or stay.
+    # On recorded days, staff really did arrive early or stay late, so no warning is needed.
     if on_duty and (idle == on_duty or journey.arrivals.recorded is None):
         _report_outside_hours(checker, loc, idle, on_duty, all_idle, some_idle)
 
 
 def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> None:
-    """Every day on which the branch opens has a roster."""
+    """Check that a roster file has entries for every day on which the branch is open."""
     for problem, found in table.doubts:
         checker.warn(loc, problem, found)
     journey = checker.journey
@@ -715,7 +728,7 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
 
 
 def warn_of_unused_day_names(journey: Journey, first: date, last: date) -> list[Problem]:
-    """Warnings of named days of which none falls into a run."""
+    """Return a warning for each custom day name that matches no date in the simulated period."""
     dates = [first + timedelta(days=number) for number in range((last - first).days + 1)]
     absent = [name for name in journey.days if not any(journey.calendar.holds(name, day) for day in dates)]
     return [

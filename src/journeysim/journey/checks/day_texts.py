@@ -1,4 +1,4 @@
-"""Which weekdays are alike, and what days are called: by a map, in a sentence and above a table."""
+"""Formatting of weekdays and dates for day keys, sentences, table headings and the calendar preview."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ GroupKey = TypeVar("GroupKey", bound=Hashable)
 
 
 def format_weekdays_key(weekdays: list[int]) -> str:
-    """Weekdays as a key names them: ``mon-fri``, or ``mon, wed``."""
+    """Format weekday numbers as a day key, such as ``mon-fri`` or ``mon, wed``."""
     if len(weekdays) > 2 and weekdays[-1] - weekdays[0] == len(weekdays) - 1:
         return f"{WEEKDAYS[weekdays[0]]}-{WEEKDAYS[weekdays[-1]]}"
     return ", ".join(WEEKDAYS[day] for day in weekdays)
 
 
 def group_weekdays(by_weekday: Mapping[int, GroupKey]) -> dict[GroupKey, list[int]]:
-    """Weekdays that have the same, by what they have."""
+    """Group weekdays by their value, and return the list of weekdays for each distinct value."""
     groups: dict[GroupKey, list[int]] = {}
     for weekday, value in sorted(by_weekday.items(), key=lambda item: item[0]):
         groups.setdefault(value, []).append(weekday)
@@ -45,18 +45,19 @@ def group_weekdays(by_weekday: Mapping[int, GroupKey]) -> dict[GroupKey, list[in
 
 
 WEEKDAY_NAMES = (
-    gettext_noop("mon"), gettext_noop("tue"), gettext_noop("wed"), gettext_noop("thu"), gettext_noop("fri"), gettext_noop("sat"), gettext_noop("sun")
+    gettext_noop("mon"), gettext_noop("tue"), gettext_noop("wed"), gettext_noop("thu"),
+    gettext_noop("fri"), gettext_noop("sat"), gettext_noop("sun"),
 )  # fmt: skip
 
 
 WEEKDAY_PLURALS = (
-    gettext_noop("Mondays"), gettext_noop("Tuesdays"), gettext_noop("Wednesdays"), gettext_noop("Thursdays"), gettext_noop("Fridays"),
-    gettext_noop("Saturdays"), gettext_noop("Sundays"),
+    gettext_noop("Mondays"), gettext_noop("Tuesdays"), gettext_noop("Wednesdays"), gettext_noop("Thursdays"),
+    gettext_noop("Fridays"), gettext_noop("Saturdays"), gettext_noop("Sundays"),
 )  # fmt: skip
 
 
 def describe_weekdays(weekdays: list[int]) -> str:
-    """Weekdays in a sentence, which English names as `format_weekdays_key` does."""
+    """Format weekday numbers as translatable text, which in English equals the day key (``mon-fri``)."""
     names = [lazy_format(WEEKDAY_NAMES[day]) for day in weekdays]
     if "-" in format_weekdays_key(weekdays):
         return lazy_format("{first}-{last}", first=names[0], last=names[-1])
@@ -92,7 +93,7 @@ _DAY_TERM_DESCRIPTIONS = {
 
 
 def describe_day_term(term: str) -> str:
-    """Dates in a sentence, such as ``the 10th``; a name of the map's own as it is."""
+    """Describe a day term for use in a sentence, such as ``the 10th``. Custom names are unchanged."""
     if term in _DAY_TERM_DESCRIPTIONS:
         return lazy_format(_DAY_TERM_DESCRIPTIONS[term])
     match = _DAY_OF_MONTH.fullmatch(term)
@@ -100,14 +101,15 @@ def describe_day_term(term: str) -> str:
 
 
 def format_day_key(key: str) -> str:
-    """A kind of day in a sentence or a table, where English has the map's own word."""
+    """Return a day key for display: unchanged in English, and translated in other languages."""
     return key if get_language() == "en" else format_days_heading(key)
 
 
 def format_days_heading(key: str) -> str:
-    """A key such as ``mon-fri`` as a heading has it; a name of the map's own as it is, also one like 周末.
+    """Format a day key as a table heading, such as "Mon to Fri" for ``mon-fri``.
 
-    Days of the month, such as ``15th``, are English as they stand.
+    Custom day names are unchanged, even a name such as 周末. In English, so are days of the month such as
+    ``15th``.
     """
     terms = key.split(", ")
     if get_language() == "en" and not all(map(is_weekday_term, terms)):
@@ -128,7 +130,7 @@ def format_days_heading(key: str) -> str:
 
 
 def format_date_range(first: date, last: date) -> str:
-    """From when to when, in words."""
+    """Format a date range in words, such as "3 to 7 May 2027"."""
     if get_language() == "zh":
         return f"{first} 至 {last}" if first != last else f"{first}"
     if (first.year, first.month) == (last.year, last.month):
@@ -138,9 +140,10 @@ def format_date_range(first: date, last: date) -> str:
 
 
 def describe_dates(journey: Journey, days: Collection[date]) -> str:
-    """Some open dates as the map names them; nothing where usual days of all weekdays are among them.
+    """Describe a set of open dates using the weekdays and day terms of the map.
 
-    Of several words that name a date the last one counts.
+    Return an empty string if the dates include an ordinary day for every open weekday. If several terms match
+    a date, the last one is used.
     """
     if journey.arrivals.recorded is not None or set(journey.open_dates) <= set(days):
         return ""
@@ -161,11 +164,11 @@ def describe_dates(journey: Journey, days: Collection[date]) -> str:
 
 
 CALENDAR_DAYS = 28
-"""Days that `format_calendar` shows."""
+"""Number of days that `format_calendar` shows."""
 
 
 def format_calendar(journey: Journey, first: date) -> str:
-    """Calendar of four weeks: hours, customers who come, who is on duty, and named days."""
+    """Format a 4-week calendar with each day's hours, expected arrivals, staffing and day names."""
     lines = []
     for day in (first + timedelta(days=number) for number in range(CALENDAR_DAYS)):
         named = [name for name in journey.days if journey.calendar.holds(name, day)]
@@ -193,7 +196,7 @@ def format_calendar(journey: Journey, first: date) -> str:
 
 
 def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:
-    """Questions about holidays among some dates that only people can answer."""
+    """Return notes that ask the user to confirm how the branch handles holidays on the given dates."""
     country, notes = journey.country, list[str]()
     if not country:
         return notes
@@ -215,7 +218,7 @@ def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:
 
 
 def _format_roster(name: str, steps: StepFunction, hours: OpeningHours) -> str:
-    """A group with how many are on duty at opening, and from when on how many others."""
+    """Format a staff group's headcount at opening time and each later change, as in "3, 2 from 12:00"."""
     before = get_step_value(steps, hours.open_min)
     parts = [f"{before:g}"]
     for minute, count in steps:

@@ -1,6 +1,6 @@
-"""A roster as people read it: who works from when to when, when they rest, and which rules that breaks.
+"""Duties and breaks derived from a map's roster, and checks of the roster against working-time rules.
 
-Only who works when on a map counts, not how the roster came about: by a search, by hand or from a workbook.
+The results depend only on the roster in the map, whether it came from the optimiser, a user or a workbook.
 """
 
 from __future__ import annotations
@@ -27,22 +27,22 @@ from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY
 
 
 class Duty(NamedTuple):
-    """People who work the same hours."""
+    """A number of employees who work the same hours on one day."""
 
-    # start, end: minutes after midnight
+    # Start and end are in minutes after midnight.
     start: int
     end: int
-    people: int  # how many they are
-    breaks: tuple[Span, ...] = ()  # of all of them, ascending
+    people: int  # headcount
+    breaks: tuple[Span, ...] = ()  # the breaks of all these employees, in ascending order
 
 
 Duties = tuple[Duty, ...]
 
 
 def list_duties(journey: Journey, group: str, day: date, key: str = "") -> Duties:
-    """The duties of a staff group on a date, the earliest first; nobody is taken for absent or ill.
+    """Return the duties of a staff group on a date, earliest first, ignoring absence and sickness.
 
-    With ``key``, only those of shifts that name it.
+    If ``key`` is given, include only the shifts that have this day key.
     """
     hours, staff = journey.hours_on(day), journey.staff[group]
     if hours is None:
@@ -58,15 +58,18 @@ def list_duties(journey: Journey, group: str, day: date, key: str = "") -> Dutie
 
 
 class DailyWork(NamedTuple):
-    """What somebody does on a day."""
+    """One employee's working hours on one day."""
 
-    person: int | str  # a name, or a number from 1 where the map has no names
-    group: str  # staff group in which they work
-    spans: tuple[Span, ...]  # from when to when they are there, breaks left out, minutes after midnight
+    person: int | str  # name, or a number starting at 1 if the map has no names
+    group: str  # staff group in which the employee works
+    spans: tuple[Span, ...]  # working periods excluding breaks, in minutes after midnight
 
 
 def list_daily_work(journey: Journey, group: str, day: date) -> tuple[DailyWork, ...]:
-    """What everybody in a staff group does on a date, the absent left out; names first."""
+    """Return the working hours of each employee in a staff group on a date, excluding absent staff.
+
+    Named employees come first.
+    """
     hours, staff = journey.hours_on(day), journey.staff[group]
     if hours is None:
         return ()
@@ -75,7 +78,8 @@ def list_daily_work(journey: Journey, group: str, day: date) -> tuple[DailyWork,
         for place, person in enumerate(shift.everybody):
             spans = hours.spans if shift.hours is None else (shift.times(hours),)
             if breaks:
-                # Who eats late on one day eats early on the next.
+                # Rotate the breaks from day to day, so that the same employee does not always get the late
+                # one.
                 spans = _remove_break(spans, breaks[(place + day.toordinal()) % len(breaks)])
             works += [DailyWork(person, group, spans)] if spans else []
     for duty in _counts_to_duties(staff.counted_on(journey.calendar, day, hours, with_absent=False), hours):
@@ -86,13 +90,13 @@ def list_daily_work(journey: Journey, group: str, day: date) -> tuple[DailyWork,
 
 
 def _remove_break(spans: Iterable[Span], break_span: Span) -> tuple[Span, ...]:
-    """Times with a break taken out."""
+    """Return the working periods that remain after removing a break."""
     parts = [part for a, b in spans for part in ((a, min(b, break_span[0])), (max(a, break_span[1]), b))]
     return tuple(part for part in parts if part[0] < part[1])
 
 
 def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty]:
-    """Duties that give these counts: the second person works while there are two or more."""
+    """Convert a headcount step function to duties: employee n works while the count is at least n."""
     spans: Counter[Span] = Counter()
     for number in range(1, int(max((count for _minute, count in steps), default=0)) + 1):
         start = None
@@ -106,16 +110,17 @@ def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty
 
 
 def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, dict[str, Duties]]:
-    """The duties of each group of people on usual days, by days and group.
+    """Return the typical duties of each staff group (excluding machines), by type of day.
 
     Parameters
     ----------
-    dates : of which the most frequent duties of each weekday are the usual ones.
+    dates : the dates to examine. The most frequent duties on each weekday count as typical.
 
     Returns
     -------
-    By names of weekdays that are alike, then by other days that shifts name, such as ``pay day``, with the
-    duties that these shifts add.
+    Duties by day key and staff group. Weekdays with identical duties share a key and come first. They are
+    followed by the special days that shifts refer to, such as ``pay day``, with the duties that those shifts
+    add.
     """
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
     shifts = [shift for name in people for shift in (journey.staff[name].shifts or {}).values()]
@@ -143,34 +148,34 @@ def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, di
 
 _DAY, _WEEK = timedelta(days=1), timedelta(weeks=1)
 MAX_WORKDAYS_PER_WEEK = 5
-"""On how many days of a week people work: use."""
+"""Maximum number of working days per employee and week, following common practice."""
 _BALANCE_WEEKS, _MAX_CATCH_UP_SHARE = 3, 0.2
-"""Weeks whose missing hours are due now, and the share of a week's hours that they can add: assumption."""
+"""Assumption: missed hours carry over for 3 weeks and add at most 20% to a week's contracted hours."""
 _MAX_WEEKLY_HOURS = 48
-"""Of a week: European law."""
+"""Maximum working hours per week under European law."""
 
 WorkByName = Mapping[date, Mapping[str, DailyWork]]
-"""What everybody with a name works, by date."""
+"""The working hours of each named employee, by date and name."""
 
 
 @dataclass(frozen=True, order=True)
 class RosterViolation:
-    """Something that a roster cannot hold."""
+    """A staffing requirement or working-time rule that a roster fails to meet."""
 
-    rule: str  # one of `_VIOLATION_MESSAGES`
-    on: str  # kind of day; empty for the whole week
-    missing: float  # people, or hours of rest or of somebody's contract
-    where: str = ""  # the touchpoint, the group or the person concerned; empty for all
-    at: int = 0  # half hour, minutes after midnight
+    rule: str  # a key of `_VIOLATION_MESSAGES`
+    on: str  # the day concerned; empty for the whole week
+    missing: float  # shortfall in staff, hours of rest or contracted hours
+    where: str = ""  # the touchpoint, staff group or employee concerned; empty for the whole branch
+    at: int = 0  # start of the half-hour slot, in minutes after midnight
 
 
 def compute_paid_hours(work: DailyWork) -> float:
-    """Paid hours of a day's work."""
+    """Return the paid hours of one employee's working day, excluding breaks."""
     return sum(end - start for start, end in work.spans) / 60
 
 
 def collect_work_by_name(journey: Journey, dates: Iterable[date]) -> dict[date, dict[str, DailyWork]]:
-    """Who works when, by date and name."""
+    """Return the working hours of all named employees on the given dates, by date and name."""
     groups = [name for name, group in journey.staff.items() if group.kind == "person"]
     return {
         day: {
@@ -184,7 +189,7 @@ def collect_work_by_name(journey: Journey, dates: Iterable[date]) -> dict[date, 
 
 
 def find_rostered_dates(journey: Journey, first: date, end: date) -> list[date]:
-    """Dates before ``end`` that are in weeks for which somebody wrote down who works."""
+    """Return the dates from ``first`` up to ``end`` (exclusive) in weeks that have a roster by name."""
     dates = [first + timedelta(days=number) for number in range((end - first).days)]
     groups = [group for group in journey.staff.values() if group.people]
     return [day for day in dates if any(group.is_planned(journey.calendar, day) for group in groups)]
@@ -193,16 +198,16 @@ def find_rostered_dates(journey: Journey, first: date, end: date) -> list[date]:
 def compute_work_due(
     journey: Journey, name: str, first: date, dates: Collection[date], work_by_date: WorkByName
 ) -> tuple[int, float]:
-    """Days of work and paid hours that a contract leaves for seven days.
+    """Return the working days and paid hours that an employee's contract requires in a 7-day period.
 
-    A day of leave counts as worked, and so does a working day on which the branch is closed. Hours that the
-    weeks before lacked are due now, and those beyond the contract are not.
+    Days of leave and working days on which the branch is closed count as worked. A shortfall of hours in the
+    preceding weeks is added, and overtime is subtracted.
 
     Parameters
     ----------
-    first : of the seven days.
-    dates : those on which the branch is open.
-    work_by_date : who works when in the weeks before that stand on the map.
+    first : the first of the 7 days.
+    dates : the dates in the period on which the branch is open.
+    work_by_date : the working hours in the preceding weeks for which the map has a roster.
     """
     days, hours = _compute_contract_week(journey, name, first, dates)
     balance = 0.0
@@ -222,7 +227,7 @@ def compute_work_due(
 def _compute_contract_week(
     journey: Journey, name: str, first: date, dates: Collection[date]
 ) -> tuple[int, float]:
-    """Days and hours of a contract in a week, without leave and closed days."""
+    """Return an employee's contracted days and hours in one week, less leave and closed days."""
     calendar, employee = journey.calendar, journey.people[name]
     group = next(group for group in journey.staff.values() if name in (group.people or ()))
     week = [first + number * _DAY for number in range(_WEEK.days)]
@@ -239,14 +244,17 @@ def _compute_contract_week(
 
 
 def find_week_start(dates: Collection[date]) -> date:
-    """First of the seven days by which contracts are counted: the Monday, if all dates are of its week."""
+    """Return the start of the 7-day period over which contracted hours are counted.
+
+    This is Monday if all dates are in the same calendar week, and otherwise the first date.
+    """
     first = min(dates)
     monday = first - timedelta(days=first.weekday())
     return monday if max(dates) < monday + _WEEK else first
 
 
 def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
-    """Hours of contracts without a duty in the first week of some open dates: they are paid anyway."""
+    """Return the contracted hours that are paid but not rostered in the first week of ``dates``."""
     first = find_week_start(dates[:1])
     week = [day for day in dates if day < first + _WEEK]
     work_by_date = collect_work_by_name(journey, week)
@@ -269,12 +277,13 @@ def _sum_planned_hours(work_by_date: WorkByName, name: str, dates: Iterable[date
 def find_roster_violations(
     journey: Journey, dates: Sequence[date], week_from: date | None = None
 ) -> tuple[RosterViolation, ...]:
-    """Which rules of work the roster of some open dates breaks, by person and day.
+    """Return the violations of working-time rules in the roster for the given open dates.
 
     Parameters
     ----------
-    dates : ascending.
-    week_from : first of the seven days whose open dates these are: then contracts are looked at, too.
+    dates : open dates in ascending order.
+    week_from : the start of the 7-day period that contains ``dates``. If given, contracted hours are also
+        checked.
     """
     if not journey.people or not dates:
         return ()
@@ -293,7 +302,7 @@ def find_roster_violations(
         violations += _check_rest_periods(journey, dates[-1] + _DAY, work_by_date)
     for name in journey.people if week_from else ():
         due = compute_work_due(journey, name, first, dates, work_by_date)[1]
-        # What earlier weeks lacked was named then.
+        # A shortfall from an earlier week was already reported for that week.
         due = min(due, _compute_contract_week(journey, name, first, dates)[1])
         missing = round(due - _sum_planned_hours(work_by_date, name, dates))
         violations += [RosterViolation("hours", "", missing, name)] if missing > 0 else []
@@ -301,7 +310,7 @@ def find_roster_violations(
 
 
 def _check_opening_and_closing(journey: Journey, day: date) -> Iterator[RosterViolation]:
-    """Two people open and two close, and somebody of them may open the safe."""
+    """Yield a violation unless 2 employees, including a keyholder, are present at opening and closing."""
     hours, people = journey.hours_on(day), journey.people
     assert hours is not None
     works = [
@@ -327,7 +336,7 @@ def _check_opening_and_closing(journey: Journey, day: date) -> Iterator[RosterVi
 
 
 def _check_availability(journey: Journey, day: date, work_by_date: WorkByName) -> Iterator[RosterViolation]:
-    """Everybody is rested, and there when they can be."""
+    """Yield a violation for each employee with too little rest or a duty outside their availability."""
     yield from _check_rest_periods(journey, day, work_by_date)
     for name, work in work_by_date[day].items():
         if name in journey.people:
@@ -337,7 +346,7 @@ def _check_availability(journey: Journey, day: date, work_by_date: WorkByName) -
 
 
 def _check_rest_periods(journey: Journey, day: date, work_by_date: WorkByName) -> Iterator[RosterViolation]:
-    """Who begins too soon after the day before."""
+    """Yield a violation for each employee who has too little rest since the previous day's work."""
     for name, work in work_by_date[day].items():
         night = work_by_date.get(day - _DAY, {}).get(name)
         if night is not None:
@@ -363,7 +372,7 @@ _VIOLATION_MESSAGES = {
 def describe_violations(
     journey: Journey, violations: Iterable[RosterViolation], day_name: Callable[[date], str]
 ) -> Iterator[str]:
-    """What a roster does not hold: one sentence for each rule and day, or person."""
+    """Yield one sentence about roster violations for each rule and day, or for each rule and employee."""
     by_rule: defaultdict[tuple[str, str, str], list[RosterViolation]] = defaultdict(list)
     for violation in violations:
         by_rule[violation.rule, violation.on, violation.where * (violation.rule != "hours")].append(violation)
@@ -383,7 +392,7 @@ def describe_violations(
 
 
 def _format_half_hours(begins: set[int]) -> str:
-    """From when to when half hours last, those that follow one another together."""
+    """Format half-hour slots as time ranges, merging consecutive slots."""
     first = sorted(begin for begin in begins if begin - HALF_HOUR_MIN not in begins)
     ends = sorted(begin + HALF_HOUR_MIN for begin in begins if begin + HALF_HOUR_MIN not in begins)
     return _(", ").join(map(format_span, zip(first, ends, strict=True)))

@@ -1,4 +1,4 @@
-"""Outcomes of a journey: which needs can reach them, and what `check` says about them."""
+"""Case outcomes (successes and losses): which needs can reach them, and how they are validated."""
 
 from __future__ import annotations
 
@@ -20,32 +20,32 @@ def list_named_outcomes(journey: Journey) -> list[str]:
 
 
 def has_outcomes(journey: Journey) -> bool:
-    """Return whether the map says of any outcome that it is a success or a loss."""
+    """Return whether the map classifies any outcome as a success or a loss."""
     return bool(list_named_outcomes(journey))
 
 
 def has_outcome_values(journey: Journey) -> bool:
-    """Return whether any success or loss has a value."""
+    """Return whether any success or loss outcome has a monetary value."""
     return any(journey.outcomes[name].value for name in list_named_outcomes(journey))
 
 
 def flag_tracked_needs(journey: Journey) -> list[bool]:
-    """Return, by need, whether its cases count in the success rate and the funnel.
+    """Return a flag for each need that says whether its cases count in the success rate and the funnel.
 
-    These needs can reach a named outcome or, while no outcome has a ``kind``, any outcome of the map.
+    A need counts if it can reach a named outcome or, if no outcome has a ``kind``, any outcome of the map.
     """
     return flag_needs_reaching_outcomes(journey, list_named_outcomes(journey) or journey.outcomes)
 
 
 def flag_valued_needs(journey: Journey) -> list[bool]:
-    """Return, by need, whether its cases can reach an outcome that has a value."""
+    """Return a flag for each need that says whether its cases can reach an outcome with a value."""
     return flag_needs_reaching_outcomes(
         journey, [name for name in list_named_outcomes(journey) if journey.outcomes[name].value]
     )
 
 
 def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) -> list[bool]:
-    """Return, by need, whether some route leads to one of ``outcomes``, however unlikely."""
+    """Return a flag for each need that says whether any route, however unlikely, ends in ``outcomes``."""
     return [
         bool(outcomes) and any(rule.outcome in outcomes for _, _, rule in iter_reachable_rules(journey, need))
         for need in journey.needs
@@ -53,7 +53,7 @@ def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) ->
 
 
 def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, RoutingRule]]:
-    """Yield the touchpoint, position and rule of all rules that may apply to a need, in map order.
+    """Yield (touchpoint, position, rule) for each routing rule that can apply to a need, in map order.
 
     A touchpoint without rules has the single rule ``{to: leave}``.
     """
@@ -64,7 +64,7 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
             if when is None or when.needs is None or need in when.needs:
                 yield position, rule
                 is_for_all = when is None or when.model_copy(update={"need": None}).is_empty
-                # Without `probability` the rule takes the whole need, whatever an option may vary.
+                # A rule without `probability` applies to all customers with this need, in every option.
                 if is_for_all and "probability" not in rule.model_fields_set:
                     return
 
@@ -79,7 +79,7 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
 
 
 def check_outcomes(checker: MapChecker) -> None:
-    """Refuse reserved names, and withdrawals in a map that would not count them."""
+    """Reject reserved outcome names, and withdrawals (``patience``) in a map that has no outcomes."""
     for name in BUILT_IN_OUTCOMES:
         if name in checker.journey.outcomes:
             problem = lazy_format("{} is a reserved name", name)
@@ -96,7 +96,10 @@ def check_outcomes(checker: MapChecker) -> None:
 
 
 def check_working_days(checker: MapChecker) -> None:
-    """Refuse a delay in working days where the map is open on none; the rest of the map must be valid."""
+    """Reject delays in working days if the branch is never open on a working day.
+
+    The rest of the map must already be valid.
+    """
     delays = [loc for loc, rule in checker.journey.parts_of(RoutingRule) if rule.in_working_days]
     year_dates = (REFERENCE_WEEK[0] + timedelta(days=number) for number in range(366))
     if delays and not any(map(checker.journey.calendar.is_bank_day, year_dates)):
@@ -117,7 +120,10 @@ def note_cost_free_delays(journey: Journey) -> list[Problem]:
 
 
 def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
-    """Warn of outcomes that cannot be counted, in a map without errors."""
+    """Warn about outcomes that are unused or have no ``kind``, and about maps with no success outcome.
+
+    The map must be free of errors.
+    """
     journey = checker.journey
     used = {rule.outcome for _, rule in journey.parts_of(RoutingRule)}
     for name, outcome in journey.outcomes.items():

@@ -1,9 +1,9 @@
-"""Where customers go on to, how often they come to each touchpoint, and whether all are sure to leave.
+"""Analysis of customer routing: transition probabilities, expected visits and endless loops.
 
-What happens to a customer at a touchpoint depends on luck (a service fails, a rule applies) and on how full
-the branch is (there is no room, patience runs out). Luck is counted with its probabilities. `compute_visit_steps`
-and its like take it that nobody has to wait; `RouteAnalysis` takes fullness at its worst, so everybody leaves a map
-that passes, whatever the demand.
+A customer's route depends on random events (a service fails, a rule applies) and on congestion (a queue is
+full, patience runs out). Random events are weighted by their probabilities. `compute_visit_steps` and related
+functions assume that no customer waits. `RouteAnalysis` assumes worst-case congestion, so in a map that
+passes it every visit ends, whatever the demand.
 """
 
 from __future__ import annotations
@@ -32,34 +32,32 @@ from journeysim.language import lazy_format
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 IMPLICIT_EXIT = RoutingRule.model_construct(to=LEAVE)
-"""The rule for customers whom no rule of a touchpoint takes."""
+"""The default routing rule: customers who match no rule of a touchpoint leave."""
 _DAMPING = 1e-11
 
 
 @dataclass(frozen=True)
 class RuleDestination:
-    """Where a rule takes a customer."""
+    """The destination to which a routing rule sends a customer."""
 
-    touchpoint: str  # its name, or ``leave``
-    is_later_contact: bool = (
-        False  # whether this visit ends and the case's next contact, on a later day, is there
-    )
-    keeps_server: bool = False  # whether the server waits while the customer is there
+    touchpoint: str  # a touchpoint name, or ``leave``
+    is_later_contact: bool = False  # whether the visit ends and the case continues there on a later day
+    keeps_server: bool = False  # whether the current server is held while the customer is there
 
 
 def compute_destination_shares(
     touchpoint: Touchpoint, segment: str, need: str, *, failed_before: bool, waited_min: float = 0.0
 ) -> dict[RuleDestination, float]:
-    """Probability of each goal after a service that succeeded.
+    """Return the probability of each destination after a successful service at a touchpoint.
 
     Parameters
     ----------
     failed_before : whether a service failed earlier in the visit.
-    waited_min : total wait so far in the visit, minutes.
+    waited_min : total wait so far in the visit, in minutes.
 
     Returns
     -------
-    probability by goal, in order of first mention; they sum to 1.
+    Probabilities by destination, in order of first appearance in the rules. They sum to 1.
     """
     return _sum_by_destination(
         iter_rule_shares(touchpoint, segment, need, failed_before=failed_before, waited_min=waited_min)
@@ -79,7 +77,7 @@ def _sum_by_destination(shares: Iterable[RuleShare]) -> dict[RuleDestination, fl
 class RuleShare(NamedTuple):
     """The share of served customers that one rule sends to one target."""
 
-    position: int  # of the rule in ``next``; one past the last for customers whom no rule takes
+    position: int  # index of the rule in ``next``; ``len(next)`` for customers who match no rule
     rule: RoutingRule
     target: str  # a touchpoint, or ``leave``
     share: float
@@ -88,7 +86,10 @@ class RuleShare(NamedTuple):
 def iter_rule_shares(
     touchpoint: Touchpoint, segment: str, need: str, *, failed_before: bool, waited_min: float = 0.0
 ) -> Iterator[RuleShare]:
-    """Yield the routing share of each rule and target; the shares sum to 1. See `compute_destination_shares`."""
+    """Yield the share of served customers that each routing rule sends to each of its targets.
+
+    The shares sum to 1. See `compute_destination_shares` for the parameters.
+    """
     left = 1.0
     for position, rule in enumerate(touchpoint.next):
         if not rule_applies(rule, segment, need, failed_before=failed_before, waited_min=waited_min):
@@ -104,7 +105,7 @@ def iter_rule_shares(
 def _iter_retained_shares(
     touchpoint: Touchpoint, segment: str, need: str, country: str, *, failed_before: bool
 ) -> Iterator[RuleShare]:
-    """Yield the routing shares, less the customers who withdraw during a delay."""
+    """Yield the routing shares of a touchpoint, excluding customers who withdraw during a delay."""
     for rule_share in iter_rule_shares(touchpoint, segment, need, failed_before=failed_before):
         yield rule_share._replace(
             share=rule_share.share * compute_retained_share(rule_share.rule, segment, need, country)
@@ -114,7 +115,7 @@ def _iter_retained_shares(
 def rule_applies(
     rule: RoutingRule, segment: str, need: str, *, failed_before: bool, waited_min: float
 ) -> bool:
-    """Whether a rule's conditions hold for a customer."""
+    """Return whether a customer meets all conditions of a routing rule."""
     when = rule.when
     if when is None:
         return True
@@ -127,16 +128,18 @@ def rule_applies(
 
 
 def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts: bool = False) -> FloatArray:
-    """Probabilities of going from one state to another for one kind of customer.
+    """Build the transition matrix between touchpoints for one segment and need.
 
     Parameters
     ----------
-    contacts : whether the next contact of a case counts as going on, unless the customer withdraws.
+    contacts : whether to include transitions to a case's next contact on a later day, less withdrawals.
 
     Returns
     -------
-    shape (2 × touchpoints, 2 × touchpoints): row and column ``i`` are touchpoint i with no failure so far in
-    the visit, ``touchpoints + i`` the same after one. What a row lacks to 1 leaves.
+    Array of shape (2 × touchpoints, 2 × touchpoints). State ``i`` is touchpoint i with no failed service so
+    far
+    in the visit, and state ``touchpoints + i`` is the same touchpoint after a failure. The probability of
+    leaving is 1 minus the row sum.
     """
     names = list(journey.touchpoints)
     index = {name: number for number, name in enumerate(names)}
@@ -160,17 +163,18 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
 
 
 def compute_visit_steps(journey: Journey) -> FloatArray:
-    """Expected number of steps at each touchpoint in a customer's first visit, for each kind of customer.
+    """Return the expected number of steps at each touchpoint in a first visit, by segment and need.
 
     Returns
     -------
-    shape (touchpoints, segments × needs), 0 or more; column ``s * len(needs) + n`` is segment s with need n,
-    all in the map's order. A route that never leaves gives infinity.
+    Non-negative array of shape (touchpoints, segments × needs). Column ``s * len(needs) + n`` is segment s
+    with
+    need n, both in map order. A route that never ends gives infinity.
 
     Notes
     -----
-    Assumption: nobody balks, reneges or is rejected, and no rule with ``waited_over`` holds. Failures count:
-    their share goes to ``if_failed``, and ``failed_before`` is followed exactly.
+    Assumption: no customer balks, reneges or is rejected, and no rule with ``waited_over`` applies. Failed
+    services are included: they lead to ``if_failed``, and ``failed_before`` is tracked exactly.
 
     References
     ----------
@@ -180,31 +184,33 @@ def compute_visit_steps(journey: Journey) -> FloatArray:
 
 
 def compute_case_steps(journey: Journey) -> FloatArray:
-    """Expected number of steps at each touchpoint in all contacts of a case, for each kind of customer.
+    """Return the expected number of steps at each touchpoint over a whole case, by segment and need.
 
-    As `compute_visit_steps`, but a rule with ``after`` leads on to the case's next contact.
+    Unlike `compute_visit_steps`, this follows rules with ``after`` to the case's later contacts.
     """
     return _sum_by_touchpoint(compute_case_state_steps(journey))
 
 
 def compute_case_state_steps(journey: Journey, start: str | None = None) -> FloatArray:
-    """Expected number of steps in all contacts of a case, by what has happened before in the visit.
+    """Return the expected steps of a whole case at each touchpoint, before and after a failed service.
 
     Parameters
     ----------
-    start : touchpoint where the first contact starts; None: where the need does.
+    start : the touchpoint at which the first contact starts; by default, the start of each need.
 
     Returns
     -------
-    shape (2 × touchpoints, segments × needs): rows as in `build_routing_matrix`, columns as in `compute_visit_steps`.
+    Array of shape (2 × touchpoints, segments × needs), with rows as in `build_routing_matrix` and columns as
+    in
+    `compute_visit_steps`.
     """
     return _compute_expected_steps(journey, start, contacts=True)
 
 
 def compute_case_contacts(journey: Journey) -> tuple[float, float]:
-    """Expected number of contacts of a case that goes on ``after`` some days, and of days between two.
+    """Return the expected number of contacts per case and the mean number of days between contacts.
 
-    Both are those of the kind of customer with most contacts; infinite where a case never ends.
+    Both values are for the segment and need with the most contacts. They are infinite if a case never ends.
     """
     states = compute_case_state_steps(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
@@ -227,17 +233,18 @@ def compute_case_contacts(journey: Journey) -> tuple[float, float]:
 def compute_fundamental_matrix(
     journey: Journey, segment: str, need: str, *, contacts: bool = False
 ) -> FloatArray:
-    """Return the expected steps in each state (columns) of a visit that is now in another state (rows).
+    """Return the fundamental matrix of the routing Markov chain for one segment and need.
 
-    States and ``contacts`` are as in `build_routing_matrix`.
+    Entry (i, j) is the expected number of steps in state j for a visit that is now in state i. The states and
+    ``contacts`` are as in `build_routing_matrix`.
     """
     matrix = build_routing_matrix(journey, segment, need, contacts=contacts)
-    # States that this kind of customer never reaches may form a closed loop, which would be singular.
+    # Damping keeps the matrix invertible when states that these customers never reach form a closed loop.
     return np.asarray(np.linalg.inv(np.eye(len(matrix)) - matrix * (1 - _DAMPING)))
 
 
 def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, country: str) -> float:
-    """Mean over the rules that lead to a later contact; the next open day is about one more."""
+    """Return the mean delay of a touchpoint's ``after`` rules in days, plus 1 for the next open day."""
     minutes = [
         (rule.after.mean_min(segment, need) if isinstance(rule.after, Distribution) else rule.after)
         * (compute_days_per_workday(country) if rule.in_working_days else 1)
@@ -248,7 +255,7 @@ def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, co
 
 
 def _compute_expected_steps(journey: Journey, start: str | None, *, contacts: bool) -> FloatArray:
-    """Expected steps by state and kind of customer."""
+    """Return the expected number of steps by state (rows) and by segment and need (columns)."""
     index = {name: number for number, name in enumerate(journey.touchpoints)}
     states = np.zeros((2 * len(index), len(journey.segments) * len(journey.needs)))
     solved: dict[bytes, FloatArray] = {}
@@ -271,9 +278,9 @@ def _sum_by_touchpoint(states: FloatArray) -> FloatArray:
 
 
 def _solve_traffic_equations(matrix: FloatArray, start: int) -> FloatArray:
-    """Expected steps in each state; infinite where customers go round for ever."""
+    """Solve for the expected number of steps in each state, which is infinite if a loop never ends."""
     reached = find_reachable_nodes([start], lambda state: np.flatnonzero(matrix[state]).tolist())
-    # What nobody reaches may go round for ever.
+    # Drop unreachable states, because an endless loop among them would make the system singular.
     matrix = np.where(np.isin(np.arange(len(matrix)), list(reached))[:, None], matrix, 0)
     entry = np.zeros(len(matrix))
     entry[start] = 1
@@ -287,29 +294,29 @@ def _solve_traffic_equations(matrix: FloatArray, start: int) -> FloatArray:
 
 
 MAX_STEPS = 1000
-"""Steps in one visit beyond which the simulation stops with an error."""
+"""Maximum number of steps in one visit. The simulation stops with an error beyond it."""
 
 NEGLIGIBLE_PROBABILITY = 1e-12
-"""Probability that a visit takes more than `MAX_STEPS` steps below which a map is accepted."""
+"""A map is accepted if the probability that a visit exceeds `MAX_STEPS` steps is below this value."""
 
 _ENDLESS_THRESHOLD = 0.999
-"""Probability of going on for so many steps above which a case never ends."""
+"""A case counts as endless if the probability that it exceeds `MAX_STEPS` steps is above this value."""
 
 MAX_TOUCHPOINTS_SHOWN = 8
-"""Touchpoints of a loop that a message names."""
+"""Maximum number of touchpoints of a loop to list in a message."""
 
 
 @dataclass(frozen=True)
 class RouteLoop:
-    """A loop that some customers never leave, or hardly ever."""
+    """A routing loop that some customers never leave, or leave only with a very low probability."""
 
-    touchpoints: tuple[str, ...]  # in the order of the loop, from the one that the map names first
-    outcomes: tuple[str, ...]  # how each is left on the way to the next, such as ``rejected``
-    survival: float  # largest probability of more than `MAX_STEPS` steps
+    touchpoints: tuple[str, ...]  # in loop order, starting with the first one defined in the map
+    outcomes: tuple[str, ...]  # the outcome of each step, such as ``rejected``
+    survival: float  # worst-case probability of exceeding `MAX_STEPS` steps
 
     @property
     def description(self) -> str:
-        """The way round, as people read it."""
+        """The loop as text for error messages, with each touchpoint and its outcome joined by arrows."""
         steps = [
             lazy_format("{} ({})", name, outcome)
             for name, outcome in zip(self.touchpoints, self.outcomes, strict=True)
@@ -332,14 +339,14 @@ _BALKED, _RENEGED, _REJECTED = lazy_format("balked"), lazy_format("reneged"), la
 
 @dataclass(frozen=True)
 class _StateTransition:
-    """One thing that may happen at a state: its outcome, and the states and contacts that may follow."""
+    """One possible outcome of a step, with the probabilities of the next states today and on later days."""
 
     outcome: str
     targets: tuple[tuple[int, float], ...]
     later_targets: tuple[tuple[int, float], ...] = ()
 
     def scale(self, factor: float) -> _StateTransition:
-        """Return the same with all probabilities times ``factor``."""
+        """Return a copy of the transition with all probabilities multiplied by ``factor``."""
         return _StateTransition(
             self.outcome,
             tuple((state, probability * factor) for state, probability in self.targets),
@@ -348,7 +355,7 @@ class _StateTransition:
 
 
 def find_all_targets(touchpoint: Touchpoint) -> set[str]:
-    """Every touchpoint that may come next, however unlikely."""
+    """Return every touchpoint that can directly follow a given touchpoint, however unlikely."""
     named = {touchpoint.if_failed, touchpoint.if_balked, touchpoint.if_rejected}
     for targets in (to_target_shares(touchpoint.if_reneged), *(rule.targets for rule in touchpoint.next)):
         named.update(name for name, _ in targets)
@@ -356,28 +363,31 @@ def find_all_targets(touchpoint: Touchpoint) -> set[str]:
 
 
 def list_opening_touchpoints(journey: Journey) -> list[str]:
-    """Touchpoints for which somebody waits when the doors open."""
+    """Return the touchpoints for which customers are already queueing at opening time."""
     return [queue.start_with.touchpoint for queue in journey.queues.values() if queue.start_with is not None]
 
 
 def find_reachable_touchpoints(journey: Journey) -> set[str]:
-    """Touchpoints that can be reached from some start, however unlikely."""
+    """Return the touchpoints that can be reached from any starting point, however unlikely."""
     starts = [need.start for need in journey.needs.values()] + list_opening_touchpoints(journey)
     return find_reachable_nodes(starts, lambda name: find_all_targets(journey.touchpoints[name]))
 
 
 class RouteAnalysis:
-    """Everything that can happen to every kind of customer of a map whose references are known to hold.
+    """A worst-case analysis of all routes through a map, for every segment and need.
+
+    All names that the map refers to must be defined.
 
     Parameters
     ----------
-    arriving_kinds : pairs of segment and need that do come.
+    arriving_kinds : the (segment, need) pairs that actually arrive.
 
     Attributes
     ----------
-    reached : touchpoints reached with a probability above 0.
-    loops : loops that not everybody leaves soon enough.
-    endless_loops : touchpoints of loops over later contacts that no case ever leaves unless somebody has to wait.
+    reached : touchpoints that are reached with a probability above 0.
+    loops : loops in which a visit can exceed `MAX_STEPS` steps.
+    endless_loops : the touchpoints of each loop over later contacts that no case leaves unless customers
+        wait.
     """
 
     def __init__(self, journey: Journey, arriving_kinds: Collection[tuple[str, str]]) -> None:
@@ -409,9 +419,11 @@ class RouteAnalysis:
     def _build_transitions(
         self, segment_name: str, segment: Segment, need: str
     ) -> list[list[_StateTransition]]:
-        """For each state (touchpoint, then touchpoint after a failure) what may happen there.
+        """Build the possible transitions from each state for one segment and need.
 
-        The first of each is a service without any wait.
+        The states are the touchpoints, followed by the touchpoints after a failed service. The first
+        transition
+        of each state is service without a wait.
         """
         count = len(self._names)
         return [
@@ -426,7 +438,8 @@ class RouteAnalysis:
         after_joining = self._build_service_transitions(touchpoint, segment_name, need, failed)
         if touchpoint.queue is None:
             return after_joining
-        # Lines of a group differ in nothing that matters here but room and length, so any may turn away.
+        # Queues in a line group differ only in capacity and balking length, so any of them can turn a
+        # customer away.
         lines = [self._journey.queues[name] for name in self._journey.lines_of(touchpoint)]
         queue = lines[0]
         if queue.patience is not None or (segment.patience is not None and not queue.never_reneges):
@@ -504,7 +517,7 @@ class RouteAnalysis:
                     self.loops.append(loop)
 
     def _find_endless_cases(self, transitions: list[list[_StateTransition]], reached: list[int]) -> None:
-        """Note loops over later contacts that no case leaves as long as everybody is served at once."""
+        """Record the loops over later contacts that no case leaves if all customers are served at once."""
         without_waits = [
             [
                 _StateTransition(transition.outcome, transition.targets + transition.later_targets)
@@ -525,7 +538,7 @@ class RouteAnalysis:
     def _trace_loop(
         self, choice: dict[int, _StateTransition], survival: dict[int, float], worst: float
     ) -> RouteLoop:
-        """Follow the likeliest of the worst ways on until they close a loop."""
+        """Trace a loop by following the most likely worst-case transition until a state repeats."""
         state = max(survival, key=lambda candidate: (survival[candidate], -candidate))
         path: list[int] = []
         while state not in path:
@@ -540,7 +553,7 @@ class RouteAnalysis:
 
 
 def _find_successors(transitions: list[list[_StateTransition]], state: int) -> set[int]:
-    """States to which a case may go on."""
+    """Return the states that can directly follow a state, in the same visit or on a later day."""
     return {
         target
         for transition in transitions[state]
@@ -551,14 +564,14 @@ def _find_successors(transitions: list[list[_StateTransition]], state: int) -> s
 def _find_cyclic_components(
     transitions: list[list[_StateTransition]], states: Sequence[int]
 ) -> list[list[int]]:
-    """Groups of states that lead to one another."""
+    """Return the strongly connected components of the routing graph that contain a cycle."""
     place = {state: number for number, state in enumerate(states)}
     reachable = np.zeros((len(place), len(place)), dtype=np.float32)
     for state, row in place.items():
         for transition in transitions[state]:
             for target, _ in transition.targets:
                 reachable[row, place[target]] = 1
-    # Each time, twice as many steps are looked ahead.
+    # Transitive closure by repeated squaring: each iteration doubles the path length.
     for _ in range(len(place).bit_length()):
         reachable = np.minimum(reachable + reachable @ reachable, 1)
     mutual = (reachable * reachable.T).astype(bool)
@@ -569,11 +582,11 @@ def _find_cyclic_components(
 def _compute_worst_survival(
     transitions: list[list[_StateTransition]], group: list[int]
 ) -> tuple[dict[int, float], dict[int, _StateTransition]]:
-    """Largest probability of still being in ``group`` after `MAX_STEPS` steps, and the way that leads to it.
+    """Compute the worst-case probability of still being in a set of states after `MAX_STEPS` steps.
 
     Returns
     -------
-    for each state of the group: the probability, and the way taken first.
+    Two dictionaries by state of ``group``: the probability, and the first transition of the worst case.
 
     References
     ----------
@@ -589,7 +602,7 @@ def _compute_worst_survival(
                 matrix[row, position[target]] += probability
     survival = np.ones(len(group))
     for _ in range(MAX_STEPS):
-        # Dividing by the largest keeps the choice among ways sharp long after it stopped to matter.
+        # Keep the previous values, from which the worst-case transitions are chosen below.
         before = survival
         survival = np.maximum.reduceat(matrix @ before, starts)
         if survival.max() <= NEGLIGIBLE_PROBABILITY or np.array_equal(survival, before):

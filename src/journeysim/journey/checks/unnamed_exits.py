@@ -1,7 +1,8 @@
-"""Unnamed exits whose routing share an option changes, and the YAML that would name them.
+"""Detection of options that change how many cases end without a named outcome.
 
-Where some cases end while others continue on a later day, the ending may be a completion or a drop-out.
-Either way it saves contacts, so an option that changes its share cannot be ranked until the map says which.
+When some cases end and others continue on a later day, the ending could be a completion or a drop-out. Both
+save contacts, so an option that changes the share of such an exit cannot be ranked until the map classifies
+it. This module finds these exits and suggests the YAML that names them.
 """
 
 from __future__ import annotations
@@ -31,38 +32,38 @@ from journeysim.language import _
 from journeysim.units import FloatArray
 
 _TOLERANCE = 1e-6
-"""Shares that differ by less are equal."""
+"""Shares that differ by less than this are treated as equal."""
 
 
 class _ExitShares(NamedTuple):
-    """How the customers served at one touchpoint divide, in shares of them all."""
+    """The shares of a touchpoint's served customers who exit there, exit downstream or return later."""
 
-    exits_here: float = 0.0  # here, without a named outcome
-    exits_downstream: float = 0.0  # go on to steps that lead to no later contact, and leave unnamed there
-    continues: float = 0.0  # come back on a later day
-    is_fork: bool = False  # whether some of them cannot reach an unnamed exit before that later day
+    exits_here: float = 0.0  # leave at this touchpoint without a named outcome
+    exits_downstream: float = 0.0  # leave without a named outcome after steps with no later contact
+    continues: float = 0.0  # return on a later day
+    is_fork: bool = False  # whether some customers cannot reach an unnamed exit before that later day
 
 
 @dataclass(frozen=True)
 class _ExitRouting:
-    """The routing of one kind of customer in one map, if nobody has to wait."""
+    """The routing and exit shares of one segment and need in a map, assuming no waiting."""
 
-    splits: dict[str, list[_ExitShares]] = field(default_factory=dict)  # by touchpoint, then situation
-    steps: dict[str, float] = field(default_factory=dict)  # expected per case, by touchpoint
-    exit_shares: dict[str, float] = field(default_factory=dict)  # share of cases that leave unnamed there
-    # by touchpoint, the unnamed exits at which the customers who wind down from there leave
+    splits: dict[str, list[_ExitShares]] = field(default_factory=dict)  # by touchpoint and situation
+    steps: dict[str, float] = field(default_factory=dict)  # expected steps per case, by touchpoint
+    exit_shares: dict[str, float] = field(default_factory=dict)  # share of cases with an unnamed exit there
+    # For each touchpoint, the unnamed exits at which its `exits_downstream` customers leave.
     downstream_exits: dict[str, set[str]] = field(default_factory=dict)
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find unnamed exits whose routing share an option changes while other cases continue on a later day.
+    """Find the unnamed exits whose share an option changes, where other cases continue on a later day.
 
     An outcome without a ``kind`` counts as unnamed. Shares are compared for each segment and need, so a
-    different mix of customers, more staff or a change at a named exit moves no unnamed one.
+    different customer mix, more staff or a change at a named exit does not count as a change.
 
     Parameters
     ----------
-    baseline, option : the two maps.
+    baseline, option : the two maps to compare.
 
     Returns
     -------
@@ -73,7 +74,7 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Return the touchpoint and the need of each changed exit."""
+    """Return the (touchpoint, need) pair of each unnamed exit whose share differs between two maps."""
     baseline, option = maps.objects
     has_delays = any(
         rule.after is not None for each in (baseline, option) for _, rule in each.parts_of(RoutingRule)
@@ -87,7 +88,7 @@ def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
         if (segment, need) in arriving_kinds and segment in option.segments and need in option.needs:
             before, after = (_compute_routing(each, segment, need) for each in without_withdrawals)
             names = set(_compare_routings(before, after))
-            if _has_only_losses(baseline, need):  # whatever is not lost ends at an unnamed exit
+            if _has_only_losses(baseline, need):  # every case that is not lost ends at an unnamed exit
                 names |= {
                     name
                     for name in before.exit_shares
@@ -105,7 +106,7 @@ def _build_routing_key(journey: Journey) -> tuple[object, ...]:
 
 
 def _without_patience(journey: Journey) -> Journey:
-    """Return the map without withdrawals, which are a named outcome and no routing share."""
+    """Return a copy of the map without withdrawals, which are a named outcome and not a routing share."""
     points = {
         name: point.model_copy(
             update={"next": tuple(r.model_copy(update={"patience": None}) for r in point.next)}
@@ -116,7 +117,7 @@ def _without_patience(journey: Journey) -> Journey:
 
 
 def _has_only_losses(journey: Journey, need: str) -> bool:
-    """Return whether a need can reach named outcomes, but only losses."""
+    """Return whether a need can reach at least one named outcome and all of these are losses."""
     successes = [name for name, outcome in journey.outcomes.items() if outcome.kind == "success"]
     number = list(journey.needs).index(need)
     reaches_named = flag_needs_reaching_outcomes(journey, list_named_outcomes(journey))[number]
@@ -124,7 +125,7 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the changed exits of one kind of customer."""
+    """Yield the touchpoints whose unnamed exit share differs between two routings of a segment and need."""
     for name in {**before.splits, **after.splits}:
         if not before.steps.get(name) and not after.steps.get(name):
             continue
@@ -137,7 +138,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
             elif (old.is_fork or new.is_fork) and _is_share_changed(
                 old.exits_here + old.exits_downstream, new.exits_here + new.exits_downstream, old, new
             ):
-                # Taking the last step today instead of next week ends as many cases there as before.
+                # Moving the last step from next week to today does not change how many cases end there.
                 exits = before.downstream_exits.get(name, set()) | after.downstream_exits.get(name, set())
                 yield from (
                     at
@@ -147,7 +148,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether a share changes, and not merely because a named exit takes more or fewer first."""
+    """Return whether an exit share changes for a reason other than a change at a preceding named exit."""
 
     def normalise_share(share: float, split: _ExitShares) -> float:
         return share and share / (split.exits_here + split.exits_downstream + split.continues)
@@ -162,11 +163,11 @@ def _is_different(one: float, other: float) -> bool:
 
 
 _SITUATIONS = tuple(product((False, True), (0.0, math.inf)))
-"""Whether a service has failed in the visit, and the minutes waited: all that rules can ask about."""
+"""The extreme values of the two rule conditions that vary within a visit: (failed before, minutes waited)."""
 
 
 def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
-    """Compute the splits and the unnamed endings of one kind of customer."""
+    """Compute the exit shares at each touchpoint for one segment and need."""
     names, named = list(journey.touchpoints), list_named_outcomes(journey)
     states = [(name, failed) for failed in (False, True) for name in names]
     index = {state: number for number, state in enumerate(states)}
@@ -220,16 +221,17 @@ def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
 
 
 def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> list[str]:
-    """Return YAML lines that name every exit of the needs whose unnamed exits some options change.
+    """Return suggested YAML lines that name the exits of every need with a changed unnamed exit.
 
-    The lines give the map's new ``outcomes`` and the complete ``next`` of each touchpoint concerned; rules
-    that an option writes itself follow under ``options``. The kinds are guesses, and marked as such: a loss
-    for a changed exit, a success for an exit at the end of the journey.
+    The lines contain the map's new ``outcomes`` and the complete ``next`` of each affected touchpoint. Rules
+    that an option defines itself follow under ``options``. The kinds are guesses and are marked as such: a
+    loss
+    for a changed exit, and a success for an exit at the end of the journey.
 
     Parameters
     ----------
-    baseline : the map.
-    options : the maps of the options that cannot be ranked, by name.
+    baseline : the baseline map.
+    options : the maps of the options that cannot be ranked, by option name.
     """
     changed = [
         pair for option in options.values() for pair in _find_changed_exits(IdentityKey(baseline, option))
@@ -268,14 +270,17 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
 
 @dataclass
 class _ExitNamer:
-    """Gives names to unnamed exits and collects the outcomes that this requires."""
+    """A helper that assigns outcome names to unnamed exits and collects the new outcomes."""
 
     baseline: Journey
     changed: set[str]  # touchpoints of the changed exits
-    kinds: dict[str, str] = field(default_factory=dict)  # of the outcomes to define, by name
+    kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Return the rules, as plain data, of each touchpoint at which a rule gains an outcome."""
+        """Add outcomes to the unnamed exits of ``needs``, and return the changed rules by touchpoint.
+
+        The rules are returned as plain data.
+        """
         data, named = journey.document.data["touchpoints"], list_named_outcomes(journey)
         rules: dict[str, list[dict[str, Any]]] = {}
         for need in (need for need in journey.needs if need in needs):
@@ -293,7 +298,7 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Return the kinds; where nothing else would be a success, the last outcome is."""
+        """Return the guessed kind of each new outcome. If none is a success, the last one becomes one."""
         defined = (outcome.kind for outcome in self.baseline.outcomes.values())
         if "success" in (*self.kinds.values(), *defined):
             return self.kinds
@@ -310,7 +315,7 @@ _MAX_STEM_LENGTH = 60
 
 
 def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool:
-    """Return whether an option takes the targets of a touchpoint's rules from the map."""
+    """Return whether an option keeps the baseline's routing rules and targets for a touchpoint."""
 
     def list_rules(journey: Journey) -> list[object]:
         loc, rules = ("touchpoints", touchpoint, "next"), journey.touchpoints[touchpoint].next

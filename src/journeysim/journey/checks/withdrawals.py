@@ -1,4 +1,4 @@
-"""The expected share of customers who wait through a delay, for loads and shares that are not simulated."""
+"""The expected share of customers who do not withdraw during a delay, computed without simulation."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ _JUST_BELOW_ONE = 1 - 1e-9
 
 
 def compute_retained_share(rule: RoutingRule, segment: str, need: str, country: str = "") -> float:
-    """Return the probability that a customer does not withdraw during a rule's delay.
+    """Return the probability that a customer does not withdraw during a routing rule's delay.
 
-    A working day counts as its mean length in the country, such as 7/5 days, and no contact waits for the
-    next open day.
+    A working day counts as its mean length in calendar days in the country, such as 7/5. Any extra wait
+    until the next open day is ignored.
     """
     return (
         1.0 if rule.patience is None else _compute_retained_share(IdentityKey(rule), segment, need, country)
@@ -45,7 +45,7 @@ def _compute_retained_share(key: IdentityKey, segment: str, need: str, country: 
 
 
 def _survival_function(distribution: Distribution, minutes: FloatArray) -> FloatArray:
-    """Return the probability that a duration is longer than each of some ``minutes`` above 0."""
+    """Return the probability that a duration exceeds each of the given positive ``minutes``."""
     if distribution.mixture is not None:
         return np.asarray(
             sum(part.share * _survival_function(part.of, minutes) for part in distribution.mixture)
@@ -63,7 +63,7 @@ def _survival_function(distribution: Distribution, minutes: FloatArray) -> Float
         above = _normal_survival((np.append(0.0, minutes) - normal.location_min) / normal.sd_min)
         return np.asarray(above[1:] / above[0])
     if (gamma := distribution.gamma or distribution.erlang) is not None:
-        from scipy.special import gammaincc  # takes a third of a second to import
+        from scipy.special import gammaincc  # imported lazily, because it takes about 0.3 s
 
         return np.asarray(gammaincc(gamma.shape_value, minutes / gamma.scale_min))
     values = np.sort(_discretise(distribution))
@@ -75,7 +75,7 @@ def _normal_survival(deviates: FloatArray) -> FloatArray:
 
 
 def _discretise(distribution: Distribution) -> FloatArray:
-    """Return values that represent a bounded distribution, in minutes."""
+    """Return equally likely values that approximate a bounded distribution, in minutes."""
     u = (np.arange(1000) + 0.5) / 1000
     if distribution.uniform is not None:
         return distribution.uniform.low_min + u * (

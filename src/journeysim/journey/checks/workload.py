@@ -1,4 +1,4 @@
-"""Who comes on a day, and where they bring more work than the staff can do."""
+"""Expected arrivals and workload per day, and detection of touchpoints with too few staff."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ from journeysim.units import FloatArray, format_end_time, format_time
 
 @dataclass(frozen=True, eq=False)
 class ArrivalSource:
-    """Customers who come in one way."""
+    """One source of arriving customers, such as walk-ins, appointments or the queue at opening time."""
 
-    per_hour: tuple[tuple[int, float], ...]  # how many an hour from each minute of the day on, ascending
-    at_opening: int  # how many wait when the doors open
-    mix: FloatArray  # shape (segments, needs), the share of each kind, summing to 1
-    start: str | None = None  # touchpoint they come to; None: where their need starts
+    per_hour: tuple[tuple[int, float], ...]  # step function of the arrivals per hour
+    at_opening: int  # number of customers already waiting at opening time
+    mix: FloatArray  # share of each segment and need, shape (segments, needs), summing to 1
+    start: str | None = None  # first touchpoint, or None for the start of each need
 
     def count_per_day(self, hours: OpeningHours) -> float:
-        """Customers a day."""
+        """Return the expected number of customers from this source on a day with the given hours."""
         edges = {hours.open_min, hours.close_min, *(minute for minute, _ in self.per_hour)}
         breakpoints = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
         customers = sum(
@@ -40,7 +40,7 @@ class ArrivalSource:
 
 
 def find_busiest_day(journey: Journey) -> date:
-    """The open date with the highest rate of arrivals, the first of equals."""
+    """Return the open date with the highest peak arrival rate, or the earliest one in a tie."""
 
     def compute_peak(day: date) -> tuple[float, float]:
         peak = max((rate for _, rate in journey.per_hour_on(day)), default=0.0)
@@ -52,11 +52,11 @@ def find_busiest_day(journey: Journey) -> date:
 def list_arrival_sources(
     journey: Journey, day: date, similar_dates: Collection[date] = ()
 ) -> list[ArrivalSource]:
-    """All ways in which customers come on an open date.
+    """Return all sources of arriving customers on a date.
 
     Parameters
     ----------
-    similar_dates : dates over which a file with dates is averaged; none: all that it has.
+    similar_dates : the dates over which to average a file with dates; by default, all dates in the file.
     """
     arrivals, hours = journey.arrivals, journey.hours_on(day)
     sources: list[ArrivalSource] = []
@@ -87,7 +87,7 @@ def list_arrival_sources(
 
 
 def _build_population_source(journey: Journey, population: Population) -> ArrivalSource:
-    """A fixed number who come again and again, as often as if they never had to wait."""
+    """Build the arrival source for a fixed population of returning customers, assuming no waiting."""
     mix, frequency = compute_mix_from_shares(journey), journey.arrivals.total_scale
     away_min = sum(
         share * population.back_after.mean_min(segment)
@@ -106,7 +106,10 @@ def _build_file_source(
     similar_dates: Collection[date],
     attendance: float = 1.0,
 ) -> ArrivalSource:
-    """Customers listed in a file, the share ``attendance`` of whom turn up; see `list_arrival_sources`."""
+    """Build the arrival source for the customers in a file, of whom the share ``attendance`` arrive.
+
+    See `list_arrival_sources` for ``similar_dates``.
+    """
     days = len(file.dates)
     if similar_dates and file.day is not None:
         chosen = np.array([day in similar_dates for day in file.dates], dtype=bool)
@@ -120,13 +123,19 @@ def _build_file_source(
 
 
 def compute_mix_from_shares(journey: Journey) -> FloatArray:
-    """Share of each segment and need by the map's shares, shape (segments, needs); a missing share is 0."""
+    """Return the customer mix that the map's shares imply, shape (segments, needs).
+
+    A missing share counts as 0.
+    """
     shares = np.array([segment.share or 0.0 for segment in journey.segments.values()])
     return np.asarray(shares[:, None] * _build_need_shares(journey))
 
 
 def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
-    """Pairs of segment and need that come, by their shares or in a file; a missing share may be anything."""
+    """Return the (segment, need) pairs that can arrive, according to the shares and the data files.
+
+    A missing share is assumed to be above 0.
+    """
     slots = journey.arrivals.appointments
     booked = None if slots is None or slots.every_min is None else slots.need
     kinds = {
@@ -145,9 +154,9 @@ def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
 
 
 def compute_arrival_mix(journey: Journey) -> FloatArray:
-    """Share of the arrivals of each segment and need, shape (segments, needs), summing to 1.
+    """Return each segment and need's share of the arrivals, shape (segments, needs), summing to 1.
 
-    Of all who come on the busiest weekday, those who wait at opening left out.
+    The shares are for the busiest day and exclude customers who are already waiting at opening time.
     """
     day = find_busiest_day(journey)
     day_sources = [source for source in list_arrival_sources(journey, day) if source.start is None]
@@ -165,7 +174,7 @@ def _build_need_shares(journey: Journey) -> FloatArray:
 
 
 def _compute_file_mix(journey: Journey, file: ListedArrivals) -> FloatArray:
-    """Share of each kind of customer in a file, by the map's shares where it does not say."""
+    """Return the mix of segments and needs in a file, using the map's shares for missing columns."""
     count = len(journey.segments), len(journey.needs)
     rows = len(file.minute)
     if rows == 0:
@@ -186,7 +195,7 @@ def _compute_file_mix(journey: Journey, file: ListedArrivals) -> FloatArray:
 def _compute_hourly_rates(
     minute: FloatArray, days: int, hours: OpeningHours
 ) -> tuple[tuple[int, float], ...]:
-    """Mean number an hour in each hour of a day."""
+    """Return the mean arrival rate in each opening hour, as a step function in arrivals per hour."""
     edges = [*range(hours.open_min, hours.close_min, 60), hours.close_min]
     counts, _ = np.histogram(minute, edges)
     return tuple(
@@ -200,19 +209,19 @@ LOAD_TOLERANCE = 1e-9
 
 @dataclass(frozen=True)
 class Overload:
-    """Touchpoints that share staff and have more work than that staff can do."""
+    """A set of touchpoints whose combined workload exceeds the capacity of their shared staff."""
 
-    touchpoints: tuple[str, ...]  # those with work, in the map's order
-    load: float  # work ÷ capacity, above 1; infinite where nobody is on duty
-    span: tuple[int, int]  # opening and closing time of the day, or of the worst part of it
-    # dates on which there is more work than capacity; the load is that of the worst of them
+    touchpoints: tuple[str, ...]  # the touchpoints that have work, in map order
+    load: float  # workload ÷ capacity, above 1; infinite if no staff are on duty
+    span: tuple[int, int]  # start and end of the whole day, or of its worst period
+    # The dates on which the workload exceeds capacity. ``load`` is for the worst of them.
     days: tuple[date, ...]
-    is_whole_day: bool  # whether the day's work exceeds the day's capacity, not only a part's
+    is_whole_day: bool  # whether capacity is exceeded over the whole day, not only in one period
     varies: bool = False  # whether the load is lower on some of these dates
 
     @property
     def description(self) -> str:
-        """How much too much, and when."""
+        """The size and time of the overload, as text for a warning."""
         start, end = format_time(self.span[0]), format_end_time(self.span[1])
         if self.load == math.inf:
             return lazy_format("nobody on duty from {start} to {end}", start=start, end=end)
@@ -225,14 +234,16 @@ class Overload:
 
 
 def find_overloads(journey: Journey) -> list[Overload]:
-    """Touchpoints whose staff has too little time for all who come, if nobody balks or gives up.
+    """Find the touchpoints whose workload exceeds staff capacity if no customer balks or reneges.
 
-    Assumption: every queue (or group of lines) by itself, and every set of queues that share staff, is held
-    against all the staff that may serve it, on every kind of day; a log counts with the mean over its dates,
-    bookings with that over the dates of a kind that have some, machines with the share of time that they are
-    up in the long run, and whoever takes twice as long as half a server. Work is counted when the case
-    begins: all its contacts, wrap-up and the service for which a server is kept included, waits for that
-    service not. Who waits at opening counts in the day, not in a part of it.
+    For each type of day, the workload of every queue, line group and set of queues with shared staff is
+    compared with the capacity of all staff who can serve it.
+
+    Assumption: a log is averaged over its dates, and appointments over the dates of the same type that have
+    any. Machines count in proportion to their long-run uptime, and a server who takes twice as long counts as
+    half a server. All work of a case is counted when the case starts, including later contacts, wrap-up and
+    any service for which a server is held, but not the wait for that service. Customers who are waiting at
+    opening time count towards the whole day, not towards any one period.
     """
     log = journey.arrivals.recorded
     kinds = {
@@ -265,11 +276,11 @@ def find_overloads(journey: Journey) -> list[Overload]:
 
 
 def _merge_overloads(over: list[Overload]) -> Overload:
-    """The highest load of the same touchpoints on several kinds of days, with the dates of all.
+    """Merge the overloads of the same touchpoints on several types of day, keeping the highest load.
 
-    Only of those with too much work over the whole day, if there are any.
+    The result lists the dates of all of them. If there are whole-day overloads, the others are dropped.
     """
-    # Where nobody is on duty the check of queues says so; that must not hide too much work on other days.
+    # Unstaffed queues are reported separately and must not hide a finite overload on other days.
     over = [overload for overload in over if overload.load < math.inf] or over
     over = [overload for overload in over if overload.is_whole_day] or over
     worst = max(over, key=lambda overload: overload.load)
@@ -280,7 +291,7 @@ def _merge_overloads(over: list[Overload]) -> Overload:
 
 
 def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
-    """Open dates of each kind: with the same hours, arrivals and staff, and with bookings or without."""
+    """Group the open dates that have the same hours, arrivals, staffing and presence of appointments."""
     if journey.arrivals.recorded is not None:
         return [(find_busiest_day(journey),)]
     booked = () if journey.arrivals.booked is None else journey.arrivals.booked.dates
@@ -294,7 +305,10 @@ def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
 def compute_work_by_touchpoint(
     journey: Journey, mix: FloatArray, start: str | None = None
 ) -> dict[str, float]:
-    """Mean minutes for which a case occupies servers of each touchpoint; see `ArrivalSource` for the others."""
+    """Return the mean server time that one case needs at each touchpoint, in minutes.
+
+    ``mix`` and ``start`` are as in `ArrivalSource`.
+    """
     states = compute_case_state_steps(journey, start)
     shares = mix.ravel()
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
@@ -317,7 +331,7 @@ def compute_work_by_touchpoint(
 def _compute_busy_min(
     journey: Journey, touchpoint: Touchpoint, segment: str, need: str, failed: bool
 ) -> float:
-    """Mean minutes that one step occupies a server: service, wrap-up, and while kept for the next service."""
+    """Return the mean server time of one step in minutes: service, wrap-up and any time held afterwards."""
     minutes = touchpoint.service.mean_min(segment, need)
     if touchpoint.wrap_up is not None:
         minutes += touchpoint.wrap_up.mean_min(segment, need)
@@ -332,7 +346,7 @@ def _compute_busy_min(
 
 
 def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
-    """Work of each touchpoint that has a queue, with the lines in which its customers may wait."""
+    """Return (queues, workload) for each touchpoint that has a queue or line group."""
     return [
         (frozenset(journey.lines_of(touchpoint)), work[name])
         for name, touchpoint in journey.touchpoints.items()
@@ -341,7 +355,7 @@ def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple
 
 
 def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
-    """Every queue or group of lines by itself, then all that share staff, directly or through others."""
+    """Yield each queue and line group, and then each set of queues that are connected by shared staff."""
     groups = [frozenset(lines) for lines in journey.line_groups().values()]
     singles = [frozenset([name]) for name in journey.queues]
     units = list(dict.fromkeys([*singles, *groups]))
@@ -351,7 +365,7 @@ def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
 
 
 def merge_overlapping_sets(sets: Iterable[frozenset[str]]) -> list[frozenset[str]]:
-    """Sets that have members in common, directly or through others, as one."""
+    """Merge sets that overlap, directly or through other sets, into connected components."""
     components: list[frozenset[str]] = []
     for members in sets:
         touching = [other for other in components if other & members]
@@ -365,7 +379,10 @@ def _compute_overload(
     work: Sequence[tuple[ArrivalSource, float]],
     days: tuple[date, ...],
 ) -> Overload | None:
-    """Overload of a set of queues on days that are alike, or None; ``work``: minutes a customer by source."""
+    """Return the overload of a set of queues on equivalent days, or None if there is enough capacity.
+
+    ``work`` gives the server minutes per customer for each arrival source.
+    """
     hours = journey.hours_on(days[0])
     if hours is None:
         return None
@@ -385,7 +402,7 @@ def _compute_overload(
         for start, end in pairwise(breakpoints)
         if hours.includes(start)
     ]
-    # Nobody joins a line after the last who serve it have gone for the day.
+    # Customers cannot join a queue after its last server has left for the day.
     last = max((start for start, _, _, capacity in parts if capacity), default=hours.close_min)
     parts = [part for part in parts if part[0] <= last]
     demand = sum((end - start) * demand for start, end, demand, _ in parts)
@@ -408,15 +425,15 @@ def _compute_overload(
 
 
 def _compute_load(part: tuple[int, int, float, float]) -> float:
-    """Work ÷ capacity in a part of a day, from its start, end, work and capacity."""
+    """Return workload ÷ capacity for a period given as (start, end, workload, capacity)."""
     demand, capacity = part[2:]
     return demand / capacity if capacity else math.inf if demand else 0.0
 
 
 def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction:
-    """Servers of a group from each minute on, as many as do its work at the usual pace.
+    """Return a staff group's effective number of servers over a day, as a step function.
 
-    The mean over dates, times the share of time they are up.
+    The count is averaged over comparable dates and adjusted for service speed and for machine uptime.
     """
     group = journey.staff[name]
     share = 1 / group.time_factor
@@ -438,7 +455,11 @@ def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction
 
 
 def _select_roster_dates(journey: Journey, roster: RosterFile, day: date) -> list[date]:
-    """Dates over which a roster from a file is averaged: of the log, or of the file on the same weekday."""
+    """Return the dates over which to average a roster file.
+
+    These are the dates of the arrival log if there is one, and otherwise the file's dates on the same
+    weekday.
+    """
     recorded = journey.arrivals.recorded
     if recorded is not None:
         return list(journey.hours_of(recorded.dates))

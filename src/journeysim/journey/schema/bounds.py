@@ -1,6 +1,7 @@
-"""Find the bound that a key really has, where its type has a wider one that pydantic checks first.
+"""Lookup of the tightest numeric bound of a field, for use in error messages.
 
-``days`` is a count (at most 1,000,000) with a bound of its own (10,000). A message must state the latter.
+A field's type can have a wider bound that pydantic checks first. For example, ``days`` is a count (at most
+1,000,000) with its own limit of 10,000, and the message must state the limit of 10,000.
 """
 
 from __future__ import annotations
@@ -13,13 +14,13 @@ from pydantic.fields import FieldInfo
 
 _ERROR_TYPES = {"le": "less_than_equal", "lt": "less_than", "ge": "greater_than_equal", "gt": "greater_than"}
 Bound = tuple[str, float]
-"""A comparison such as "le", and its number."""
+"""A numeric bound, as a comparison such as "le" and its limit."""
 
 
 def with_tightest_bound(detail: Any, annotation: Any) -> Any:
-    """Return a pydantic error with the tightest bound of its type in the direction that was exceeded.
+    """Return a pydantic out-of-range error with the field's tightest bound in the exceeded direction.
 
-    Errors of other kinds are returned as they are.
+    Other errors are returned unchanged.
     """
     name = next((name for name, kind in _ERROR_TYPES.items() if kind == detail["type"]), None)
     if name is None:
@@ -33,12 +34,12 @@ def with_tightest_bound(detail: Any, annotation: Any) -> Any:
 
 
 def get_annotated_type(field: FieldInfo) -> Any:
-    """Return the type of a field together with the constraints that pydantic keeps apart from it."""
+    """Return a field's type as an ``Annotated`` type that includes its pydantic constraints."""
     return Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
 
 
 def iter_bounds(annotation: Any, outer: Sequence[Bound] = ()) -> Iterator[list[Bound]]:
-    """Yield all bounds of each type that a union or annotated type may stand for."""
+    """Yield the list of numeric bounds for each alternative of a union or annotated type."""
     if get_origin(annotation) is Annotated:
         yield from iter_bounds(
             annotation.__origin__, [*_iter_metadata_bounds(annotation.__metadata__), *outer]

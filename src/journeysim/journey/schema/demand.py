@@ -1,4 +1,4 @@
-"""When the branch is open, and who comes: by rates, as a log recorded them, and with appointments."""
+"""The ``arrivals`` section of a map: arrival rates, recorded arrivals, appointments and populations."""
 
 from __future__ import annotations
 
@@ -36,19 +36,21 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 @dataclass(frozen=True, eq=False)
 class ListedArrivals:
-    """Customers whom a file lists; the row, counted from 0, is the address of each."""
+    """Arrivals listed in a file. The row index, starting at 0, identifies each customer's random draws."""
 
-    dates: tuple[date, ...]  # the distinct dates, ascending; empty where the file has none
-    day: IntArray | None  # shape (rows,), index into ``dates``; None where the list holds on every day
-    minute: FloatArray  # shape (rows,), minutes after midnight; below 0 in the evening before a night opens
-    # shape (rows,), index into the map's segments, or None where the file does not say
+    dates: tuple[date, ...]  # distinct dates in ascending order; empty if the file has no dates
+    day: IntArray | None  # shape (rows,), index into ``dates``; None if the list applies to every day
+    minute: FloatArray  # shape (rows,), minutes after midnight; negative on the eve of an overnight opening
+    # Shape (rows,), index into the map's segments; None if the file has no such column.
     segment: IntArray | None
-    need: IntArray | None  # shape (rows,), index into the map's needs, or None where the file does not say
+    need: IntArray | None  # shape (rows,), index into the map's needs; None if the file has no such column
 
     def on(self, hours: OpeningHours) -> Self:
-        """Who comes without dates on a day with these hours; those of its night are after midnight.
+        """Return undated arrivals with their times adjusted to a day that has the given opening hours.
 
-        So are those of the time after it until the next opening is nearer: they find the doors shut.
+        With overnight hours, early-morning times move to the next day (1440 is added). This includes times
+        after
+        closing that are closer to closing than to the next opening; those customers find the branch closed.
         """
         if hours.close_min <= MINUTES_PER_DAY:
             return self
@@ -58,23 +60,23 @@ class ListedArrivals:
 
 @dataclass(frozen=True, eq=False)
 class RecordedArrivals(ListedArrivals):
-    """The arrivals that a log recorded."""
+    """Arrivals read from a log, with any observed waits, outcomes and service times."""
 
     day: IntArray
-    # shape (rows,), minutes, NaN where nothing was noted; None without such a column
+    # Shape (rows,), in minutes, NaN if not recorded; None if the log has no such column.
     observed_wait_min: FloatArray | None
-    # one of the outcomes of the steps table a row, "" where nothing was noted; None without
+    # For each row, an outcome as in the steps table, or "" if not recorded; None if there is no such column.
     observed_outcome: tuple[str, ...] | None
-    # by touchpoint, shape (rows,), how long the first service there took: the share of such services
-    # that are shorter, NaN where nothing was noted. Without it lengths are drawn.
+    # For each touchpoint, the duration of the customer's first service there as a quantile of the
+    # service-time distribution, shape (rows,). Durations that are NaN or missing are sampled.
     service: Mapping[str, FloatArray] = field(default_factory=dict)
 
     def dates_like(self, day: date) -> tuple[int, ...]:
-        """Places of the dates on the weekday of a day."""
+        """Return the indices of the recorded dates that fall on the same weekday as ``day``."""
         return tuple(place for place, known in enumerate(self.dates) if known.weekday() == day.weekday())
 
     def per_hour_on(self, day: date) -> StepFunction:
-        """Mean arrivals in each hour of the dates on the weekday of a day."""
+        """Return the mean arrivals in each hour, over the recorded dates on the same weekday as ``day``."""
         if day.weekday() not in self._per_hour_cache:
             same_weekday = self.dates_like(day)
             hours = (self.minute[np.isin(self.day, same_weekday)] // 60).astype(np.int64)
@@ -91,11 +93,11 @@ class RecordedArrivals(ListedArrivals):
 
 @dataclass(frozen=True, eq=False)
 class BookedArrivals(ListedArrivals):
-    """The booked customers of a file; without dates they are booked every day."""
+    """Appointments read from a file. Appointments without dates repeat every day."""
 
     @cached_property
     def content(self) -> Hashable:
-        """All of it: equal where two files say the same."""
+        """A hashable value that is equal for two files with the same appointments."""
         columns = (self.day, self.minute, self.segment, self.need)
         return self.dates, *(None if column is None else column.tobytes() for column in columns)
 
@@ -110,7 +112,7 @@ NeedShare = Annotated[
 
 
 class ObservedColumns(StrictModel):
-    """Columns of the log that say what became of each customer, to compare a simulation with."""
+    """Log columns with each customer's observed wait and outcome, for comparison with the simulation."""
 
     wait: Text | None = Field(None, description="Column with the wait in minutes.", examples=["wait_min"])
     outcome: Text | None = Field(
@@ -119,7 +121,7 @@ class ObservedColumns(StrictModel):
 
 
 class ArrivalLogFile(StrictModel):
-    """Recorded arrivals: a file with one row per arrival."""
+    """A log of recorded arrivals, with one row per customer."""
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/day.csv"])
     time: Text = Field(
@@ -164,7 +166,7 @@ class ArrivalLogFile(StrictModel):
 
 
 class Appointments(StrictModel):
-    """Booked customers, beside the others: from a file with one row per appointment, or by slots."""
+    """Customers with appointments, in addition to walk-ins, from a file or from regular time slots."""
 
     file: Text | None = Field(
         None,
@@ -219,12 +221,12 @@ class Appointments(StrictModel):
 
     @property
     def missing(self) -> float:
-        """Share of the appointments or slots for which nobody comes."""
+        """The share of appointments or slots that go unused, because of no-shows or unbooked slots."""
         return self.no_show if self.taken == 1 else 1 - self.taken * (1 - self.no_show)
 
 
 class LatenessDistribution(DistributionBase):
-    """Distribution of lateness."""
+    """The distribution of how late customers arrive for their appointments."""
 
     normal: Lateness = Field(
         description="Normal, not truncated.", examples=[{"mean": "-2 min", "sd": "5 min"}]
@@ -232,7 +234,7 @@ class LatenessDistribution(DistributionBase):
 
 
 class Population(StrictModel):
-    """A fixed number who come again and again, such as machines that break down and are mended."""
+    """A fixed population of customers who keep returning, such as machines that need repeated repair."""
 
     count: Annotated[PositiveCount, Field(le=1000)] = Field(
         description="How many there are, here and away.", examples=[10]
@@ -260,7 +262,7 @@ DayFactors = dict[DayKey, NonNegative]
 
 
 class CountsFile(StrictModel):
-    """A table of counted arrivals, as a ticket machine gives it."""
+    """A table of arrival counts by time and day, such as an export from a ticket machine."""
 
     file: Text = Field(
         description="Excel or CSV file: times of day down and weekdays or dates across, or the other way "
@@ -276,12 +278,12 @@ class CountsFile(StrictModel):
 
     @property
     def grid(self) -> CountGrid | None:
-        """The table, or None before `load_journey` has read the file."""
+        """The table of counts, or None until `load_journey` has read the file."""
         return self._grid
 
 
 class Arrivals(StrictModel):
-    """The customers who come: by rates over the day, or as a log recorded them."""
+    """Customer arrivals, given as rates over the day or replayed from a log."""
 
     per_hour: PerHour | None = Field(
         None,
@@ -350,35 +352,35 @@ class Arrivals(StrictModel):
 
     @property
     def recorded(self) -> RecordedArrivals | None:
-        """The recorded arrivals, or None where arrivals come by rates."""
+        """The recorded arrivals, or None if the map uses arrival rates."""
         return self._recorded
 
     @property
     def doubts(self) -> tuple[str, ...]:
-        """Faults in rows of the log of arrivals, and how they were dealt with."""
+        """Warnings about faulty rows in the arrival log, and how those rows were handled."""
         return self._warnings
 
     @property
     def booked(self) -> BookedArrivals | None:
-        """The booked customers, or None where the map has no appointments."""
+        """The appointments read from a file, or None if the map has no appointments file."""
         return self._booked
 
     @property
     def total_scale(self) -> float:
-        """Factor on the walk-ins of every day: ``scale`` times ``visit_frequency``."""
+        """The overall multiplier on walk-in arrivals: ``scale`` times ``visit_frequency``."""
         return self.scale * self.visit_frequency
 
     @property
     def factors(self) -> dict[str, float]:
-        """Factors on the rates by day."""
+        """The multipliers on the arrival rate, by day key."""
         return {**(self.day_of_week or {}), **(self.day_factor or {})}
 
     def factor_on(self, calendar: Calendar, day: date) -> float:
-        """Factor on the rates of a date, ``scale`` left out."""
+        """Return the product of the day factors that apply to a date, excluding ``scale``."""
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
     def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
-        """Arrivals an hour from each minute of an open day on, ``scale`` and factors included."""
+        """Return a date's arrivals per hour as a step function, including ``scale`` and day factors."""
         factor = self.factor_on(calendar, day)
         if self.counts is not None and self.counts.grid is not None:
             steps = self.counts.grid.per_hour_on(day)
@@ -386,5 +388,5 @@ class Arrivals(StrictModel):
             steps = self.recorded.per_hour_on(day)
         else:
             steps = hours.steps(get_value_for_date(self.per_hour, calendar, day))
-        # Nobody comes while the doors are shut.
+        # No customers arrive while the branch is closed between opening periods.
         return hours.while_open(tuple((minute, rate * self.total_scale * factor) for minute, rate in steps))

@@ -1,7 +1,8 @@
-"""Distributions of durations as a map writes them: one key, the family, and its parameters.
+"""Probability distributions of durations, written in a map as a family name and its parameters.
 
-A family may be given by mean and cv (standard deviation ÷ mean) or by its own parameters; properties turn
-either into one canonical set of numbers, in minutes. Quantiles are computed where numbers are drawn.
+A family can be specified by its mean and coefficient of variation (cv, standard deviation ÷ mean) or by its
+native parameters. Properties convert either form to canonical parameters in minutes. Quantile functions are
+implemented in the code that samples the durations.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ SHARES_TOLERANCE = 1e-6
 
 
 class _TwoParameterFamily(StrictModel):
-    """A family with several pairs of parameters, of which exactly one is given."""
+    """Base class for a distribution that is specified by exactly one of several pairs of parameters."""
 
     pairs: ClassVar[tuple[tuple[str, str], ...]]
 
@@ -61,19 +62,19 @@ _CV_FIELD = Field(None, ge=0.001, le=10, description=_CV_DESCRIPTION, examples=[
 
 
 class Exponential(StrictModel):
-    """Exponential: memoryless; many short, a few very long."""
+    """Exponential distribution: memoryless, with many short durations and a few very long ones."""
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["21 min"])
 
 
 class Uniform(_TwoParameterFamily):
-    """Uniform: all durations between two bounds are equally likely."""
+    """Uniform distribution: all durations between two bounds are equally likely."""
 
     pairs = (("low", "high"), ("mean", "cv"))
     low: Duration | None = Field(None, description="Shortest.", examples=["1 min"])
     high: PositiveDuration | None = Field(None, description="Longest.", examples=["3 min"])
     mean: PositiveDuration | None = _MEAN_FIELD
-    # Its upper bound is checked below, with the reason.
+    # The upper limit of cv is checked in `_list_constraints`, which gives a clearer error message.
     cv: Positive | None = Field(None, ge=0.001, description=_CV_DESCRIPTION, examples=[0.3])
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
@@ -89,22 +90,22 @@ class Uniform(_TwoParameterFamily):
 
     @property
     def low_min(self) -> float:
-        """Shortest, minutes."""
+        """The lower bound, in minutes."""
         return self.low if self.low is not None else (self.mean or 0) * (1 - math.sqrt(3) * (self.cv or 0))
 
     @property
     def high_min(self) -> float:
-        """Longest, minutes."""
+        """The upper bound, in minutes."""
         return self.high if self.high is not None else (self.mean or 0) * (1 + math.sqrt(3) * (self.cv or 0))
 
     @property
     def mean_min(self) -> float:
-        """Mean, minutes."""
+        """The mean, in minutes."""
         return (self.low_min + self.high_min) / 2
 
 
 class Triangular(StrictModel):
-    """Triangular: shortest, most likely and longest."""
+    """Triangular distribution, given by the shortest, most likely and longest duration."""
 
     low_min: Duration = Field(alias="low", description="Shortest.", examples=["2.5 min"])
     mode_min: Duration = Field(alias="mode", description="Most likely.", examples=["6 min"])
@@ -116,12 +117,12 @@ class Triangular(StrictModel):
 
     @property
     def mean_min(self) -> float:
-        """Mean, minutes."""
+        """The mean, in minutes."""
         return (self.low_min + self.mode_min + self.high_min) / 3
 
 
 class Normal(_TwoParameterFamily):
-    """Normal, truncated at 0 (redrawn below it), so its own mean lies a little above ``mean``."""
+    """Normal distribution truncated at 0, so the actual mean is slightly above ``mean``."""
 
     pairs = (("mean", "sd"), ("mean", "cv"))
     mean: PositiveDuration = Field(description="Mean.", examples=["6 min"])
@@ -130,17 +131,17 @@ class Normal(_TwoParameterFamily):
 
     @property
     def location_min(self) -> float:
-        """Mean before truncation, minutes."""
+        """The mean before truncation, in minutes."""
         return self.mean
 
     @property
     def sd_min(self) -> float:
-        """Standard deviation before truncation, minutes."""
+        """The standard deviation before truncation, in minutes."""
         return self.sd if self.sd is not None else self.mean * (self.cv or 0)
 
     @property
     def mean_min(self) -> float:
-        """Mean after truncation at 0, minutes.
+        """The mean after truncation at 0, in minutes.
 
         References
         ----------
@@ -153,14 +154,14 @@ class Normal(_TwoParameterFamily):
 
 
 class Lateness(StrictModel):
-    """How much later than booked people come: normal, negative for early, not truncated."""
+    """Normal distribution of lateness for an appointment, without truncation. Negative values are early."""
 
     mean_min: AnyDuration = Field(alias="mean", description="Mean; negative is early.", examples=["-2 min"])
     sd_min: PositiveDuration = Field(alias="sd", description="Standard deviation.", examples=["5 min"])
 
 
 class Lognormal(_TwoParameterFamily):
-    """Lognormal: the usual shape of service times."""
+    """Lognormal distribution: right-skewed, and the usual choice for service times."""
 
     pairs = (("mean", "cv"), ("median", "sigma"), ("mean", "sigma"))
     mean: PositiveDuration | None = _MEAN_FIELD
@@ -172,24 +173,24 @@ class Lognormal(_TwoParameterFamily):
 
     @property
     def sigma_log(self) -> float:
-        """Standard deviation of the logarithm."""
+        """The standard deviation of the logarithm of the duration."""
         return self.sigma if self.sigma is not None else math.sqrt(math.log1p((self.cv or 0) ** 2))
 
     @property
     def median_min(self) -> float:
-        """Median, minutes."""
+        """The median, in minutes."""
         if self.median is not None:
             return self.median
         return (self.mean or 0) * math.exp(-(self.sigma_log**2) / 2)
 
     @property
     def mean_min(self) -> float:
-        """Mean, minutes."""
+        """The mean, in minutes."""
         return self.mean if self.mean is not None else self.median_min * math.exp(self.sigma_log**2 / 2)
 
 
 class Gamma(_TwoParameterFamily):
-    """Gamma: a sum of exponential parts, with any shape above 0."""
+    """Gamma distribution: a generalisation of the Erlang distribution to any positive shape."""
 
     pairs = (("mean", "cv"), ("shape", "scale"), ("mean", "shape"))
     mean: PositiveDuration | None = _MEAN_FIELD
@@ -199,39 +200,39 @@ class Gamma(_TwoParameterFamily):
 
     @property
     def shape_value(self) -> float:
-        """Shape, above 0."""
+        """The shape parameter, which is positive."""
         return self.shape if self.shape is not None else (self.cv or 0) ** -2
 
     @property
     def scale_min(self) -> float:
-        """Scale, minutes."""
+        """The scale parameter, in minutes."""
         return self.scale if self.scale is not None else (self.mean or 0) / self.shape_value
 
     @property
     def mean_min(self) -> float:
-        """Mean, minutes."""
+        """The mean, in minutes."""
         return self.mean if self.mean is not None else self.shape_value * self.scale_min
 
 
 class Erlang(StrictModel):
-    """Erlang: k exponential parts one after the other; cv = 1 ÷ √k."""
+    """Erlang distribution: the sum of k exponential phases, with cv = 1 ÷ √k."""
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["20 min"])
     k: Annotated[PositiveCount, Field(le=10_000)] = Field(description="Number of parts.", examples=[3])
 
     @property
     def shape_value(self) -> float:
-        """Shape of the same gamma distribution."""
+        """The shape parameter of the equivalent gamma distribution."""
         return float(self.k)
 
     @property
     def scale_min(self) -> float:
-        """Mean of one part, minutes."""
+        """The mean of one exponential phase, in minutes."""
         return self.mean_min / self.k
 
 
 class Weibull(_TwoParameterFamily):
-    """Weibull: shape above 1 for patience that runs out faster and faster, below 1 for the opposite."""
+    """Weibull distribution: the hazard rate rises over time if shape > 1 and falls if shape < 1."""
 
     pairs = (("mean", "shape"), ("scale", "shape"), ("mean", "cv"))
     mean: PositiveDuration | None = _MEAN_FIELD
@@ -245,7 +246,7 @@ class Weibull(_TwoParameterFamily):
 
     @property
     def shape_value(self) -> float:
-        """Shape; found by bisection where mean and cv are given."""
+        """The shape parameter, found by bisection if the distribution is given by mean and cv."""
         if self.shape is not None:
             return self.shape
         target = math.log1p((self.cv or 0) ** 2)
@@ -261,19 +262,19 @@ class Weibull(_TwoParameterFamily):
 
     @property
     def scale_min(self) -> float:
-        """Scale, minutes."""
+        """The scale parameter, in minutes."""
         if self.scale is not None:
             return self.scale
         return (self.mean or 0) / math.gamma(1 + 1 / self.shape_value)
 
     @property
     def mean_min(self) -> float:
-        """Mean, minutes."""
+        """The mean, in minutes."""
         return self.mean if self.mean is not None else self.scale_min * math.gamma(1 + 1 / self.shape_value)
 
 
 class Empirical(StrictModel):
-    """Empirical: one of the observed values, all equally likely, from the map itself or from a data file."""
+    """Empirical distribution: equally likely observed values, listed in the map or in a data file."""
 
     values: tuple[Number, ...] | None = Field(
         None, min_length=1, max_length=50_000, description="The observed values.", examples=[[2, 3, 7.5]]
@@ -303,17 +304,18 @@ class Empirical(StrictModel):
 
     @property
     def is_read(self) -> bool:
-        """Whether the values are there: given in the map, or read from their file."""
+        """Whether the values are available, either listed in the map or already read from their file."""
         return self.values is not None or self._from_file is not None
 
     @property
     def values_min(self) -> tuple[float, ...]:
-        """The observed values, minutes, in the order given.
+        """The observed values in minutes, in their original order.
 
         Raises
         ------
         ValueError
-            They stand in a file that was not read: `load_journey` reads it, validating alone does not.
+            If the values are in a file that has not been read. `load_journey` reads it; validation alone does
+            not.
         """
         if self.values is not None:
             factor = MINUTES_PER_DATA_UNIT[self.unit]
@@ -324,7 +326,7 @@ class Empirical(StrictModel):
 
     @property
     def mean_min(self) -> float:
-        """Mean of the observed values, minutes."""
+        """The mean of the observed values, in minutes."""
         return math.fsum(self.values_min) / len(self.values_min)
 
 
@@ -334,16 +336,17 @@ _PARAMETERS = {
     for name, field in family.model_fields.items()
 }
 _PREFERRED_FAMILIES = ("constant", "exponential", "lognormal")
-"""Families that are tried first where parameters stand without one; the first that takes them is meant."""
+"""Families to try first when suggesting one for parameters that lack a family. The first valid one is used.
+"""
 
 
 class DistributionBase(StrictModel):
-    """A distribution: the key is its family, the value has the parameters."""
+    """Base class for distributions written as a family name (the key) with its parameters (the value)."""
 
     @model_validator(mode="before")
     @classmethod
     def _require_family(cls, value: Any) -> Any:
-        """Say how to write a duration, or parameters, that stand without a family."""
+        """Reject a bare duration or parameters without a family, with a hint that shows the correct form."""
         if isinstance(value, BaseModel) or value == {}:
             return value
         if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
@@ -364,21 +367,21 @@ class DistributionBase(StrictModel):
 
 
 def _format_inline(value: Any) -> str:
-    """Plain data on one line of a map, without its lists."""
+    """Format plain data as one line of YAML, abbreviating lists to ``[…]``."""
     if isinstance(value, dict):
         return f"{{{', '.join(f'{key}: {_format_inline(inner)}' for key, inner in value.items())}}}"
     return "[…]" if isinstance(value, list) else str(value)
 
 
 class MixtureComponent(StrictModel):
-    """One part of a mixture."""
+    """One component of a mixture distribution."""
 
     share: Share = Field(description="Share of this part; all parts sum to 1.", examples=[0.9])
     of: Distribution = Field(description="Its distribution.", examples=[{"constant": "4 min"}])
 
 
 class Distribution(DistributionBase):
-    """A distribution of durations: exactly one family, or one distribution per need or segment."""
+    """A distribution of durations: exactly one family, or a separate distribution per need or segment."""
 
     constant: Duration | None = Field(None, description="Always the same duration.", examples=["5 min"])
     exponential: Exponential | None = Field(
@@ -461,23 +464,23 @@ class Distribution(DistributionBase):
 
     @property
     def family(self) -> str:
-        """Name of the one key that is set, such as ``gamma`` or ``by_need``."""
+        """The name of the key that is set, such as ``gamma`` or ``by_need``."""
         return next(name for name in type(self).model_fields if getattr(self, name) is not None)
 
     @property
     def params(self) -> Any:
-        """Parameters of the family: a float in minutes, a family's model, or a tuple of components."""
+        """The family's parameters: a constant in minutes, a parameter model or a tuple of components."""
         return getattr(self, self.family)
 
     def resolve(self, segment: str, need: str) -> Distribution:
-        """Return the plain family that holds for a customer of ``segment`` who came for ``need``.
+        """Return the distribution for a given segment and need, resolving ``by_segment`` and ``by_need``.
 
-        Components of a mixture are plain as well.
+        The components of a mixture are resolved too.
 
         Raises
         ------
         LookupError
-            Neither the name nor ``other`` is given; a checked map has none such.
+            If there is no entry for the name and none for ``other``. This cannot happen in a validated map.
         """
         if self.by_need is not None:
             return _select_distribution(self.by_need, need).resolve(segment, need)
@@ -491,12 +494,12 @@ class Distribution(DistributionBase):
         return self
 
     def mean_min(self, segment: str = "", need: str = "") -> float:
-        """Mean in minutes, for a plain family or for a given customer.
+        """Return the mean duration in minutes, for the given segment and need if it depends on them.
 
         Raises
         ------
         LookupError
-            The distribution differs by segment or need and the one given has none.
+            If the distribution depends on the segment or need and has no entry for the one given.
         """
         resolved = self.resolve(segment, need)
         if resolved.constant is not None:
@@ -506,13 +509,13 @@ class Distribution(DistributionBase):
         return float(resolved.params.mean_min)
 
     def is_zero_possible(self) -> bool:
-        """Whether the value 0 has a probability above 0, apart from the parts of a mixture."""
+        """Return whether a duration of exactly 0 has a positive probability, ignoring mixture components."""
         if self.constant is not None:
             return self.constant == 0
         return self.empirical is not None and self.empirical.is_read and min(self.empirical.values_min) == 0
 
     def children(self) -> Iterator[tuple[tuple[str | int, ...], Distribution]]:
-        """Distributions directly inside this one, each with its location relative to this one."""
+        """Yield (relative location, distribution) for each distribution directly nested in this one."""
         for key in ("by_need", "by_segment"):
             for name, child in (getattr(self, key) or {}).items():
                 yield (key, name), child
@@ -520,7 +523,7 @@ class Distribution(DistributionBase):
             yield ("mixture", number, "of"), part.of
 
     def walk(self) -> Iterator[tuple[tuple[str | int, ...], Distribution]]:
-        """Yield this distribution and all inside it, each with its location relative to this one."""
+        """Yield (relative location, distribution) for this distribution and all nested ones, recursively."""
         yield (), self
         for loc, child in self.children():
             for inner, grandchild in child.walk():
@@ -540,18 +543,18 @@ def _select_distribution(choices: dict[str, Distribution], name: str) -> Distrib
 
 
 MAX_INLINE_VALUES = 50_000
-"""Observed values that a map may hold itself."""
+"""Maximum number of observed values that can be listed directly in a map."""
 _DIGITS = 12
 _NUMBER = re.compile(r"[-+]?[0-9.]+")
 
 
 def scale_duration(text: str, factor: float) -> str:
-    """Return a duration as a map writes it, multiplied, in its own unit: ``20 s`` times 0.9 is ``18 s``.
+    """Multiply a duration string by a factor, keeping its unit: ``20 s`` times 0.9 is ``18 s``.
 
     Parameters
     ----------
     text : a valid duration.
-    factor : >= 0; 1 leaves the duration exactly as it is.
+    factor : 0 or more. A factor of 1 leaves the duration unchanged.
     """
 
     def multiply(number: re.Match[str]) -> str:
@@ -561,27 +564,27 @@ def scale_duration(text: str, factor: float) -> str:
 
 
 def scale_distribution(distribution: Distribution, data: dict[str, Any], factor: float) -> dict[str, Any]:
-    """Return the plain data of a distribution whose durations are all multiplied.
+    """Multiply all durations in a distribution by a factor, and return the result as plain data.
 
     Parameters
     ----------
-    distribution : loaded, so that values from a file are there.
-    data : the plain data that it was loaded from.
-    factor : > 0.
+    distribution : the loaded distribution, including any values read from a file.
+    data : the plain data from which it was loaded.
+    factor : a positive multiplier.
 
     Returns
     -------
-    Data of the same family. Values that stood in a file stand in the data themselves, in minutes.
+    Plain data for a distribution of the same family. Values from a file are listed inline, in minutes.
 
     Raises
     ------
     ValueError
-        A file holds more values than a map may.
+        If a file has more values than can be listed in a map.
 
     Notes
     -----
-    Every family here is one of location and scale or of scale alone once its durations are multiplied
-    together, so the quantile at any probability, and the mean, are multiplied by the factor too.
+    All supported families are scale or location-scale families, so multiplying their duration parameters by
+    the factor also multiplies the mean and every quantile by the factor.
     """
     family = distribution.family
     inner = data[family]
@@ -605,7 +608,7 @@ def scale_distribution(distribution: Distribution, data: dict[str, Any], factor:
         if len(values) > MAX_INLINE_VALUES:
             raise ValueError(lazy_format("a file of more than {} values", MAX_INLINE_VALUES))
         return {family: {"values": [value * factor for value in values], "unit": "min"}}
-    # Of the other parameters only durations are text; shapes, counts and cv are numbers and have no unit.
+    # Durations are the only string parameters. Shapes, counts and cv are dimensionless numbers.
     return {
         family: {
             name: scale_duration(value, factor) if isinstance(value, str) else value

@@ -1,8 +1,12 @@
-"""JSON Schema of the YAML formats, made from their pydantic models for completion in editors.
+"""JSON Schemas of the YAML formats, generated from their pydantic models for completion in editors.
 
-What helps the YAML language server: no null (no key may be null), no titles made from key names (they hide
-the descriptions), nothing beside the patterns of keys (or ``9:00`` is accepted), no limit on the number of
-keys of a distribution (completion goes silent at it; that exactly one is set is `check`'s business).
+The schemas are adapted to the YAML language server:
+
+- There is no null type, because no key can be null.
+- There are no titles generated from key names, because they hide the descriptions.
+- Mappings with key patterns allow no other keys. Otherwise ``9:00`` would be accepted.
+- Distributions have no limit on the number of keys, because completion stops at the limit. The `check`
+  command verifies that exactly one key is set.
 """
 
 from __future__ import annotations
@@ -17,11 +21,11 @@ from journeysim.journey.schema.model import Journey
 
 
 class _SchemaGenerator(GenerateJsonSchema):
-    """pydantic's generator without null and without automatic titles."""
+    """A pydantic JSON Schema generator that omits null types and keeps the order of keys."""
 
     def nullable_schema(self, schema: core_schema.NullableSchema) -> JsonSchemaValue:
-        # A missing value is None in Python; in a file the key is left out and null is refused. pydantic's
-        # MISSING does that by itself, but every reader of the code would have to learn it.
+        # A missing value is None in Python, but in a file the key is omitted and null is rejected. pydantic's
+        # MISSING sentinel would express this directly, but it is less familiar to readers than None.
         return self.generate_inner(schema["schema"])
 
     def default_schema(self, schema: core_schema.WithDefaultSchema) -> JsonSchemaValue:
@@ -30,40 +34,43 @@ class _SchemaGenerator(GenerateJsonSchema):
         return super().default_schema(schema)
 
     def sort(self, value: JsonSchemaValue, parent_key: str | None = None) -> JsonSchemaValue:  # noqa: ARG002
-        # Keys stay in the order of the models, which is the order a person would write them in.
+        # Keep the keys in model order, which is the order in which a user would write them.
         return value
 
 
 _KEYWORD_REPLACEMENTS = {
-    # Bounds that pydantic leaves under its own names where a validator of ours stands before them.
+    # pydantic leaves bounds under its own keywords if one of our validators runs before them.
     "ge": "minimum",
     "gt": "exclusiveMinimum",
     "le": "maximum",
     "lt": "exclusiveMaximum",
-    # The forms of a value exclude one another, and editors explain a failed anyOf better.
+    # The forms of a value are mutually exclusive anyway, and editors explain anyOf errors better.
     "oneOf": "anyOf",
 }
 
 
 def to_json_schema(model: type[BaseModel], title: str) -> dict[str, Any]:
-    """JSON Schema (2020-12) of a file format.
+    """Return the JSON Schema (draft 2020-12) of a file format.
 
     Parameters
     ----------
-    model : pydantic model of the whole file.
-    title : what the file is, as editors show it.
+    model : the pydantic model of the whole file.
+    title : the name of the file format, as shown in editors.
     """
     schema = _clean_schema(model.model_json_schema(schema_generator=_SchemaGenerator))
     return {"$schema": GenerateJsonSchema.schema_dialect, "title": title, **schema}
 
 
 def build_journey_schema() -> dict[str, Any]:
-    """JSON Schema (2020-12) of journey maps; ``schemas/journey.json`` is a copy of it."""
+    """Return the JSON Schema (draft 2020-12) of journey maps, as saved in ``schemas/journey.json``."""
     return to_json_schema(Journey, "journeysim journey map")
 
 
 def _clean_schema(node: Any, *, names: bool = False) -> Any:
-    """Copy of a schema without titles; ``names`` says that the keys of ``node`` are keys of the format."""
+    """Return a copy of a JSON Schema without titles and with pydantic's keywords standardised.
+
+    ``names`` means that the keys of ``node`` are property names and not schema keywords.
+    """
     if isinstance(node, list):
         return [_clean_schema(inner) for inner in node]
     if not isinstance(node, dict):

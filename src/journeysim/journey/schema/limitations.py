@@ -1,4 +1,4 @@
-"""Structures in a bank's records that a map cannot represent, and the results that each affects."""
+"""Features of a bank's records that a map cannot represent, and the results that each one affects."""
 
 from __future__ import annotations
 

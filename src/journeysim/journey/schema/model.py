@@ -1,9 +1,8 @@
-"""The journey map as frozen pydantic models: the only definition of the format.
+"""The `Journey` model and its top-level sections, which define the journey map format.
 
-Keys, defaults, bounds, descriptions and examples here and in the modules that this one imports are what
-`journeysim check` enforces, what the JSON Schema offers in an editor and what the reference documentation
-prints. Whether values fit together (do the shares sum to 1, is the queue served) is checked in
-`journeysim.journey.checks.check`.
+The keys, defaults, bounds, descriptions and examples in this module and those it imports are the single
+source for `journeysim check`, the JSON Schema and the reference documentation. Consistency between values,
+such as shares that sum to 1 or queues that are served, is checked in `journeysim.journey.checks.check`.
 """
 
 from __future__ import annotations
@@ -67,13 +66,13 @@ from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, format_time
 Part = TypeVar("Part", bound=BaseModel)
 
 _PHONE_CHANNELS = {"phone", "telephone", "call", "电话", "客服热线", "热线"}
-"""Channels of touchpoints at which nobody stands in a branch."""
+"""Channel names that mark a touchpoint as a phone call and not a visit to the branch."""
 FileSection = Empirical | ArrivalLogFile | CountsFile | Appointments | RosterFile
-"""Sections of a map that may name a data file."""
+"""The types of map section that can refer to a data file."""
 
 
 class Segment(StrictModel):
-    """A kind of customer."""
+    """A customer segment: a group of customers with the same priority, patience and value."""
 
     share: Share | None = Field(
         None,
@@ -122,7 +121,7 @@ class Segment(StrictModel):
 
 
 class Need(StrictModel):
-    """A reason for which customers come."""
+    """A customer need: the reason for a visit, which determines where the visit starts."""
 
     share: NeedShare | None = Field(
         None,
@@ -138,14 +137,14 @@ class Need(StrictModel):
     )
 
     def share_for(self, segment: str) -> float:
-        """Share of the customers of ``segment`` who come for this need; 0 where none is given."""
+        """Return the share of a segment's customers who have this need, or 0 if none is given."""
         if isinstance(self.share, dict):
             return float(self.share.get(segment, 0.0))
         return float(self.share or 0.0)
 
 
 class RecordedArrivalsSection(StrictModel):
-    """Who came on the recorded days."""
+    """The arrivals on the recorded days."""
 
     from_log: ArrivalLogFile = Field(
         description="As under `arrivals`.", examples=[{"file": "data/day.csv", "time": "arrived_at"}]
@@ -153,7 +152,7 @@ class RecordedArrivalsSection(StrictModel):
 
 
 class RecordedRosterSection(StrictModel):
-    """Who of a staff group was on duty on the recorded days."""
+    """The roster of one staff group on the recorded days."""
 
     count: Roster = Field(
         description="As under `staff`.",
@@ -173,7 +172,7 @@ class RecordedRosterSection(StrictModel):
 
 
 class RecordedDays(StrictModel):
-    """Who came and who was on duty on the days from which a map was made, in place of its usual day."""
+    """The actual arrivals and rosters to which a map was fitted, for replay instead of a typical day."""
 
     arrivals: RecordedArrivalsSection = Field(
         description="Who came.", examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}]
@@ -186,7 +185,7 @@ class RecordedDays(StrictModel):
 
 
 class ServedWithin(StrictModel):
-    """A share of customers who were served in time."""
+    """A service level: the share of customers who were served within a given wait."""
 
     share: Share = Field(description="Of all who came there to wait.", examples=[0.85])
     within_min: PositiveDuration = Field(
@@ -195,7 +194,7 @@ class ServedWithin(StrictModel):
 
 
 class TouchpointMeasurements(StrictModel):
-    """Numbers that somebody measured at a touchpoint."""
+    """Waits, service level and abandonment rate that were measured at a real touchpoint."""
 
     wait_min: Duration | None = Field(
         None,
@@ -327,13 +326,13 @@ class Journey(StrictModel):
     _warnings: tuple[Problem, ...] = PrivateAttr(())
     _has_other_hours: bool = PrivateAttr(False)
     _load_patched: ClassVar[Callable[[Journey, Mapping[str, Any], Iterable[str]], Journey]]
-    _load: ClassVar[Any]  # `load_journey`
+    _load: ClassVar[Any]  # set to `load_journey` by the ``load`` module
 
     def __init__(self, /, **keys: Any) -> None:
-        """Build a map from the keys of its file, with all the checks of `load_journey`."""
+        """Build a map from the same keys as in its YAML file, with all the checks of `load_journey`."""
         self.__setstate__(self._load(keys).__getstate__())
 
-    # Without this mark, pydantic would call the constructor whenever the loader validates a map.
+    # Without this flag, pydantic would call this constructor whenever the loader validates a map.
     __init__.__pydantic_base_init__ = True  # type: ignore[attr-defined]
 
     def __dir__(self) -> list[str]:
@@ -345,7 +344,7 @@ class Journey(StrictModel):
         return self
 
     def _propagate_leave(self) -> None:
-        """Whoever helps another group is on leave there, too."""
+        """Share each employee's leave with all staff groups, so it also applies where they help out."""
         leave: dict[str, list[str]] = {}
         for group in self.staff.values():
             for key, absent in (group.absent or {}).items():
@@ -359,43 +358,43 @@ class Journey(StrictModel):
 
     @property
     def people(self) -> dict[str, Employee]:
-        """Everybody who has a name, in file order."""
+        """All named employees by name, in file order."""
         return {
             name: employee for group in self.staff.values() for name, employee in (group.people or {}).items()
         }
 
     @property
     def document(self) -> Document:
-        """The map as plain data with the places of its values."""
+        """The map as plain data, with the source position of each value."""
         return self._document
 
     @property
     def file(self) -> str:
-        """Name of the map's file, as messages use it."""
+        """The name of the map's file, as shown in messages."""
         return self._document.file
 
     @property
     def warnings(self) -> tuple[Problem, ...]:
-        """Doubtful values that may be meant."""
+        """Warnings about values that are valid but possibly unintended."""
         return self._warnings
 
     @property
     def has_other_hours(self) -> bool:
-        """Whether an option has changed the opening hours for which the shifts were written."""
+        """Whether an option has changed the opening hours for which the shifts were planned."""
         return self._has_other_hours
 
     def assumes(self, numbers: str) -> bool:
-        """Whether numbers of a kind, see `assumed`, are nobody's own."""
+        """Return whether a kind of input is an assumption (see `assumed`) and not entered or measured."""
         return numbers in self.assumed and not (numbers == "arrivals" and self.arrivals.counts is not None)
 
     def priority_of(self, segment: str, need: str) -> int:
-        """Rank in queues with discipline priority: the need's own, else the segment's."""
+        """Return a customer's rank in priority queues: the need's if set, otherwise the segment's."""
         need_priority = self.needs[need].priority
         return self.segments[segment].priority if need_priority is None else need_priority
 
     @property
     def size(self) -> str:
-        """How much it holds: ``2 segments, 3 needs, 5 touchpoints, 1 staff group``."""
+        """A summary of the map's size, such as ``2 segments, 3 needs, 5 touchpoints, 1 staff group``."""
         counts = {
             "segment": len(self.segments),
             "need": len(self.needs),
@@ -411,17 +410,17 @@ class Journey(StrictModel):
 
     @cached_property
     def calendar(self) -> Calendar:
-        """Says which dates the map's names of days stand for."""
+        """The calendar that matches the map's day keys and day names against dates."""
         names = {name: (keys,) if isinstance(keys, str) else keys for name, keys in self.days.items()}
         return Calendar(names, self.hours, self.country)
 
     @property
     def working_days(self) -> WorkingDays:
-        """Says to which day of this branch a moment of the calendar belongs."""
+        """The converter from calendar dates and times to this branch's working days."""
         return WorkingDays(lambda day: get_value_for_date(self.hours.lines, self.calendar, day))
 
     def days_named(self) -> Iterator[tuple[Loc, str]]:
-        """Keys of all that holds on some days only, each with the location of its line, or of itself."""
+        """Yield (location, day key) for every day key that the map uses."""
         arrivals, groups = self.arrivals, self.staff.items()
         values: dict[Loc, Any] = {("hours",): self.hours.lines}
         values |= {
@@ -448,11 +447,14 @@ class Journey(StrictModel):
 
     @cached_property
     def day_keys(self) -> tuple[str, ...]:
-        """Keys of all lines that hold on some days only: of hours, arrivals, rosters and absences."""
+        """The distinct day keys used in the map's hours, arrivals, rosters and absences."""
         return tuple(dict.fromkeys(key for _, key in self.days_named()))
 
     def kind_of(self, day: date) -> Hashable:
-        """Key shared by dates with the same hours, rates and rosters; in doubt the date itself."""
+        """Return a key that is equal for dates with the same hours, arrival rates and rosters.
+
+        If data files can make any date different, the key is the date itself.
+        """
         if self.has_files_by_day:
             return day
         dates = (day, day - timedelta(days=1)) if self._has_night_shifts else (day,)
@@ -465,53 +467,59 @@ class Journey(StrictModel):
 
     @property
     def is_phone_line(self) -> bool:
-        """Whether most touchpoints at which customers wait for people are on the phone, by their channels."""
+        """Whether most staffed touchpoints with a queue have a phone channel."""
         lines = self._staffed_queues
         channels = [point.channel.lower() for point in self.touchpoints.values() if point.queue in lines]
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Language of what is said of the map, by default its own, in the words for how customers wait."""
+        """Return the output language (by default the map's own), tagged with the map's style of waiting.
+
+        The style (phone, ticket or ordinary queue) selects the wording of translated messages.
+        """
         map_language = MapLanguage(language or self.language)
         if self.is_phone_line:
             map_language.waiting_style = "phone"
         else:
             is_informed = any("informed" in self.queues[line].conditions for line in self._staffed_queues)
-            # Branches in China call by number.
+            # Branches in China use numbered tickets.
             map_language.waiting_style = "ticket" if is_informed or self.language == "zh" else ""
         return cast(Language, map_language)
 
     @cached_property
     def _has_night_shifts(self) -> bool:
-        """Whether people may still be at work from the day before."""
+        """Whether any shift runs past midnight into the next day."""
         shifts = [shift for group in self.staff.values() for shift in (group.shifts or {}).values()]
         return any(shift.hours is not None and shift.hours[1] > MINUTES_PER_DAY for shift in shifts)
 
     @cached_property
     def has_files_by_day(self) -> bool:
-        """Whether counts or rosters stand in files, which may tell any date apart."""
+        """Whether arrival counts or rosters come from files, so that every date can be different."""
         return self.arrivals.counts is not None or any(
             isinstance(group.count, RosterFile) for group in self.staff.values()
         )
 
     @cached_property
     def open_dates(self) -> tuple[date, ...]:
-        """Open dates among which is every kind of day that the map tells apart, ascending."""
+        """A sample of open dates, in ascending order, that covers every type of day in the map."""
         return tuple(self.hours_of(self.calendar.sample(self.day_keys)))
 
     def hours_of(self, dates: Iterable[date]) -> dict[date, OpeningHours]:
-        """Opening hours of those among some dates on which the branch is open."""
+        """Return the opening hours for each of the given dates on which the branch is open."""
         return {day: hours for day in dates if (hours := self.hours_on(day)) is not None}
 
     def hours_on(self, day: date) -> OpeningHours | None:
-        """Opening hours of a date; None where the branch is closed: by its hours, or as nobody would come."""
+        """Return the opening hours on a date, or None if the hours or a day factor of 0 close the branch."""
         hours: OpeningHours | None = get_value_for_date(self.hours.lines, self.calendar, day)
         if self.arrivals.recorded is None and self.arrivals.factor_on(self.calendar, day) == 0:
             return None
         return hours
 
     def newly_open(self, usual: Journey, day: date) -> Iterator[tuple[int, int, int]]:
-        """When this map is open on a date and another is not, and since when that one has been closed."""
+        """Yield the periods of a date in which this map is open and the map ``usual`` is closed.
+
+        Each period is (start, end, time at which ``usual`` last closed), in minutes after midnight.
+        """
         opened = [
             (start + number * MINUTES_PER_DAY, end + number * MINUTES_PER_DAY)
             for number in (-2, -1, 0, 1, 2)
@@ -527,7 +535,7 @@ class Journey(StrictModel):
                     yield max(start, closes), min(end, reopens), closes
 
     def goes_on(self, day: date) -> bool:
-        """Whether the doors stay open from a date to the next, so that who waits then goes on waiting."""
+        """Return whether the branch stays open into the next day, so that its queues carry over."""
         today, tomorrow = self.hours_on(day), self.hours_on(day + timedelta(days=1))
         if today is None or tomorrow is None:
             return False
@@ -535,27 +543,27 @@ class Journey(StrictModel):
 
     @cached_property
     def empties_at_midnight(self) -> bool:
-        """Whether simulated days begin with nobody inside though the doors stay open.
+        """Whether each simulated day starts empty although the branch stays open overnight.
 
-        With contacts on later days they are simulated one by one.
+        This happens in maps with contacts on later days, whose days are simulated separately.
         """
         rules = (rule for touchpoint in self.touchpoints.values() for rule in touchpoint.next)
         return any(rule.after is not None for rule in rules) and any(map(self.goes_on, self.open_dates))
 
     def per_hour_on(self, day: date) -> StepFunction:
-        """Arrivals an hour from each minute of a date on, all factors included; none where it is closed."""
+        """Return a date's arrivals per hour as a step function, with all factors; empty if closed."""
         hours = self.hours_on(day)
         return () if hours is None else self.arrivals.per_hour_on(self.calendar, day, hours)
 
     def roster_on(self, group: str, day: date) -> StepFunction:
-        """Servers of a staff group on duty from each minute of a date on; none where the branch is closed."""
+        """Return a staff group's number of servers on duty on a date as a step function; empty if closed."""
         hours = self.hours_on(day)
         return () if hours is None else self.staff[group].roster_on(self.calendar, day, hours)
 
     def count_of(self, group: str) -> dict[str, Any] | None:
-        """A group's roster, if nobody is absent, as a map writes ``count``: by time, or by weekday and time.
+        """Return a staff group's roster as a YAML ``count`` value, by time or by weekday and time.
 
-        None where dates of one weekday differ.
+        Absences are ignored. Return None if the roster differs between dates on the same weekday.
         """
         counts_by_weekday: dict[str, dict[str, int]] = {}
         for day, hours in self.hours_of(self.open_dates).items():
@@ -568,7 +576,7 @@ class Journey(StrictModel):
         return dict(counts_by_weekday) if any(other != first for other in others) else dict(first)
 
     def counts_on_duty(self, group: str) -> tuple[int, ...]:
-        """Numbers of servers of a group that are on duty at some time, ascending; without 0."""
+        """Return the distinct non-zero numbers of servers that a staff group has on duty, ascending."""
         count, shifts = self.staff[group].count, self.staff[group].shifts
         if isinstance(count, RosterFile) and count.table is not None and not (shifts or count.names_people):
             rosters = [count.on(day) for day in count.table.by_date or self.open_dates[:1]]
@@ -577,7 +585,7 @@ class Journey(StrictModel):
         return tuple(sorted({int(number) for roster in rosters for _, number in roster if number > 0}))
 
     def booked_on(self, day: date) -> BookedArrivals | None:
-        """Appointments that may hold on a date: those of the map's file, or its slots of that very date."""
+        """Return the appointments that can apply to a date: the whole file, or that date's slots."""
         rule, hours = self.arrivals.appointments, self.hours_on(day)
         booked = self.arrivals.booked
         if booked is not None and booked.day is None and hours is not None:
@@ -586,7 +594,7 @@ class Journey(StrictModel):
             return booked
         needs = list(self.needs)
         rosters = [self.roster_on(group, day) for group in self.groups_with_slots()]
-        # The last slot ends when the doors shut, at noon too.
+        # The last slot must end by closing time, including a midday closure.
         slots = np.concatenate(
             [np.arange(opened, closes - rule.every_min + 1, rule.every_min) for opened, closes in hours.spans]
         )
@@ -596,7 +604,7 @@ class Journey(StrictModel):
         return BookedArrivals((), None, minutes, None, need)
 
     def groups_with_slots(self) -> tuple[str, ...]:
-        """Staff groups whose roster says how many appointments there are."""
+        """Return the staff groups whose rosters determine the number of appointment slots."""
         rule = self.arrivals.appointments
         if rule is None or rule.every_min is None:
             return ()
@@ -606,7 +614,7 @@ class Journey(StrictModel):
         )
 
     def _find_first_queues(self, start: str) -> tuple[str, ...]:
-        """Queues of the first touchpoint from ``start`` on that has any, greetings left out."""
+        """Return the queues of the first touchpoint with a queue from ``start`` on, skipping greetings."""
         names, greetings = [start], find_skippable_touchpoints(self.touchpoints)
         for name in names:
             point = self.touchpoints.get(name)
@@ -617,7 +625,7 @@ class Journey(StrictModel):
         return ()
 
     def line_groups(self) -> dict[str, tuple[str, ...]]:
-        """Lines of each line group, both in file order."""
+        """Return the queues of each line group, with groups and queues in file order."""
         groups: dict[str, tuple[str, ...]] = {}
         for name, queue in self.queues.items():
             if queue.line_group is not None:
@@ -625,7 +633,7 @@ class Journey(StrictModel):
         return groups
 
     def lines_of(self, touchpoint: Touchpoint) -> tuple[str, ...]:
-        """Queues in which customers may wait for a touchpoint: its own, or all lines of its line group."""
+        """Return the queues that lead to a touchpoint: its own queue, or all queues of its line group."""
         if touchpoint.queue is None:
             return ()
         if touchpoint.queue in self.queues:
@@ -633,12 +641,15 @@ class Journey(StrictModel):
         return self.line_groups().get(touchpoint.queue, ())
 
     def groups_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
-        """Staff groups that serve at least one of some queues, in file order."""
+        """Return the staff groups that serve at least one of the given queues, in file order."""
         wanted = set(lines)
         return tuple(name for name, group in self.staff.items() if wanted & set(group.serves))
 
     def groups_always_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
-        """The same without groups that only help where a queue is long, unless there are no others."""
+        """Return the staff groups that serve the given queues regardless of queue length.
+
+        If there are none, return the groups that help only when a queue is long.
+        """
         wanted = set(lines)
         serving = self.groups_serving(wanted)
         always = tuple(
@@ -650,19 +661,19 @@ class Journey(StrictModel):
 
     @cached_property
     def parts(self) -> tuple[tuple[Loc, BaseModel], ...]:
-        """All models inside the map, each after its location in the document, but for recorded days."""
+        """All (location, model) pairs nested in the map, excluding the ``recorded`` section."""
         return tuple((loc, part) for loc, part in _walk_models(self) if loc[:1] != ("recorded",))
 
     def parts_of(self, kind: type[Part]) -> Iterator[tuple[Loc, Part]]:
-        """Yield the parts of one kind, such as `Shift`, each after its location."""
+        """Yield (location, model) for each nested model of the given class, such as `Shift`."""
         return ((loc, part) for loc, part in self.parts if isinstance(part, kind))
 
     def distributions(self) -> Iterator[tuple[Loc, Distribution]]:
-        """Yield every outermost distribution of the map with its location in the document."""
+        """Yield (location, distribution) for each top-level distribution in the map."""
         return self.parts_of(Distribution)
 
     def file_sections(self) -> Iterator[tuple[Loc, FileSection]]:
-        """Yield every section that names a data file with its location in the document."""
+        """Yield (location, section) for each section of the map that refers to a data file."""
         for loc, part in self.parts:
             if isinstance(part, Distribution):
                 for inner, each in part.walk():
@@ -675,17 +686,20 @@ class Journey(StrictModel):
                 yield loc, part
 
     def with_other_hours(self) -> Self:
-        """Return the map with a note that an option has changed its opening hours."""
+        """Return a copy of the map that is flagged as having its opening hours changed by an option."""
         changed = self.with_sections()
         changed._has_other_hours = True
         return changed
 
     def open_as(self, other: Journey) -> Self:
-        """Return the map with the opening hours and the arrivals of another one, for comparisons."""
+        """Return a copy of the map with the opening hours and arrivals of another map, for comparisons."""
         return self.with_sections(hours=other.hours, arrivals=other.arrivals)
 
     def with_staff(self, groups: Mapping[str, Any]) -> Self:
-        """Return the map with some staff groups written anew, for searches: nothing else of it is checked."""
+        """Return a copy of the map with some staff groups replaced, validating only those groups.
+
+        This is a fast path for searches.
+        """
         staff = {
             name: StaffGroup.model_validate(groups[name]) if name in groups else group.model_copy()
             for name, group in self.staff.items()
@@ -695,33 +709,34 @@ class Journey(StrictModel):
         return changed
 
     def with_sections(self, **sections: Any) -> Self:
-        """Return the map with other sections that are known to be right, such as ``staff``."""
+        """Return a copy of the map with sections such as ``staff`` replaced, without validation."""
         changed = self.model_copy(update=sections)
         for name in vars(changed).keys() - type(self).model_fields.keys():
-            del vars(changed)[name]  # what was worked out for the former sections
+            del vars(changed)[name]  # cached properties computed from the old sections
         return changed
 
     def to_dict(self) -> dict[str, Any]:
-        """The map as plain data, as its file has it; `load_journey` reads it back."""
+        """Return the map as plain data with the structure of its file, which `load_journey` can read."""
         data: dict[str, Any] = copy.deepcopy(self.document.data)
         return data
 
     def to_yaml(self) -> str:
-        """The map as the text of a file, without comments."""
+        """Return the map as YAML text, without comments."""
         return to_yaml(self.document.data)
 
     def patched(self, patches: Mapping[str, Any], remove: Iterable[str] = ()) -> Journey:
-        """Return a new map with values replaced, added or removed; this one stays as it is.
+        """Return a new map with values replaced, added or removed, leaving this map unchanged.
 
         Parameters
         ----------
-        patches : new value by path, such as ``{"staff.tellers.count": 5}``; see `journeysim.journey.schema.patches`.
+        patches : new values by path, such as ``{"staff.tellers.count": 5}``; see
+            `journeysim.journey.schema.patches`.
         remove : paths to delete.
 
         Raises
         ------
         InputError
-            A path is unknown, or the map with the changes is wrong; all problems at once.
+            If a path is unknown or the changed map is invalid. The error lists all problems.
 
         Examples
         --------
@@ -734,7 +749,7 @@ class Journey(StrictModel):
 
 
 def _walk_models(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
-    """A model and all inside it, as far as the distributions; see `Journey.parts`."""
+    """Yield (location, model) for a model and all nested models, without descending into distributions."""
     entries: Iterable[tuple[str | int, object]] = ()
     if isinstance(value, BaseModel):
         yield loc, value

@@ -1,13 +1,13 @@
-"""Changes to a map, or to another document, addressed by path: from a scenario, ``--set`` or Python.
+"""Patches that change a map or another document by path, from a scenario, ``--set`` or Python.
 
-A path is the keys on the way to a value, joined by dots: ``staff.tellers.count``. It holds names, never list
-positions; a name that holds a dot is quoted (``staff."No. 3".count``); a rule in ``next`` is addressed by its
-``name``, or by its ``to`` where only one rule leads there. A path is known if the format has the key, whether
-the map sets it or not.
+A path is the sequence of keys that leads to a value, joined by dots: ``staff.tellers.count``. It contains
+names, never list indices. A name that contains a dot is quoted (``staff."No. 3".count``). A rule in ``next``
+is identified by its ``name``, or by its ``to`` if only one rule has that target. A path is valid if the
+format defines the key, whether or not the map sets it.
 
-The new value replaces the whole of the old one, but ``+1`` adds to it, ``+10%`` and ``-10%`` change it by a
-share, and ``-1`` takes one away from a ``count`` of staff. A new name at the end of a path adds an entry;
-days at the end of a value that was the same every day make it differ on them.
+A new value normally replaces the old one completely. However, ``+1`` adds to it, ``+10%`` and ``-10%`` change
+it by a percentage, and ``-1`` subtracts from a staff ``count``. A new name at the end of a path adds an
+entry. A day key at the end of a path makes a value that was the same every day differ on those days.
 """
 
 from __future__ import annotations
@@ -42,45 +42,45 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import normalise_text
 
 REMOVE: Any = object()
-"""Value of a patch that deletes what stands at its path."""
+"""Sentinel value for a patch that deletes the value at its path."""
 
 
 @dataclass(frozen=True)
 class Patch:
-    """One change to a document."""
+    """A single change to a document: a path and its new value."""
 
-    path: str  # where, such as ``staff.tellers.count``
-    value: Any  # plain data that replaces what stands there; `REMOVE` deletes it
-    place: FilePosition | None = None  # where the change is written, if it has no source
-    # source, loc: document in which the change is written, and where in it the value stands, so that
-    # problems with the value, or with anything inside it, name a line of that file
+    path: str  # such as ``staff.tellers.count``
+    value: Any  # the new value as plain data, or `REMOVE` to delete the old one
+    place: FilePosition | None = None  # position to report in errors if there is no ``source``
+    # The document that contains the patch and the location of its value there, so that problems with the
+    # value or its contents can point to a line of that file.
     source: Document | None = None
     loc: Loc = ()
 
     @property
     def parts(self) -> list[str]:
-        """Parts of the path; none where it is malformed, which making the change says."""
+        """The keys of the path, or an empty list if it is malformed (which applying the patch reports)."""
         with suppress(ValueError):
             return split_path(self.path)
         return []
 
     @property
     def path_place(self) -> FilePosition:
-        """Where to point for problems with the path."""
+        """The source position to report for problems with the path."""
         if self.source is not None:
             return self.source.where_key(self.loc)
         return self.place or FilePosition("patch")
 
     @property
     def value_place(self) -> FilePosition:
-        """Where to point for problems with the value."""
+        """The source position to report for problems with the value."""
         if self.source is not None:
             return self.source.where(self.loc)
         return self.place or FilePosition("patch")
 
 
 def read_patches(document: Document, loc: Loc) -> list[Patch]:
-    """Changes written as a mapping of paths to values at ``loc`` of a document (a scenario's ``set``)."""
+    """Read patches from a mapping of paths to values at ``loc``, such as a scenario's ``set``."""
     values = get_nested(document.data, loc)
     if not isinstance(values, dict):
         return []
@@ -88,7 +88,7 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
 
 
 def read_removals(document: Document, loc: Loc) -> list[Patch]:
-    """Removals written as a list of paths at ``loc`` of a document (a scenario's ``remove``)."""
+    """Read removal patches from a list of paths at ``loc``, such as a scenario's ``remove``."""
     paths = get_nested(document.data, loc)
     if not isinstance(paths, list):
         return []
@@ -100,12 +100,12 @@ def read_removals(document: Document, loc: Loc) -> list[Patch]:
 
 
 def parse_setting(setting: str) -> Patch:
-    """Read ``PATH=VALUE`` as the command line gives it; the value is strict YAML.
+    """Parse a command-line setting of the form ``PATH=VALUE``, where the value is strict YAML.
 
     Raises
     ------
     InputError
-        There is no ``=``, or the value is not strict YAML.
+        If there is no ``=``, or the value is not strict YAML.
     """
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
     file = f"--set {preview_value(setting)}".encode("utf-8", "replace").decode("utf-8")
@@ -120,17 +120,17 @@ def parse_setting(setting: str) -> Patch:
 
 
 _PART = re.compile(r'"([^"]+)"|((?:[^."]|(?<=\d)\.\.(?=\d))+)')
-"""A name, in quotes if it holds a dot; the two dots between dates need none."""
+"""Pattern for one key of a path. A key with a dot must be quoted, except for the ``..`` of a date range."""
 _PATH = re.compile(rf"(?:{_PART.pattern})(?:\.(?:{_PART.pattern}))*")
 
 
 def split_path(path: str) -> list[str]:
-    """Parts of a path; quotes around a part are removed.
+    """Split a dotted path into its keys, removing any quotes.
 
     Raises
     ------
     ValueError
-        The path is empty or malformed; the message says how.
+        If the path is empty or malformed.
     """
     parts = [quoted or name.strip() for quoted, name in _PART.findall(path)]
     if not _PATH.fullmatch(path) or not all(parts):
@@ -139,21 +139,23 @@ def split_path(path: str) -> list[str]:
 
 
 def join_path(*names: str) -> str:
-    """Path of these parts; a name that holds a dot is quoted."""
+    """Join keys into a dotted path, quoting any key that contains a dot."""
     return ".".join(f'"{name}"' if "." in name else name for name in names)
 
 
 def apply_patches(document: Document, patches: Iterable[Patch], model: type[BaseModel] = Journey) -> Document:
-    """Return a document with changes applied in order; changed values get the places of their patches.
+    """Apply patches in order and return the new document.
+
+    Changed values take the source positions of their patches.
 
     Parameters
     ----------
-    model : format of the document.
+    model : the pydantic model of the document's format.
 
     Raises
     ------
     InputError
-        A path leads nowhere, or a value is not plain data; all such problems at once.
+        If a path is invalid or a value is not plain data. The error lists all such problems.
     """
     patcher = _Patcher(document, model)
     for patch in patches:
@@ -169,7 +171,7 @@ def apply_patches(document: Document, patches: Iterable[Patch], model: type[Base
 
 
 class _PathError(Exception):
-    """A path that leads nowhere: what is wrong, what was found, how to mend it."""
+    """An error for a patch path that cannot be resolved, with the problem, the value found and a hint."""
 
     def __init__(self, problem: str, found: str = "", hint: str = "") -> None:
         super().__init__(problem)
@@ -177,7 +179,7 @@ class _PathError(Exception):
 
 
 class _Patcher:
-    """Applies patches to a copy of a document, noting problems."""
+    """A helper that applies patches to a copy of a document and collects any problems."""
 
     def __init__(self, document: Document, model: type[BaseModel]) -> None:
         self.data = copy.deepcopy(document.data)
@@ -248,7 +250,11 @@ class _Patcher:
         self._record_positions(loc, patch)
 
     def _update_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc, default: Any) -> None:
-        """Set a key of a section, or change what it has by ``+1`` or ``-10%``; a roster replaces another."""
+        """Set a key to a new value, or adjust it by a relative change such as ``+1`` or ``-10%``.
+
+        Setting a staff ``count`` replaces the group's shifts, and setting ``shifts`` replaces a recorded
+        roster.
+        """
         people = parse_staff_delta(value) if _is_staff_count(loc[:3]) and "file" not in section else None
         new = (
             _compute_new_value(section, key, value, default, _can_differ_by_day(loc))
@@ -262,7 +268,7 @@ class _Patcher:
             del section["count"]
 
     def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
-        """Set a key; a new line for some days goes above those for fewer of them, such as holidays."""
+        """Set a key, placing a new day key above more specific ones (such as holidays) so they still win."""
         is_new = key not in section
         section[key] = value
         if not is_new or is_time_like(key) or not _can_differ_by_day(loc[:-1]):
@@ -287,7 +293,7 @@ class _Patcher:
         self._drop_positions(loc)
 
     def _convert_shifts_to_count(self, group: dict[str, Any], name: str | int, key: str) -> None:
-        """Write the shifts of a staff group as the count that they come to, if ``key`` can be set in it."""
+        """Replace a staff group's shifts with the equivalent ``count``, if ``key`` can then be set in it."""
         try:
             count = Journey.model_validate(self.data).count_of(str(name))
         except ValidationError:
@@ -297,7 +303,7 @@ class _Patcher:
             group["count"] = count
 
     def _drop_positions(self, loc: Loc) -> None:
-        """Drop the places at and under ``loc``; what follows in the same list moves up."""
+        """Delete the source positions at and below ``loc``, and renumber the later items of its list."""
         depth, position = len(loc), loc[-1]
         for old in [old for old in self.marks if len(old) >= depth and old[: depth - 1] == loc[:-1]]:
             part = old[depth - 1]
@@ -307,7 +313,7 @@ class _Patcher:
                 self.marks[(*loc[:-1], part - 1, *old[depth:])] = self.marks.pop(old)
 
     def _record_positions(self, loc: Loc, patch: Patch) -> None:
-        """Give what now stands at ``loc`` the places it has in the patch's own file."""
+        """Give the value at ``loc`` the source positions that it has in the patch's file."""
         self.refused = {old for old in self.refused if old[: len(loc)] != loc}
         self.marks = {old: mark for old, mark in self.marks.items() if old[: len(loc)] != loc}
         if patch.source is not None:
@@ -324,7 +330,7 @@ _NUMBER_AND_UNIT = re.compile(r"([0-9]+(?:\.[0-9]+)?)(\D*)")
 
 
 def _get_numeric_default(kind: Any, key: str | int) -> Any:
-    """Number that holds where a file does not set ``key``; None if there is none."""
+    """Return the numeric default value of a model's key, or None if it has none."""
     defaults = (
         get_model_fields(model)[str(key)].default
         for model in iter_model_types(kind)
@@ -336,9 +342,9 @@ def _get_numeric_default(kind: Any, key: str | int) -> Any:
 def _compute_new_value(
     section: dict[str, Any], key: str, change: Any, default: Any = None, by_day: bool = False
 ) -> Any:
-    """What ``key`` of a section becomes: the new value, or the old one with ``+1`` or ``-10%`` applied."""
+    """Return a key's patched value: the replacement, or the old value adjusted by ``+1`` or ``-10%``."""
     if isinstance(change, str) and (share := _PERCENT_CHANGE.fullmatch(change)):
-        old = section.get(key, default or None)  # a share of 0 would change nothing
+        old = section.get(key, default or None)  # a percentage of a default of 0 would change nothing
         return _scale_value(old, 1 + float(share[1]) / 100, by_day)
     old = section.get(key, default)
     more = _INCREMENT.fullmatch(change) if isinstance(change, str) else None
@@ -349,7 +355,7 @@ def _compute_new_value(
 
 
 def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
-    """A number, a duration, or numbers by day and time, times a factor."""
+    """Multiply a number, a duration or a mapping of numbers by day and time by a factor."""
     if by_day and isinstance(old, dict) and "file" not in old:
         return {key: _scale_value(inner, factor, by_day) for key, inner in old.items()}
     if isinstance(old, str) and (match := _NUMBER_AND_UNIT.fullmatch(old)):
@@ -364,7 +370,7 @@ def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
 
 
 def _add_to_value(old: Any, amount: float) -> Any:
-    """A number, or numbers by day and time, with another added, down to 0."""
+    """Add an amount to a number or to a mapping of numbers by day and time, with a minimum result of 0."""
     if isinstance(old, dict) and "file" not in old:
         return {key: _add_to_value(inner, amount) for key, inner in old.items()}
     if isinstance(old, dict) and isinstance(amount, int):
@@ -384,7 +390,7 @@ def _is_staff_count(loc: Loc) -> bool:
 
 
 def parse_staff_delta(change: Any) -> int | None:
-    """How many people ``+1`` or -1 adds; None: the change is none of these."""
+    """Parse a relative headcount change such as ``+1`` or -1, returning None for any other value."""
     if isinstance(change, str) and re.fullmatch(r"[+-][0-9]+(?:\.0)?", change):
         return int(float(change))
     return change if isinstance(change, int) and change < 0 else None
@@ -393,9 +399,9 @@ def parse_staff_delta(change: Any) -> int | None:
 def _parse_staff_delta_by_day(
     group: dict[str, Any], days: Sequence[str], change: Any
 ) -> dict[str, int | None]:
-    """How many people ``+1`` or -1 adds by day to a staff group that has no count of its own for these days.
+    """Return relative headcount changes by day key, for a group without its own count on those days.
 
-    None where ``change`` is another one, or the count itself changes.
+    The result is empty if ``change`` is not a relative change, or if it applies to ``count`` itself.
     """
     count = group.get("count")
     if days:
@@ -413,7 +419,7 @@ def _parse_staff_delta_by_day(
 
 
 def sort_roster_removals_first(patches: Iterable[Patch]) -> list[Patch]:
-    """Changes in an order in which a roster that goes makes room for the one that is set."""
+    """Sort patches so that removals of a staff ``count`` come before patches that set a new roster."""
     return sorted(
         patches,
         key=lambda patch: not (patch.value is REMOVE and re.fullmatch(r"staff\..+\.count", patch.path)),
@@ -426,29 +432,29 @@ def _clear_roster(group: dict[str, Any]) -> None:
 
 
 def _has_recorded_roster(group: dict[str, Any]) -> bool:
-    """Whether a file says who was there in place of the shifts."""
+    """Return whether a staff group has a roster file that replaces its shifts (``instead_of``)."""
     count = group.get("count")
     return isinstance(count, dict) and "instead_of" in count
 
 
 def _has_explicit_count(group: dict[str, Any]) -> bool:
-    """Whether a count says who is there, and no shifts that a file stands in for."""
+    """Return whether a staff group has a ``count`` other than a roster file that replaces its shifts."""
     return group.get("count") is not None and not _has_recorded_roster(group)
 
 
 def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
-    """``more`` of a staff group with further people by day, who have the hours of most others."""
+    """Add headcount changes by day to a staff group's ``more`` value, and return the result."""
     lines = dict(more) if isinstance(more, dict) else {"every day": more}
     return lines | {day: lines.get(day, 0) + (people or 0) for day, people in by_day.items()}
 
 
 def _can_differ_by_day(loc: Loc) -> bool:
-    """Whether the value at a location of a map may have lines for days."""
+    """Return whether the map value at a location can be given by day."""
     return loc in (("hours",), ("arrivals", "per_hour")) or _is_staff_count(loc)
 
 
 def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:
-    """Let the value of ``key`` have a line for ``day``."""
+    """Convert the value of ``key`` to a mapping by day, so that an entry for ``day`` can be set."""
     if key == "count" and section.keys() & {"shifts", "people"} and not section["count"]:
         raise _PathError(
             "this group has shifts, not a count", hint="set count as a whole, or write +1 for one more"
@@ -458,7 +464,7 @@ def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing:
 
 
 def _to_value_by_day(value: Any, key: str) -> Any:
-    """A value to which a line for the days ``key`` can be added: what it was so far holds on every day."""
+    """Wrap a value as ``{every day: value}`` if necessary, so that the day key ``key`` can be added."""
     if is_time_like(key) or key in ("open", "close", "at_close", "file", "sheet", "day", "time", "count"):
         return value
     if not isinstance(value, dict):
@@ -470,7 +476,7 @@ def _to_value_by_day(value: Any, key: str) -> Any:
 
 
 def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bool) -> str | int:
-    """Key or list position that one part of a path means."""
+    """Return the dictionary key or list index that one part of a path refers to."""
     if isinstance(current, list):
         return _find_rule_index(current, part, loc)
     keys = [key for model in iter_model_types(kind) for key in get_model_fields(model)]
@@ -493,7 +499,7 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
 
 
 def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
-    """Position of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
+    """Return the index of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
     if loc[-1] != "next":
         raise _PathError(
             lazy_format("entries of {} have no names", format_loc(loc)), part, "set the list as a whole"
@@ -516,12 +522,12 @@ def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
 
 
 def to_plain_data(value: Any, depth: int = 0) -> Any:
-    """Return a value as a file would hold it: dicts with text keys, lists, text, numbers and booleans.
+    """Convert a value to plain YAML data: dicts with string keys, lists, strings, numbers and booleans.
 
     Raises
     ------
     ValueError
-        It holds something else, or is nested too deeply.
+        If the value contains an unsupported type or is nested too deeply.
     """
     if depth > MAX_DEPTH:
         raise ValueError(lazy_format("nested deeper than {} levels", MAX_DEPTH))
@@ -543,7 +549,7 @@ def to_plain_data(value: Any, depth: int = 0) -> Any:
 
 
 def _convert_object(value: Any, depth: int) -> Any:
-    """Convert a date, a duration, or an object of NumPy, pandas or polars; see `to_plain_data`."""
+    """Convert a date, a duration or a NumPy, pandas or polars object to plain YAML data."""
     if isinstance(value, datetime) and value.time() == time():
         value = value.date()
     if isinstance(value, date | time) and not isinstance(value, datetime):
@@ -554,7 +560,7 @@ def _convert_object(value: Any, depth: int) -> Any:
         return to_plain_data(by_time, depth + 1)
     if value is None:
         raise ValueError(gettext_noop("null is not allowed; remove the path instead"))
-    # Numbers and arrays of numpy, columns of pandas and polars.
+    # NumPy scalars and arrays, and pandas and polars Series.
     as_list = getattr(value, "tolist", getattr(value, "to_list", None))
     if as_list is not None:
         return to_plain_data(as_list(), depth + 1)
@@ -566,7 +572,7 @@ def _convert_object(value: Any, depth: int) -> Any:
 
 
 def _convert_time_series(value: Any) -> dict[str, Any] | None:
-    """Return a pandas Series whose index holds times of day as a mapping; None for anything else."""
+    """Convert a pandas Series indexed by time of day to a dictionary; return None for other values."""
     if not hasattr(value, "iloc") or value.ndim != 1:
         return None
     keys = [f"{key:%H:%M}" if isinstance(key, time) else str(key) for key in value.index]

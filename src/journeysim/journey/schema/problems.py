@@ -1,4 +1,4 @@
-"""Problems of a document: pydantic's errors and those of our own checks, with place, path and hint."""
+"""Conversion of pydantic errors and failed checks to `Problem` objects with position, path and hint."""
 
 from __future__ import annotations
 
@@ -32,15 +32,16 @@ UNKNOWN_KEY = gettext_noop("unknown key")
 def make_problem(
     document: Document, loc: Loc, problem: str, found: str = "", hint: str = "", *, key: bool = False
 ) -> Problem:
-    """Problem with the value at ``loc`` of a document (or with its key)."""
+    """Create a `Problem` that points to the value at ``loc``, or to its key if ``key`` is true."""
     place = document.where_key(loc) if key else document.where(loc)
     return Problem(place.file, place.line, place.column, format_loc(loc), problem, found, hint)
 
 
 def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:
-    """Read the file that a document names at ``loc``, and tell what is wrong; None if it cannot be read.
+    """Read the YAML file that a document refers to at ``loc``, and return it with any problems.
 
-    A name without an ending, such as ``city-branch``, may also mean a map that ships.
+    The returned document is None if the file cannot be read. A name without an extension, such as
+    ``city-branch``, can also refer to a bundled map.
     """
     path, shown = (document.folder or Path()) / name, Path(document.file).parent / name
     shipped = find_shipped_file(path.stem, "journeys")
@@ -50,7 +51,7 @@ def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Docum
         return read_leniently(path, os.path.normpath(shown))
     except InputError as error:
         hint = lazy_format("to use the example, write {}", path.stem) if shipped else ""
-        # A file that is not there is the fault of who names it; anything in it is its own.
+        # Report a missing file where it is referred to, but errors in its content in the file itself.
         return None, [
             problem if problem.line else make_problem(document, loc, problem.problem, problem.file, hint)
             for problem in error.problems
@@ -58,7 +59,7 @@ def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Docum
 
 
 def sort_problems(problems: Iterable[Problem]) -> list[Problem]:
-    """Sort problems by place, without repetitions; those at one place stay in the order they were found."""
+    """Sort problems by source position and remove duplicates, keeping the original order for ties."""
     return sorted(
         dict.fromkeys(problems),
         key=lambda problem: (problem.file, problem.line, problem.column, problem.path),
@@ -77,11 +78,11 @@ _UNKNOWN_NAME_MESSAGES = {
 
 @dataclass
 class MapChecker:
-    """Collects the problems of one map."""
+    """A collector for the errors and warnings found while checking one map."""
 
-    journey: Journey  # the map, as models
-    document: Document  # the same, as plain data with places
-    invalid_locs: frozenset[Loc]  # where the map's author did not write the values; see `load.salvage`
+    journey: Journey  # the map as validated models
+    document: Document  # the map as plain data with source positions
+    invalid_locs: frozenset[Loc]  # locations of substituted values; see `load.validate_leniently`
     errors: list[Problem] = field(default_factory=list)
     warnings: list[Problem] = field(default_factory=list)
 
@@ -95,39 +96,45 @@ class MapChecker:
         key: bool = False,
         force: bool = False,
     ) -> None:
-        """Note an error, unless its value is doubtful; ``force``: it is one whatever that value is."""
+        """Record an error, unless the value at ``loc`` was already reported as invalid.
+
+        With ``force``, the error is recorded regardless.
+        """
         if force or self.is_valid(*loc):
             self.errors.append(make_problem(self.document, loc, problem, found, hint, key=key))
 
     def warn(self, loc: Loc, problem: str, found: str = "", hint: str = "") -> None:
-        """Note something doubtful."""
+        """Record a warning at the key with the given location."""
         self.warnings.append(make_problem(self.document, loc, problem, found, hint, key=True))
 
     def has_invalid(self, section: str, *keys: str) -> bool:
-        """Whether some entry of a section is doubtful as a whole, or under one of ``keys``."""
+        """Return whether a section has an entry that is invalid as a whole or under one of ``keys``."""
         return any(
             loc[0] == section and (len(loc) <= 2 or loc[2] in keys) for loc in self.invalid_locs if loc
         )
 
     def is_valid(self, *loc: str | int) -> bool:
-        """Whether the map's author wrote what stands at a location, or left it out."""
+        """Return whether the value at a location is the user's own and not a substitute for an invalid one.
+
+        A key that the user omitted also counts as valid.
+        """
         return not overlaps_any(loc, self.invalid_locs)
 
     def list_names(self, section: str) -> list[str]:
-        """Names defined in a section, including those whose entry the format refused."""
+        """Return the names defined in a section of the map, including those with invalid entries."""
         written = get_nested(self.document.data, (section,))
         known = [*(written if isinstance(written, dict) else ()), *getattr(self.journey, section)]
         known += [str(loc[1]) for loc in self.document.refused if len(loc) == 2 and loc[0] == section]
         return list(dict.fromkeys(known))
 
     def list_line_groups(self) -> list[str]:
-        """Names of line groups, including those of lines whose entry the format refused."""
+        """Return the names of all line groups, including those that appear only in invalid queues."""
         lines = self.list_names("queues")
         written = [get_nested(self.document.data, ("queues", name, "line_group")) for name in lines]
         return [*self.journey.line_groups(), *(group for group in written if isinstance(group, str))]
 
     def check_defined(self, loc: Loc, name: str, section: str, *also: str, key: bool = False) -> None:
-        """Note an error if ``name`` is neither defined in a section nor one of ``also``."""
+        """Record an error if ``name`` is neither defined in a section nor listed in ``also``."""
         names = [*self.list_names(section), *also]
         if name not in names:
             hint = suggest_name(name, names)
@@ -136,7 +143,8 @@ class MapChecker:
                 is_entry = isinstance(get_nested(self.document.data, loc[:-1]), list)
                 hint = lazy_format("write {}" if is_entry else "write [{}]", ", ".join(several))
             elif section == "queues" and find_closest_name(name, names, cutoff=0.8) is None:
-                # A queue needs nothing but its name, and names of queues are alike: most end in line.
+                # Queue names tend to be similar (most end in "line"), so a weak match is unreliable, and a
+                # new queue needs only a name.
                 closest_name = find_closest_name(name, names)
                 hint = lazy_format("add {}: {{}} under queues", name)
                 if closest_name:
@@ -144,7 +152,7 @@ class MapChecker:
             self.error(loc, _UNKNOWN_NAME_MESSAGES[section], preview_value(name), hint, key=key)
 
     def check_sum_is_one(self, loc: Loc, parts: Iterable[float], shares: str) -> None:
-        """Note an error if the sum of some shares is not 1."""
+        """Record an error if the given shares do not sum to 1."""
         total = math.fsum(parts)
         if abs(total - 1) > SHARES_TOLERANCE:
             gap = f"{abs(1 - total):.6g}"
@@ -169,9 +177,9 @@ def convert_validation_error(
     model: type[BaseModel],
     hint_if_missing: Callable[[Loc], str] | None = None,
 ) -> list[Problem]:
-    """Everything for which ``model`` refused a document.
+    """Convert a pydantic validation error to a list of problems with source positions and hints.
 
-    ``hint_if_missing`` says what to write for a key that is missing; by default its example.
+    ``hint_if_missing`` returns the hint for a missing key. By default, the hint shows the key's example.
     """
     problems: list[Problem] = []
     details = error.errors(include_url=False)
@@ -195,7 +203,7 @@ def convert_validation_error(
 
 
 def _is_follow_on_error(detail: Any, document: Document) -> bool:
-    """Whether what pydantic complains of follows from a value that was refused before."""
+    """Return whether a pydantic error is only a consequence of a value that was rejected earlier."""
     loc = strip_union_tags(detail["loc"])
     if detail["type"] == "too_short" and len(detail["input"]) >= detail["ctx"]["min_length"]:
         return True
@@ -205,7 +213,7 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
 
 
 def _list_unused_keys(detail: Any, document: Document, model: type[BaseModel]) -> list[str]:
-    """Keys that may stand beside an unknown one, and do not yet."""
+    """Return the valid keys that are not yet used in the mapping that contains an unknown key."""
     present = get_nested(document.data, strip_union_tags(detail["loc"])[:-1]) or ()
     return [key for key in get_model_fields(find_model(model, detail["loc"][:-1])) if key not in present]
 
@@ -224,7 +232,7 @@ def _convert_error_detail(
         )
     if kind == "extra_forbidden":
         name, free = str(loc[-1]), _list_unused_keys(detail, document, model)
-        # A key that is there already may come from a preset, and be the one that was meant.
+        # The intended key can already be present because it comes from a preset.
         known = (
             free if find_closest_name(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
         )
@@ -236,7 +244,7 @@ def _convert_error_detail(
         return make_problem(
             document, loc[:-1], lazy_format("the key {} is missing", loc[-1]), hint=hint, key=True
         )
-    # A whole document, or an empty mapping, shows nothing that helps.
+    # Showing the whole document or an empty mapping would not help the user.
     found = (
         "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else preview_value(value)
     )
@@ -285,13 +293,13 @@ _REQUIREMENT_MESSAGES = {
     "int_from_float": gettext_noop("a whole number is required"),
     "int_type": gettext_noop("a whole number is required"),
 }
-"""What is required, by the type of pydantic's error."""
+"""The message that states the requirement for each type of pydantic error."""
 _GENERIC_UPPER_BOUND = 1e12
-"""The bound of keys that have none of their own. It is not stated, since later checks may allow far less."""
+"""Upper bound for keys without their own. Messages do not state it, as later checks can allow far less."""
 
 
 def describe_requirement(detail: Any) -> str:
-    """What is required, in plain words, where pydantic refuses a value: one of its error's ``errors()``."""
+    """Describe the requirement that a value failed, given one item of ``ValidationError.errors()``."""
     kind, context, message = detail["type"], detail.get("ctx", {}), detail["msg"]
     if kind == "journey":
         problem: str = context["problem"]
@@ -309,14 +317,14 @@ def describe_requirement(detail: Any) -> str:
 
 
 def _format_bound(value: Any) -> Any:
-    """A limit as a person writes it: whole numbers without a point or an exponent."""
+    """Format a numeric bound for a message, with whole numbers shown without a point or an exponent."""
     if isinstance(value, float):
         return int(value) if value.is_integer() else f"{value:g}"
     return value
 
 
 def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
-    """Hint that shows the first example of the field at ``loc``, or of the one key that an entry needs."""
+    """Return a hint with an example for the field at ``loc``, or for an entry's only required key."""
     parent = find_model(model, loc[:-1])
     examples = {
         key: field_info.examples[0]
@@ -332,12 +340,12 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
 
 
 def strip_union_tags(loc: Iterable[str | int]) -> Loc:
-    """Location in the document: pydantic's without the tags that tell the forms of a value apart."""
+    """Convert a pydantic error location to a document location by removing its union tags."""
     return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_PREFIX)))
 
 
 def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
-    """Fields of a model by their keys, as a map writes them; without a model none."""
+    """Return a model's fields by their YAML keys, or an empty dictionary if ``model`` is None."""
     return {
         field_info.alias or name: field_info
         for name, field_info in (model.model_fields if model else {}).items()
@@ -345,7 +353,7 @@ def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
 
 
 def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
-    """Model of the value at ``loc``, walking fields, lists, mappings and unions; None if there is none."""
+    """Return the pydantic model of the value at ``loc``, or None if that value is not a model."""
     return next(iter(iter_model_types(_find_type(model, loc))), None)
 
 
@@ -358,7 +366,7 @@ def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
 
 
 def get_entry_type(annotation: Any, part: str | int) -> Any:
-    """Type of the entry ``part`` of a value of type ``annotation``; None if it can have none."""
+    """Return the type of the entry ``part`` in a value of type ``annotation``, or None if it has none."""
     for model in iter_model_types(annotation):
         if part in (fields := get_model_fields(model)):
             return get_annotated_type(fields[str(part)])
@@ -371,22 +379,22 @@ def get_entry_type(annotation: Any, part: str | int) -> Any:
         for inner in _iter_union_members(annotation)
         if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
     )
-    # Numbers by time of day and by day are both mappings.
+    # There can be several types, because values by time of day and values by day are both mappings.
     return Union[entries] if entries else None  # noqa: UP007 -- of a tuple
 
 
 def iter_model_types(annotation: Any) -> Iterable[type[BaseModel]]:
-    """Models that a value of the type ``annotation`` may be."""
+    """Yield the pydantic models among the possible types of an annotation."""
     for inner in _iter_union_members(annotation):
         if isinstance(inner, type) and issubclass(inner, BaseModel):
-            # Until it is used, a model knows types that are defined below it by name alone.
+            # A model's forward references are unresolved until it is first used or rebuilt.
             if not inner.__pydantic_fields_complete__:
                 inner.model_rebuild()
             yield inner
 
 
 def _iter_union_members(annotation: Any) -> Iterable[Any]:
-    """All types that a union, alias or annotated type may stand for."""
+    """Yield each member type of a union, alias or annotated type, recursively."""
     if getattr(annotation, "__metadata__", None) is not None:
         yield from _iter_union_members(annotation.__origin__)
     elif hasattr(annotation, "__args__") and getattr(annotation, "__origin__", None) not in (

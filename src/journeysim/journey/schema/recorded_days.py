@@ -1,7 +1,8 @@
-"""The recorded days of a map: who came and who was on duty, in place of the usual arrivals and rosters.
+"""Switching a map between its typical day and its recorded days of actual arrivals and rosters.
 
-A map with the section ``recorded`` describes both. `use_recorded_days` is the map of the days that were, and
-`use_typical_days` that of a usual day, which can also answer what the recorded ones cannot hold.
+A map with a ``recorded`` section describes both. `use_recorded_days` returns the map that replays the actual
+days. `use_typical_days` returns the map for a typical day, which also supports changes that cannot be applied
+to recorded days.
 """
 
 from __future__ import annotations
@@ -26,14 +27,14 @@ from journeysim.journey.yaml.reader import Document, get_nested
 
 _RECORDED_KEY = "recorded"
 _DATES = re.compile(r"[\d., -]+")
-"""Days that are named by nothing but dates."""
+"""Pattern for a day key that consists only of dates."""
 _SCALE_KEYS = ("scale", "visit_frequency")
-"""Keys of the arrivals that also apply to recorded days."""
+"""The keys under ``arrivals`` that also apply to recorded days."""
 _OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sick")
 
 
 def has_recorded_days(document: Document) -> bool:
-    """Whether a map has a section with its recorded days; one that the format refuses counts as none."""
+    """Return whether a map has a well-formed ``recorded`` section."""
     recorded = get_nested(document.data, (_RECORDED_KEY,))
     sections = ("arrivals", "staff")
     return (
@@ -45,14 +46,17 @@ def has_recorded_days(document: Document) -> bool:
 
 
 def use_typical_days(document: Document) -> Document:
-    """The map without its recorded days."""
+    """Return a copy of a map document without its ``recorded`` section."""
     return replace(
         document, data={key: value for key, value in document.data.items() if key != _RECORDED_KEY}
     )
 
 
 def use_recorded_days(document: Document) -> Document:
-    """The map with recorded arrivals and rosters in place of the usual ones; factors on all arrivals stay."""
+    """Return a map document with the recorded arrivals and rosters instead of the typical ones.
+
+    The multipliers on all arrivals (``scale`` and ``visit_frequency``) still apply.
+    """
     typical, recorded = use_typical_days(document).data, document.data[_RECORDED_KEY]
     staff = typical["staff"]
     scale = {key: value for key, value in typical["arrivals"].items() if key in _SCALE_KEYS}
@@ -62,14 +66,14 @@ def use_recorded_days(document: Document) -> Document:
         if name in staff and is_roster_unchanged(staff[name], group)
     }
     data = typical | {"arrivals": {**recorded["arrivals"], **scale}, "staff": staff | rosters}
-    # The recorded sections stand in place of the usual ones.
+    # The source positions of the recorded sections replace those of the typical ones.
     return replace(document, data=data, marks={**document.marks, **document.part((_RECORDED_KEY,)).marks})
 
 
 def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> bool:
-    """Whether nobody has changed the roster of a staff group since it was made of the recorded one.
+    """Return whether a staff group's typical roster is still the one fitted to its recorded roster.
 
-    Single dates that were planned since change no others.
+    Shifts that were added later for specific dates are ignored, because they do not affect other days.
     """
     shifts = {
         name: {key: value for key, value in shift.items() if key != "except"}
@@ -87,11 +91,11 @@ def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -
 
 
 def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[str, Any]:
-    """A staff group with another roster; who was absent or ill is missing in the recorded one already."""
+    """Return a staff group's data with its recorded roster, which already reflects absence and sickness."""
     count = recorded["count"]
     if "shifts" in recorded:
         count = {**count, "instead_of": recorded["shifts"]}
-    # Options change the usual shifts, and with them who was there.
+    # Keep the typical shifts, because an option's changes to them are also applied to the recorded roster.
     retained_keys = ("shifts", "more") if isinstance(count, dict) and "instead_of" in count else ()
     rest = {
         key: value for key, value in group.items() if key not in _OTHER_ROSTER_KEYS or key in retained_keys
@@ -100,10 +104,11 @@ def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[
 
 
 def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
-    """Whether changes to a map can be made to its recorded days as well.
+    """Return whether patches to a map can also be applied to its recorded days.
 
-    They cannot hold other rates, other shares of segments or longer hours, nor a roster of which only a part
-    is named. Other shares of needs they hold if the map has one for each need; see `reassign_recorded_needs`.
+    Recorded days do not support other arrival rates, other segment shares, longer opening hours or changes to
+    only part of a roster. They support other need shares if every need has a share; see
+    `reassign_recorded_needs`.
     """
     patches = tuple(patches)
     shares = [
@@ -116,7 +121,10 @@ def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> boo
 
 
 def _is_open_longer(document: Document, patches: Sequence[Patch]) -> bool:
-    """Whether changes open a map when it was closed; False where they are wrong, which making them says."""
+    """Return whether patches open the branch at a time when it was closed.
+
+    Return False for invalid patches, which are reported when they are applied.
+    """
     try:
         documents = document, apply_patches(document, patches)
         before, after = (Journey.model_validate(use_typical_days(plan).data) for plan in documents)
@@ -138,7 +146,7 @@ def _is_replayable(patch: Patch) -> bool:
         case "staff":
             is_whole = len(inner) == 2 and patch.value is not REMOVE
             key = inner[1] if len(inner) > 1 else ""
-            # Whoever was missing then is missing already.
+            # The recorded roster already reflects absence and sickness.
             return key not in ("count", "absent", "sick") or (
                 key == "count" and (is_whole or parse_staff_delta(patch.value) is not None)
             )
@@ -146,7 +154,7 @@ def _is_replayable(patch: Patch) -> bool:
 
 
 def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
-    """Share of each need by segment; None where the map has none that can be read."""
+    """Return each need's share by segment, or None for a need whose share is missing or invalid."""
     needs, segments = (get_nested(document.data, (section,)) for section in ("needs", "segments"))
 
     def by_segment(share: Any) -> dict[str, float] | None:
@@ -160,20 +168,20 @@ def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
 
 
 _SHARE_DRIFT_TOLERANCE = 0.05
-"""By how much the shares of a map may differ from those of the month for which a change was written."""
+"""Maximum difference between a map's need shares and those that an option was written for."""
 
 
 def reassign_recorded_needs(before: Document, after: Document) -> Document:
-    """A changed map of recorded days whose customers come for what its shares of needs say.
+    """Reassign the needs of recorded arrivals so that they match the need shares of a patched map.
 
-    So an option such as ``needs.cash.share: 0.4`` can be asked of a map that `fit` has made.
+    This makes an option such as ``needs.cash.share: 0.4`` work on a map created by `fit`.
 
-    What a change takes from some needs and gives to others is fitted to what these have together in the map,
-    which moves a little whenever the map is made again from later records.
+    If a patch moves share from some needs to others, the new shares are rescaled to the combined share that
+    these needs have in the map. That total drifts slightly whenever the map is refitted to newer records.
 
     Parameters
     ----------
-    before, after : the map without and with the changes.
+    before, after : the map before and after the patches.
     """
     old_shares, new_shares = _read_need_shares(before), _read_need_shares(after)
     if old_shares == new_shares or None in (*old_shares.values(), *new_shares.values()):
@@ -208,11 +216,11 @@ def reassign_recorded_needs(before: Document, after: Document) -> Document:
 
 
 _MEASUREMENT_SECTIONS = {("measured",): ("queue",), ("arrivals", "from_log", "service"): ()}
-"""Sections with a line for each touchpoint where something was measured, and what it has to have."""
+"""Sections with measurements by touchpoint, each with the touchpoint key that the measurements depend on."""
 
 
 def drop_orphaned_measurements(before: Document, after: Document) -> Document:
-    """A changed map without what was measured where a change has taken the touchpoint away, or its queue."""
+    """Remove the measurements for touchpoints that a patch has deleted or left without a queue."""
     points = get_nested(before.data, ("touchpoints",))
     orphaned = [
         Patch(join_path(*section, name), REMOVE)
@@ -226,7 +234,7 @@ def drop_orphaned_measurements(before: Document, after: Document) -> Document:
 
 
 def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
-    """New shares of needs; those set for another month sum to what they had together."""
+    """Rescale the changed need shares to their previous total, allowing for drift since the last fit."""
     changed_needs = [name for name in new if new[name] != old[name]]
     missing = 1 - sum(new.values())
     is_split = any(new[name] > old[name] for name in changed_needs) and any(
@@ -239,12 +247,12 @@ def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dic
 
 
 def _collapse_if_equal(shares: dict[str, float]) -> float | dict[str, float]:
-    """A number where it is the same for each segment."""
+    """Return a single share if it is the same for all segments, and otherwise the shares by segment."""
     return next(iter(shares.values())) if len({*shares.values()}) == 1 else shares
 
 
 def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
-    """Make changes to a map, and to its recorded days; those that cannot hold them are dropped."""
+    """Apply patches to a map and its recorded days, dropping the recorded days if they are incompatible."""
     patches = tuple(patches)
     patched = apply_patches(document, patches)
     if not has_recorded_days(patched):
@@ -272,13 +280,13 @@ def build_replay_journey(
     rosters: Mapping[str, Mapping[date, StepFunction]],
     service_factor: float = 1.0,
 ) -> Journey:
-    """Return the map with other customers and rosters; everything else stays.
+    """Return a copy of a map that replays the given arrivals and rosters.
 
     Parameters
     ----------
-    arrivals : everybody who came; appointments of the map are among them and not drawn again.
-    rosters : by staff group, then date; groups that are not named keep their own.
-    service_factor : on the length of all services.
+    arrivals : all customers who arrived, including those with appointments, which are not sampled again.
+    rosters : rosters by staff group and date. Groups that are not listed keep their own.
+    service_factor : multiplier on all service times.
     """
     from_log = ArrivalLogFile(file="-", time="-")
     only_log: dict[str, Any] = {"per_hour": None, "counts": None, "appointments": None, "from_log": from_log}

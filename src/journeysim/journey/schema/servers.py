@@ -1,4 +1,4 @@
-"""Who serves: staff groups with their rosters, and machines that break down."""
+"""The ``staff`` section of a map: staff groups, their rosters and machine breakdowns."""
 
 from __future__ import annotations
 
@@ -60,44 +60,44 @@ _DAYS_PER_WEEK = 7
 
 
 StaffMemberId = tuple[str, int | str]
-"""Name of the shift, empty for those of a count; and a number from 1, or a name."""
+"""A server's identity: the shift name (empty for ``count``) and a name or a number starting at 1."""
 
 
 @dataclass(frozen=True)
 class RosterTable:
-    """A roster read from a file: one for every day, or one for each date."""
+    """A roster read from a file, either the same for every day or given by date."""
 
-    every_day: StepFunction | None  # where the file has no dates, in its order; else None
-    by_date: Mapping[date, StepFunction]  # by date, ascending; empty where the file has no dates
-    doubts: tuple[tuple[str, str], ...] = ()  # what was not taken from the file; see `CountGrid.doubts`
-    # of people whom the file names, by date; they are not in ``by_date``. None: it names nobody.
+    every_day: StepFunction | None  # in file order, if the file has no dates; otherwise None
+    by_date: Mapping[date, StepFunction]  # in date order; empty if the file has no dates
+    doubts: tuple[tuple[str, str], ...] = ()  # warnings about ignored content; see `CountGrid.doubts`
+    # Shifts of named employees by date, who are not counted in ``by_date``; None if the file has no names.
     shifts: Mapping[date, Mapping[str, Shift]] | None = None
-    # dates that the file does not have, though they stand here with the roster of another
+    # Dates that are not in the file and were filled in with the roster of another date.
     lacking: Collection[date] = ()
-    # keys of dates, as in ``absent``, on which the file says that people are on leave or ill, by name
+    # For each employee, the day keys (as in ``absent``) on which the file shows leave or sickness.
     leave: Mapping[str, list[str]] = field(default_factory=dict)
 
     def dates_like(self, day: date) -> list[date]:
-        """Dates of the file that fall on the weekday of ``day``, ascending."""
+        """Return the dates in the file that fall on the same weekday as ``day``, in ascending order."""
         return [known for known in self.by_date if known.weekday() == day.weekday()]
 
     def on(self, day: date) -> StepFunction:
-        """Roster of a date; see `StaffGroup.roster_on`."""
+        """Return the headcount on a date as a step function; see `StaffGroup.roster_on`."""
         if self.every_day is not None:
             return self.every_day
         return self.by_date.get(self._find_source_date(day) or day, ())
 
     def shifts_on(self, day: date) -> Mapping[str, Shift]:
-        """What those work on a date whom the file names."""
+        """Return the shifts of the named employees on a date."""
         return (self.shifts or {}).get(self._find_source_date(day) or day, {})
 
     def has(self, day: date) -> bool:
-        """Whether the file says of that very date who works, or of its weekday in every week."""
+        """Return whether the file has a roster for this exact date, or a weekly one for its weekday."""
         is_there = day in self.by_date and day not in self.lacking
         return is_there or any(map(is_weekday_placeholder, self.dates_like(day)))
 
     def _find_source_date(self, day: date) -> date | None:
-        """Date of the file that holds on another: itself, or one of the same weekday; see `roster_on`."""
+        """Return the file's date whose roster applies on ``day``: that date, or one on the same weekday."""
         if day in self.by_date:
             return day
         same_weekday = self.dates_like(day)
@@ -109,7 +109,7 @@ class RosterTable:
 
 
 class RosterFile(StrictModel):
-    """A roster from a file: a row for each time from which a count holds, or a table with days across."""
+    """A roster in a file, with either one row per change in headcount or one column per day."""
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
     sheet: Text | None = Field(
@@ -160,27 +160,27 @@ class RosterFile(StrictModel):
 
     @property
     def table(self) -> RosterTable | None:
-        """The roster, or None before `load_journey` has read the file."""
+        """The roster table, or None until `load_journey` has read the file."""
         return self._table
 
     @property
     def names_people(self) -> bool:
-        """Whether the file says by name who works."""
+        """Whether the roster file lists employees by name."""
         return self._table is not None and self._table.shifts is not None
 
     @property
     def shifts(self) -> dict[str, Shift]:
-        """What those work whom the file names."""
+        """The shifts of all employees who are named in the file."""
         by_date = {} if self._table is None else self._table.shifts or {}
         return {name: shift for shifts in by_date.values() for name, shift in shifts.items()}
 
     def on(self, day: date) -> StepFunction:
-        """Roster of a date.
+        """Return the headcount on a date as a step function, adjusted by ``more``.
 
         Raises
         ------
         ValueError
-            The file was not read: `load_journey` reads it, validating does not.
+            If the file has not been read. `load_journey` reads it; validation alone does not.
         """
         if self._table is None:
             raise ValueError("the roster's file was not read")
@@ -191,7 +191,7 @@ class RosterFile(StrictModel):
 
 
 class Breakdown(StrictModel):
-    """How machines break down and are repaired, from one day to the next."""
+    """Times between machine breakdowns and times to repair. Both carry over from one day to the next."""
 
     uptime: Distribution = Field(
         description="Opening time until a machine breaks down.", examples=[{"exponential": {"mean": "20 h"}}]
@@ -207,7 +207,7 @@ Absentees = Annotated[
     | Annotated[Names, union_tag("list")],
     COUNT_OR_NAMES,
 ]
-"""How many, or who."""
+"""The absent staff, as a number or as names."""
 
 _ROSTER_HINT = gettext_noop("for example {09:00: 3, 11:30: 4}")
 RosterOfDay = Annotated[
@@ -233,7 +233,7 @@ Roster = Annotated[
 
 
 class QueueThreshold(StrictModel):
-    """How long a queue gets before a staff group serves it, too."""
+    """The queue length at which a staff group starts to help with a queue."""
 
     from_length: PositiveCount = Field(
         description="Serves it from when so many wait until nobody does.", examples=[6]
@@ -252,7 +252,7 @@ _StaffDeltaByDay = Annotated[dict[DayKey, _StaffDelta], Field(min_length=1), uni
 
 
 class StaffGroup(StrictModel):
-    """Interchangeable servers, people or machines, with a roster."""
+    """A group of interchangeable servers (employees or machines) with a roster."""
 
     count: Roster | None = Field(
         None,
@@ -332,15 +332,18 @@ class StaffGroup(StrictModel):
 
     @cached_property
     def serves(self) -> tuple[str, ...]:
-        """Queues this group serves, in order of preference."""
+        """The names of the queues that this group serves, in order of preference."""
         return tuple(queue for _, queue, _ in self.served_from())
 
     def from_length(self, queue: str) -> int:
-        """How many must wait in a queue before the group serves it, until nobody does; 0: it always does."""
+        """Return the queue length at which the group starts serving a queue, or 0 if it always serves it.
+
+        Once started, the group serves the queue until it is empty.
+        """
         return next((length for _, served, length in self.served_from() if served == queue), 0)
 
     def served_from(self) -> Iterator[tuple[Loc, str, int]]:
-        """Each queue, after its location under ``serves`` and before how many must wait there; 0: nobody."""
+        """Yield (location under ``serves``, queue, ``from_length`` or 0) for each queue that is served."""
         for number, entry in enumerate(self.served):
             if isinstance(entry, str):
                 yield (number,), entry, 0
@@ -357,20 +360,23 @@ class StaffGroup(StrictModel):
         with_absent: bool = False,
         ill_on: Callable[[date], Collection[StaffMemberId]] = lambda _: (),
     ) -> StepFunction:
-        """Return how many are on duty from each minute of an open day on; ``with_absent``: if all were.
+        """Return the number of servers on duty on an open day, as a step function.
 
-        Between two parts of the day nobody is, except in shifts whose hours say so. ``ill_on`` says who of
-        `people_on` is ill on a date. Breaks are taken in turn by those who are there.
+        With ``with_absent``, absent staff are counted as present. ``ill_on`` returns the members of
+        `people_on`
+        who are off sick on a date. No servers are on duty between two opening periods, except in shifts whose
+        own hours cover that time. The staff who are present take their breaks in turn.
 
-        Of a roster from a file with dates, a date that the file has is as the file says. Any other takes the
-        roster of a date of the same weekday: the file's Mondays follow one another week by week, from the
-        first one on and again from the first after the last, forwards and backwards in time. A weekday that
-        the file does not have has nobody; checked maps have none such among their open days.
+        With a roster file that has dates, a date in the file uses its own roster. Any other date uses the
+        roster
+        of a date on the same weekday: for example, the file's Mondays repeat cyclically, week by week, both
+        forwards and backwards in time. A weekday that is not in the file has no staff, but validation ensures
+        that every open weekday is covered.
 
         Raises
         ------
         ValueError
-            The roster stands in a file that was not read: `load_journey` reads it, validating does not.
+            If the roster file has not been read. `load_journey` reads it; validation alone does not.
         """
         today, before = (
             self._compute_shift_coverage(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
@@ -393,7 +399,7 @@ class StaffGroup(StrictModel):
     def _compute_counts(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool
     ) -> StepFunction:
-        """The count of a date from each minute on, also while the branch is shut."""
+        """Return the headcount from ``count`` on a date as a step function, including closed periods."""
         absent = 0 if with_absent else self._count_all_absent(calendar, day)
         if isinstance(self.count, RosterFile):
             steps = self.count.on(day)
@@ -406,13 +412,13 @@ class StaffGroup(StrictModel):
         return tuple((minute, max(count - absent, 0)) for minute, count in steps) if absent else steps
 
     def is_away(self, person: int | str, calendar: Calendar, day: date) -> bool:
-        """Whether somebody is on leave on a date; a number has no name by which `absent` could say so."""
+        """Return whether an employee is on leave on a date. Unnamed (numbered) staff never are."""
         return any(calendar.holds(key, day) for key in self._leave.get(str(person), ()))
 
     def _count_all_absent(self, calendar: Calendar, day: date) -> int:
-        """How many are missing in a count: a number, and those of the group who would be there.
+        """Return how many servers to subtract from ``count`` on a date, both unnamed and named absentees.
 
-        A file has been made by somebody who knew who is on leave.
+        Named absentees are not subtracted from a roster file, which already reflects their leave.
         """
         if not self.absent or isinstance(self.count, RosterFile):
             return 0 if self._named_table else self._count_unnamed_absent(calendar, day)
@@ -428,18 +434,18 @@ class StaffGroup(StrictModel):
         return (get_value_for_date(numbers, calendar, day) if numbers else 0) or 0
 
     def _count_extra_staff(self, calendar: Calendar, day: date) -> int:
-        """How many more people there are on a date; below 0: fewer."""
+        """Return the number of extra staff (``more``) on a date, which is negative for fewer staff."""
         if not isinstance(self.more, dict):
             return self.more or 0
         return sum(people for key, people in self.more.items() if calendar.holds(key, day))
 
     @property
     def replaced_shifts(self) -> dict[str, Shift] | None:
-        """Shifts in whose place a file says who was there."""
+        """The shifts that the group's roster file replaces (``instead_of``), or None."""
         return self.count.instead_of if isinstance(self.count, RosterFile) else None
 
     def shifts_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> dict[str, Shift]:
-        """The shifts that are worked on a date; in a week for which nobody has written any, by contract."""
+        """Return the shifts worked on a date, derived from contracts if that week has no planned shifts."""
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
         }
@@ -456,11 +462,11 @@ class StaffGroup(StrictModel):
 
     @property
     def _named_table(self) -> RosterTable | None:
-        """The roster's file, if it says by name who works."""
+        """The table of the roster file if it lists employees by name, and otherwise None."""
         return self.count.table if isinstance(self.count, RosterFile) and self.count.names_people else None
 
     def is_planned(self, calendar: Calendar, day: date) -> bool:
-        """Whether somebody wrote down who works in the week of a date, from Monday on."""
+        """Return whether any shifts are planned in the calendar week (Monday to Sunday) of a date."""
         monday = day - timedelta(days=day.weekday())
         planned = _get_planned_weeks_cache(IdentityKey(calendar, self.shifts, self._named_table))
         if monday not in planned:
@@ -474,7 +480,10 @@ class StaffGroup(StrictModel):
     def people_on(
         self, calendar: Calendar, day: date, hours: OpeningHours | None
     ) -> tuple[StaffMemberId, ...]:
-        """Everybody who is to work on a date; of a count, number 2 is there while it is 2 or more."""
+        """Return the identifiers of all servers who are due to work on a date.
+
+        Servers from ``count`` are numbered: server n is on duty while the count is at least n.
+        """
         shifts = (
             {} if self.replaced_shifts else self._get_attended_shifts(calendar, day, hours, with_absent=False)
         )
@@ -488,9 +497,9 @@ class StaffGroup(StrictModel):
     def _get_attended_shifts(
         self, calendar: Calendar, day: date, hours: OpeningHours | None, *, with_absent: bool
     ) -> dict[str, Shift]:
-        """The shifts of a date with those who are there; ``with_absent``: with everybody.
+        """Return a date's shifts without the absent staff, or with all staff if ``with_absent`` is true.
 
-        A number of absent is missing where most people are, or in a count.
+        Unnamed absences are taken from ``count`` if there is one, and otherwise from the largest shifts.
         """
         shifts = self.shifts_on(calendar, day, hours)
         if with_absent:
@@ -514,17 +523,20 @@ class StaffGroup(StrictModel):
         *,
         with_absent: bool,
     ) -> StepFunction:
-        """How many work the shifts of a date from each minute on."""
+        """Return the number of staff working in a date's shifts, as a step function."""
         shifts = self._get_attended_shifts(calendar, day, hours, with_absent=with_absent)
         sick_by_shift = Counter(shift for shift, _ in sick)
-        # Whoever is missing leaves no break behind that others would have to cover.
+        # Staff who are off sick take no break, so the others need not cover one.
         at_work = tuple(shift.size - sick_by_shift[name] for name, shift in shifts.items())
         return count_on_duty(tuple(shifts.values()), at_work, hours)
 
     def counted_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
     ) -> StepFunction:
-        """How many the count has on duty from each minute of a date on; ``with_absent``: if all were."""
+        """Return the number of servers that ``count`` puts on duty on a date, as a step function.
+
+        With ``with_absent``, absent staff are counted as present.
+        """
         if self.count is None or self.replaced_shifts:
             return ()
         return hours.while_open(self._compute_counts(calendar, day, hours, with_absent=with_absent))
@@ -532,7 +544,10 @@ class StaffGroup(StrictModel):
     def breaks_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
     ) -> list[tuple[Shift, tuple[Span, ...]]]:
-        """The shifts of a date with the breaks of their people; ``with_absent``: as if nobody were."""
+        """Return each shift of a date together with the staggered breaks of its staff.
+
+        With ``with_absent``, absent staff are counted as present.
+        """
         worked = [*self._get_attended_shifts(calendar, day, hours, with_absent=with_absent).values()]
         breaks = stagger_breaks(list_break_requests(worked, [shift.size for shift in worked], hours))
         return [
@@ -541,12 +556,12 @@ class StaffGroup(StrictModel):
         ]
 
     def roster_steps(self) -> list[tuple[int, int]]:
-        """Return how many are on duty from each minute on, where that is the same every day.
+        """Return the (minute, headcount) steps of a roster that is the same every day.
 
         Raises
         ------
         TypeError
-            Days may differ.
+            If the roster can differ by day.
         """
         if isinstance(self.count, int):
             return [(0, self.count)]
@@ -557,12 +572,12 @@ class StaffGroup(StrictModel):
 
 @lru_cache(maxsize=256)
 def _get_planned_weeks_cache(key: IdentityKey) -> dict[date, bool]:  # noqa: ARG001
-    """Whether weeks are planned, by their Monday: asked for each day of a year, of every shift on the map."""
+    """Return the cache for `StaffGroup.is_planned`, by Monday, which avoids rescanning all shifts daily."""
     return {}
 
 
 def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: OpeningHours) -> StepFunction:
-    """A roster with those of the day before who are still at work when the doors open."""
+    """Add to a day's roster the staff from the previous day who are still on duty at opening time."""
     night = tuple((minute - MINUTES_PER_DAY, count) for minute, count in before)
     if not get_step_value(night, hours.open_min):
         return today
@@ -573,7 +588,7 @@ def _add_overnight_staff(today: StepFunction, before: StepFunction, hours: Openi
 
 
 def _combine_rosters(steps: StepFunction, others: StepFunction, sign: int = 1) -> StepFunction:
-    """Two rosters of a day as one; ``sign`` -1: what the first has beyond the second."""
+    """Add two rosters of the same day, or subtract the second from the first if ``sign`` is -1."""
     if not others:
         return steps
     if sign < 0 and steps == others:

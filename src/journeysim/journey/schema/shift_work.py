@@ -1,8 +1,9 @@
-"""People who work in shifts: what their contracts say, their hours, and breaks taken in turn.
+"""Employees and shifts: contracts, working hours and staggered breaks.
 
-``staff.tellers.people`` has an `Employee` for each name. Who works when, a `Shift` says: its ``people`` are a
-number or names, those of other groups included. Where a group has neither shifts nor a count, `build_contract_shifts`
-gives everybody one. `Journey.people` has all names, and `StaffGroup.is_away` knows who is on leave on a date.
+``staff.tellers.people`` holds an `Employee` for each name. A `Shift` defines who works when. Its ``people``
+are a number or a list of names, which can include employees of other groups. If a group has neither shifts
+nor a count, `build_contract_shifts` derives a shift for each employee. `Journey.people` lists all names, and
+`StaffGroup.is_away` tells whether an employee is on leave on a date.
 """
 
 from __future__ import annotations
@@ -47,7 +48,8 @@ from journeysim.tables import Span
 from journeysim.units import MINUTES_PER_DAY
 
 _STATUTORY_BREAKS_MIN = ((540, 45), (360, 30))
-"""Who works more than so many minutes has a break of so many: German law, and close to most countries'."""
+"""Pairs of (minutes worked, required break in minutes) under German law, which is typical of most countries.
+"""
 
 
 YesOrNo = Annotated[Boolean, BeforeValidator(lambda value: {"yes": True, "no": False}.get(str(value), value))]
@@ -55,7 +57,7 @@ YesOrNo = Annotated[Boolean, BeforeValidator(lambda value: {"yes": True, "no": F
 
 _DAY_OFF = 0, 0
 _ALL_DAY = 0, 2 * MINUTES_PER_DAY
-"""A night may end on the next morning."""
+"""Unrestricted availability, which spans 2 days because a night shift can end the next morning."""
 _AVAILABILITY_WORDS = {
     "off": _DAY_OFF,
     "休": _DAY_OFF,
@@ -67,7 +69,7 @@ _AVAILABILITY_HINT = gettext_noop("for example 09:00-13:00, until 15:00, from 10
 
 
 def _parse_availability(value: object) -> object:
-    """From when to when somebody can work: ``09:00-13:00``, ``until 15:00``, ``from 10:00`` or ``off``."""
+    """Parse an availability such as ``09:00-13:00``, ``until 15:00``, ``from 10:00`` or ``off``."""
     if not isinstance(value, str):
         if isinstance(value, tuple):
             return value
@@ -84,7 +86,7 @@ def _parse_availability(value: object) -> object:
 
 
 Availability = Annotated[Span, BeforeValidator(_parse_availability), WithJsonSchema({"type": "string"})]
-"""When somebody can be there on a day, minutes after midnight."""
+"""The period of a day in which an employee is available, in minutes after midnight."""
 DaysOfWork = Annotated[
     Annotated[DayKey, union_tag("text")]
     | Annotated[tuple[DayKey, ...], union_tag("list")]
@@ -96,7 +98,7 @@ DaysOfWork = Annotated[
 
 
 class WorkRules(StrictModel):
-    """Rules of work, which hold for everybody with a name."""
+    """Working-time rules that apply to all named employees."""
 
     rest: PositiveDuration = Field(
         660.0, description="Least time between two days of work; 11 h by default.", examples=["12 h"]
@@ -110,7 +112,7 @@ class WorkRules(StrictModel):
 
 
 class Employee(StrictModel):
-    """Somebody with a name: how long they work, on which days, and what else they can do."""
+    """A named employee's contracted hours, availability and additional roles."""
 
     hours: WeekHours = Field(description="Paid hours a week.", examples=[37.5])
     on: DaysOfWork = Field(
@@ -125,12 +127,15 @@ class Employee(StrictModel):
     keys: YesOrNo = Field(False, description="Whether they may open and close the safe.", examples=[True])
 
     def can_work_on(self, calendar: Calendar, day: date) -> bool:
-        """Whether a date is one of their days, leave aside."""
+        """Return whether the employee is available on a date, ignoring leave."""
         start, end = self.window_on(calendar, day)
         return start < end
 
     def window_on(self, calendar: Calendar, day: date) -> Span:
-        """From when to when they can be there on a date, leave aside; the same minute twice: not at all."""
+        """Return the period in which the employee is available on a date, ignoring leave.
+
+        On a day off, the start and end are equal.
+        """
         if isinstance(self.on, dict):
             window: Span | None = get_value_for_date(self.on, calendar, day)
             return window or _DAY_OFF
@@ -138,12 +143,12 @@ class Employee(StrictModel):
 
 
 def get_required_break_min(worked_min: float) -> int:
-    """Minutes of break that somebody has who works so long, the break left out."""
+    """Return the statutory break for a given working time (excluding the break), both in minutes."""
     return next((pause for longer, pause in _STATUTORY_BREAKS_MIN if worked_min > longer), 0)
 
 
 def to_day_keys(keys: str | Iterable[str]) -> tuple[str, ...]:
-    """Keys of days that are written as one or as several."""
+    """Convert a single day key or a list of day keys to a tuple."""
     return (keys,) if isinstance(keys, str) else tuple(keys)
 
 
@@ -154,7 +159,7 @@ def _expand_contract(value: object) -> object:
 
 
 Contract = Annotated[Employee, BeforeValidator(_expand_contract), ShortFormSchema({"type": "number"})]
-"""An `Employee`, or only the hours of one."""
+"""An `Employee`, or only the weekly hours as a short form."""
 
 COUNT_OR_NAMES = discriminate_by_shape("a whole number or names are required", "for example [Anna, Ben]")
 ShiftStaff = Annotated[
@@ -163,11 +168,11 @@ ShiftStaff = Annotated[
     | Annotated[Names, union_tag("list")],
     COUNT_OR_NAMES,
 ]
-"""How many, or who."""
+"""The staff of a shift, as a number or as names."""
 
 
 class Shift(StrictModel):
-    """People who work the same hours on the same days, and take their breaks in turn."""
+    """A shift: staff who work the same hours on the same days and take their breaks in turn."""
 
     people: ShiftStaff = Field(description="How many people, or who.", examples=[4, ["Anna", "Ben"]])
     on: DayKeys = Field(description="Their days.", examples=["mon-fri", ["sat", "last day"]])
@@ -189,7 +194,7 @@ class Shift(StrictModel):
 
     @classmethod
     def of_hours(cls, name: str, on: str, hours: Sequence[Span]) -> Shift:
-        """What somebody works on a day; of several breaks the longest."""
+        """Create one employee's shift from a day's working periods, with the longest gap as the break."""
         pauses = [(end, start) for (_, end), (start, _) in pairwise(hours) if end < start]
         pause = max(pauses, key=lambda gap: gap[1] - gap[0], default=None)
         end = hours[-1][1] + MINUTES_PER_DAY * (hours[-1][1] <= hours[0][0])
@@ -204,7 +209,7 @@ class Shift(StrictModel):
 
     @property
     def written(self) -> dict[str, Any]:
-        """The shift as a map has it."""
+        """The shift as plain data in the format of a map."""
         assert self.hours is not None
         entry: dict[str, Any] = {"people": [*self.names], "on": self.on, "hours": format_span(self.hours)}
         if self.between is not None:
@@ -213,45 +218,49 @@ class Shift(StrictModel):
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Who works it, where that is said by name."""
+        """The names of the shift's staff; empty if the shift gives only a headcount."""
         return () if isinstance(self.people, int) else self.people
 
     @property
     def everybody(self) -> Sequence[int | str]:
-        """Who works it: names, or numbers from 1."""
+        """The shift's staff, as names or as numbers starting at 1."""
         return self.names or range(1, self.size + 1)
 
     @property
     def size(self) -> int:
-        """How many people work it."""
+        """The number of staff in the shift."""
         return self.people if isinstance(self.people, int) else len(self.people)
 
     def worked_by(self, people: Sequence[int | str]) -> Shift:
-        """The same with other people, or with as many where they have no names."""
+        """Return the shift with a larger or smaller staff list, or only its length if staff are unnamed."""
         if len(people) == self.size:
             return self
         return self.model_copy(update={"people": tuple(people) if self.names else len(people)})
 
     @property
     def keys(self) -> tuple[str, ...]:
-        """Days on which the shift is worked."""
+        """The day keys on which the shift is worked."""
         return to_day_keys(self.on)
 
     def is_worked_on(self, calendar: Calendar, day: date) -> bool:
-        """Whether the shift is worked on a date."""
+        """Return whether the shift is worked on a date."""
         return any(calendar.holds(key, day) for key in self.keys) and not any(
             calendar.holds(key, day) for key in to_day_keys(self.not_on)
         )
 
     def times(self, hours: OpeningHours) -> Span:
-        """From which minute to which of an open day the shift lasts."""
+        """Return the shift's start and end on a day with the given opening hours, in minutes."""
         if self.hours is None:
             return hours.open_min, hours.close_min
         start = hours.minute(self.hours[0])
         return start, start + self.hours[1] - self.hours[0]
 
     def break_starts(self, hours: OpeningHours) -> range:
-        """Minutes at which a break can begin; while the branch is shut only one, if it is long enough."""
+        """Return the minutes at which a break can start.
+
+        If the whole break fits into a period when the branch is closed, only the earliest such minute is
+        returned.
+        """
         if self.break_min is None or self.between is None:
             return range(0)
         length, start = int(self.break_min), self.between[0]
@@ -266,10 +275,11 @@ class Shift(StrictModel):
 def build_contract_shifts(
     people: Mapping[str, Employee], calendar: Calendar, day: date, hours: OpeningHours
 ) -> dict[str, Shift]:
-    """A shift for each who can work on an open date, where nobody has written any.
+    """Derive a shift from the contract of each employee who is available on a date without a roster.
 
-    Everybody works equally long on each of their days, one from opening on, the next until closing, and has
-    their break in the middle third; see `get_required_break_min`.
+    Each employee's weekly hours are spread evenly over their available days. Employees alternate between
+    starting at opening time and finishing at closing time. Breaks are in the middle third of the shift; see
+    `get_required_break_min`.
     """
     shifts = {}
     for number, (name, employee) in enumerate(people.items()):
@@ -301,9 +311,9 @@ def _round_to_half_hour(minutes: float) -> int:
 
 
 def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
-    """The shifts of a date with more people, or fewer, who have the hours of most others."""
+    """Add ``more`` staff to a date's shifts (or remove them, if negative) at the most common hours."""
     if more > 0 and not shifts:
-        # Nobody works whose hours they could have.
+        # There is no existing shift to copy the hours from.
         return {"more": Shift(people=more, on="every day")}
     result = dict(shifts)
     for number in range(abs(more) if shifts else 0):
@@ -324,7 +334,7 @@ def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shi
 
 @lru_cache(maxsize=4096)
 def count_on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: OpeningHours) -> StepFunction:
-    """How many are at work from each minute on, given the people of each shift."""
+    """Return the number of staff at work as a step function, given each shift's headcount."""
     changes: Counter[int] = Counter()
     for shift, number in zip(shifts, people, strict=True):
         for start, end in hours.spans if shift.hours is None else (shift.times(hours),):
@@ -334,13 +344,13 @@ def count_on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: Ope
         changes[begin] -= 1
         changes[until] += 1
     minutes = sorted(minute for minute, change in changes.items() if change)
-    # Who has their break while the branch is closed is not missed twice.
+    # A break taken while the branch is closed must not be subtracted twice.
     counts = (max(count, 0) for count in accumulate(changes[minute] for minute in minutes))
     return tuple(zip(minutes, counts, strict=True))
 
 
 class _BreakRequest(NamedTuple):
-    """A break that somebody is to have: when it can begin, its length, and the number of the shift."""
+    """One employee's break to be scheduled: its possible start times, its length and the shift's index."""
 
     starts: range
     length: int
@@ -350,7 +360,7 @@ class _BreakRequest(NamedTuple):
 def list_break_requests(
     shifts: Sequence[Shift], people: Sequence[int], hours: OpeningHours
 ) -> list[_BreakRequest]:
-    """The breaks of all people on shifts."""
+    """Return one break request for each employee in the shifts that have a break."""
     return [
         _BreakRequest(starts, int(shift.break_min or 0), number)
         for number, (shift, count) in enumerate(zip(shifts, people, strict=True))
@@ -360,10 +370,10 @@ def list_break_requests(
 
 
 def stagger_breaks(requests: Sequence[_BreakRequest]) -> list[tuple[int, Span]]:
-    """When each break is taken, after the number of the shift.
+    """Schedule breaks with minimal overlap, and return (shift index, time range) for each break.
 
-    Whose time for it ends first goes first, and longer breaks before shorter ones. Each begins where it
-    overlaps least with those before, minute by minute and person by person; of equals at the earliest.
+    Breaks are placed greedily, starting with the window that ends first and, in a tie, the longer break. Each
+    starts at the earliest time that minimises its overlap, in person-minutes, with the breaks already placed.
     """
     on_break = np.zeros(
         max((request.starts.stop + request.length for request in requests), default=0), dtype=np.int64

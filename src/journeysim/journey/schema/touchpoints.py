@@ -1,4 +1,4 @@
-"""Where customers wait and are served: queues, touchpoints and the rules that lead on."""
+"""The ``queues``, ``touchpoints`` and ``outcomes`` sections of a map, including routing rules."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from journeysim.journey.yaml.scalars import (
 
 LEAVE = "leave"
 BUILT_IN_OUTCOMES = ("withdrawn", "unserved", "other")
-"""Outcomes of every map: patience ran out in a delay; the last contact was not served; an unnamed exit."""
+"""Outcomes that every map has: withdrawal during a delay, an unserved last contact and an unnamed exit."""
 
 T = TypeVar("T")
 
@@ -42,7 +42,7 @@ WaitingCondition = Literal[
 
 
 class Balk(StrictModel):
-    """When a customer who sees the queue does not join it."""
+    """Conditions under which a customer balks, that is, sees the queue and decides not to join it."""
 
     at_length: Count | None = Field(
         None, description="Does not join if so many or more are waiting.", examples=[6]
@@ -56,7 +56,7 @@ class Balk(StrictModel):
 
 
 class InitialQueue(StrictModel):
-    """People who wait in a line when the doors open; their segments and needs follow the shares."""
+    """Customers who are already queueing at opening time. Their segments and needs follow the shares."""
 
     touchpoint: Name = Field(description="Touchpoint they wait for, in this queue.", examples=["till"])
     count: PositiveCount = Field(description="How many wait.", examples=[3])
@@ -73,7 +73,7 @@ QueuePatience = Annotated[
 
 
 class Queue(StrictModel):
-    """A line of people waiting."""
+    """A queue in which customers wait for service."""
 
     discipline: Literal["fifo", "priority", "shortest_service"] = Field(
         "fifo",
@@ -113,17 +113,17 @@ class Queue(StrictModel):
 
     @property
     def patience(self) -> Distribution | None:
-        """The queue's own patience, or None: the segment's holds, unless nobody reneges here."""
+        """The queue's own patience distribution, or None if the segment's applies or nobody reneges."""
         return self.patience_form if isinstance(self.patience_form, Distribution) else None
 
     @property
     def never_reneges(self) -> bool:
-        """Whether nobody gives up here, whatever their segment (``patience: none``)."""
+        """Whether customers never abandon this queue, whatever their segment (``patience: none``)."""
         return isinstance(self.patience_form, str)
 
 
 class RuleCondition(StrictModel):
-    """Conditions of a rule; all that are given must hold."""
+    """The conditions of a routing rule. A customer must meet all conditions that are given."""
 
     segment: Names | None = Field(
         None, description="The customer's segment, or one of several.", examples=["vip"]
@@ -145,12 +145,12 @@ class RuleCondition(StrictModel):
 
     @property
     def segments(self) -> frozenset[str] | None:
-        """Segments for which the rule holds; None: all."""
+        """The segments to which the rule applies, or None for all."""
         return None if self.segment is None else frozenset(self.segment)
 
     @property
     def needs(self) -> frozenset[str] | None:
-        """Needs for which the rule holds; None: all."""
+        """The needs to which the rule applies, or None for all."""
         return None if self.need is None else frozenset(self.need)
 
     @property
@@ -175,7 +175,7 @@ RouteTarget = Annotated[
 
 
 def to_target_shares(target: str | dict[str, float]) -> tuple[tuple[str, float], ...]:
-    """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
+    """Convert a routing target to (touchpoint or ``leave``, share) pairs whose shares sum to 1."""
     if isinstance(target, dict):
         return tuple((name, float(share)) for name, share in target.items())
     return ((target, 1.0),)
@@ -190,7 +190,7 @@ ContactDelay = Annotated[
 
 
 class CaseOutcome(StrictModel):
-    """A way in which a case can end."""
+    """A named way in which a case can end, such as a signed contract or a declined application."""
 
     kind: Literal["success", "loss"] | None = Field(
         None,
@@ -206,7 +206,7 @@ class CaseOutcome(StrictModel):
 
 
 def _replace_working_days(value: Any, units: set[str]) -> Any:
-    """Replace working days by days at any depth, and add to ``units`` which kinds of unit occur."""
+    """Replace "working days" with "days" in nested data, recording the kinds of unit in ``units``."""
     if isinstance(value, dict):
         return {key: _replace_working_days(part, units) for key, part in value.items()}
     if isinstance(value, list):
@@ -220,7 +220,7 @@ def _replace_working_days(value: Any, units: set[str]) -> Any:
 
 
 class RoutingRule(StrictModel):
-    """One line of ``next``: where a customer goes on to, and when."""
+    """A routing rule in ``next``: where a customer goes after service, and under which conditions."""
 
     to: RouteTarget = Field(
         description="A touchpoint, several with shares that sum to 1, or `leave` (not with `after` or "
@@ -299,17 +299,20 @@ class RoutingRule(StrictModel):
 
     @property
     def targets(self) -> tuple[tuple[str, float], ...]:
-        """Touchpoints (or ``leave``) and their shares, in file order; the shares sum to 1."""
+        """The rule's (touchpoint or ``leave``, share) pairs in file order. The shares sum to 1."""
         return to_target_shares(self.to)
 
     @property
     def unconditional(self) -> bool:
-        """Whether the rule takes everybody who reaches it."""
+        """Whether the rule applies to every customer who reaches it."""
         return (self.when is None or self.when.is_empty) and self.probability == 1
 
 
 class Touchpoint(StrictModel):
-    """A place where the customer and the bank meet. Where no way leads on, the customer leaves."""
+    """A step of the journey at which the customer interacts with the bank.
+
+    A customer leaves after the service unless a routing rule leads to another touchpoint.
+    """
 
     stage: Text = Field(description="Phase of the journey.", examples=["Transact"])
     lane: Literal["front", "back"] = Field(
@@ -367,7 +370,7 @@ class Touchpoint(StrictModel):
 
 
 def find_reachable_nodes(starts: Iterable[T], successors: Callable[[T], Iterable[T]]) -> set[T]:
-    """The starts, and all that they lead to."""
+    """Return all nodes of a graph that can be reached from the start nodes, including those nodes."""
     reached: set[T] = set()
     pending = list(starts)
     while pending:
@@ -379,9 +382,11 @@ def find_reachable_nodes(starts: Iterable[T], successors: Callable[[T], Iterable
 
 
 def find_skippable_touchpoints(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
-    """Those that customers pass by where nobody serves: greetings, not what somebody came for.
+    """Return the optional touchpoints, such as greetings, that customers skip if they are unstaffed.
 
-    They delight and are not missed, and they always lead on within the visit.
+    These are front-stage touchpoints with ``kano: attractive``, so customers do not miss them, and they
+    always
+    lead to another touchpoint in the same visit.
     """
     successors = {
         name: {target for rule in point.next for target, _ in rule.targets}
@@ -391,7 +396,7 @@ def find_skippable_touchpoints(touchpoints: Mapping[str, Touchpoint]) -> frozens
         and any(rule.unconditional for rule in point.next)
         and all(rule.after is None and LEAVE not in dict(rule.targets) for rule in point.next)
     }
-    # Who passes one by must not come to it again for ever.
+    # Exclude touchpoints on a cycle, because skipping them would loop forever.
     return frozenset(
         name
         for name, targets in successors.items()

@@ -1,7 +1,7 @@
-"""Common mistakes in YAML: the usual causes of its errors, at their own places and in plain words.
+"""Diagnosis of common YAML syntax mistakes, with their exact position and a plain-language hint.
 
-The parser names the place where it gave up, which is often a line below the slip, and in words that help
-only those who know its grammar.
+The YAML parser reports the position at which it failed, which is often a line below the mistake, and its
+messages help only users who know the YAML grammar.
 """
 
 from __future__ import annotations
@@ -18,20 +18,21 @@ _FULL_WIDTH = {
     "\uff1a": ": ", "\uff0c": ", ", "\uff1b": ", ", "\u3001": ", ", "\uff5b": "{", "\uff5d": "}",
     "\uff3b": "[", "\uff3d": "]", "\u3010": "[", "\u3011": "]",
 }  # fmt: skip
-"""Marks that a Chinese keyboard writes, and those that YAML needs."""
+"""Full-width punctuation from Chinese input methods, with its ASCII equivalent for YAML."""
 _BRACKETS = str.maketrans({mark: plain for mark, plain in _FULL_WIDTH.items() if plain in "{}[]"})
 _QUOTES = str.maketrans("\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019", '"""""\'\'')
-"""Quotation marks that word processors write, and those that YAML needs."""
+"""Translation table from typographic quotation marks to the ASCII ones that YAML needs."""
 
 _COLON, _COMMA = "[:\uff1a]", "[,;\uff0c\uff1b\u3001]"
 _TIME = rf"\d\d?{_COLON}\d\d"
 _KEY_START = rf"(?!\d+{_COLON})[^\s:\uff1a{{}}\[\]\"'#-]"
-"""How a key begins that is no time of day."""
+"""Pattern for the first character of a key that is not a time of day."""
 _KEY_REST = rf"{{0,200}}?(?!(?:(?<=\D\d)|(?<=\D\d\d)){_COLON}\d\d(?!\d))"
-"""How it goes on: a colon between digits is a time's."""
+"""Pattern suffix for the rest of a key. A colon between digits belongs to a time and does not end it."""
 _AFTER_KEY = rf"\s*{_COLON}(?!//|\\)\s*"
 _LINE_KEY = re.compile(
-    rf"""(\s*(?:- +)*)(?:({_TIME}|"[^"]*"|'[^']*'|{_KEY_START}[^:\uff1a{{}}\[\]"'#]{_KEY_REST})({_AFTER_KEY}))?"""
+    rf"""(\s*(?:- +)*)(?:({_TIME}|"[^"]*"|'[^']*'|{_KEY_START}[^:\uff1a{{}}\[\]"'#]{_KEY_REST})"""
+    rf"({_AFTER_KEY}))?"
 )
 _KEY_IN_BRACES = re.compile(
     rf"(^\s*|{{\s*|{_COMMA}\s*)({_TIME}|{_KEY_START}[^:\uff1a{{}}\[\]#,;\uff0c\uff1b\u3001]{_KEY_REST})({_AFTER_KEY})"
@@ -72,26 +73,27 @@ PARSER_MESSAGES = (
     gettext_noop("found invalid Unicode character escape code"),
     gettext_noop("found a tab character where an indentation space is expected"),
 )
-"""What the parser says of mistakes that are none of the common ones; here to be translated."""
+"""The parser's own error messages, shown when no common mistake is found. Listed here for translation."""
 
 
 class SyntaxMistake(NamedTuple):
-    """A problem: its place (line and column from 1), what was found and how to mend it."""
+    """A YAML syntax mistake, with its line and column (starting at 1), the text found and a hint."""
 
     line: int
     column: int
     problem: str
     found: str = ""
     hint: str = ""
-    fixed_line: str | None = None  # the line as it should be; None where only its author knows
+    fixed_line: str | None = None  # the corrected line, or None if the correction cannot be inferred
 
 
 def find_syntax_mistakes(lines: list[str], error: yaml.MarkedYAMLError) -> list[SyntaxMistake]:
-    """Usual cause of a syntax error; nothing where the cause is another.
+    """Find the common mistake that caused a YAML syntax error.
 
     Returns
     -------
-    one slip, or all of a kind that cannot be mended one by one.
+    Normally one mistake, or all mistakes of the same kind if they cannot be corrected one at a time. The list
+    is empty if the cause is not recognised.
     """
     mark, context, problem = error.problem_mark or error.context_mark, error.context_mark, str(error.problem)
     if mark is None:
@@ -108,7 +110,7 @@ def find_syntax_mistakes(lines: list[str], error: yaml.MarkedYAMLError) -> list[
     bracket_line = context_line if "flow" in str(error.context) else 0
     mistake = None
     if "expected ':'" in problem:
-        # A line was taken for a key, whose colon was looked for as far as the next one.
+        # The parser read an earlier line as a key and searched for its colon as far as the next line.
         mistake = find_spacing_mistake(lines, context_line) or _diagnose_missing_colon(lines, context_line)
     elif "unexpected end" not in problem and line <= len(lines):
         has_extra_colon = "mapping values" in problem
@@ -132,12 +134,12 @@ def find_syntax_mistakes(lines: list[str], error: yaml.MarkedYAMLError) -> list[
 def _find_missing_separator(
     lines: list[str], mark: yaml.Mark, bracket_line: int, *, has_extra_colon: bool
 ) -> SyntaxMistake | None:
-    """A space or colon that is missing where the parser gave up, or above it where it had not finished that.
+    """Find a missing space or colon on the line of a parser error, or in an unfinished entry above it.
 
     Parameters
     ----------
-    bracket_line : line of the bracket that it was reading, from 1; 0 where there is none.
-    has_extra_colon : it gave up at a colon after something that is no key.
+    bracket_line : the line (starting at 1) of the bracket that was open, or 0 if there is none.
+    has_extra_colon : whether the parser failed at a colon that does not follow a valid key.
     """
     line = mark.line + 1
     wrong_line = lines[line - 1]
@@ -153,8 +155,8 @@ def _find_missing_separator(
     )
     text_above = lines[above - 1] if above else ""
     is_deeper = above > 0 and len(_get_indent(wrong_line)) > len(_get_indent(text_above))
-    # Above the first colon of a line stands what is no entry yet; in a list it may be a text, unless the line
-    # belongs to it.
+    # If the parser failed at the first colon of a line, the line above is not a complete entry. In a list,
+    # however, the line above can be plain text, unless this line is indented under it.
     is_continuation = (
         bracket_line <= above
         if bracket_line
@@ -175,7 +177,10 @@ def _find_missing_separator(
 def _find_stray_character(
     lines: list[str], mark: yaml.Mark, bracket_line: int, *, has_extra_colon: bool
 ) -> SyntaxMistake | None:
-    """Something too many, or of the wrong kind, on the line where the parser gave up; see `_find_missing_separator`."""
+    """Find a stray bracket, quotation mark, key or colon on the line of a parser error.
+
+    See `_find_missing_separator` for the parameters.
+    """
     line, column = mark.line + 1, mark.column
     code = _strip_comment(lines[line - 1])
     if code[column : column + 1] in ("}", "]") and not bracket_line:
@@ -197,7 +202,7 @@ def _find_stray_character(
 
 
 def _find_two_keys(lines: list[str], line: int) -> SyntaxMistake | None:
-    """A key whose entries begin on its own line."""
+    """Find a nested key that is on the same line as its parent key."""
     match = _TWO_KEYS.match(_blank_quoted_text(lines[line - 1]))
     if match is None:
         return None
@@ -211,7 +216,10 @@ def _find_two_keys(lines: list[str], line: int) -> SyntaxMistake | None:
 
 
 def find_spacing_mistake(lines: list[str], line: int, *, in_brackets: bool = False) -> SyntaxMistake | None:
-    """What marks or spaces the keys of a line lack, if any; ``in_brackets``: a bracket was opened above it."""
+    """Find a missing space or wrong punctuation around the keys of a line, or return None.
+
+    ``in_brackets`` means that a bracket was opened on an earlier line.
+    """
     code = _strip_comment(lines[line - 1])
     corrected = _fix_spacing(code, in_brackets=in_brackets)
     if corrected == code:
@@ -228,7 +236,7 @@ def find_spacing_mistake(lines: list[str], line: int, *, in_brackets: bool = Fal
 
 
 def find_key_mistake(lines: list[str], line: int, key: str) -> SyntaxMistake | None:
-    """What marks or spaces a line lacks where a key with nothing after it holds its value."""
+    """Find the spacing or punctuation mistake that made a key and its value parse as a single key."""
     if not re.search(_COLON, key):
         return None
     return find_spacing_mistake(lines, line) or find_spacing_mistake(lines, line, in_brackets=True)
@@ -237,7 +245,7 @@ def find_key_mistake(lines: list[str], line: int, key: str) -> SyntaxMistake | N
 def _make_mistake(
     lines: list[str], line: int, offset: int, problem: str, found: str, corrected: str
 ) -> SyntaxMistake:
-    """A slip on a line that is known as it should be; what follows a # on it stays."""
+    """Create a `SyntaxMistake` whose hint shows the corrected line. The fixed line keeps any comment."""
     written = lines[line - 1]
     return SyntaxMistake(
         line,
@@ -250,7 +258,7 @@ def _make_mistake(
 
 
 def _fix_spacing(line: str, *, in_brackets: bool) -> str:
-    """A line with the half-width marks and the spaces that YAML needs around keys and between entries."""
+    """Return a line with ASCII punctuation and the spaces that YAML needs after keys and entries."""
     start = _LINE_KEY.match(line)
     if start is None or in_brackets:
         return _fix_flow_spacing(line)
@@ -286,7 +294,7 @@ def _fix_time_colons(text: str) -> str:
 
 
 def to_half_width(text: str) -> str:
-    """A text with the marks that YAML needs in place of those that a Chinese keyboard writes."""
+    """Replace the full-width punctuation of Chinese input methods with its ASCII equivalents."""
     marks = "".join(_FULL_WIDTH)
     return re.sub(f"([{marks}]) *", lambda match: _FULL_WIDTH[match[1]], _fix_time_colons(text))
 
@@ -297,7 +305,7 @@ def _has_key(line: str) -> bool:
 
 
 def _diagnose_missing_colon(lines: list[str], line: int) -> SyntaxMistake:
-    """A line of text where an entry is expected."""
+    """Describe the mistake on a line that has plain text where a ``key: value`` entry is expected."""
     code = _strip_comment(lines[line - 1])
     offset, problem = len(_get_indent(code)), "a key without a colon"
     if match := _VALUE_AFTER_KEY.fullmatch(code):
@@ -305,13 +313,13 @@ def _diagnose_missing_colon(lines: list[str], line: int) -> SyntaxMistake:
     hint = (
         "write a colon and a space after the key; if it continues the text above, put more spaces before it"
     )
-    # Where the key ends is a guess, good enough to read on.
+    # This only guesses where the key ends, which is good enough to continue parsing.
     fixed_line = re.sub(r"^(\s*(?:- +)*\S+) +", r"\1: ", code)
     return SyntaxMistake(line, offset + 1, problem, code.strip(), hint, fixed_line)
 
 
 def _diagnose_unclosed_bracket(lines: list[str], line: int, column: int) -> SyntaxMistake:
-    """A bracket that the parser still found open on a later line."""
+    """Describe the mistake of a bracket that the parser found still open on a later line."""
     code = _strip_comment(lines[line - 1])
     closers: list[str] = []
     for char in _blank_quoted_text(code):
@@ -329,7 +337,7 @@ def _diagnose_unclosed_bracket(lines: list[str], line: int, column: int) -> Synt
 
 
 def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
-    """The nearest quotation mark that nothing on its line closes: the next one on another line did."""
+    """Find the nearest quotation mark, at or above ``line``, that is not closed on its own line."""
     for number in range(min(line, len(lines)), 0, -1):
         if match := _OPEN_QUOTE.fullmatch(code := _strip_comment(lines[number - 1])):
             return _make_mistake(
@@ -339,7 +347,7 @@ def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
 
 
 def _find_bad_indentation(lines: list[str], line: int) -> SyntaxMistake | None:
-    """A line that is indented like none of the blocks that are open above it."""
+    """Return a mistake if a line's indentation matches none of the blocks that are open above it."""
     indent = len(_get_indent(lines[line - 1]))
     open_blocks: dict[int, int] = {}
     begins_block = False
@@ -368,20 +376,21 @@ def _get_indent(line: str) -> str:
 
 
 def _blank_quoted_text(line: str) -> str:
-    """A line with its quoted texts blanked out, and its comment left off."""
+    """Return a line with its quoted strings replaced by spaces and its comment removed."""
     blank = _QUOTED.sub(lambda match: " " * len(match[0]), line)
     return re.split(r"(?:^|\s)#", blank)[0]
 
 
 def _strip_comment(line: str) -> str:
-    """A line without its comment and the spaces before that."""
+    """Return a line without its comment and trailing whitespace."""
     return line[: len(_blank_quoted_text(line))].rstrip()
 
 
 def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
-    """A value as written and as meant that a comma cut in two within braces; None where it is none.
+    """Rejoin a value that a comma split inside braces, and return it as (written, intended).
 
-    So are numbers such as ``5,5 min`` and ``9,000``, opening hours and lists of days.
+    This covers numbers such as ``5,5 min`` and ``9,000``, opening hours and lists of days. Return None if the
+    two parts do not form such a value.
     """
     if re.fullmatch(r"-?\d+", before) and re.fullmatch(r"\d+(\s*(s|min|h|days?))?", after):
         is_thousands = re.fullmatch(r"[1-9]\d{0,2}", before) and re.fullmatch(r"\d{3}", after)
@@ -392,5 +401,5 @@ def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
 
 
 def are_day_keys(*keys: str) -> bool:
-    """Whether all keys look as if they named days."""
+    """Return whether all the given keys look like day keys."""
     return all(_DAYS.fullmatch(key) for key in keys)

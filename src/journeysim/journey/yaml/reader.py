@@ -1,8 +1,9 @@
-"""Reads YAML strictly: YAML 1.2 scalars, no surprises, and the line and column of every value.
+"""A strict YAML reader that uses YAML 1.2 scalars and records the line and column of every value.
 
-Values are built from parse events, never composed: a hundred thousand ``[`` crash the C composer and
-exhaust the pure one's stack. Everything that a planner would not expect is refused with its place: equal
-keys, anchors, aliases, tags, merge keys, null, keys with nothing after them, several documents.
+Values are built directly from parser events. PyYAML's composer is avoided because 100,000 nested ``[`` crash
+the C version and exhaust the stack of the Python version. Features that would surprise a planner are rejected
+with their position: duplicate keys, anchors, aliases, tags, merge keys, null, keys without a value and
+multiple documents.
 """
 
 from __future__ import annotations
@@ -38,29 +39,29 @@ MAX_NODES = 100_000
 MAX_NUMBER_LENGTH = 40
 
 Loc = tuple[str | int, ...]
-"""Where a value stands: the keys and list positions on the way to it."""
+"""The location of a value in a document, as the sequence of keys and list indices that lead to it."""
 
 _NUMBER_PARSERS: tuple[tuple[re.Pattern[str], Callable[[str], int | float]], ...] = (
     (re.compile(r"[-+]?[0-9]+"), int),
     (re.compile(r"0o[0-7]+|0x[0-9a-fA-F]+"), partial(int, base=0)),
     (re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?"), float),
 )
-"""How numbers are written, and what reads them."""
+"""The patterns of YAML numbers, each with the function that parses it."""
 _NOT_FINITE = re.compile(r"[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)")
 _NULL = frozenset({"~", "null", "Null", "NULL"})
 _BOOL = {"true": True, "True": True, "TRUE": True, "false": False, "False": False, "FALSE": False}
 _LOADER: Any = getattr(yaml, "CLoader", yaml.Loader)
 _COMMA_IN_BRACES = gettext_noop("inside { } a comma ends the entry")
 _KEY_WITH_VALUE = re.compile("[:\uff1a] *[{\\[\"']")
-"""In a key: it ends before, and a bracket or a quotation mark begins its value."""
+"""Pattern for a key that has swallowed its value: a colon followed by a bracket or quotation mark."""
 _WORKBOOK_SIGNATURES = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
-"""How files of Excel and WPS begin."""
+"""The first bytes of Excel and WPS workbook files."""
 _UNPRINTABLE = re.compile("[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 
 @dataclass(frozen=True, order=True)
 class FilePosition:
-    """A place in a file; ``line`` and ``column`` count from 1 and are 0 where unknown."""
+    """A position in a file. ``line`` and ``column`` start at 1 and are 0 if unknown."""
 
     file: str
     line: int = 0
@@ -68,7 +69,7 @@ class FilePosition:
 
 
 class NodePosition(NamedTuple):
-    """Where a value stands, and its key; None where it is an entry of a list, or the whole document."""
+    """The file positions of a value and its key. List items and the document root have no key."""
 
     value: FilePosition
     key: FilePosition | None = None
@@ -76,23 +77,27 @@ class NodePosition(NamedTuple):
 
 @dataclass(frozen=True)
 class Document:
-    """A file's content as plain data, and where each of its values stands."""
+    """The content of a YAML file as plain data, with the source position of each value."""
 
-    data: Any  # dicts (text keys, in file order), lists, str, int, float and bool; never None
-    file: str  # the name that messages use
-    # where data files named by the document are looked for; None for a text without a file
+    data: Any  # dicts (string keys, in file order), lists, str, int, float and bool; never None
+    file: str  # the file name to show in messages
+    # The folder in which to look for data files; None if the text did not come from a file.
     folder: Path | None = None
-    marks: Mapping[Loc, NodePosition] = field(default_factory=dict, repr=False)  # where each value stands
-    # locations of values that were left out because reading them found a problem
+    marks: Mapping[Loc, NodePosition] = field(default_factory=dict, repr=False)  # positions by location
+    # Locations of values that were omitted because the reader found a problem with them.
     refused: frozenset[Loc] = frozenset()
-    # what the lines of a text lack that are entries but for their marks and spaces
+    # Problems to report if a string is rejected whose lines look like entries with wrong spacing or
+    # punctuation.
     unspaced: Mapping[Loc, tuple[Problem, ...]] = field(default_factory=dict, repr=False)
-    writer: WriterVersion | None = None  # the version of journeysim that wrote it; None where it does not say
-    # content of data files that exist only in memory, such as a network given in Python, by name
+    writer: WriterVersion | None = None  # the journeysim version that wrote the file, if stated
+    # Contents of data files that exist only in memory, such as a network passed from Python, by name.
     attached: Mapping[str, bytes] = field(default_factory=dict, repr=False)
 
     def where(self, loc: Loc) -> FilePosition:
-        """Place of the value at ``loc``: a scalar's own, a block's key; the nearest outer one if unknown."""
+        """Return the source position of the value at ``loc``, or of its key for a mapping or list.
+
+        If the location is unknown, use the nearest enclosing one.
+        """
         while loc and loc not in self.marks:
             loc = loc[:-1]
         mark = self.marks.get(loc, NodePosition(FilePosition(self.file)))
@@ -100,12 +105,12 @@ class Document:
         return mark.key if mark.key is not None and is_block else mark.value
 
     def where_key(self, loc: Loc) -> FilePosition:
-        """Place of the key at ``loc``, for problems with a name rather than with its value."""
+        """Return the source position of the key at ``loc``, for problems with a name and not its value."""
         mark = self.marks.get(loc)
         return self.where(loc) if mark is None or mark.key is None else mark.key
 
     def part(self, loc: Loc) -> Document:
-        """The part at ``loc`` as a document of its own, with its places in the file."""
+        """Return the value at ``loc`` as a separate document that keeps its source positions."""
         depth = len(loc)
         marks = {old[depth:]: mark for old, mark in self.marks.items() if old[:depth] == loc}
         refused = frozenset(old[depth:] for old in self.refused if old[:depth] == loc)
@@ -113,7 +118,7 @@ class Document:
 
 
 def get_nested(data: Any, loc: Iterable[str | int]) -> Any:
-    """Value at ``loc`` in plain data, or None where there is none."""
+    """Return the value at ``loc`` in nested dictionaries and lists, or None if it does not exist."""
     for part in loc:
         if isinstance(data, dict):
             data = data.get(part)
@@ -125,17 +130,17 @@ def get_nested(data: Any, loc: Iterable[str | int]) -> Any:
 
 
 def overlaps_any(loc: Loc, others: Iterable[Loc]) -> bool:
-    """Whether a location lies at, under or around one of ``others``."""
+    """Return whether a location equals, contains or is contained in any of ``others``."""
     return any(other[: len(loc)] == loc or loc[: len(other)] == other for other in others)
 
 
 def read_document(path: str | Path) -> Document:
-    """Read a YAML file strictly.
+    """Read a file as strict YAML.
 
     Raises
     ------
     InputError
-        The file cannot be read, is too large, is no UTF-8, or is not strict YAML; all problems at once.
+        If the file is unreadable, too large, not UTF-8 or not strict YAML. The error lists all problems.
     """
     document, problems = read_leniently(path)
     raise_if_problems(problems)
@@ -143,26 +148,27 @@ def read_document(path: str | Path) -> Document:
 
 
 def parse_document(text: str | bytes, file_name: str, folder: Path | None = None) -> Document:
-    """Read YAML strictly from text; see `read_document`."""
+    """Parse a string as strict YAML; see `read_document`."""
     document, problems = parse_leniently(text, file_name, folder)
     raise_if_problems(problems)
     return document
 
 
 def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document, list[Problem]]:
-    """Read a YAML file as far as it makes sense, and return its problems.
+    """Read the valid parts of a YAML file, and return the document with the problems found.
 
-    Lets a caller report the file's other problems together with these; see `read_document`.
+    Unlike `read_document`, this lets the caller report these problems together with later ones.
 
     Parameters
     ----------
-    path : the file, or the name of one; see `resolve_file`.
-    name : what messages call it, where another file names it; then only the path itself is looked for.
+    path : the file, or the name of a bundled one; see `resolve_file`.
+    name : the name to show in messages, for a file that another file refers to. If it is given, only the path
+        itself is tried.
 
     Raises
     ------
     InputError
-        Nothing of the file makes sense.
+        If no part of the file can be read.
     """
     path = resolve_recorded_map(Path(path)) if name is not None else resolve_file(path)
     display_text = name if name is not None else str(path)
@@ -179,14 +185,14 @@ def read_leniently(path: str | Path, name: str | None = None) -> tuple[Document,
         hint = _suggest_file_name(path) if name is None else ""
         raise InputError.at(display_text, "there is no such file", hint=hint) from None
     except (OSError, ValueError, RuntimeError) as error:
-        # ValueError: a NUL in the path; RuntimeError: a loop of symbolic links.
+        # ValueError comes from a NUL in the path, and RuntimeError from a loop of symbolic links.
         reason = describe_os_error(error) if isinstance(error, OSError) else str(error)
         raise InputError.at(display_text, "the file cannot be read", reason) from None
     return parse_leniently(raw, display_text, folder)
 
 
 def _suggest_file_name(path: Path) -> str:
-    """Hint that names a file beside a missing one, or one that ships, if its name is much like it."""
+    """Return a hint with a similarly named file in the same folder or among the bundled examples."""
     known = {name: name for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)}
     known |= {file.stem: str(file) for file in path.parent.glob("*.yaml")}
     close = find_closest_name(path.stem, known)
@@ -196,7 +202,10 @@ def _suggest_file_name(path: Path) -> str:
 def parse_leniently(
     text: str | bytes, file_name: str, folder: Path | None = None
 ) -> tuple[Document, list[Problem]]:
-    """Read YAML text as far as it makes sense; see `read_leniently`."""
+    """Parse the valid parts of a YAML string, and return the document with the problems found.
+
+    See `read_leniently`.
+    """
     decoded = _decode_text(text, file_name)
     reader = _YamlReader(decoded, file_name)
     try:
@@ -223,12 +232,12 @@ def parse_leniently(
 
 
 def parse_scalar(text: str) -> str | int | float | bool:
-    """Value of a plain scalar by the rules of the YAML 1.2 core schema.
+    """Convert a plain (unquoted) YAML scalar to its value, following the YAML 1.2 core schema.
 
     Raises
     ------
     ValueError
-        For null and for numbers that are not finite or absurdly long; the message says which.
+        If the scalar is null, or a number that is not finite or is too long or too large.
     """
     if text in _NULL:
         raise ValueError(gettext_noop("null is not allowed"))
@@ -268,7 +277,7 @@ def _decode_bytes(raw: bytes, file_name: str) -> str:
             hint="to make a map of records, use journeysim fit",
         )
     try:
-        # Windows writes UTF-16 where the output of a command goes to a file.
+        # Windows writes UTF-16 when a command's output is redirected to a file.
         return raw.decode("utf-16" if raw[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8")
     except UnicodeDecodeError as error:
         before, display_text = raw[: error.start].decode("utf-8", "replace"), f"0x{raw[error.start]:02x}"
@@ -284,17 +293,17 @@ def _decode_bytes(raw: bytes, file_name: str) -> str:
 def _make_character_error(
     file_name: str, before: str, problem: str, found: str, hint: str = ""
 ) -> InputError:
-    """Error at the character that comes after a text."""
+    """Create an `InputError` positioned at the character that follows the text ``before``."""
     lines = before.split("\n")
     return InputError([Problem(file_name, len(lines), len(lines[-1]) + 1, "", problem, found, hint)])
 
 
 MAX_REPARSED_CHARS = 3_000_000
-"""Characters that are read again at most, to find further slips."""
+"""Maximum total number of characters to reparse in the search for further syntax mistakes."""
 
 
 def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | None) -> list[Problem]:
-    """Everything that stops the parser: each slip is mended as its hint says, and the text read on."""
+    """Collect all syntax errors in a file by correcting each mistake in turn and parsing again."""
     problems: list[Problem] = []
     budget, known = MAX_REPARSED_CHARS, set[tuple[int, str]]()
     while error is not None:
@@ -323,9 +332,9 @@ def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | 
         except yaml.MarkedYAMLError as next_error:
             error = next_error
         except InputError:
-            # Its problems are the reader's.
+            # The reader has already recorded these problems.
             break
-    # A name may hold a colon, too; what it names is a key.
+    # A name can legitimately contain a colon. It is not a mistake if the same text is also used as a key.
     keys = {loc: mark.key for loc, mark in reader.marks.items() if mark.key is not None}
     names = {loc[-1] for loc in keys}
     unspaced = (
@@ -340,16 +349,16 @@ def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | 
 
 
 class _RawEntry(NamedTuple):
-    """The latest key of a mapping with a plain text for a value, as it was written."""
+    """The most recent mapping entry with a plain scalar value, as it was written."""
 
     key: str = ""
     text: str = ""
 
 
 class _YamlReader:
-    """Turns parse events into plain data, noting places and problems.
+    """A reader that builds plain data from YAML parser events, recording positions and problems.
 
-    What is read is in its place at once, because a syntax error may follow.
+    Each value is stored as soon as it is read, so partial results survive a later syntax error.
     """
 
     def __init__(self, text: str, file: str) -> None:
@@ -364,7 +373,7 @@ class _YamlReader:
         self._node_count = 0
 
     def read(self) -> Any:
-        """All of the text as plain data."""
+        """Parse the whole text and return it as plain data."""
         documents = 0
         for event in self._events:
             if isinstance(event, yaml.DocumentStartEvent):
@@ -379,7 +388,7 @@ class _YamlReader:
         return self.root
 
     def _next_event(self, loc: Loc) -> Any:
-        """The next event; what decorates a value is refused, and so are too many values."""
+        """Return the next parser event, rejecting aliases, anchors, tags and oversized documents."""
         event = next(self._events)
         if isinstance(event, yaml.AliasEvent):
             self._add_problem(
@@ -414,9 +423,10 @@ class _YamlReader:
         return event
 
     def _read_value(self, event: Any, loc: Loc, put: Callable[[Any], None] | None) -> None:
-        """Read the value that begins with an event, and hand it to ``put``.
+        """Read the value that starts with ``event`` and pass it to ``put``.
 
-        Without ``put`` it stands under a refused key: it is read for its own problems, but keeps no place.
+        ``put`` is None for the value of a rejected key. That value is checked, but its position is not
+        recorded.
         """
         value: Any = None
         if isinstance(event, yaml.ScalarEvent):
@@ -439,7 +449,7 @@ class _YamlReader:
                 self._read_value(entry, (*loc, len(value)), value.append)
 
     def _read_scalar(self, event: Any, loc: Loc) -> str | int | float | None:
-        """Value of a text; None if it has none."""
+        """Return the value of a scalar event, or None if it is empty or invalid."""
         text: str = event.value
         if not event.implicit[0]:
             return text
@@ -458,7 +468,7 @@ class _YamlReader:
             return None
 
     def _record_spacing_mistakes(self, event: Any, loc: Loc) -> None:
-        """Remember a text on lines of its own that all look like entries without a right colon."""
+        """Record possible mistakes if all lines of a string look like entries with a malformed colon."""
         first, last = event.start_mark, event.end_mark.line
         is_prose = not re.search("[:\uff1a]", event.value) or re.search("[。！？]", event.value)
         if is_prose or self.lines[first.line][: first.column].strip(" -"):
@@ -474,7 +484,7 @@ class _YamlReader:
             )
 
     def _read_mapping(self, loc: Loc, entries: dict[str, Any], *, is_flow: bool) -> None:
-        """Read the entries of a mapping."""
+        """Read the entries of a YAML mapping into ``entries``."""
         previous = _RawEntry()
         while not isinstance(event := self._next_event(loc), yaml.MappingEndEvent):
             if isinstance(event, yaml.AliasEvent):
@@ -496,7 +506,7 @@ class _YamlReader:
                 )
             is_valid = self._check_key(event, (*loc, key))
             value = self._next_event((*loc, key))
-            # In braces, a key without a colon is what follows a comma.
+            # Inside braces, a key without a colon is the text that followed a comma.
             after_comma = is_flow and value.start_mark.index == event.end_mark.index
             if isinstance(value, yaml.ScalarEvent) and value.implicit[0]:
                 previous = (
@@ -507,7 +517,7 @@ class _YamlReader:
             self._read_value(value, (*loc, key), partial(entries.__setitem__, key) if is_valid else None)
 
     def _check_key(self, event: Any, loc: Loc) -> bool:
-        """Note what is wrong with a key, else its place."""
+        """Check a mapping key, record its position or its problem, and return whether it is valid."""
         key, place, is_plain, existing = (
             event.value,
             self._get_position(event),
@@ -540,11 +550,11 @@ class _YamlReader:
     def _reject_empty_value(
         self, event: Any, loc: Loc, entries: dict[str, Any], previous: _RawEntry, *, after_comma: bool
     ) -> _RawEntry:
-        """Refuse ``hours:`` with nothing after it, and what a comma cut in two, as in ``{mean: 5,5 min}``.
+        """Report a key without a value, such as ``hours:``, or a split value, as in ``{mean: 5,5 min}``.
 
         Returns
         -------
-        What the next key has above it.
+        The entry to use as ``previous`` for the next key.
         """
         key, place, cut = event.value, self._get_position(event), (*loc, previous.key)
         rejoined = rejoin_comma_split(previous.text, key) if after_comma and cut in self.marks else None
@@ -562,18 +572,18 @@ class _YamlReader:
             latest, hint = _RawEntry(previous.key, rejoined[0]), lazy_format("write {}", rejoined[1])
             problem = self._make_problem(self.marks[cut].value, cut, _COMMA_IN_BRACES, rejoined[0], hint)
             if entries.pop(previous.key, None) is None:
-                self.problems.pop()  # It told of the parts before this one.
+                self.problems.pop()  # replaces the problem reported for the earlier parts
             self.refused.add(cut)
         mistake = find_key_mistake(self.lines, place.line, key)
         if mistake is not None:
             problem = self.to_problem(mistake)
-        # One slip tells how the whole line is written.
+        # Report a mistake only once, because its hint shows the whole corrected line.
         if problem not in self.problems[-1:]:
             self.problems.append(problem)
         return latest
 
     def to_problem(self, mistake: SyntaxMistake) -> Problem:
-        """A slip as a problem of the file."""
+        """Convert a syntax mistake to a `Problem` in this file."""
         return Problem(
             self.file, mistake.line, mistake.column, "", mistake.problem, mistake.found, mistake.hint
         )
@@ -593,14 +603,14 @@ class _YamlReader:
 
 
 def _is_increment(text: str, section: Loc) -> bool:
-    """Whether a number such as ``+1`` stands among changes, where it means one more."""
+    """Return whether a number such as ``+1`` is a patch value, and so means a relative change."""
     keys = section[-2:]
     is_by_day = keys[:1] == ("set",) and str(keys[-1]).endswith(".count")
     return text.startswith("+") and (keys[-1:] == ("set",) or "grid" in keys or is_by_day)
 
 
 def format_loc(loc: Iterable[str | int]) -> str:
-    """Path of a location as messages and patches write it: names holding a dot or space are quoted."""
+    """Format a location as a dotted path for messages, quoting names that contain a dot or space."""
     path = ""
     for part in loc:
         if isinstance(part, int):
@@ -616,9 +626,9 @@ _WRITTEN_BY_LINE = re.compile(r"# Written by journeysim (\d+(?:\.\d+)*), RESULTS
 
 @dataclass(frozen=True)
 class WriterVersion:
-    """A version of journeysim and the number of its results, named in the first line of a kept scenario.
+    """The journeysim version and ``RESULTS`` number that are stated in the first line of a saved scenario.
 
-    The line is a comment, because versions that do not know a key refuse it.
+    The line is a YAML comment, because older versions would reject an unknown key.
     """
 
     version: str
@@ -626,21 +636,21 @@ class WriterVersion:
 
     @classmethod
     def here(cls, results: int) -> WriterVersion:
-        """The version that is running."""
+        """Return the version of the running program."""
         return cls(metadata.version("journeysim"), results)
 
     @classmethod
     def of(cls, text: str) -> WriterVersion | None:
-        """The version that wrote a text; None where it does not say."""
+        """Return the version stated in the first line of a text, or None if there is none."""
         match = _WRITTEN_BY_LINE.match(text)
         return match and cls(match[1], int(match[2]))
 
     def signed(self, text: str) -> str:
-        """A text whose first line says that this version wrote it."""
+        """Return the text with a first line that states that this version wrote it."""
         return f"# Written by journeysim {self.version}, RESULTS {self.results}\n{text}"
 
     def is_newer_than(self, other: WriterVersion) -> bool:
-        """Whether it came after another version."""
+        """Return whether this version has a higher version number or ``RESULTS`` number than another."""
         return self._version_parts > other._version_parts or self.results > other.results
 
     @property

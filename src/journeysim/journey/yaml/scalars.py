@@ -1,7 +1,7 @@
-"""The small values of a map: durations, times of day, dates, names, shares and counts, as pydantic types.
+"""Pydantic types for the scalar values of a map: durations, times, dates, names, shares and counts.
 
-Each type carries its own message and its own piece of JSON Schema, so that a model that uses it needs
-neither. Last come the words for how far a map can be trusted.
+Each type has its own error message and JSON Schema, so the models that use it need to define neither. The
+module also defines the trust levels of a fitted map and their descriptions.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from journeysim.units import format_end_time
 
 
 class FieldConstraint(NamedTuple):
-    """A rule for the values of one entry."""
+    """A constraint across the fields of one model, with the error to report if it is violated."""
 
     is_violated: bool
     problem: str
@@ -46,7 +46,7 @@ class FieldConstraint(NamedTuple):
 
 
 class StrictModel(BaseModel):
-    """Base of every model of the format: frozen, unknown keys refused."""
+    """Base class for all models of the file formats: immutable, and rejecting unknown keys."""
 
     model_config = ConfigDict(
         frozen=True, extra="forbid", validate_default=False, regex_engine="python-re", defer_build=True
@@ -62,7 +62,7 @@ class StrictModel(BaseModel):
             raise
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
-        """Rules for its values, which are right by themselves; the first that is broken is told."""
+        """Return the model's cross-field constraints. The first violated one is reported."""
         return ()
 
     @model_validator(mode="after")
@@ -80,19 +80,19 @@ _UNITS = (
     (1440.0, "day days d 天"),
 )
 MINUTES_PER_UNIT = {name: minutes for minutes, names in _UNITS for name in names.split()}
-"""Minutes in each unit that a duration may carry."""
+"""The length in minutes of each unit that a duration can use."""
 
 MINUTES_PER_DATA_UNIT = {"s": 1 / 60, "min": 1.0, "h": 60.0}
-"""Minutes in each unit that a column or list of plain numbers may have."""
+"""The length in minutes of each unit that a column or list of plain numbers can use."""
 
 TAG_PREFIX = "\x00"
-"""Starts every tag of a union; no key of a document can start with it."""
+"""Prefix of every union tag. No key in a document can start with this character."""
 MAX_DURATION_MIN = 3660 * 1440.0
 MAX_NAME_LENGTH = 80
 MAX_KINDS = 50
-"""Segments that a map has at most, and needs."""
+"""Maximum number of segments in a map, and also of needs."""
 _MAX_DERIVED_NAME_LENGTH = MAX_NAME_LENGTH - len(" counters")
-"""Leaves room for the names of lines and groups that are made of it."""
+"""Maximum length of a name taken from records, leaving room for the suffixes of queue and group names."""
 MAX_COUNT = 1_000_000
 RESERVED_NAMES = frozenset({"leave", "none", "other"})
 _WORKING_DAYS = "working days?|business days?|workdays?|个?工作日"
@@ -111,22 +111,22 @@ _TIME_LIKE = re.compile(r"[0-9.:\uff1ahH\s]*")
 
 
 def make_value_error(problem: str, hint: str = "") -> PydanticCustomError:
-    """Error for a pydantic validator: what is required, and how to mend it."""
-    # Braces in the text would be read as places to fill in, so it goes in as one.
+    """Create the error that a pydantic validator raises, with a problem and a hint."""
+    # Pass the text as context, because pydantic would treat braces in it as placeholders.
     return PydanticCustomError("journey", "{problem}", {"problem": problem, "hint": hint})
 
 
 def parse_duration(value: object) -> float:
-    """Minutes in a duration such as ``6 min``, ``90 s``, ``2 h`` or ``3 days``.
+    """Parse a duration such as ``6 min``, ``90 s``, ``2 h`` or ``3 days``.
 
     Returns
     -------
-    minutes; may be negative (a lateness may be).
+    The duration in minutes. It can be negative, as lateness can.
 
     Raises
     ------
     PydanticCustomError
-        The value is no duration, or its unit is missing or unknown.
+        If the value is not a duration, or its unit is missing or unknown.
     """
     if isinstance(value, bool) or not isinstance(value, str | int | float):
         raise make_value_error("a duration is required", "for example 6 min")
@@ -153,7 +153,7 @@ def parse_duration(value: object) -> float:
 
 
 def as_calendar_days(value: object) -> str | None:
-    """Return ``3 days`` for ``3 working days``; None for a value that does not count working days."""
+    """Convert ``3 working days`` to ``3 days``; return None if the value is not in working days."""
     match = _IN_WORKING_DAYS.fullmatch(value) if isinstance(value, str) else None
     return None if match is None else f"{match[1].strip()} days"
 
@@ -165,7 +165,7 @@ def is_duration(value: object) -> bool:
 
 
 def parse_duration_option(option: str, text: str, hint: str = "") -> float:
-    """Minutes of a duration that somebody gave to an option of a command; `InputError` where it is none."""
+    """Parse the duration given to a command-line option into minutes, raising `InputError` if invalid."""
     try:
         return parse_duration(text)
     except PydanticCustomError as error:
@@ -174,7 +174,7 @@ def parse_duration_option(option: str, text: str, hint: str = "") -> float:
 
 
 def normalise_duration(value: object) -> object:
-    """The duration that is meant by 10 or 2,5 min, as a map has it; anything else as it is."""
+    """Correct an informal duration such as ``10`` or ``2,5 min``; return other values unchanged."""
     text = re.sub(r"(?<=\d),(?=\d)", ".", str(value)).strip()
     match = _DURATION.fullmatch(text)
     if match is None:
@@ -183,7 +183,7 @@ def normalise_duration(value: object) -> object:
 
 
 def parse_time(value: object) -> int:
-    """Minutes after midnight of a time of day ``HH:MM``; ``24:00`` is 1440."""
+    """Parse a time of day in the form ``HH:MM`` into minutes after midnight. ``24:00`` is 1440."""
     match = _TIME.fullmatch(value) if isinstance(value, str) else None
     if match:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
@@ -193,19 +193,19 @@ def parse_time(value: object) -> int:
 
 
 def is_time_like(key: str) -> bool:
-    """Whether a key is meant as a time of day, rightly written or not; else it names days."""
+    """Return whether a key looks like a time of day, even a malformed one, and not like a day key."""
     return _TIME_LIKE.fullmatch(key) is not None or parse_time_of_day(key) is not None
 
 
 def format_map_duration(minutes: float) -> str:
-    """A duration in minutes as a person would write it, such as ``6 min``."""
+    """Format a number of minutes as a duration in a map, such as ``6 min``."""
     return f"{minutes:.6g} min"
 
 
 def _make_validator(
     is_valid: Callable[[Any], bool], problem: str, hint_for: Callable[[object], str] = lambda _: ""
 ) -> Callable[[Any], Any]:
-    """A validator that lets only some values pass."""
+    """Create a validator that raises ``problem`` for any value that fails the test ``is_valid``."""
 
     def validate(value: Any) -> Any:
         if not is_valid(value):
@@ -220,12 +220,12 @@ def _is_number(value: object) -> bool:
 
 
 def check_name(value: str) -> str:
-    """Return a name that a segment, need, queue, staff group or touchpoint may have.
+    """Validate the name of a segment, need, queue, staff group or touchpoint, and return it.
 
     Raises
     ------
     PydanticCustomError
-        It is reserved, empty, too long, or holds what a path or a table cannot show.
+        If the name is reserved, empty or too long, or has characters that paths or tables cannot show.
     """
     if value in RESERVED_NAMES:
         raise make_value_error(lazy_format("{} is a reserved name", value), "choose another name")
@@ -239,7 +239,7 @@ def check_name(value: str) -> str:
 
 
 def sanitise_name(text: str) -> str:
-    """A name that a map may have, as near as possible to one that a machine gave."""
+    """Convert a label from a bank's records to the closest valid name for a map."""
     cleaned = " ".join("".join(char if char.isprintable() and char != '"' else " " for char in text).split())
     if len(cleaned) > _MAX_DERIVED_NAME_LENGTH:
         half = _MAX_DERIVED_NAME_LENGTH // 2
@@ -252,7 +252,7 @@ def _wrap_in_list(value: object) -> object:
 
 
 def _build_number_hint(value: object) -> str:
-    """The number that a text such as ``60%``, ``0,6``, ``1,200`` or ``25 EUR`` means."""
+    """Return a hint with the plain number for a text such as ``60%``, ``0,6``, ``1,200`` or ``25 EUR``."""
     if not isinstance(value, str):
         return ""
     text = re.sub(r"(?<![\d.])([1-9]\d{0,2})((?:,\d{3})+)(?!\d)", _strip_commas, normalize("NFKC", value))
@@ -269,7 +269,7 @@ def _strip_commas(match: re.Match[str]) -> str:
 
 
 def _build_count_hint(value: object) -> str:
-    """The same, if the number is whole."""
+    """Return a hint with the plain number for a text such as ``1,200``, if that number is whole."""
     hint = _build_number_hint(value)
     return "" if "." in hint else hint
 
@@ -284,7 +284,7 @@ _ID_SCHEMA: dict[str, Any] = {
 }
 
 AnyDuration = Annotated[float, BeforeValidator(parse_duration), WithJsonSchema(_DURATION_SCHEMA)]
-"""Minutes, negative for early; written with a unit."""
+"""A duration of any sign, written with a unit and stored in minutes. Negative means early."""
 
 Duration = Annotated[
     AnyDuration,
@@ -292,7 +292,7 @@ Duration = Annotated[
         _make_validator(lambda minutes: minutes >= 0, gettext_noop("a duration of 0 or more is required"))
     ),
 ]
-"""Minutes, 0 or more; written with a unit."""
+"""A non-negative duration, written with a unit and stored in minutes."""
 
 PositiveDuration = Annotated[
     AnyDuration,
@@ -300,12 +300,12 @@ PositiveDuration = Annotated[
         _make_validator(lambda minutes: minutes > 0, gettext_noop("a duration above 0 is required"))
     ),
 ]
-"""Minutes above 0; written with a unit."""
+"""A positive duration, written with a unit and stored in minutes."""
 
 TimeOfDay = Annotated[
     int, BeforeValidator(parse_time), WithJsonSchema({"type": "string", "pattern": TIME_PATTERN})
 ]
-"""Minutes after midnight, 0 to 1440; written HH:MM."""
+"""A time of day, written as HH:MM and stored in minutes after midnight (0 to 1440)."""
 Number = Annotated[
     float,
     Strict(),
@@ -340,7 +340,7 @@ Name = Annotated[str, Strict(), WithJsonSchema(_NAME_SCHEMA)]
 """A name that refers to something defined elsewhere in the map."""
 
 Id = Annotated[str, Strict(), AfterValidator(check_name), WithJsonSchema(_ID_SCHEMA)]
-"""A name that defines something."""
+"""A name that defines a new segment, need, queue, staff group or other item."""
 
 Names = Annotated[
     tuple[Name, ...],
@@ -353,7 +353,7 @@ Names = Annotated[
 
 @dataclass(frozen=True, eq=False)
 class ShortFormSchema:
-    """Lets an editor take a short form of a value, too."""
+    """An annotation that adds a value's short form to its JSON Schema, so that editors accept it."""
 
     schema: dict[str, Any]
 
@@ -364,22 +364,22 @@ class ShortFormSchema:
 
 
 ONE_OR_MANY = (Field(min_length=1), BeforeValidator(_wrap_in_list), ShortFormSchema(_NAME_SCHEMA))
-"""For a list that may be a single name."""
+"""Annotations for a list that can also be written as a single name."""
 
 
 class _ErrorContext(dict[str, Any]):
-    """Hashable context of an error: types joined by ``|`` must be hashable."""
+    """A hashable error context, needed because the members of a ``|`` union must be hashable."""
 
     __hash__ = object.__hash__  # type: ignore[assignment]
 
 
 def union_tag(name: str) -> Tag:
-    """Tag of one form of a value that has several; messages leave it out of paths."""
+    """Create the pydantic tag for one member of a union. Error messages omit these tags from paths."""
     return Tag(f"{TAG_PREFIX}{name}")
 
 
 NO_WORDS = frozenset[str]()
-"""For `discriminate_by_shape`, where no text is right."""
+"""The ``words`` argument of `discriminate_by_shape` for a value that cannot be text."""
 
 
 def discriminate_by_shape(
@@ -391,15 +391,17 @@ def discriminate_by_shape(
     words: frozenset[str] | None = None,
     numbers_as_text: bool = False,
 ) -> Discriminator:
-    """Choose among the forms of a value by its type: number, text, mapping or list.
+    """Create a discriminator that selects a union member by type: number, text, mapping or list.
 
     Parameters
     ----------
-    problem, hint : the message for anything else.
-    by_day : a mapping whose keys are not all times of day has lines for days, a form of its own.
-    file_form : a mapping with the key ``file`` is a form of its own.
-    words : the only texts there are; by default any. Others that mean a number are refused as one.
-    numbers_as_text : a number is refused as a text is: it lacks a unit, or the ending that makes it a day.
+    problem, hint : the error message for a value that matches no member.
+    by_day : whether a mapping whose keys are not all times of day is a separate member, with values by day.
+    file_form : whether a mapping with the key ``file`` is a separate member.
+    words : the permitted texts; by default, any text. Other texts that look like numbers are validated as
+        numbers.
+    numbers_as_text : whether to validate a number as text, so that the error mentions its missing unit or
+        ordinal suffix.
     """
 
     def classify(value: object) -> str:
@@ -408,7 +410,7 @@ def discriminate_by_shape(
             is_text = words is None or value in words
             name = "text" if is_text else "number" if _build_number_hint(value) else "other"
         elif isinstance(value, dict | BaseModel):
-            # A model stands here when a map is written out again.
+            # The value is a model when a map is being serialised.
             keys = value if isinstance(value, dict) else type(value).model_fields
             if file_form and "file" in keys:
                 name = "file"
@@ -443,7 +445,7 @@ def _parse_date(value: object) -> date:
 DateText = Annotated[
     date, BeforeValidator(_parse_date), WithJsonSchema({"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"})
 ]
-"""A date, written YYYY-MM-DD."""
+"""A date, written as YYYY-MM-DD."""
 
 MapOrFile = Annotated[
     Annotated[Text, union_tag("text")] | Annotated[dict[str, Any], union_tag("mapping")],
@@ -472,4 +474,4 @@ TRUST_TEXTS: Mapping[Trust, str] = {
     ),
     "too-few-days": gettext_noop("the records have too few days to tell whether the map is fit for what-ifs"),
 }
-"""Clauses without a full stop."""
+"""The description of each trust level, as a clause without a full stop."""
